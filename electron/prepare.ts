@@ -26,7 +26,7 @@ const engine = new ConnectedEngine(engineWatch).engine;
 const recipes = createRecipeStore();
 const images = new Images({
   engine,
-  resources: join(packageRoot, 'resources', 'images'),
+  imagesFolder: join(packageRoot, 'resources', 'images'),
   externalSources: recipes.images,
 });
 

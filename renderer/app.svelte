@@ -44,7 +44,7 @@
   /** The content of the dialog with the options of a deploy. */
   interface OptionsDialogContent {
     readonly recipe: RecipeCard;
-    readonly asked: Partial<LabRequest>;
+    readonly prefilledRequest: Partial<LabRequest>;
     /** An introductory sentence. */
     readonly lead?: string;
   }
@@ -76,25 +76,27 @@
   const labSummary = $derived(lab === null ? undefined : shell.stores.lab(lab));
   /** The label in the top bar with the lab's recipe, size and engine target. */
   const labChipText = $derived(
-    labSummary === undefined ? null : words.top.chip(labSummary.recipeTitle, labSummary.nodes.length, labSummary.place),
+    labSummary === undefined
+      ? null
+      : words.topBar.labSummary(labSummary.recipeTitle, labSummary.nodes.length, labSummary.place),
   );
 
   // Offers the command palette's actions that are available on every page.
   $effect(() =>
-    shell.actions.offer(() =>
+    shell.actions.register(() =>
       buildGlobalPaletteActions(
         shell,
         {
-          options: (recipe) => (optionsDialog = { recipe, asked: {} }),
-          script: (name) => (scriptLab = name),
-          documents: showDocuments,
-          importFile: () => runOnHome((page) => page.pickFile()),
-          manual: (page = firstManualPage, heading = '') => {
+          openDeployOptions: (recipe) => (optionsDialog = { recipe, prefilledRequest: {} }),
+          openScript: (name) => (scriptLab = name),
+          openDocuments: showDocuments,
+          openImport: () => runOnHome((page) => page.pickFile()),
+          openManual: (page = firstManualPage, heading = '') => {
             manualPage = page;
             anchor = heading;
           },
-          keys: () => (isKeyListOpen = true),
-          about: () => (isAboutOpen = true),
+          openShortcuts: () => (isKeyListOpen = true),
+          openAbout: () => (isAboutOpen = true),
         },
         route.page === 'lab' ? route.lab : null,
       ),
@@ -103,7 +105,7 @@
 
   // Runs a palette action that was requested by its id, as soon as a page offers that action.
   $effect(() => {
-    const action = shell.actions.requested;
+    const action = shell.actions.requestedAction;
     if (action === undefined) return;
     shell.actions.clearRequested();
     untrack(() => action.run());
@@ -113,7 +115,8 @@
   $effect(() => {
     if (route.page !== 'link' || shell.stores.recipes === null) return;
     const recipe = shell.stores.recipe(route.asked.recipe);
-    if (recipe !== undefined) optionsDialog = { recipe, asked: route.asked, lead: words.options.fromLink };
+    if (recipe !== undefined)
+      optionsDialog = { recipe, prefilledRequest: route.asked, lead: words.options.filledFromLink };
     shell.router.replace({ page: 'home' });
   });
 
@@ -135,8 +138,12 @@
   });
 
   // Report a damaged state file in a toast too, because the notice at the top of Home may be out of sight.
-  untrack(() => shell.stores).onDamaged(({ name, path }) =>
-    shell.toasts.show({ mark: 'warn', title: words.damaged.title(name), note: words.damaged.text(path) }),
+  untrack(() => shell.stores).onFileDamaged(({ name, path }) =>
+    shell.toasts.show({
+      mark: 'warn',
+      title: words.damagedFile.title(name),
+      note: words.damagedFile.explanation(path),
+    }),
   );
 
   // The record of an ongoing incident is stored repeatedly, so the same storage error recurs. Report each cause only
@@ -146,7 +153,7 @@
     shell.client.subscribe('notStored', {}, (cause) => {
       if (cause === null || cause === reportedCause) return;
       reportedCause = cause;
-      shell.toasts.show({ mark: 'warn', title: words.notStored, note: cause });
+      shell.toasts.show({ mark: 'warn', title: words.resultNotStored, note: cause });
     }),
   );
 
@@ -199,7 +206,7 @@
     document.getElementById('main')?.focus();
   }}
 >
-  {words.top.skipToMain}
+  {words.topBar.skipToMain}
 </a>
 <div class="app">
   <TopBar
@@ -225,7 +232,7 @@
         onRun={(run) => (runLab = run.lab)}
         onScript={(name) => (scriptLab = name)}
         onShell={(name, node) => {
-          shell.actions.request(`shell:${node}`);
+          shell.actions.runWhenRegistered(`shell:${node}`);
           shell.router.go({ page: 'lab', lab: name });
         }}
       />
@@ -234,14 +241,14 @@
     <Home
       bind:this={homeComponent}
       onOpenDeployOptions={(recipe, asked = {}, lead) =>
-        (optionsDialog = { recipe, asked, ...(lead === undefined ? {} : { lead }) })}
+        (optionsDialog = { recipe, prefilledRequest: asked, ...(lead === undefined ? {} : { lead }) })}
       onShowScript={(name) => (scriptLab = name)}
     />
   {/if}
 </div>
 <Toasts />
 {#if optionsDialog !== null}
-  {@const { recipe, asked, lead } = optionsDialog}
+  {@const { recipe, prefilledRequest: asked, lead } = optionsDialog}
   <OptionsDialog {recipe} {asked} {...lead === undefined ? {} : { lead }} onClose={() => (optionsDialog = null)} />
 {/if}
 {#if scriptLab !== null}<ScriptDialog lab={scriptLab} onClose={() => (scriptLab = null)} />{/if}
@@ -251,7 +258,7 @@
     onClose={() => (documentsDialog = null)}
     onDeploy={(recipe, asked, lead) => {
       documentsDialog = null;
-      optionsDialog = { recipe, asked, lead };
+      optionsDialog = { recipe, prefilledRequest: asked, lead };
     }}
   />
 {/if}
@@ -267,7 +274,7 @@
 {#if isPaletteOpen}<Palette {lab} onClose={() => (isPaletteOpen = false)} />{/if}
 <SnapshotDialogs />
 <WalkthroughDialogs />
-{#if shell.asksForChallenge}<ChallengeDialog />{/if}
+{#if shell.isChallengeDialogOpen}<ChallengeDialog />{/if}
 {#if shell.recipeDialogs.currentRequest !== null}
   {#key shell.recipeDialogs.currentRequest}<ReviewDialog reviewRequest={shell.recipeDialogs.currentRequest} />{/key}
 {/if}

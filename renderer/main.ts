@@ -2,7 +2,7 @@ import './lib/base.css';
 import { mount } from 'svelte';
 import App from './app.svelte';
 import { BackendConnection } from './lib/connection.svelte.ts';
-import { dialBridge, dialSocket, takeToken } from './lib/dial.ts';
+import { dialBridge, dialSocket, moveTokenToStorage } from './lib/dial.ts';
 import { Router } from './lib/route.svelte.ts';
 import { Shell } from './lib/shell.svelte.ts';
 import { loadFonts, loadStyles } from './lib/styles.ts';
@@ -11,7 +11,7 @@ import { installTruncationTooltips } from './lib/truncation-tooltips.ts';
 
 // The entry point of the page: connects to the backend (through the desktop app's bridge, or else a WebSocket) and
 // mounts the app. The token is removed from the address first, before the router reads it.
-const token = takeToken(location, history, sessionStorage);
+const token = moveTokenToStorage(location, history, sessionStorage);
 const theme = new Theme(document.documentElement, localStorage, matchMedia('(prefers-color-scheme: dark)'));
 // Read this before mounting: afterwards, `window.quorate` could also resolve to an element with the id "quorate".
 const bridge = window.quorate;

@@ -13,8 +13,8 @@ import { getResultsFilePath } from '../lib/state/result-lines.ts';
 export const createRecipeStore = (overrides: Partial<RecipeStoreOptions> = {}): RecipeStore =>
   new RecipeStore({
     builtIn: recipes,
-    shipped: join(packageRoot, 'resources', 'recipes'),
-    state: join(getStateFolder(thisHost()), 'recipes'),
-    results: getResultsFilePath(getStateFolder(thisHost())),
+    shippedFolder: join(packageRoot, 'resources', 'recipes'),
+    stateFolder: join(getStateFolder(thisHost()), 'recipes'),
+    resultsFile: getResultsFilePath(getStateFolder(thisHost())),
     ...overrides,
   });

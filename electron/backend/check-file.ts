@@ -88,9 +88,9 @@ function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit
 function detectPreseed(text: string, recipes: RequestContext['recipes']): RequestInput | null {
   for (const {
     info: { kind: recipe },
-    settingsFrom,
+    deriveSettingsFromFile,
   } of recipes.values()) {
-    const settings = settingsFrom?.(text) ?? null;
+    const settings = deriveSettingsFromFile?.(text) ?? null;
     if (settings !== null) return { recipe, settings };
   }
   return null;

@@ -11,7 +11,7 @@ import { getLabDocuments } from '../core/labs/documents.ts';
 import type { Results } from '../features/trials/results.ts';
 import type { Engines } from '../engines/engine.ts';
 import type { EngineTargets } from '../engines/routing/engine-targets.ts';
-import { netImage, type Images } from '../engines/images/images.ts';
+import { sidecarImageName, type Images } from '../engines/images/images.ts';
 import type { Trials } from '../features/trials/trials.ts';
 import type { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
 import { watchImages } from '../core/recipes/node-images.ts';
@@ -56,7 +56,7 @@ export interface HandlerDependencies {
   readonly runs: Runs;
   readonly transfers: DataTransfers;
   /** The changes that apply at once, without a run, such as stopping a node or cutting a link. */
-  readonly actions: DirectChanges;
+  readonly directChanges: DirectChanges;
   readonly terminals: Terminals;
   readonly captures: Captures;
   readonly captureResults: CaptureResults;
@@ -82,7 +82,7 @@ export interface HandlerDependencies {
  */
 export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
-  const { challenges, actions: directChanges, transfers } = deps;
+  const { challenges, directChanges, transfers } = deps;
   const networks = new Networks(deps);
   const uploads = new Uploads(deps.engine);
   const recipeCards = new RecipeCards(deps);
@@ -115,14 +115,14 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'image.removeOld': () => images.removeOutdated(),
       'lab.check': (input) =>
         validateWithFallback(
-          () => runs.check(input),
+          () => runs.validateDeploy(input),
           () => requireValidRequest(input),
         ),
       'lab.deploy': async (input) => {
         const startedRun = await runs.deploy(requireValidRequest(input));
         // Discard the capture and the Keep writing state of any earlier lab with this name.
         await captures.discard(startedRun.lab);
-        deps.keepWriting.discard(startedRun.lab);
+        deps.keepWriting.clearView(startedRun.lab);
         // The deploy is already running, so a failure to write the walkthrough's progress file is only a warning.
         const warning = await walkthroughs.handleLabDeployed(startedRun.lab);
         return warning === null ? startedRun : { ...startedRun, warning };
@@ -133,21 +133,26 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       },
       // `afresh` uses new observers, so that the view shows what a new process would see.
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
-        labs.inspect(lab, { timeout: inspectTimeoutMs, warnings, usage, afresh }),
+        labs.inspect(lab, {
+          timeoutMs: inspectTimeoutMs,
+          waitsForWarnings: warnings,
+          measuresUsage: usage,
+          usesSeparateObservers: afresh,
+        }),
       'lab.past': async ({ lab, at }) => labs.getPastView(lab, at),
-      'lab.script': async (target) => ({ script: await runs.script(target) }),
+      'lab.script': async (target) => ({ script: await runs.exportScript(target) }),
       'lab.documents': ({ lab }) => getLabDocuments(deps, lab),
-      'lab.nodeLines': async ({ lab }) => (await deps.engine.getForLab(lab)).traits.lines.actions,
-      'lab.followUps': ({ lab }) => runs.followUps(lab),
+      'lab.nodeLines': async ({ lab }) => (await deps.engine.getForLab(lab)).traits.commandLines.nodeActionTemplates,
+      'lab.followUps': ({ lab }) => runs.listFollowUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
       'lab.act': async ({ lab, action, force }) => {
         if (force !== true) await runs.guardNodes(lab, action);
-        await directChanges.onLab(lab, action);
+        await directChanges.actOnLab(lab, action);
       },
       'node.act': async ({ lab, node, action, force }) => {
         if (force !== true) await runs.guardNodes(lab, action, [node]);
-        await directChanges.onNode(lab, node, action);
+        await directChanges.actOnNode(lab, node, action);
       },
       'node.resolve': (input) => resolveLabNodeNames(deps, input),
       'upload.existing': (target, signal) => uploads.findExistingNames(target, signal),
@@ -165,76 +170,77 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'links.check': async ({ on, build = false }, signal) =>
         checkLinkKernelSupport({ engine: await deps.engine.getByTarget(on), images }, build, signal),
       'network.inspect': ({ lab }) => networks.inspect(lab),
-      'network.past': async ({ lab, at }) => labs.network(lab, at),
-      'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
+      'network.past': async ({ lab, at }) => labs.getLogicalNetwork(lab, at),
+      'network.flows': ({ lab, id }, signal) => networks.listFlows(lab, id, signal),
       'network.trace': ({ lab, ...request }, signal) => networks.trace(lab, request, signal),
       'capture.start': ({ lab, ...request }, signal) => captures.start(lab, request, signal),
       'capture.stop': ({ lab }) => captures.stop(lab),
       'capture.discard': ({ lab }) => captures.dismiss(lab),
-      'capture.packets': async ({ id, from, count }) => captures.require(id).rows(from, count),
+      'capture.packets': async ({ id, from, count }) => captures.require(id).getRows(from, count),
       'capture.sequence': async ({ id, service, ...diagramOptions }) =>
-        captures.require(id).sequence(service, diagramOptions),
-      'capture.file': async ({ id, from }) => captures.require(id).file(from),
+        captures.require(id).getSequenceDiagram(service, diagramOptions),
+      'capture.file': async ({ id, from }) => captures.require(id).readFilePart(from),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
       // An upgrade of all nodes runs as a trial. For any other action, `upgradeAll` returns null.
-      'lab.action': async ({ lab, ...request }) => (await trials.upgradeAll(lab, request)) ?? runs.action(lab, request),
-      'action.caution': async ({ lab, ...request }) => ({ caution: await runs.caution(lab, request) }),
+      'lab.action': async ({ lab, ...request }) =>
+        (await trials.upgradeAll(lab, request)) ?? runs.startAction(lab, request),
+      'action.caution': async ({ lab, ...request }) => ({ caution: await runs.findActionCaution(lab, request) }),
       'disk.break': ({ lab, ...request }) => runs.breakDisks(lab, request),
-      'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
-      'lab.drill': ({ lab, ...request }) => trials.drill(lab, request),
+      'lab.possibleActions': ({ lab, node }) => runs.listPossibleActions(lab, node ?? null),
+      'lab.drill': ({ lab, ...request }) => trials.startDrill(lab, request),
       'drill.repair': ({ runId }) => trials.repair(runId),
-      'experiment.list': ({ lab }) => trials.experiments(lab),
+      'experiment.list': ({ lab }) => trials.listExperiments(lab),
       'experiment.preview': ({ lab, source }) => trials.previewExperiment(lab, source),
-      'lab.experiment': ({ lab, ...request }) => trials.experiment(lab, request),
-      'experiment.report': ({ id }) => results.experiment(id),
-      'result.report': ({ kind, id }) => results.report(kind, id),
+      'lab.experiment': ({ lab, ...request }) => trials.startExperiment(lab, request),
+      'experiment.report': ({ id }) => results.readExperimentReport(id),
+      'result.report': ({ kind, id }) => results.readReport(kind, id),
       'result.file': ({ id, from }) => deps.captureResults.readChunk(id, from),
       'proof.preview': ({ lab, ...request }) => trials.previewProof(lab, request),
-      'lab.prove': ({ lab, ...request }) => trials.prove(lab, request),
+      'lab.prove': ({ lab, ...request }) => trials.startProof(lab, request),
       'writing.start': ({ lab }) => deps.keepWriting.start(lab),
       'writing.stop': ({ lab }) => deps.keepWriting.stop(lab),
-      'snapshot.list': ({ lab }) => runs.snapshots(lab),
+      'snapshot.list': ({ lab }) => runs.listSnapshots(lab),
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
       'snapshot.remove': ({ lab, name }) => runs.removeSnapshot(lab, name),
       'data.open': async (request, signal) => ({ id: await transfers.open(request, signal) }),
-      'data.write': (part, signal) => transfers.use(part.id, signal, (transfer) => transfer.write(part)),
-      'data.preview': ({ id }, signal) => transfers.use(id, signal, (transfer) => transfer.preview()),
+      'data.write': (part, signal) => transfers.withTransfer(part.id, signal, (transfer) => transfer.write(part)),
+      'data.preview': ({ id }, signal) => transfers.withTransfer(id, signal, (transfer) => transfer.preview()),
       'data.load': async ({ id, ignoreErrors }) => ({ runId: await transfers.load(id, ignoreErrors) }),
-      'data.save': ({ id }, signal) => transfers.use(id, signal, (transfer) => transfer.save()),
+      'data.save': ({ id }, signal) => transfers.withTransfer(id, signal, (transfer) => transfer.save()),
       'data.read': ({ id }, signal) =>
-        transfers.use(id, signal, async (transfer) => ({ base64: await transfer.read() })),
+        transfers.withTransfer(id, signal, async (transfer) => ({ base64: await transfer.read() })),
       'data.close': ({ id }) => transfers.close(id),
       'run.cancel': ({ runId }) => runs.cancel(runId),
       'run.retry': ({ runId }) => runs.retry(runId),
       'run.keep': ({ runId }) => runs.keep(runId),
       'run.undo': ({ runId }) => runs.undo(runId),
-      'run.reveal': async ({ runId, step, command }) => runs.reveal(runId, step, command),
+      'run.reveal': async ({ runId, step, command }) => runs.getUnmaskedCommand(runId, step, command),
       'terminal.open': (request) => terminals.open(request),
       'terminal.resize': ({ terminalId, cols, rows }) => terminals.resize(terminalId, { cols, rows }),
       'terminal.close': ({ terminalId }) => terminals.close(terminalId),
-      'terminal.busy': ({ terminalId }) => terminals.busy(terminalId),
+      'terminal.busy': ({ terminalId }) => terminals.getForegroundCommand(terminalId),
       'terminal.list': async ({ lab }) => terminals.list(lab),
       'challenge.list': async () => challenges.list(),
       'challenge.start': (input) => challenges.start(input),
       'challenge.again': ({ lab }, signal) => challenges.restart(lab, signal),
       'challenge.check': ({ lab }, signal) => challenges.check(lab, signal),
-      'challenge.hint': ({ lab }, signal) => challenges.hint(lab, signal),
+      'challenge.hint': ({ lab }, signal) => challenges.revealNextHint(lab, signal),
       'challenge.giveUp': ({ lab }, signal) => challenges.giveUp(lab, signal),
       'challenge.close': ({ lab }) => challenges.leave(lab),
       'walkthrough.start': (input) => walkthroughs.start(input),
-      'walkthrough.show': (input) => walkthroughs.show(input),
-      'walkthrough.jump': (input) => walkthroughs.jump(input),
-      'walkthrough.solve': ({ lab }) => walkthroughs.solve(lab),
-      'walkthrough.stop': ({ lab }) => walkthroughs.stop(lab),
-      'walkthrough.fill': (input) => walkthroughs.fill(input),
-      'walkthrough.run': (input) => walkthroughs.run(input),
-      'walkthrough.answer': (input) => walkthroughs.answer(input),
+      'walkthrough.show': (input) => walkthroughs.showStep(input),
+      'walkthrough.jump': (input) => walkthroughs.jumpToStep(input),
+      'walkthrough.solve': ({ lab }) => walkthroughs.solveStep(lab),
+      'walkthrough.stop': ({ lab }) => walkthroughs.stopSolving(lab),
+      'walkthrough.fill': (input) => walkthroughs.fillInCommand(input),
+      'walkthrough.run': (input) => walkthroughs.runQuorateCommand(input),
+      'walkthrough.answer': (input) => walkthroughs.answerQuestion(input),
       'walkthrough.finish': ({ lab }) => walkthroughs.finish(lab),
       'walkthrough.leave': ({ lab }) => walkthroughs.leave(lab),
-      'walkthrough.keepFile': (input) => walkthroughs.keepFile(input),
+      'walkthrough.keepFile': (input) => walkthroughs.storeUploadedFile(input),
       'walkthrough.record': ({ lab }) => walkthroughs.recorders.begin(lab),
       'walkthrough.endRecording': ({ lab }) => walkthroughs.recorders.end(lab),
     },
@@ -243,7 +249,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       recipes: (_input, push, end) => recipeCards.watchList(push, end),
       labRecipe: ({ lab }, push, end) => recipeCards.watchLab(lab, push, end),
       images: (_input, push) => watchImages(images, recipes, onEngineOrRecipeChange, push),
-      netImage: (_input, push) => images.watchLine(netImage, push),
+      netImage: (_input, push) => images.watchBuildLine(sidecarImageName, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {
         // `boundPortsOnly` shrinks each view to the OVN ports that are bound to a chassis.
@@ -253,7 +259,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
           end,
           usage,
         );
-        const stopRecordingIncidents = deps.incidents?.follow(lab);
+        const stopRecordingIncidents = deps.incidents?.track(lab);
         return () => {
           stopRecordingIncidents?.();
           stopWatchingLab();
@@ -271,7 +277,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       damaged: (_input, push) => deps.damagedFiles.watch(push),
       notStored: (_input, push) => results.watchFailures(push),
       results: (_input, push) => results.watch(push),
-      experiments: (_input, push) => results.lines.experiment.watch(push),
+      experiments: (_input, push) => results.summariesByKind.experiment.watch(push),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
       challenge: ({ lab }, push) => {
@@ -286,6 +292,6 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
           if (info.state === 'closed') end(null);
         }),
     },
-    attach: (terminalId, sink) => terminals.attach(terminalId, sink),
+    attachTerminal: (terminalId, sink) => terminals.attach(terminalId, sink),
   };
 }

@@ -175,7 +175,7 @@ describe('a lab', () => {
       memoryMiB: 256,
       settings: {},
     };
-    const labels = { [labelKeys.lab]: 'a', [labelKeys.spec]: JSON.stringify(request) };
+    const labels = { [labelKeys.lab]: 'a', [labelKeys.request]: JSON.stringify(request) };
     const { signal } = new AbortController();
     const network = { name: 'a-net', lab: 'a', role: 'net', subnet: '172.28.1.0/24', internal: true };
     await own.engine.networks.create(

@@ -20,7 +20,7 @@ export class RecipeCards {
     private readonly deps: {
       readonly recipes: RecipeStore;
       readonly images: Pick<Images, 'state'>;
-      readonly labs: Pick<Labs, 'find' | 'watchList'>;
+      readonly labs: Pick<Labs, 'requireResources' | 'watchList'>;
     },
   ) {}
 
@@ -34,7 +34,7 @@ export class RecipeCards {
    */
   async getLabRecipe(lab: string): Promise<LabRecipe> {
     const { labs, recipes } = this.deps;
-    const labListing = await labs.find(lab);
+    const labListing = await labs.requireResources(lab);
     let recipe: Recipe;
     try {
       recipe = getLabRecipe(recipes, readRequestOrGuess(lab, labListing), labListing);
@@ -52,7 +52,7 @@ export class RecipeCards {
   /** Passes the result of {@link list} to `onValue` now and after each change. @returns a function that unsubscribes */
   watchList(onValue: (cards: readonly RecipeCard[]) => void, onFailure: (error: WireError) => void): () => void {
     const cards = new LatestValue(() => this.list(), onValue, onFailure);
-    const unsubscribe = this.deps.recipes.onChange(cards.update);
+    const unsubscribe = this.deps.recipes.onChange(cards.refresh);
     return () => {
       unsubscribe();
       cards.close();
@@ -70,17 +70,17 @@ export class RecipeCards {
     const publishAndPollFolder = (value: LabRecipe) => {
       clearInterval(folderPollTimer);
       const isFromFolder = value.card?.version?.folder !== undefined;
-      if (isFromFolder) folderPollTimer = setInterval(latestRecipe.update, folderPollIntervalMs).unref();
+      if (isFromFolder) folderPollTimer = setInterval(latestRecipe.refresh, folderPollIntervalMs).unref();
       onValue(value);
     };
     const latestRecipe = new LatestValue(() => this.getLabRecipe(lab), publishAndPollFolder, onFailure);
     let lastCreatedAt: number | null | undefined;
     const unsubscribers = [
-      this.deps.recipes.onChange(latestRecipe.update),
+      this.deps.recipes.onChange(latestRecipe.refresh),
       // A new lab with the same name may use another version of the recipe.
       this.deps.labs.watchList((labs) => {
         const createdAt = labs.find(({ name }) => name === lab)?.createdAt;
-        if (typeof createdAt === 'number' && createdAt !== lastCreatedAt) latestRecipe.update();
+        if (typeof createdAt === 'number' && createdAt !== lastCreatedAt) latestRecipe.refresh();
         lastCreatedAt = createdAt;
       }),
     ];
@@ -131,10 +131,10 @@ class LatestValue<T> {
     private readonly onValue: (value: T) => void,
     private readonly onFailure: (error: WireError) => void,
   ) {
-    this.update();
+    this.refresh();
   }
 
-  readonly update = (): void => {
+  readonly refresh = (): void => {
     const readId = ++this.#latestReadId;
     const publishIfChanged = (value: T) => {
       const json = JSON.stringify(value);

@@ -34,7 +34,7 @@ afterEach(async () => {
 /** A workbench whose search for an engine is ended by the test. */
 function open() {
   const search = deferred<DetectedEngine>();
-  workbench = createWorkbench({ watch: new EngineWatch(() => search.promise) });
+  workbench = createWorkbench({ engineWatch: new EngineWatch(() => search.promise) });
   const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
@@ -80,7 +80,7 @@ it('builds node images in the background on request, and cancels the build when 
   };
   const health = await engine.health();
   const watch = new EngineWatch(() => Promise.resolve({ health, engine, close: () => Promise.resolve() }));
-  workbench = createWorkbench({ watch, makesImages: true });
+  workbench = createWorkbench({ engineWatch: watch, prebuildsImages: true });
   const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);
@@ -134,7 +134,7 @@ it('does not ask the engines of its caller again if they have responded', async 
   const engine = new FakeEngine();
   const health = await engine.health();
   const main = new EngineWatch(async () => ({ health, engine, close: () => Promise.resolve() }));
-  const targets = new EngineTargets({ main });
+  const targets = new EngineTargets({ mainWatch: main });
   await targets.checkAll();
   const asked = vi.spyOn(engine, 'health');
   workbench = createWorkbench({ targets });

@@ -33,7 +33,7 @@ import { getStateFolder } from '../lib/user-folders.ts';
 import { buildCommandEvent } from '../features/terminals/command-event.ts';
 import { Terminals } from '../features/terminals/terminals.ts';
 import { createWalkthroughs } from '../features/walkthroughs/create-walkthroughs.ts';
-import { createTrialRules, findTrialWarning } from '../features/trials/trial-rules.ts';
+import { createTrialHooks, findTrialWarning } from '../features/trials/trial-hooks.ts';
 import { OpenTrials, createTrialRecordFiles } from '../features/trials/open-trials.ts';
 import { Results } from '../features/trials/results.ts';
 import { RunResults } from '../features/trials/run-results.ts';
@@ -43,7 +43,7 @@ import { CaptureResults } from '../features/trials/capture-results.ts';
 import { IncidentRecorder } from '../core/labs/incidents.ts';
 import { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
 import { findSnapshotInProgress } from '../core/runs/snapshots/snapshot-in-progress.ts';
-import { interruptedChangeWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
+import { buildInterruptedChangeWarning, OpenChanges } from '../core/runs/recovery/open-changes.ts';
 import type { Warning } from '../../shared/model/warning.ts';
 import { guardTimedLinks } from '../core/runs/guard-timed-links.ts';
 import { DirectChanges } from '../core/runs/history/direct-changes.ts';
@@ -52,7 +52,7 @@ import { startJob, type JobName } from './start-job.ts';
 /** Options for {@link createWorkbench}. */
 export interface WorkbenchOptions {
   /** Discovers the only engine to use, in place of the user's engine targets. For tests. */
-  readonly watch?: EngineWatch;
+  readonly engineWatch?: EngineWatch;
   /**
    * Engine targets that the caller has already checked, so that discovery is not repeated. The workbench closes them.
    */
@@ -60,24 +60,24 @@ export interface WorkbenchOptions {
   /** The recipes, by kind. By default those in `products/`, and the shipped recipe folders. */
   readonly recipes?: ReadonlyMap<string, Recipe>;
   /** The absolute path of the folder that contains `images/`. */
-  readonly resources?: string;
+  readonly resourcesFolder?: string;
   /** Whether to build missing node images in the background, so that the first deploy is faster. */
-  readonly makesImages?: boolean;
+  readonly prebuildsImages?: boolean;
   /** Whether to store the incidents of the labs that are being watched. */
-  readonly keepsIncidents?: boolean;
+  readonly storesIncidents?: boolean;
   /**
    * Which labs to list. The scope `asked` lists only the labs that the caller requests by name, which makes a command
    * about one lab faster.
    */
-  readonly scope?: InventoryScope;
+  readonly observedLabs?: InventoryScope;
   /** Whether labs retain their earlier views, for the flight recorder. */
-  readonly keepsPast?: boolean;
+  readonly retainsPastViews?: boolean;
 }
 
 /** Returns the workbench options of the app, including those that `npm start` passes in the environment. */
 export const getAppWorkbenchOptions = (): WorkbenchOptions => ({
-  makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
-  keepsIncidents: true,
+  prebuildsImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
+  storesIncidents: true,
 });
 
 /** The whole backend, as used by all entry points: the browser, the desktop app and the command line. */
@@ -108,15 +108,17 @@ export interface Workbench {
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The caller's recipes replace both the built-in recipes and the shipped recipe folders.
-  const recipeOverrides = options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null };
+  const recipeOverrides = options.recipes === undefined ? {} : { builtIn: options.recipes, shippedFolder: null };
   const recipes = createRecipeStore(recipeOverrides);
   const targets =
     options.targets ??
-    (options.watch === undefined ? createUserEngineTargets() : new EngineTargets({ main: options.watch }));
+    (options.engineWatch === undefined
+      ? createUserEngineTargets()
+      : new EngineTargets({ mainWatch: options.engineWatch }));
   const engine = joinEngines(targets);
   const images = new Images({
     engine: targets.main,
-    resources: join(options.resources ?? join(packageRoot, 'resources'), 'images'),
+    imagesFolder: join(options.resourcesFolder ?? join(packageRoot, 'resources'), 'images'),
     externalSources: recipes.images,
   });
   const openTrials = new OpenTrials(createTrialRecordFiles(getStateFolder(thisHost())));
@@ -129,27 +131,28 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The services below refer to each other in cycles, so some callbacks use a service that is declared later.
   const findChangeWarning = async (lab: string): Promise<Warning | null> => {
     // Warn if another process is changing the lab, or if an earlier change was interrupted.
-    if (await runs.isChangedElsewhere(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
+    if (await runs.isChangedByOtherProcess(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
     const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
     if (openChange === null) return null;
-    const isStillRunning = await runs.isChanging(lab, await engine.getForLab(lab));
-    return isStillRunning ? null : interruptedChangeWarning(lab, openChange);
+    const isStillRunning = await runs.isChangedByAnyProcess(lab, await engine.getForLab(lab));
+    return isStillRunning ? null : buildInterruptedChangeWarning(lab, openChange);
   };
   const labs = new Labs({
     engine,
     recipes,
-    scope: options.scope,
-    keepsPast: options.keepsPast,
-    openRun: async (lab) => (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
-    beingTaken: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
+    scope: options.observedLabs,
+    retainsPastViews: options.retainsPastViews,
+    findUnfinishedRunWarning: async (lab) =>
+      (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
+    findSnapshotInProgress: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
   });
   const terminals = new Terminals({
     engine,
-    onEntered: (lab, node, text) => labs.record(lab, buildCommandEvent(node, text)),
+    onCommandEntered: (lab, node, text) => labs.recordEvent(lab, buildCommandEvent(node, text)),
   });
   const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
-  const holdTerminals = (lab: string) => terminals.hold(lab);
+  const holdTerminals = (lab: string) => terminals.keepOpenDuringReplacement(lab);
   const runResults = new RunResults(results);
   const onRun = (run: LiveRun) => {
     recordRunInHistory(history, engine, run);
@@ -163,13 +166,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     closeTerminals,
     holdTerminals,
     openChanges,
-    trials: createTrialRules(openTrials, writingCoordinator),
+    trials: createTrialHooks(openTrials, writingCoordinator),
     onRun,
     onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
-    warningsOf: async (lab): Promise<readonly Warning[]> =>
-      challenges.isConcealed(lab) ? [] : labs.productWarnings(lab),
+    listWarnings: async (lab): Promise<readonly Warning[]> =>
+      challenges.isConcealed(lab) ? [] : labs.listProductWarnings(lab),
     // An engine that the caller passes in is not shared with other processes, so it needs no lock.
-    ...(options.watch === undefined ? { lockLab } : {}),
+    ...(options.engineWatch === undefined ? { lockLab } : {}),
   });
   const openLabCapture: OpenCapture = (...args) => openCapture({ engine, labs, images, recipes }, ...args);
   const captureResults = new CaptureResults(getStateFolder(thisHost()), results);
@@ -183,7 +186,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const incidents = new IncidentRecorder(labs, async (incident): Promise<void> => {
     // Do not store the incident, because Results would reveal the trouble that a challenge conceals.
     if (challenges.isConcealed(incident.lab)) return;
-    await results.lines.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
+    await results.summariesByKind.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
   });
   const keepWritingService = new KeepWritingService(runs, writingCoordinator, results);
   const health = {
@@ -191,14 +194,14 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     // again.
     check: () => (options.targets === undefined ? targets.checkAll() : targets.checkUnready()),
     watch: (onHealth: Parameters<EngineTargets['onChange']>[0]) => {
-      onHealth(targets.current());
+      onHealth(targets.getHealth());
       return targets.onChange(onHealth);
     },
   };
   targets.onChange(({ state }) => {
     if (state !== 'ready') return;
-    labs.engineReady();
-    terminals.engineReady();
+    labs.handleEngineReady();
+    terminals.handleEngineReady();
   });
   // Failures are reported in the engine's health.
   health.check().catch(() => undefined);
@@ -214,7 +217,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   };
   // A failed build does not reject this promise, because `images` stores the error for display. Only closing the
   // workbench rejects it.
-  const prebuilding = options.makesImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
+  const prebuilding = options.prebuildsImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
   // Walkthroughs and challenges call the handlers through this client. Unlike the user, they see the fault that a
   // challenge conceals.
   const client = createDirectClient(() => handlers);
@@ -224,15 +227,20 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // `guard-timed-links` makes link faults with a duration permanent if their end would lose data.
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
-      return targets.checkAll().then(() => challenges.waitUntilNoticed(lab, shutdown.signal));
+      return targets.checkAll().then(() => challenges.waitForWarning(lab, shutdown.signal));
     const connectToLab = () => targets.checkAll().then(() => runs.getLabDeps(lab));
-    return guardTimedLinks(connectToLab, lab, () => directChanges.keepLinks(lab, shutdown.signal), shutdown.signal);
+    return guardTimedLinks(
+      connectToLab,
+      lab,
+      () => directChanges.makeLinksPermanent(lab, shutdown.signal),
+      shutdown.signal,
+    );
   };
   const createJobStarter = (job: JobName) => (lab: string) => startJob(getStateFolder(thisHost()), job, lab);
   const directChanges = new DirectChanges({ engine, labs, images }, history, {
     refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
     guardLinks: (...args) => runs.guardLinks(...args),
-    guardEnd: createJobStarter('guard-timed-links'),
+    startTimedLinksJob: createJobStarter('guard-timed-links'),
   });
   const startNoticeJob = createJobStarter('notice-challenge');
   const challenges = new Challenges({
@@ -243,7 +251,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     records: challengeRecords,
     results,
     history,
-    noticeLater: startNoticeJob,
+    startNoticeJob,
   });
   const handlers = createHandlers({
     engine,
@@ -254,13 +262,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs,
     runs,
     transfers: new DataTransfers(runs, getStateFolder(thisHost())),
-    actions: directChanges,
+    directChanges,
     terminals,
     captures,
     captureResults,
-    ...(options.keepsIncidents === true && { incidents }),
+    ...(options.storesIncidents === true && { incidents }),
     keepWriting: keepWritingService,
-    trials: new Trials(runs, { open: openTrials, results }),
+    trials: new Trials(runs, { openTrials, results }),
     results,
     history,
     damagedFiles: new DamagedFiles(getStateFolder(thisHost())),

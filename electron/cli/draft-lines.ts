@@ -43,7 +43,7 @@ export const canShowDrafts = (stdout: NodeJS.WriteStream): boolean =>
 function isInBackground(): boolean {
   const stat = readProcessStat('self');
   // A foreground group of -1 means that the process has no controlling terminal.
-  return stat !== null && stat.foregroundGroup !== -1 && stat.foregroundGroup !== stat.group;
+  return stat !== null && stat.foregroundGroup !== -1 && stat.foregroundGroup !== stat.processGroup;
 }
 
 /**

@@ -6,11 +6,11 @@ import type { CliContext } from './cli.ts';
 
 interface FirstValueOptions<T> {
   /** What is being waited for, as named in the error message, e.g. `the list of labs`. */
-  readonly what: string;
+  readonly subject: string;
   /** The default is longer than the timeout of a request to an engine. */
-  readonly timeout?: number;
+  readonly timeoutMs?: number;
   /** Values for which this returns false are skipped. */
-  readonly accepts?: (value: T) => boolean;
+  readonly isWanted?: (value: T) => boolean;
 }
 
 /**
@@ -21,23 +21,23 @@ export async function awaitFirstValue<N extends TopicName>(
   { client, signal }: Pick<CliContext, 'client' | 'signal'>,
   topic: N,
   input: TopicInput<N>,
-  { what, timeout = 45_000, accepts = () => true }: FirstValueOptions<TopicValue<N>>,
+  { subject, timeoutMs = 45_000, isWanted = () => true }: FirstValueOptions<TopicValue<N>>,
 ): Promise<TopicValue<N>> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
   const firstValue = deferred<TopicValue<N>>();
   const onEnd = (error: WireError | null) =>
-    firstValue.reject(fromWireError(error ?? { code: 'internal', message: `The backend did not send ${what}.` }));
+    firstValue.reject(fromWireError(error ?? { code: 'internal', message: `The backend did not send ${subject}.` }));
   const createTimeoutError = () =>
-    new LabError('engine/unreachable', `Timed out after ${timeout / 1000} s while waiting for ${what}.`, {
+    new LabError('engine/unreachable', `Timed out after ${timeoutMs / 1000} s while waiting for ${subject}.`, {
       fix: 'Check the engine: `quorate doctor`',
     });
   const unsubscribe = client.subscribe(
     topic,
     input,
     (value) => {
-      if (accepts(value)) firstValue.resolve(value);
+      if (isWanted(value)) firstValue.resolve(value);
     },
     onEnd,
   );
-  return withTimeout(firstValue.promise, timeout, createTimeoutError, { signal }).finally(unsubscribe);
+  return withTimeout(firstValue.promise, timeoutMs, createTimeoutError, { signal }).finally(unsubscribe);
 }

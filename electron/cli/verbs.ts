@@ -25,7 +25,7 @@ export { runListCommand } from './labs/labs.ts';
 export { runHealCommand, runLinkCommand, runPartitionCommand } from './labs/link.ts';
 export { runLogsCommand } from './nodes/logs.ts';
 export { runGraphCommand, runTraceCommand } from './labs/network.ts';
-export { newRecipe } from './recipes/new.ts';
+export { runRecipeNewCommand } from './recipes/new.ts';
 export { runProveCommand } from './labs/prove.ts';
 export { addRecipe, showRecipe } from './recipes/add.ts';
 export { removeRecipe } from './recipes/remove.ts';

@@ -43,7 +43,7 @@ export interface ImageFiles {
 
 /** The node images of an engine. */
 export interface EngineImages {
-  has(tag: string): Promise<boolean>;
+  exists(tag: string): Promise<boolean>;
   /** @throws LabError 'image/unavailable' when no registry has it or none can be reached */
   pull(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
   import(source: ImageSource, signal: AbortSignal): Promise<void>;
@@ -57,7 +57,7 @@ export interface EngineImages {
    * Gives access to the contents of an image. Only container engines implement it.
    * @throws LabError 'image/unavailable'
    */
-  files?(tag: string): Promise<ImageFiles>;
+  openFiles?(tag: string): Promise<ImageFiles>;
   /** Converts an image in the container engine into the disk from which nodes with `NodeSpec.vm` boot. */
   prepareDisk?(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
 }
@@ -68,7 +68,7 @@ export interface EngineNetworks {
   create(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork>;
   remove(name: string): Promise<void>;
   /** Lists the subnets of all the engine's networks, including those that Quorate did not create. */
-  subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
+  listSubnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
   /**
    * Lists the networks of all labs in one request. Their link faults can be incomplete; `Engine.list` returns all of
    * them.
@@ -109,7 +109,7 @@ export interface EngineNodes {
    * implement it.
    * @throws LabError 'input/invalid' if it cannot run virtual machines
    */
-  checkMachines?(): Promise<void>;
+  checkVmSupport?(): Promise<void>;
 }
 
 /** Volumes are created with their nodes (`NodeSpec.volumes`), and can outlive them. */
@@ -135,7 +135,7 @@ export interface EngineSnapshots {
    */
   list(
     lab?: string,
-    options?: { readonly measure?: boolean; readonly onlyRecords?: boolean },
+    options?: { readonly measuresVolumes?: boolean; readonly skipsSavedNodes?: boolean },
   ): Promise<readonly FoundSnapshot[]>;
   /** Removes a snapshot. Nodes that were restored from it keep their disks. */
   remove(snapshot: SnapshotId): Promise<void>;
@@ -188,7 +188,7 @@ export interface Engine extends LabListing, NodeAccess {
 /** Container engines other than the default one. */
 export interface AlternativeEngines {
   /** The engines that respond, in order of preference. */
-  readonly others: readonly Engine[];
+  readonly respondingEngines: readonly Engine[];
   /** If Docker is installed but unusable, the command that repairs it, in backticks. */
   readonly dockerFix: string | null;
 }
@@ -198,7 +198,7 @@ export interface AlternativeEngines {
  * `getByTarget` or `getForLab`.
  */
 export interface Engines extends LabListing, NodeAccess {
-  readonly networks: Pick<EngineNetworks, 'subnets' | 'list'>;
+  readonly networks: Pick<EngineNetworks, 'listSubnets' | 'list'>;
   readonly snapshots: Pick<EngineSnapshots, 'list'>;
   /**
    * Returns the engine of a target (`EngineTarget.name`), and connects to it if necessary. Without a target, returns
@@ -210,7 +210,7 @@ export interface Engines extends LabListing, NodeAccess {
    * Finds other engines that could run a lab which the default engine cannot. Finds none if the user chose the default
    * engine explicitly.
    */
-  alternatives(): Promise<AlternativeEngines>;
+  findAlternatives(): Promise<AlternativeEngines>;
   /** Returns the engine that has this lab or its snapshots, or the default engine if there is no such lab. */
   getForLab(lab: string): Promise<Engine>;
 }

@@ -26,7 +26,7 @@ export interface FoundNode {
   /** The member of an Incus or LXD cluster that hosts the node, e.g. `m2`. Absent if the engine is a single machine. */
   readonly host?: string;
   /** The networks that the node is attached to and its address in each, even while it is stopped. */
-  readonly attached: readonly { readonly network: string; readonly address: string }[];
+  readonly attachedNetworks: readonly { readonly network: string; readonly address: string }[];
   /** The MAC address of the node's interface in each network. Only set for running containers. */
   readonly macs?: Readonly<Record<string, string>>;
 }
@@ -57,7 +57,7 @@ export interface FoundResources {
   readonly nodes: readonly FoundNode[];
   readonly networks: readonly FoundNetwork[];
   /** One message for each engine that could not be queried, so that it is not mistaken for an empty one. */
-  readonly missing: readonly string[];
+  readonly listingErrors: readonly string[];
 }
 
 /** A change to a node or network, as reported by its engine. */
@@ -107,7 +107,11 @@ export interface FoundSnapshot extends SnapshotId {
   /**
    * The saved nodes, with the disk space that each uses. Volumes that were not measured are not included in `bytes`.
    */
-  readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];
+  readonly savedNodes: readonly {
+    readonly node: string;
+    readonly bytes: number;
+    readonly hasUnmeasuredVolumes?: true;
+  }[];
   /** The operation that has started and not finished. */
-  readonly underWay: SnapshotOperation | null;
+  readonly operationInProgress: SnapshotOperation | null;
 }

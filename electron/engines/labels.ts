@@ -14,7 +14,7 @@ export const labelKeys = {
    */
   role: 'io.quorate.role',
   /** The LabRequest as JSON. */
-  spec: 'io.quorate.spec',
+  request: 'io.quorate.spec',
   /**
    * On a network, if the recipe comes from a recipe folder: JSON with the text of recipe.yaml and the digests of the
    * folder's other files. The recipe's hash can be computed from these.
@@ -27,35 +27,35 @@ export const labelKeys = {
   /** Names of the volumes of a node as JSON, e.g. `["a-node-1-data"]`. */
   volumes: 'io.quorate.volumes',
   /** `yes` on a node that joined after the deploy. */
-  added: 'io.quorate.added',
+  isAddedLater: 'io.quorate.added',
   /** `yes` on a node whose container was recreated with the data of the previous one. */
-  again: 'io.quorate.again',
+  recreated: 'io.quorate.again',
   /**
    * On every part of a snapshot: the snapshot's name, and its lab. These parts have no `lab` label, since they outlive
    * the lab.
    */
   snapshot: 'io.quorate.snapshot',
-  snapshotOf: 'io.quorate.snapshot-of',
+  snapshotLab: 'io.quorate.snapshot-of',
   /** On the one volume that represents a snapshot: the snapshot's metadata. */
-  record: 'io.quorate.record',
+  snapshotRecord: 'io.quorate.record',
   /** On a saved volume: the name of the original. */
-  copyOf: 'io.quorate.copy-of',
+  originalVolume: 'io.quorate.copy-of',
   /** On the volume that marks a lab as being saved or restored: `take` or `restore`. */
-  underWay: 'io.quorate.under-way',
+  snapshotOperation: 'io.quorate.under-way',
   /** On a saved node, and on nodes restored from it: the original node image, e.g. `quorate/lxd:3f2a9c81`. */
-  image: 'io.quorate.image',
+  originalImage: 'io.quorate.image',
   /** `yes` on a restored node that was not running when its snapshot was taken, and so is not started. */
-  idle: 'io.quorate.idle',
+  staysStopped: 'io.quorate.idle',
   /** On the temporary container through which an image's files are exported: the tag of that image. */
-  exported: 'io.quorate.exported',
+  exportedImage: 'io.quorate.exported',
   /**
    * On a sidecar: its purpose, e.g. `links`, and its lab. A sidecar has the `node` label but no `lab` label, so that no
    * version of Quorate mistakes it for a node.
    */
   sidecar: 'io.quorate.sidecar',
-  sidecarOf: 'io.quorate.sidecar-of',
+  sidecarLab: 'io.quorate.sidecar-of',
   /** On a sidecar: the faults that it applies, as JSON of `LabLink[]`. */
-  links: 'io.quorate.links',
+  linkFaults: 'io.quorate.links',
   /** Version of this set of labels. */
   version: 'io.quorate.version',
 } as const;
@@ -76,7 +76,7 @@ export function buildLabLabels(request: LabRequest, part: { node?: string; role:
     [labelKeys.lab]: request.name,
     [labelKeys.recipe]: request.recipe,
     [labelKeys.role]: part.role,
-    [labelKeys.spec]: JSON.stringify(request),
+    [labelKeys.request]: JSON.stringify(request),
     [labelKeys.version]: labelVersion,
     'com.docker.compose.project': request.name,
     ...(part.node === undefined ? {} : { [labelKeys.node]: part.node, 'com.docker.compose.service': part.node }),

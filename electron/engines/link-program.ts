@@ -13,7 +13,7 @@ import type { SidecarSpec } from './specs.ts';
  * The `SidecarSpec.purpose` of the sidecars that inject link faults (loss, delay, rate limits) between nodes. They run
  * `resources/images/net/root/usr/local/bin/quorate-links`, whose command line and handshake this module implements.
  */
-export const linksPurpose = 'links';
+export const linkSidecarPurpose = 'links';
 
 /** How long `quorate-links` has to report that its faults are in effect. */
 const readyTimeoutMs = 30_000;
@@ -26,7 +26,7 @@ const isAppliedAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';
 
 /** Returns the name of the node whose sidecar applies a fault. */
-export const getFaultHolder = (fault: LabLink): string => (isAppliedAtSender(fault) ? fault.from : fault.to);
+export const getNodeApplyingFault = (fault: LabLink): string => (isAppliedAtSender(fault) ? fault.from : fault.to);
 
 const storedLinksSchema = v.pipe(
   v.string(),
@@ -98,7 +98,7 @@ export function waitForLinkProgram(program: AttachedProcess, node: string, fault
       resolve();
     };
     program.onData(onOutput);
-    program.onError(onOutput);
+    program.onStderr(onOutput);
     program.onEnd(() => reject(createError(`The faults of ${node} could not be applied.`, { fix })));
   });
   return withTimeout(ready, readyTimeoutMs, () =>

@@ -12,7 +12,7 @@ export interface LinkChangeOptions {
   /** Cancels a change that has not started yet. A change that has started runs to completion. */
   readonly signal: AbortSignal;
   /** Returns the tag of the sidecar image, and builds the image if necessary. It is only needed for new faults. */
-  readonly image?: () => Promise<string>;
+  readonly ensureImage?: () => Promise<string>;
   /** Called as each engine call starts, with the equivalent shell command and a promise of the call's completion. */
   readonly onCommand?: (line: string, done: Promise<unknown>) => void;
 }
@@ -41,11 +41,11 @@ export interface EngineLinks {
    * Tests the kernel features that sidecars need. The image has to exist. Absent if the engine cannot test them without
    * a node.
    */
-  check?(sidecarImageTag: string): Promise<readonly KernelCheck[]>;
+  checkKernelFeatures?(sidecarImageTag: string): Promise<readonly KernelCheck[]>;
 }
 
 /** Returns the link faults that are recorded in a lab's networks. */
-export const listFoundLinks = ({ networks }: Pick<FoundResources, 'networks'>): readonly LabLink[] =>
+export const listLinkFaultsOfResources = ({ networks }: Pick<FoundResources, 'networks'>): readonly LabLink[] =>
   listLabLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[labelKeys.role] ?? '' })) });
 
 /** How long to wait for another change to the same lab's links. */

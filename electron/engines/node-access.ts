@@ -1,4 +1,4 @@
-import type { FileEnd } from '../lib/file-end.ts';
+import type { FileTail } from '../lib/file-end.ts';
 
 /** The exit code of a program that got SIGKILL. */
 export const sigkillExitCode = 137;
@@ -16,7 +16,7 @@ export interface ExecResult {
 
 export interface ExecOptions {
   /** Milliseconds; the command is killed in the node at this deadline. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
   readonly signal?: AbortSignal;
   readonly stdin?: string;
   /** Variables to set in addition to those of the node. */
@@ -27,7 +27,7 @@ export interface ExecOptions {
    */
   readonly isPoll?: boolean;
   /** Applies to stdout and stderr separately. The default is 16 × 1024 × 1024. */
-  readonly outputLimit?: number;
+  readonly maxOutputCharacters?: number;
   /** Called with each chunk of stdout and stderr as it arrives. */
   readonly onOutput?: (text: string) => void;
 }
@@ -41,7 +41,7 @@ export interface AttachedProcess {
   /** Stdout, or with a tty everything the terminal prints. */
   onData(listener: (bytes: Uint8Array) => void): void;
   /** Never called with a tty. */
-  onError(listener: (bytes: Uint8Array) => void): void;
+  onStderr(listener: (bytes: Uint8Array) => void): void;
   /** Called once. `exitCode` is null when the node died or the connection broke. */
   onEnd(listener: (exitCode: number | null) => void): void;
   /** Stops reading, which blocks the command once the buffers are full. */
@@ -100,7 +100,7 @@ export interface NodeAccess {
   /** Contents of one file; null if there is no such file. @throws LabError 'source/unreadable' above 64 MiB */
   copyFrom(id: string, path: string): Promise<Uint8Array | null>;
   /** The last `maxBytes` bytes of a file of any size; null if there is no such file. */
-  copyEndFrom(id: string, path: string, maxBytes: number): Promise<FileEnd | null>;
+  copyTailFrom(id: string, path: string, maxBytes: number): Promise<FileTail | null>;
   /**
    * Reads the regular files directly in a folder, keyed by name. Returns null if the path does not exist. Like
    * `copyFrom`, it works even while the node is stopped.

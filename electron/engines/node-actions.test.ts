@@ -18,7 +18,7 @@ const both = [
   { network: 'a-underlay', address: '10.0.1.11' },
 ];
 
-function node(name: string, state: NodeState, attached: FoundNode['attached'] = both): FoundNode {
+function node(name: string, state: NodeState, attached: FoundNode['attachedNetworks'] = both): FoundNode {
   return {
     id: `id-${name}`,
     name: `a-${name}`,
@@ -29,7 +29,7 @@ function node(name: string, state: NodeState, attached: FoundNode['attached'] = 
     exitCode: null,
     createdAt: 0,
     memoryMiB: 128,
-    attached,
+    attachedNetworks: attached,
     labels: {
       [labelKeys.recipe]: 'microovn',
       [labelKeys.addresses]: JSON.stringify(Object.fromEntries(both.map(({ network, address }) => [network, address]))),
@@ -58,7 +58,7 @@ function deps(...nodes: FoundNode[]): NodeActionDependencies {
       },
       snapshots: { list: () => Promise.resolve(snapshots) },
     },
-    labs: { find: () => Promise.resolve({ nodes, networks: [], missing: [] }) },
+    labs: { requireResources: () => Promise.resolve({ nodes, networks: [], listingErrors: [] }) },
   };
 }
 
@@ -100,8 +100,8 @@ it.each<[NodeAction, NodeState, string, string]>([
 
 it('does not resume a node while a snapshot is being taken', async () => {
   const paused = deps(node('n', 'paused'));
-  const snapshot = { lab: 'a', name: 'before-upgrade', record: '{}', saved: [] };
-  snapshots = [{ ...snapshot, underWay: 'take' }];
+  const snapshot = { lab: 'a', name: 'before-upgrade', record: '{}', savedNodes: [] };
+  snapshots = [{ ...snapshot, operationInProgress: 'take' }];
   const refusal = {
     code: 'lab/busy',
     message: 'n is paused because the snapshot before-upgrade is being taken.',
@@ -110,7 +110,7 @@ it('does not resume a node while a snapshot is being taken', async () => {
   await expect(actOnNode(paused, 'a', 'n', 'resume')).rejects.toMatchObject(refusal);
   await expect(actOnLab(paused, 'a', 'start')).rejects.toMatchObject(refusal);
   expect(calls).toEqual([]);
-  snapshots = [{ ...snapshot, underWay: null }];
+  snapshots = [{ ...snapshot, operationInProgress: null }];
   await actOnNode(paused, 'a', 'n', 'resume');
   expect(calls).toEqual(['unpause id-n']);
 });

@@ -1,7 +1,7 @@
 import { assertNever, LabError } from '../../shared/errors.ts';
 import { quoteRemedy } from '../../shared/verdict/remedy.ts';
 import type { NodeAction } from '../../shared/model/node-action.ts';
-import { unknownNode } from '../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../lib/unknown-errors.ts';
 import { stopGraceSeconds, type EngineNodes, type EngineSnapshots } from './engine.ts';
 import type { FoundResources, FoundNode } from './found-resources.ts';
 import { labelKeys } from './labels.ts';
@@ -11,7 +11,7 @@ export interface NodeActionDependencies {
     readonly nodes: Omit<EngineNodes, 'create' | 'remove'>;
     readonly snapshots: Pick<EngineSnapshots, 'list'>;
   };
-  readonly labs: { find(lab: string): Promise<FoundResources> };
+  readonly labs: { requireResources(lab: string): Promise<FoundResources> };
 }
 
 /**
@@ -26,10 +26,10 @@ export async function actOnNode(
   nodeName: string,
   action: NodeAction,
 ): Promise<void> {
-  const { nodes } = await deps.labs.find(lab);
+  const { nodes } = await deps.labs.requireResources(lab);
   const node = nodes.find((candidate) => candidate.node === nodeName);
-  if (!node) throw unknownNode(lab, nodeName, nodes);
-  await actOnFound(deps, node, action);
+  if (!node) throw createNoSuchNodeError(lab, nodeName, nodes);
+  await actOnFoundNode(deps, node, action);
 }
 
 /**
@@ -41,15 +41,15 @@ export async function actOnLab(
   lab: string,
   action: 'stop' | 'start' | 'restart',
 ): Promise<void> {
-  const { nodes } = await deps.labs.find(lab);
+  const { nodes } = await deps.labs.requireResources(lab);
   const results = await Promise.allSettled(
-    nodes.map((node) => actOnFound(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),
+    nodes.map((node) => actOnFoundNode(deps, node, action === 'start' && node.state === 'paused' ? 'resume' : action)),
   );
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
 /** Like {@link actOnNode}, for a node that the caller has just looked up. */
-export async function actOnFound(deps: NodeActionDependencies, node: FoundNode, action: NodeAction): Promise<void> {
+export async function actOnFoundNode(deps: NodeActionDependencies, node: FoundNode, action: NodeAction): Promise<void> {
   const { engine } = deps;
   const isUp = node.state === 'running' || node.state === 'paused';
   switch (action) {
@@ -77,7 +77,7 @@ export async function actOnFound(deps: NodeActionDependencies, node: FoundNode, 
       if (node.state === 'paused') await resume(engine, node);
       return;
     case 'cut':
-      for (const { network } of node.attached) await engine.nodes.disconnect(node.id, network);
+      for (const { network } of node.attachedNetworks) await engine.nodes.disconnect(node.id, network);
       return;
     case 'reconnect':
       await reconnect(deps, node);
@@ -93,7 +93,7 @@ export async function actOnFound(deps: NodeActionDependencies, node: FoundNode, 
  */
 async function resume(engine: NodeActionDependencies['engine'], { id, lab, node }: FoundNode): Promise<void> {
   const snapshotInProgress = (await engine.snapshots.list(lab)).find(
-    ({ underWay: operationInProgress }) => operationInProgress === 'take',
+    ({ operationInProgress }) => operationInProgress === 'take',
   );
   if (snapshotInProgress === undefined) return engine.nodes.unpause(id);
   throw new LabError('lab/busy', `${node} is paused because the snapshot ${snapshotInProgress.name} is being taken.`, {
@@ -104,7 +104,7 @@ async function resume(engine: NodeActionDependencies['engine'], { id, lab, node 
 /** Reconnects a node to the networks from which it was disconnected, with the original addresses from its label. */
 async function reconnect(deps: NodeActionDependencies, node: FoundNode): Promise<void> {
   const disconnectedNetworks = Object.entries(parseAddresses(node)).filter(
-    ([network]) => !node.attached.some((attached) => attached.network === network),
+    ([network]) => !node.attachedNetworks.some((attached) => attached.network === network),
   );
   for (const [network, address] of disconnectedNetworks) await deps.engine.nodes.connect(node.id, network, address);
 }

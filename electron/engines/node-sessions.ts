@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 import type { FoundNode } from './found-resources.ts';
 
 /** Environment variable that identifies the processes of a command in the node. */
-export const execMarkerVariable = 'QUORATE_EXEC';
+export const execMarkVariable = 'QUORATE_EXEC';
 
 /**
  * A shell script that terminates the process session of a command in a node. The engine API cannot kill an exec
@@ -25,7 +25,7 @@ mark=$1 signal=$2
 stat_of() { read -r stat 2>/dev/null <"/proc/$1/stat" || return 1; stat=\${stat##*) }; }
 started_by_us() { [ "$1" = 0 ] || { read -r name 2>/dev/null <"/proc/$1/comm" && [ "$name" = quorate-agent ]; }; }
 sessions=
-for file in $(grep -lsxzF "${execMarkerVariable}=$mark" /proc/[0-9]*/environ); do
+for file in $(grep -lsxzF "${execMarkVariable}=$mark" /proc/[0-9]*/environ); do
   pid=\${file#/proc/}; pid=\${pid%/environ}
   stat_of "$pid" || continue
   set -- $stat
@@ -53,11 +53,11 @@ exit 1
 /** A command that was started in a node. */
 export interface NodeProcess {
   /** The value of the `QUORATE_EXEC` variable, which identifies the command's processes. */
-  readonly mark: string;
+  readonly execTag: string;
   /** The command's output and input. Without a tty, the output is multiplexed as described in `commands/demux.ts`. */
   readonly stream: Duplex;
   /** Queries the exit status. `code` is null while the command runs, or if the status is unknown. */
-  exitCode(): Promise<{
+  readExitStatus(): Promise<{
     readonly running: boolean;
     readonly code: number | null;
     readonly outOfMemory?: true | undefined;
@@ -92,10 +92,10 @@ export async function killSession(
   nodeId: string,
   mark: string,
   signal: 'TERM' | 'HUP',
-  stopCondition: { readonly ended: () => boolean; readonly until: number },
+  stopCondition: { readonly hasEnded: () => boolean; readonly deadlineAt: number },
 ): Promise<void> {
   // Repeated, since the processes of a command that is just starting cannot be found yet.
-  while (!stopCondition.ended() && Date.now() < stopCondition.until) {
+  while (!stopCondition.hasEnded() && Date.now() < stopCondition.deadlineAt) {
     const command = ['sh', '-c', killSessionScript, 'sh', mark, signal];
     const killer = await sessions.start(nodeId, command, { tty: false, stdin: false });
     // Discard the output, so that the stream can close.

@@ -57,7 +57,7 @@ export type EngineAbility =
  */
 export interface UnsupportedFeature extends EngineNote {
   /** The abilities that are affected. Empty if nothing is certain to fail. */
-  readonly abilities: readonly EngineAbility[];
+  readonly missingAbilities: readonly EngineAbility[];
 }
 
 /** The description from which an engine creates a network. */

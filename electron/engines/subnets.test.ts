@@ -75,15 +75,15 @@ it('finds the subnets of a lab from the labels of its networks', () => {
     labels: { 'io.quorate.role': role },
   });
   const networks = [network('underlay', '172.28.9.0/24'), network('mgmt', '172.28.8.0/24')];
-  expect(deriveLabSubnets({ nodes: [], networks, missing: [] }, pair)).toEqual({
+  expect(deriveLabSubnets({ nodes: [], networks, listingErrors: [] }, pair)).toEqual({
     mgmt: '172.28.8',
     underlay: '172.28.9',
   });
   for (const networksLeft of [networks.slice(0, 1), networks.slice(1)]) {
-    expect(deriveLabSubnets({ nodes: [], networks: networksLeft, missing: [] }, pair)).toEqual({
+    expect(deriveLabSubnets({ nodes: [], networks: networksLeft, listingErrors: [] }, pair)).toEqual({
       mgmt: '172.28.8',
       underlay: '172.28.9',
     });
   }
-  expect(deriveLabSubnets({ nodes: [], networks: [], missing: [] }, pair)).toBeNull();
+  expect(deriveLabSubnets({ nodes: [], networks: [], listingErrors: [] }, pair)).toBeNull();
 });

@@ -1,4 +1,4 @@
-import type { NodeCommandTemplates } from '../../shared/node-lines.ts';
+import type { NodeCommandTemplates } from '../../shared/node-command-templates.ts';
 import type { FoundNode, SnapshotId } from './found-resources.ts';
 import type { UnsupportedFeature, NetworkSpec, NodeSpec } from './specs.ts';
 
@@ -8,7 +8,7 @@ import type { UnsupportedFeature, NetworkSpec, NodeSpec } from './specs.ts';
  */
 export interface EngineCommandLines {
   /** The commands that start, stop, cut etc. a node, with placeholders such as `{node}`. */
-  readonly actions: NodeCommandTemplates;
+  readonly nodeActionTemplates: NodeCommandTemplates;
   /** Returns a command that fails if the image is missing. */
   findImage(tag: string, isVm: true | undefined): string;
   createNetwork(network: NetworkSpec): string;
@@ -22,7 +22,7 @@ export interface EngineCommandLines {
   copyVolume(from: string, to: string, image: string): string;
   saveDisk(node: Pick<FoundNode, 'name' | 'node'>, snapshot: SnapshotId): string;
   /** Returns a command that creates or removes the object that holds a snapshot's record. */
-  record(change: 'create' | 'remove', name: string): string;
+  changeSnapshotRecord(change: 'create' | 'remove', name: string): string;
 }
 
 /** The additional shell commands that an exported script needs to deploy a lab without Quorate. */
@@ -30,7 +30,7 @@ export interface ScriptCommandLines extends EngineCommandLines {
   readonly loadImage: string;
   startAll(nodes: readonly string[]): string;
   /** Returns the prefix that runs a command in a node. */
-  exec(node: string, hasInput: boolean): string;
+  execPrefix(node: string, hasInput: boolean): string;
   removeLab(lab: string, hasVolumes: boolean): readonly string[];
 }
 
@@ -39,15 +39,15 @@ export interface EngineTraits {
   readonly kind: 'docker' | 'podman' | 'vm' | 'incus' | 'fake';
   /** The engine's CLI as a user would type it, with options, e.g. `docker` or `docker --context far`. */
   readonly cli: string;
-  readonly lines: EngineCommandLines;
+  readonly commandLines: EngineCommandLines;
   /** The commands for exported scripts. They are another engine's if this engine's CLI cannot deploy a lab. */
-  readonly script: ScriptCommandLines;
+  readonly scriptCommandLines: ScriptCommandLines;
   /** How much slower the engine can be than local containers. Timeouts are multiplied by this. Default 1. */
   readonly timeoutFactor?: number;
   /** Whether `Engine.sidecars` is supported. */
   readonly hasSidecars?: true;
   /** A short notice shown while nodes start, e.g. `emulated: slow`. */
-  readonly note?: string;
+  readonly nodeStartNotice?: string;
   /**
    * The features that the engine does not support in its present configuration. Calls that need one are refused, except
    * that unsupported resource limits are omitted.

@@ -13,7 +13,9 @@ export const findUnsupportedFeature = (
   { traits }: EngineWithTraits,
   required: readonly EngineAbility[],
 ): UnsupportedFeature | undefined =>
-  traits.unsupportedFeatures?.find(({ abilities }) => abilities.some((ability) => required.includes(ability)));
+  traits.unsupportedFeatures?.find(({ missingAbilities }) =>
+    missingAbilities.some((ability) => required.includes(ability)),
+  );
 
 /**
  * Asserts that an engine supports all the required abilities.

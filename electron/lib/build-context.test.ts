@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readFirstTarFile } from './tar.ts';
+import { readFirstTarFileTail } from './tar.ts';
 import { hashBuildContext, packBuildContext, readBuildContext } from './build-context.ts';
 
 describe('a build context', () => {
@@ -50,7 +50,7 @@ describe('a build context', () => {
     await write('Dockerfile', text);
     const context = await readBuildContext(folder, 'x');
     expect(context.parent).toBe(parent);
-    const dockerfile = (await readFirstTarFile(await packBuildContext(context, 'quorate/p:1'), 10_000))?.bytes;
+    const dockerfile = (await readFirstTarFileTail(await packBuildContext(context, 'quorate/p:1'), 10_000))?.bytes;
     expect(Buffer.from(dockerfile ?? []).toString()).toBe(packed);
   });
 

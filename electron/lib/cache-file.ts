@@ -34,7 +34,7 @@ export function getCacheFilePath(name: string): string | null {
  * Reads a cache file. Returns null unless it is intact, belongs to this user, and was made from the source with this
  * checksum.
  */
-export function readCached(file: string, sourceChecksum: number): Buffer | null {
+export function readCacheFile(file: string, sourceChecksum: number): Buffer | null {
   return tryOrNull(() => {
     if (!isOwnedByUser(file)) return null;
     const bytes = readFileSync(file);
@@ -44,7 +44,7 @@ export function readCached(file: string, sourceChecksum: number): Buffer | null 
 }
 
 /** Writes a cache file. Never throws. */
-export function writeCached(file: string, sourceChecksum: number, content: Buffer): void {
+export function writeCacheFile(file: string, sourceChecksum: number, content: Buffer): void {
   const bytes = Buffer.concat([Buffer.alloc(checksumBytes), content]);
   bytes.writeUInt32BE(zlib.crc32(content, sourceChecksum));
   tryOrNull(() => {

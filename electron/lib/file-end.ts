@@ -1,9 +1,9 @@
 import { LabError } from '../../shared/errors.ts';
 
 /** The last bytes of a file. */
-export interface FileEnd {
+export interface FileTail {
   /** The size of the whole file, in bytes. */
-  readonly size: number;
+  readonly fileSize: number;
   readonly bytes: Uint8Array;
 }
 
@@ -11,7 +11,7 @@ export interface FileEnd {
 export const maxWholeFileBytes = 64 * 2 ** 20;
 
 /** Reads a stream to its end, and returns its last `maxBytes`. It never holds much more than that in memory. */
-export async function readStreamTail(stream: AsyncIterable<Uint8Array>, maxBytes: number): Promise<FileEnd> {
+export async function readStreamTail(stream: AsyncIterable<Uint8Array>, maxBytes: number): Promise<FileTail> {
   const chunks: Uint8Array[] = [];
   let [size, retainedBytes] = [0, 0];
   for await (const chunk of stream) {
@@ -21,7 +21,7 @@ export async function readStreamTail(stream: AsyncIterable<Uint8Array>, maxBytes
     while (chunks[0] !== undefined && retainedBytes - chunks[0].length >= maxBytes)
       retainedBytes -= chunks.shift()?.length ?? 0;
   }
-  return { size, bytes: Buffer.concat(chunks).subarray(Math.max(0, retainedBytes - maxBytes)) };
+  return { fileSize: size, bytes: Buffer.concat(chunks).subarray(Math.max(0, retainedBytes - maxBytes)) };
 }
 
 /**
@@ -29,9 +29,9 @@ export async function readStreamTail(stream: AsyncIterable<Uint8Array>, maxBytes
  * exist.
  * @throws LabError 'source/unreadable' if it was larger, so that its beginning is missing
  */
-export function requireWholeFile(tail: FileEnd | null, path: string): Uint8Array | null {
+export function requireWholeFile(tail: FileTail | null, path: string): Uint8Array | null {
   if (tail === null) return null;
-  const isWhole = tail.size === tail.bytes.length;
+  const isWhole = tail.fileSize === tail.bytes.length;
   if (isWhole) return tail.bytes;
   throw createFileTooLargeError(path);
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isInSubnet, parseEndpoint, iterateHostAddresses, isIpAddress, getSubnet } from './ip.ts';
+import { subnetContains, parseEndpoint, iterateHostAddresses, isIpAddress, getSubnet } from './ip.ts';
 
 it('reads addresses as OVN does', () => {
   const texts = ['10.0.0.1', 'fd00::1', '10.1', '0x0a000001', '1234', '02:00:00:00:00:01', 'fe80::1%eth0', 'router'];
@@ -11,9 +11,9 @@ it('reads addresses as OVN does', () => {
     null,
   ]);
   expect([
-    isInSubnet('fd00:0::1', 'fd00::1'),
-    isInSubnet('0.0.0.0/0', 'fd00::1'),
-    isInSubnet('10.0.0.0/8', 'web'),
+    subnetContains('fd00:0::1', 'fd00::1'),
+    subnetContains('0.0.0.0/0', 'fd00::1'),
+    subnetContains('10.0.0.0/8', 'web'),
   ]).toEqual([true, false, false]);
   expect([...iterateHostAddresses('192.0.2.4/30')]).toEqual(['192.0.2.5', '192.0.2.6']);
 });

@@ -27,7 +27,7 @@ export function getSubnet(cidr: string): string | null {
  * Whether `address` is in the subnet `cidr`. A `cidr` without a prefix length is a single address. False if either is
  * not valid.
  */
-export function isInSubnet(cidr: string, address: string): boolean {
+export function subnetContains(cidr: string, address: string): boolean {
   const withPrefix = cidr.includes('/') ? cidr : `${cidr}/${isIpv6(cidr) ? 128 : 32}`;
   if (!isIpAddress(address) || getSubnet(withPrefix) === null || isIpv6(withPrefix) !== isIpv6(address)) return false;
   return ipaddr.parse(address).match(ipaddr.parseCIDR(withPrefix));
@@ -38,7 +38,7 @@ export const isMulticast = (address: string): boolean => ipaddr.parse(address).r
 
 /** Whether an address is the broadcast address of an IPv4 subnet. With /31 and /32 there is none. */
 export function isBroadcastAddress(subnet: string, address: string): boolean {
-  if (isIpv6(subnet) || !isInSubnet(subnet, address)) return false;
+  if (isIpv6(subnet) || !subnetContains(subnet, address)) return false;
   const isNetworkOrBroadcast = !isHostAddress(`${address}/${subnet.split('/')[1]}`);
   const isNetworkAddress = subnet.startsWith(`${address}/`);
   return isNetworkOrBroadcast && !isNetworkAddress;

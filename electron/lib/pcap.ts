@@ -2,14 +2,14 @@ import { LabError } from '../../shared/errors.ts';
 
 /** A captured Ethernet frame. */
 export interface CapturedFrame {
-  readonly micros: number;
+  readonly epochMicros: number;
   /** `bytes` is shorter than this if the frame was truncated. */
-  readonly length: number;
+  readonly wireLength: number;
   readonly bytes: Buffer;
 }
 
 /** Sizes in bytes. Each frame is stored as a record: a header, then the frame. See pcap-savefile(5). */
-export const pcapSizes = { header: 24, record: 16 } as const;
+export const pcapSizes = { fileHeader: 24, recordHeader: 16 } as const;
 const magicNumbers = { micros: 0xa1b2c3d4, nanos: 0xa1b23c4d } as const;
 const linkTypeEthernet = 1;
 /** The most that tcpdump captures of one frame. */
@@ -17,7 +17,7 @@ const snapLengthBytes = 262_144;
 
 /** Builds the header of a pcap file with Ethernet frames. */
 export function buildPcapHeader(): Buffer {
-  const header = Buffer.alloc(pcapSizes.header);
+  const header = Buffer.alloc(pcapSizes.fileHeader);
   header.writeUInt32LE(magicNumbers.micros, 0);
   // The format's version, 2.4.
   header.writeUInt16LE(2, 4);
@@ -30,12 +30,12 @@ export function buildPcapHeader(): Buffer {
 /** Encodes frames as the pcap records that follow {@link buildPcapHeader}. */
 export function buildPcapRecords(frames: readonly CapturedFrame[]): Buffer {
   return Buffer.concat(
-    frames.flatMap(({ micros, length, bytes }) => {
-      const recordHeader = Buffer.allocUnsafe(pcapSizes.record);
-      recordHeader.writeUInt32LE(Math.floor(micros / 1e6), 0);
-      recordHeader.writeUInt32LE(micros % 1e6, 4);
+    frames.flatMap(({ epochMicros, wireLength, bytes }) => {
+      const recordHeader = Buffer.allocUnsafe(pcapSizes.recordHeader);
+      recordHeader.writeUInt32LE(Math.floor(epochMicros / 1e6), 0);
+      recordHeader.writeUInt32LE(epochMicros % 1e6, 4);
       recordHeader.writeUInt32LE(bytes.length, 8);
-      recordHeader.writeUInt32LE(length, 12);
+      recordHeader.writeUInt32LE(wireLength, 12);
       return [recordHeader, bytes];
     }),
   );
@@ -56,12 +56,12 @@ export class PcapReader {
   push(chunk: Uint8Array): readonly CapturedFrame[] {
     const buffer = Buffer.concat([this.#unparsed, chunk]);
     let offset = 0;
-    if (this.#format === null && buffer.length >= pcapSizes.header) {
+    if (this.#format === null && buffer.length >= pcapSizes.fileHeader) {
       this.#format = parseFileHeader(buffer);
-      offset = pcapSizes.header;
+      offset = pcapSizes.fileHeader;
     }
     const frames: CapturedFrame[] = [];
-    while (this.#format !== null && buffer.length >= offset + pcapSizes.record) {
+    while (this.#format !== null && buffer.length >= offset + pcapSizes.recordHeader) {
       const { isBigEndian, unitsPerMicro } = this.#format;
       const readRecordField = (index: number) => readUint32(buffer, offset + 4 * index, isBigEndian);
       const seconds = readRecordField(0);
@@ -70,11 +70,11 @@ export class PcapReader {
       const wireLength = readRecordField(3);
       if (capturedLength > snapLengthBytes || fractionMicros >= 1e6)
         throw createUnreadableError('a packet has an impossible length or time');
-      const end = offset + pcapSizes.record + capturedLength;
+      const end = offset + pcapSizes.recordHeader + capturedLength;
       if (buffer.length < end) break;
       frames.push({
-        micros: seconds * 1e6 + fractionMicros,
-        length: wireLength,
+        epochMicros: seconds * 1e6 + fractionMicros,
+        wireLength,
         bytes: buffer.subarray(end - capturedLength, end),
       });
       offset = end;

@@ -6,12 +6,12 @@ export interface ProcessStat {
   readonly name: string;
   /** The state, e.g. `T` if the process is stopped, and `Z` if it has exited but its parent has not reaped it. */
   readonly state: string;
-  readonly group: number;
+  readonly processGroup: number;
   /** The foreground process group of its terminal; -1 without a terminal. */
   readonly foregroundGroup: number;
   /** The processor time used, in ticks of a hundredth of a second. */
-  readonly ticks: number;
-  readonly pages: number;
+  readonly cpuTicks: number;
+  readonly residentPages: number;
 }
 
 /** Parses the content of `/proc/PID/stat`. Returns null for any other text. */
@@ -22,7 +22,14 @@ export function parseProcessStat(text: string): ProcessStat | null {
   const numbers = rest.split(' ');
   // The manual counts the fields from 1, and `numbers` begins with the fourth.
   const field = (position: number): number => Number(numbers[position - 4]);
-  return { name, state, group: field(5), foregroundGroup: field(8), ticks: field(14) + field(15), pages: field(24) };
+  return {
+    name,
+    state,
+    processGroup: field(5),
+    foregroundGroup: field(8),
+    cpuTicks: field(14) + field(15),
+    residentPages: field(24),
+  };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import { readFirstTarFile, packTar } from './tar.ts';
+import { readFirstTarFileTail, packTar } from './tar.ts';
 
 const text = (value: string) => Buffer.from(value);
 const deep = `${'folder/'.repeat(20)}${'f'.repeat(90)}`;
@@ -21,17 +21,17 @@ it('packs names, modes, owner and contents so that tar can read them', async () 
 
 it('finds the first file in its own archives and in those of tar, after folders', async () => {
   const own = await packTar([{ path: 'a', content: text('hello'), mode: 0o600 }]);
-  expect(await readFirstTarFile(own, 2)).toEqual({ size: 5, bytes: text('lo') });
+  expect(await readFirstTarFileTail(own, 2)).toEqual({ fileSize: 5, bytes: text('lo') });
   const folder = execFileSync('tar', ['-cf', '-', '-C', '/etc', '--no-recursion', '.', 'hostname']);
-  expect((await readFirstTarFile(folder, 1000))?.bytes).toEqual(execFileSync('cat', ['/etc/hostname']));
-  expect(await readFirstTarFile(Buffer.alloc(1024), 1000)).toBeNull();
+  expect((await readFirstTarFileTail(folder, 1000))?.bytes).toEqual(execFileSync('cat', ['/etc/hostname']));
+  expect(await readFirstTarFileTail(Buffer.alloc(1024), 1000)).toBeNull();
 });
 
 it('fails if an archive ends or breaks in the middle of its file', async () => {
   const half = (await packTar([{ path: 'a', content: Buffer.alloc(9000), mode: 0o600 }])).subarray(0, 5000);
-  await expect(readFirstTarFile(half, 10)).rejects.toThrow();
+  await expect(readFirstTarFileTail(half, 10)).rejects.toThrow();
   const breaking = new PassThrough();
-  const reading = readFirstTarFile(breaking, 10);
+  const reading = readFirstTarFileTail(breaking, 10);
   breaking.write(half, () => setImmediate(() => breaking.destroy(new Error('aborted'))));
   await expect(reading).rejects.toThrow();
 });

@@ -1,7 +1,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { extract, pack, type Entry, type Extract } from 'tar-stream';
-import { readStreamTail, createFileTooLargeError, maxWholeFileBytes, type FileEnd } from './file-end.ts';
+import { readStreamTail, createFileTooLargeError, maxWholeFileBytes, type FileTail } from './file-end.ts';
 
 /** A file in an archive. */
 export interface TarFile {
@@ -39,8 +39,8 @@ function openEntries(archive: Archive): Extract {
 }
 
 /** Returns the last `maxBytes` of the first regular file in a tar, or null if there is none. */
-export async function readFirstTarFile(archive: Archive, maxBytes: number): Promise<FileEnd | null> {
-  let firstFile: FileEnd | null = null;
+export async function readFirstTarFileTail(archive: Archive, maxBytes: number): Promise<FileTail | null> {
+  let firstFile: FileTail | null = null;
   for await (const entry of openEntries(archive)) {
     if (entry.header.type === 'file' && firstFile === null) firstFile = await readStreamTail(entry, maxBytes);
     else entry.resume();

@@ -7,7 +7,11 @@ export function createUnknownLabError(lab: string): LabError {
 }
 
 /** Creates the error for a node that its lab does not have. It lists the nodes that exist. */
-export function unknownNode(lab: string, name: string, nodes: readonly { readonly node: string }[]): LabError {
+export function createNoSuchNodeError(
+  lab: string,
+  name: string,
+  nodes: readonly { readonly node: string }[],
+): LabError {
   const fix = `It has ${nodes.map(({ node }) => node).join(', ') || 'no nodes'}.`;
   return new LabError('input/unknown', `${lab} has no node "${name}".`, { field: 'node', fix });
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createDockerCommandLines } from '../engines/docker/command-lines.ts';
-import { hasVotes } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { listLedgerCommands } from '../core/steps/ledger.ts';
 import { emptyLab } from '../core/runs/read-lab.ts';
@@ -39,7 +39,7 @@ describe('the plan of a deploy', () => {
     const members = whole.members.map((one) => (one.name === 'node-3' ? { ...one, joining: true as const } : one));
     const steps = recipes
       .get('microovn')
-      ?.deploy(buildSamplePlanInput('microovn', { found: runningSampleListing, view: { ...whole, members } }));
+      ?.planDeploy(buildSamplePlanInput('microovn', { resources: runningSampleListing, view: { ...whole, members } }));
     expect(steps?.map(({ id }) => id).filter((id) => /^(ready|bootstrap|join)/.test(id))).toEqual([
       'ready',
       'join:node-3',
@@ -48,12 +48,12 @@ describe('the plan of a deploy', () => {
 
   it('creates the logical ports of MicroOVN before the joins, unless an existing cluster may need them for its quorum', () => {
     const whole = buildSamplePlanView(sampleNodeNames);
-    const incomplete = { found: runningSampleListing, view: { ...whole, members: whole.members.slice(0, 2) } };
+    const incomplete = { resources: runningSampleListing, view: { ...whole, members: whole.members.slice(0, 2) } };
     const orders = [buildSamplePlanInput('microovn', emptyLab), buildSamplePlanInput('microovn', incomplete)].map(
       (lab) =>
         recipes
           .get('microovn')
-          ?.deploy(lab)
+          ?.planDeploy(lab)
           .map(({ id }) => id)
           .filter((id) => /^(switch|join)/.test(id)),
     );
@@ -65,8 +65,8 @@ describe('the plan of a deploy', () => {
 
   it('does not set up a complete lab again', () => {
     for (const [kind, recipe] of recipes) {
-      const steps = recipe.deploy(
-        buildSamplePlanInput(kind, { found: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) }),
+      const steps = recipe.planDeploy(
+        buildSamplePlanInput(kind, { resources: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) }),
       );
       expect(
         listPlannedNodeCommands(steps).filter((line) =>
@@ -79,9 +79,9 @@ describe('the plan of a deploy', () => {
   it('is refused if a node does not respond, since it may be a member', () => {
     const recipe = recipes.get('ovn-raft');
     const plan = () =>
-      recipe?.deploy(
+      recipe?.planDeploy(
         buildSamplePlanInput('ovn-raft', {
-          found: runningSampleListing,
+          resources: runningSampleListing,
           view: buildSamplePlanView(sampleNodeNames, ['node-2']),
         }),
       );
@@ -95,8 +95,8 @@ describe('the plan of a deploy', () => {
       ...database,
       replicas: database.replicas.map((one) => ({ ...one, kind: kinds[one.node] ?? one.kind })),
     }));
-    const lab = buildSamplePlanInput('ovn-raft', { found: runningSampleListing, view: { ...view, databases } });
-    return listPlannedNodeCommands(recipes.get('ovn-raft')?.deploy(lab) ?? []).join('\n');
+    const lab = buildSamplePlanInput('ovn-raft', { resources: runningSampleListing, view: { ...view, databases } });
+    return listPlannedNodeCommands(recipes.get('ovn-raft')?.planDeploy(lab) ?? []).join('\n');
   }
 
   it('starts a server that has its file but does not run, and keeps the file', () => {
@@ -114,24 +114,25 @@ describe('the plan of a deploy', () => {
     const recipe = recipes.get('ovn-raft');
     const lab = buildSamplePlanInput('ovn-raft', emptyLab, { datapath: 'kernel' });
     expect(() => recipe?.check?.(lab.request)).toThrow("The kernel's datapath needs virtual machines");
-    const steps = recipe?.deploy({ ...lab, request: { ...lab.request, on: 'vm' } }) ?? [];
+    const steps = recipe?.planDeploy({ ...lab, request: { ...lab.request, on: 'vm' } }) ?? [];
     expect(listPlannedNodeCommands(steps).filter((line) => line.includes('datapath_type=system'))).toHaveLength(3);
     expect(listPlannedNodeCommands(steps).join('\n')).not.toContain('datapath_type=netdev');
   });
 
   it('only starts the nodes of microovn if the user forms the cluster', () => {
     const recipe = recipes.get('microovn');
-    const steps = recipe?.deploy(buildSamplePlanInput('microovn', emptyLab, { form: false })) ?? [];
+    const steps = recipe?.planDeploy(buildSamplePlanInput('microovn', emptyLab, { form: false })) ?? [];
     expect(steps.map(({ id }) => id)).toEqual(['image', 'networks', 'nodes', 'ready']);
     expect(recipe?.formsCluster?.(buildSampleRequest('microovn', { form: false }))).toBe(false);
     expect(recipe?.formsCluster?.(buildSampleRequest('microovn'))).toBe(true);
   });
 
   it('for microovn waits for the daemons while nodes start, and joins all nodes except the first in parallel', () => {
-    const steps = recipes.get('microovn')?.deploy(buildSamplePlanInput('microovn', emptyLab, { demo: false })) ?? [];
+    const steps =
+      recipes.get('microovn')?.planDeploy(buildSamplePlanInput('microovn', emptyLab, { demo: false })) ?? [];
     const order = steps.map((step) => {
       if (step.kind !== 'commands') return step.id;
-      return `${step.id}${step.asNodesStart === true ? ' as nodes start' : ''}${step.runsWithPrevious === true ? ' beside' : ''}`;
+      return `${step.id}${step.runsAsEachNodeStarts === true ? ' as nodes start' : ''}${step.runsWithPrevious === true ? ' beside' : ''}`;
     });
     expect(order.slice(2)).toEqual([
       'nodes',
@@ -149,7 +150,7 @@ describe('the plan of a deploy', () => {
 
   it('for microovn lets the first three nodes become members before the others join', () => {
     const lab = buildSamplePlanInput('microovn', emptyLab);
-    const steps = recipes.get('microovn')?.deploy({ ...lab, request: { ...lab.request, nodes: 5 } }) ?? [];
+    const steps = recipes.get('microovn')?.planDeploy({ ...lab, request: { ...lab.request, nodes: 5 } }) ?? [];
     const joins = steps.filter(({ id }) => id.startsWith('join:'));
     expect(joins.map((step) => 'runsWithPrevious' in step)).toEqual([false, true, false, true]);
   });
@@ -159,10 +160,10 @@ describe('removing a member', () => {
   it('lets the node leave, or kicks it if it is not running', () => {
     const recipe = recipes.get('ovn-raft');
     const leave = listPlannedNodeCommands(
-      recipe?.removeMember({
+      recipe?.planRemoveMember({
         ...buildSamplePlanInput(
           'ovn-raft',
-          { found: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) },
+          { resources: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) },
           { transport: 'ssl' },
         ),
         node: 'node-3',
@@ -177,8 +178,8 @@ describe('removing a member', () => {
     );
     const view = buildSamplePlanView(sampleNodeNames, ['node-3']);
     const kick = listPlannedNodeCommands(
-      recipe?.removeMember({
-        ...buildSamplePlanInput('ovn-raft', { found: dead, view }, { transport: 'ssl' }),
+      recipe?.planRemoveMember({
+        ...buildSamplePlanInput('ovn-raft', { resources: dead, view }, { transport: 'ssl' }),
         node: 'node-3',
         force: false,
       }) ?? [],
@@ -197,8 +198,11 @@ describe('removing a member', () => {
       const view = { ...both, databases, members };
       const recipe = recipes.get('microovn');
       return listPlannedNodeCommands(
-        recipe?.removeMember({ ...buildSamplePlanInput('microovn', { found: pair, view }), node: 'node-1', force }) ??
-          [],
+        recipe?.planRemoveMember({
+          ...buildSamplePlanInput('microovn', { resources: pair, view }),
+          node: 'node-1',
+          force,
+        }) ?? [],
       );
     };
     expect(plan('ONLINE', false)()).toContain('node-2: microovn cluster remove node-1');
@@ -214,9 +218,9 @@ describe('removing a member', () => {
         ? { ...one, replicas: one.replicas.map((replica) => ({ ...replica, servers: [...replica.servers, old] })) }
         : one,
     );
-    const lab = buildSamplePlanInput('microovn', { found: runningSampleListing, view: { ...whole, databases } });
+    const lab = buildSamplePlanInput('microovn', { resources: runningSampleListing, view: { ...whole, databases } });
     const lines = listPlannedNodeCommands(
-      recipes.get('microovn')?.removeMember({ ...lab, node: leaving, force: false }) ?? [],
+      recipes.get('microovn')?.planRemoveMember({ ...lab, node: leaving, force: false }) ?? [],
     );
     expect(lines.filter((line) => /cluster\/kick|cluster remove/.test(line))).toEqual([
       'node-1: microovn.ovn-appctl -t /var/snap/microovn/common/run/cluster/db.ctl cluster/kick MicroOVN dead',
@@ -224,12 +228,12 @@ describe('removing a member', () => {
     ]);
   });
 
-  const voting = [...recipes].filter(([, { info }]) => info.databases.some(hasVotes));
+  const voting = [...recipes].filter(([, { info }]) => info.databases.some(hasElections));
 
   it.each(voting.map(([kind]) => kind))('of %s is refused if a database would lose its quorum', (kind) => {
     const remove = (view: LabView, name: string) => () =>
-      recipes.get(kind)?.removeMember({
-        ...buildSamplePlanInput(kind, { found: runningSampleListing, view }),
+      recipes.get(kind)?.planRemoveMember({
+        ...buildSamplePlanInput(kind, { resources: runningSampleListing, view }),
         node: name,
         force: true,
       });
@@ -281,7 +285,9 @@ it.each([
     ],
   ],
 ])('%s needs only these privileges: %o', (kind, settings, needs) => {
-  const steps = recipes.get(kind)?.deploy(buildSamplePlanInput(kind, { found: sampleListing(), view: null }, settings));
+  const steps = recipes
+    .get(kind)
+    ?.planDeploy(buildSamplePlanInput(kind, { resources: sampleListing(), view: null }, settings));
   const create =
     steps?.flatMap((step) =>
       step.kind === 'nodes' ? listLedgerCommands(step, createDockerCommandLines('docker'), 'a') : [],

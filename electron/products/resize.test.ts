@@ -40,7 +40,7 @@ function ovnView(down: readonly string[], facts: Partial<LabView> = {}): LabView
 }
 
 /** What the last wait of a plan is missing, apart from that for a packet. */
-function lastWait(steps: ReturnType<Recipe['addMember']>): StepOf<'wait'>['unmet'] {
+function lastWait(steps: ReturnType<Recipe['planAddMember']>): StepOf<'wait'>['unmet'] {
   const step = steps.findLast((one): one is StepOf<'wait'> => one.kind === 'wait' && one.id !== 'packet');
   if (step === undefined) throw new Error('The plan has no wait.');
   return step.unmet;
@@ -49,10 +49,10 @@ function lastWait(steps: ReturnType<Recipe['addMember']>): StepOf<'wait'>['unmet
 describe.each(kinds)('while a node of %s is down', (kind) => {
   const present = {
     // The container of node-2 is running, but does not respond.
-    found: sampleListing(...four.slice(0, 3).map((name) => sampleFoundNode(name, 'running'))),
+    resources: sampleListing(...four.slice(0, 3).map((name) => sampleFoundNode(name, 'running'))),
     view: buildSamplePlanView(['node-1', 'node-2', 'node-3'], ['node-2']),
   };
-  const add = () => recipe(kind).addMember({ ...buildSamplePlanInput(kind, present), node: 'node-4' });
+  const add = () => recipe(kind).planAddMember({ ...buildSamplePlanInput(kind, present), node: 'node-4' });
 
   it('adding another one only waits for the new node', () => {
     const unmet = lastWait(add());
@@ -65,11 +65,11 @@ describe.each(kinds)('while a node of %s is down', (kind) => {
 
   it('another one can be removed', () => {
     const present = {
-      found: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
+      resources: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
       view: ovnView([]),
     };
     const unmet = lastWait(
-      recipe(kind).removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: false }),
+      recipe(kind).planRemoveMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: false }),
     );
     const left = ovnView(['node-2']);
     const view = { ...left, ...buildSamplePlanView(four.slice(0, 3), ['node-2']) };
@@ -85,9 +85,9 @@ it('adding a node to ovn-raft keeps the address of a node that is down, because 
     sampleFoundNode('node-2', 'stopped'),
     sampleFoundNode('node-3', 'running'),
   );
-  const present = { found: withDead, view: buildSamplePlanView(['node-1', 'node-2', 'node-3'], ['node-2']) };
+  const present = { resources: withDead, view: buildSamplePlanView(['node-1', 'node-2', 'node-3'], ['node-2']) };
   const lines = listPlannedNodeCommands(
-    recipe('ovn-raft').addMember({ ...buildSamplePlanInput('ovn-raft', present), node: 'node-4' }),
+    recipe('ovn-raft').planAddMember({ ...buildSamplePlanInput('ovn-raft', present), node: 'node-4' }),
   );
   const remotes = lines.filter((line) => line.startsWith('node-1: ovs-vsctl set open_vswitch'));
   expect(remotes).toHaveLength(1);
@@ -100,11 +100,11 @@ it('microovn gets the token from a member that is ONLINE, connected and has a co
   const nodes = view.nodes.filter(({ name }) => name !== 'node-4');
   const asked = (facts: Partial<LabView>) => {
     const present = {
-      found: sampleListing(...nodes.map(({ name }) => sampleFoundNode(name, 'running'))),
+      resources: sampleListing(...nodes.map(({ name }) => sampleFoundNode(name, 'running'))),
       view: { ...view, members, nodes, ...facts },
     };
     const lines = listPlannedNodeCommands(
-      recipe('microovn').addMember({ ...buildSamplePlanInput('microovn', present), node: 'node-4' }),
+      recipe('microovn').planAddMember({ ...buildSamplePlanInput('microovn', present), node: 'node-4' }),
     );
     return lines.find((line) => line.includes('cluster add'));
   };
@@ -118,11 +118,14 @@ it('microovn gets the token from a member that is ONLINE, connected and has a co
 });
 
 it.each(kinds)('%s repeats commands that failed because a database had no leader', (kind) => {
-  const present = { found: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))), view: ovnView([]) };
+  const present = {
+    resources: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
+    view: ovnView([]),
+  };
   const refused = 'ovn-nbctl: tcp:172.28.0.11:6641: database connection failed ()';
   const steps = [
-    ...recipe(kind).addMember({ ...buildSamplePlanInput(kind, present), node: 'node-5' }),
-    ...recipe(kind).removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true }),
+    ...recipe(kind).planAddMember({ ...buildSamplePlanInput(kind, present), node: 'node-5' }),
+    ...recipe(kind).planRemoveMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true }),
   ].filter((step) => step.kind === 'commands');
   const asking = steps.filter((step) => listPlannedNodeCommands([step]).some((line) => /ovn-[ns]bctl/.test(line)));
   expect(asking.map(({ id, isTemporaryRefusal }) => [id, isTemporaryRefusal?.(refused)])).toEqual(
@@ -135,11 +138,11 @@ it.each(kinds)('%s kills a node that is removed by force before it deletes its c
   const view = ovnView([]);
   const members = view.members.map((one) => (one.name === 'node-4' ? { ...one, status: 'UNREACHABLE' } : one));
   const present = {
-    found: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
+    resources: sampleListing(...four.map((name) => sampleFoundNode(name, 'running'))),
     view: { ...view, members },
   };
   const order = recipe(kind)
-    .removeMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true })
+    .planRemoveMember({ ...buildSamplePlanInput(kind, present), node: 'node-4', force: true })
     .flatMap((step) =>
       step.kind === 'power-cut' ? 'kill' : (/chassis-del/.exec(listPlannedNodeCommands([step]).join())?.[0] ?? []),
     );
@@ -156,8 +159,8 @@ describe('removing the only copy of a database', () => {
   const remove =
     (view: LabView, from = all) =>
     () =>
-      recipe('microovn').removeMember({
-        ...buildSamplePlanInput('microovn', { found: from, view }),
+      recipe('microovn').planRemoveMember({
+        ...buildSamplePlanInput('microovn', { resources: from, view }),
         node: 'node-1',
         force: false,
       });
@@ -184,8 +187,8 @@ describe('removing the only copy of a database', () => {
   it('is refused for ovn-raft', () => {
     const view = { ...ovnView([]), databases: buildSamplePlanView(['node-1']).databases };
     expect(() =>
-      recipe('ovn-raft').removeMember({
-        ...buildSamplePlanInput('ovn-raft', { found: all, view }),
+      recipe('ovn-raft').planRemoveMember({
+        ...buildSamplePlanInput('ovn-raft', { resources: all, view }),
         node: 'node-1',
         force: false,
       }),
@@ -207,8 +210,8 @@ describe.each(kinds)('removing a node of %s whose server was recreated', (kind) 
   const three = four.slice(0, 3);
   const kicks = (view: LabView, force = false) => {
     const nodes = view.nodes.map(({ name }) => sampleFoundNode(name, 'running'));
-    const present = { found: sampleListing(...nodes), view };
-    const steps = recipe(kind).removeMember({
+    const present = { resources: sampleListing(...nodes), view };
+    const steps = recipe(kind).planRemoveMember({
       ...buildSamplePlanInput(kind, present),
       node: nodes.at(-1)?.node ?? '',
       force,

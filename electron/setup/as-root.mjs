@@ -19,7 +19,7 @@ export const formatRootCommand = (command) => (isRoot() ? command : `sudo ${comm
  * prompts, and `sudo -v` only prompts.
  * @throws SetupError with the exit code 3 if sudo refuses, or if there is no terminal to ask in
  */
-export async function becomeRoot() {
+export async function authenticateSudo() {
   if (isRoot() || spawnSync('sudo', ['-n', 'true'], { stdio: 'ignore' }).status === 0) return;
   const fix = 'Run this in a terminal as a user who can use sudo, or as root.';
   if (!hasTerminal()) throw new SetupError('sudo needs a password, and there is no terminal to ask in.', fix, 3);
@@ -34,7 +34,7 @@ export async function becomeRoot() {
  */
 export async function runAsRoot(argv) {
   if (isRoot()) return runQuietly(argv[0], argv.slice(1));
-  await becomeRoot();
+  await authenticateSudo();
   const definedProxyVariables = proxyVariables.filter((name) => process.env[name]);
   return runQuietly('sudo', [
     '-n',

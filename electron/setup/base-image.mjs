@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { bootstrapPackages, canInstall, ensurePackages, listMissingPackages } from './packages.mjs';
+import { listBootstrapPackages, canInstall, ensurePackages, listMissingPackages } from './packages.mjs';
 import { runForOutput, SetupError } from './say.mjs';
 
 /**
@@ -11,8 +11,8 @@ import { runForOutput, SetupError } from './say.mjs';
  */
 export async function ensureBaseImage(projectRoot, rootfsTar = null) {
   let { tag, error } = await runPrepareBase(projectRoot, rootfsTar);
-  if (error?.code === 'image/unavailable' && canInstall() && listMissingPackages(bootstrapPackages()).length > 0) {
-    await ensurePackages(bootstrapPackages());
+  if (error?.code === 'image/unavailable' && canInstall() && listMissingPackages(listBootstrapPackages()).length > 0) {
+    await ensurePackages(listBootstrapPackages());
     ({ tag, error } = await runPrepareBase(projectRoot));
   }
   if (error === undefined) return tag;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { asciiOnly } from './ascii-only.mjs';
-import { lazyModules, lazyPackages, packageEntry } from './lazy-modules.mjs';
+import { lazyModules, lazyPackages, buildBundleEntrySource } from './lazy-modules.mjs';
 import { leanDockerode } from './lean-dockerode.mjs';
 import { sameModuleKeys } from './same-module-keys.mjs';
 
@@ -88,7 +88,7 @@ export async function bundleBackend() {
       build({
         ...commonOptions,
         format: 'cjs',
-        stdin: { contents: packageEntry(bundleName), resolveDir: root },
+        stdin: { contents: buildBundleEntrySource(bundleName), resolveDir: root },
         // Without `navigator`, which Node only has from version 21, pg loads all of `fetch` to detect its runtime.
         ...(bundleName === 'pg' && { define: { navigator: '{"userAgent":"Node.js"}' } }),
         outdir: undefined,

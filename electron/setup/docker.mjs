@@ -3,7 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { isRoot, runAsRoot } from './as-root.mjs';
-import { askToInstall, bootstrapPackages, installPackages, listMissingPackages, readSystemFile } from './packages.mjs';
+import {
+  askToInstall,
+  listBootstrapPackages,
+  installPackages,
+  listMissingPackages,
+  readSystemFile,
+} from './packages.mjs';
 import { isOnPath } from './say.mjs';
 
 export const dockerSocket = '/var/run/docker.sock';
@@ -11,7 +17,7 @@ const dockerdLogPath = '/var/log/quorate-dockerd.log';
 const hasSystemd = () => existsSync('/run/systemd/system');
 
 /** Returns the log (a command or a file) to consult if Docker does not start. */
-export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : dockerdLogPath);
+export const describeDockerLog = () => (hasSystemd() ? 'journalctl -u docker' : dockerdLogPath);
 
 /** Describes the effect of {@link joinDockerGroup}, as part of a permission prompt. */
 export const describeJoiningDockerGroup = () =>
@@ -21,7 +27,7 @@ export const describeJoiningDockerGroup = () =>
  * Lists paths that reveal a container engine. Every engine in `engines/discovery/known-sockets.ts`, and every Docker
  * context, creates at least one of them.
  */
-export function engineTraces() {
+export function listEngineTracePaths() {
   const runtimeDir = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
   const homePaths = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
   return [dockerSocket, '/run/podman', `${runtimeDir}/docker.sock`, `${runtimeDir}/podman`, ...homePaths];
@@ -29,7 +35,9 @@ export function engineTraces() {
 
 /** Whether this machine certainly has no container engine. If false, only the built app can tell whether it has one. */
 export const hasNoTraceOfEngine = () =>
-  !['docker', 'dockerd', 'podman'].some(isOnPath) && !process.env.DOCKER_CONFIG && !engineTraces().some(existsSync);
+  !['docker', 'dockerd', 'podman'].some(isOnPath) &&
+  !process.env.DOCKER_CONFIG &&
+  !listEngineTracePaths().some(existsSync);
 
 /**
  * Returns `docker.io`, and the packages that it only recommends but needs on this system. From Debian 13, the `docker`
@@ -57,7 +65,7 @@ function listDockerPackages() {
  * @throws SetupError if the user does not agree
  */
 export async function askToInstallDocker(otherPackages) {
-  const missingPackages = listMissingPackages([...listDockerPackages(), ...bootstrapPackages(), ...otherPackages]);
+  const missingPackages = listMissingPackages([...listDockerPackages(), ...listBootstrapPackages(), ...otherPackages]);
   await askToInstall(
     missingPackages,
     isRoot() ? ', and start Docker' : `, start Docker, and ${describeJoiningDockerGroup()}`,
@@ -88,7 +96,7 @@ export async function startDocker() {
 }
 
 /** Whether the socket belongs to the group docker, as the packages set it up. */
-export const hasDockerGroup = () =>
+export const isSocketInDockerGroup = () =>
   spawnSync('stat', ['-L', '-c', '%G', dockerSocket], { encoding: 'utf8' }).stdout?.trim() === 'docker';
 
 /**

@@ -115,7 +115,7 @@ export async function waitForDocker(cliPath) {
     if (Date.now() > deadline)
       throw new SetupError(
         `Docker did not respond within 60 s. ${health.message}`,
-        `See its log: ${docker.dockerLog()}`,
+        `See its log: ${docker.describeDockerLog()}`,
         3,
       );
     if (canJoinDockerGroup(health)) await docker.joinDockerGroup();
@@ -125,7 +125,7 @@ export async function waitForDocker(cliPath) {
 
 /** Whether access was denied by the system's Docker socket, so that joining its group would help. */
 const canJoinDockerGroup = ({ tried = [] }) =>
-  !isRoot() && tried.includes(`${docker.dockerSocket}: permission denied`) && docker.hasDockerGroup();
+  !isRoot() && tried.includes(`${docker.dockerSocket}: permission denied`) && docker.isSocketInDockerGroup();
 
 /**
  * Returns the health of the engine by running `quorate doctor --json`, since the app knows every location in which an

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 // passed test with the tag `independent`. The environment variable `TEST_JOURNAL` holds its path.
 
 /** The skip reason of a test that is skipped because the journal lists it. Such a test counts as passed. */
-export const passedEarlier = 'it has passed earlier in this run';
+export const passedEarlierSkipReason = 'it has passed earlier in this run';
 
 /**
  * Builds the journal's line for a test file, or for one test in it.
@@ -44,7 +44,7 @@ const ignoredPaths = /^(docs\/|test\/fixtures\/recordings\/|[^/]+\.md$)/;
  * sources starts a new journal.
  * @param {string} root
  */
-export function sourcesHash(root) {
+export function hashSources(root) {
   const listFilesArgs = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
   const paths = execFileSync('git', listFilesArgs, { cwd: root, encoding: 'utf8' }).split('\0').toSorted();
   const hash = createHash('sha256');

@@ -78,6 +78,6 @@ export const lazyModules = {
  * @param {string} bundle a key of `lazyPackages`
  * @returns {string}
  */
-export function packageEntry(bundle) {
+export function buildBundleEntrySource(bundle) {
   return lazyPackages[bundle].map((name) => `exports['${name}'] = require('${name}');`).join('\n');
 }

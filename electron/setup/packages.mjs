@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { becomeRoot, canBeRoot, isRoot, runAsRoot, formatRootCommand } from './as-root.mjs';
+import { authenticateSudo, canBeRoot, isRoot, runAsRoot, formatRootCommand } from './as-root.mjs';
 import { askPermission } from './permission.mjs';
 import { isOnPath, SetupError } from './say.mjs';
 
@@ -30,7 +30,7 @@ export const canInstall = () => canBeRoot() && isOnPath('apt-get');
  * Lists the packages that this user needs to build the Debian base image locally, instead of pulling it from a
  * registry.
  */
-export const bootstrapPackages = () => ['mmdebstrap', 'debian-archive-keyring', ...(isRoot() ? [] : ['uidmap'])];
+export const listBootstrapPackages = () => ['mmdebstrap', 'debian-archive-keyring', ...(isRoot() ? [] : ['uidmap'])];
 
 /** Reads a system file. Returns an empty string if this system does not have it. @param {string} path */
 export function readSystemFile(path) {
@@ -69,7 +69,7 @@ export async function askToInstall(missing, questionSuffix = '') {
     `Install the Debian packages ${packageList}${questionSuffix}?`,
     formatRootCommand(`apt-get install ${packageList}`),
   );
-  await becomeRoot();
+  await authenticateSudo();
 }
 
 /**

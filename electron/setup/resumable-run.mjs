@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildJournalEntry, hasPassed, sourcesHash } from './journal.mjs';
+import { buildJournalEntry, hasPassed, hashSources } from './journal.mjs';
 import { parseScriptOptions } from './options.mjs';
 import { say } from './say.mjs';
 import { root } from './setup.mjs';
@@ -13,7 +13,7 @@ import { runTests } from './test-run.mjs';
  * @param {string} script the script's name in package.json
  * @param {readonly import('./suites.mjs').Suite[]} suites
  */
-export function readParts(script, suites) {
+export function readSuiteNamesFromArgv(script, suites) {
   const usage = `Usage: npm run ${script} -- [PART…]  runs these parts, or all; after an interruption, it continues
        npm run ${script} -- --list   prints the names of the parts as JSON
 
@@ -33,7 +33,7 @@ Parts: ${listSuiteNames(suites).join(', ')}`;
  */
 export async function runResumable(commandName, suites, args) {
   // E.g. `all-1a2b3c4d`, followed by the seed if there is one.
-  const journalName = [commandName, sourcesHash(root), process.env['TEST_SEED']]
+  const journalName = [commandName, hashSources(root), process.env['TEST_SEED']]
     .filter((part) => part !== undefined)
     .join('-');
   // The journal is not in `test/output`, because every run empties that folder.

@@ -9,7 +9,7 @@ import { ensureBuild } from './build.mjs';
 import { yesFlags } from './permission.mjs';
 import { exitOnSetupError, say, SetupError, runSetupStep, runForOutput, runInTerminal } from './say.mjs';
 import { root, setUp, setUpBaseImage } from './setup.mjs';
-import { electronBinary, fetchElectron, hasDisplay, runWindow, sandboxProblem } from './window.mjs';
+import { findElectronBinary, fetchElectron, hasDisplay, runWindow, findSandboxProblem } from './window.mjs';
 
 const usage = 'npm start [--yes] [-- --port N], or npm start [--yes] -- deploy RECIPE|FILE [OPTION…]';
 
@@ -29,7 +29,7 @@ const findOptionTakenByNpm = () =>
 async function openApp(args) {
   const wantsWindow = hasDisplay() && args.length === 0;
   // Electron is downloaded while the base image is prepared. This resolves to why the download failed, or to null.
-  const electronDownloadFailure = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
+  const electronDownloadFailure = wantsWindow && findElectronBinary(root) === null ? fetchElectron(root) : null;
   await setUpBaseImage().catch((error) => {
     // The exit code 130 means that the user pressed Ctrl-C.
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
@@ -47,9 +47,9 @@ async function openApp(args) {
       windowProblem = await electronDownloadFailure;
       return windowProblem === null ? 'downloaded' : 'failed';
     });
-  windowProblem ??= sandboxProblem(electronBinary(root));
+  windowProblem ??= findSandboxProblem(findElectronBinary(root));
   if (windowProblem === null) {
-    const windowResult = await runWindow(electronBinary(root), root);
+    const windowResult = await runWindow(findElectronBinary(root), root);
     if (windowResult.problem === null) return windowResult.code;
     windowProblem = windowResult.problem;
   }

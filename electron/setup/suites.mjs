@@ -69,13 +69,13 @@ export const testSuites = () => [
 ];
 
 /** Returns the suites of `npm run test:all`. @returns {Suite[]} */
-export const partSuites = () => [
+export const listTestAllSuites = () => [
   ...parts.flatMap((part) => buildPartSuites(part, filesOf(part, root))),
   { name: 'layout', retry: true, packages: browserPackages, run: createPlaywrightRun(['slow-screens']) },
 ];
 
 /** Returns the suites of `npm run test:long`. @returns {Suite[]} */
-export const longSuites = () =>
+export const listLongSuites = () =>
   longParts
     .flatMap((part) => buildPartSuites(part, filesMatching(part, root)))
     .map((suite) => ({ ...suite, queue: suite.files.some(isPlaywrightFile) ? 'browser' : 'labs' }));

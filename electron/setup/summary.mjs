@@ -13,7 +13,7 @@ const maxFailureLines = 30;
  * @param {string} root file paths are shown relative to this folder
  * @returns {{ text: string; last: string; isGreen: boolean }} `last`: the last line, with the counts
  */
-export function summary(results, root) {
+export function buildSummary(results, root) {
   const files = results.flatMap(({ suite, report }) =>
     report.files.map((fileResult) => ({ ...fileResult, suite, file: relative(root, fileResult.file) })),
   );

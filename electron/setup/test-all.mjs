@@ -1,6 +1,6 @@
 /** `npm run test:all`: runs all tests that `npm test` leaves out. An interrupted run can be resumed. */
-import { readParts, runResumable } from './resumable-run.mjs';
-import { partSuites } from './suites.mjs';
+import { readSuiteNamesFromArgv, runResumable } from './resumable-run.mjs';
+import { listTestAllSuites } from './suites.mjs';
 
-const suites = partSuites();
-await runResumable('all', suites, readParts('test:all', suites));
+const suites = listTestAllSuites();
+await runResumable('all', suites, readSuiteNamesFromArgv('test:all', suites));

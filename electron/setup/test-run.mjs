@@ -7,7 +7,7 @@ import { exitOnSetupError, say } from './say.mjs';
 import { withSecondRun } from './second-run.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
 import { testOutputFolder } from './suites.mjs';
-import { summary, countTestResults, describeCounts } from './summary.mjs';
+import { buildSummary, countTestResults, describeCounts } from './summary.mjs';
 import { choose, joinQueues, listSuiteNames, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
 import { buildJournalEntry, recordJournalPass } from './journal.mjs';
@@ -107,7 +107,7 @@ export async function runTests(availableSuites, args, noun) {
       `\nLabs that appeared during the tests and still exist: ${leftoverLabs.join(', ')}. ` +
         'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
     );
-  const { text, last: countsLine, isGreen } = summary(results, root);
+  const { text, last: countsLine, isGreen } = buildSummary(results, root);
   say(pendingStop ? `${text}\n\nStopped.` : text);
   // A suite that was stopped has no report, so the counts would leave out its tests.
   if (!pendingStop) process.stdout.write(`\n${countsLine}\n`);

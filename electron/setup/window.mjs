@@ -16,7 +16,7 @@ export const hasDisplay = ({ env, platform } = process) =>
  * Returns the path of Electron's binary, or null if it is not installed.
  * @param {string} root the project's top folder
  */
-export function electronBinary(root) {
+export function findElectronBinary(root) {
   const folder = join(root, 'node_modules', 'electron');
   const pathFile = join(folder, 'path.txt');
   const overrideFolder = process.env.ELECTRON_OVERRIDE_DIST_PATH;
@@ -38,7 +38,7 @@ export function electronBinary(root) {
  * @returns {Promise<string | null>} why it failed, or null
  */
 export async function fetchElectron(root, timeoutMs = 300_000) {
-  if (electronBinary(root) !== null) return null;
+  if (findElectronBinary(root) !== null) return null;
   const installer = join(root, 'node_modules', 'electron', 'install.js');
   const timeout = AbortSignal.timeout(timeoutMs);
   try {
@@ -49,7 +49,7 @@ export async function fetchElectron(root, timeoutMs = 300_000) {
       : /^\w*Error.*/m.exec(error.message)?.[0];
     return `Electron could not be downloaded (${reason ?? 'run `npx install-electron` to see why'})`;
   }
-  return electronBinary(root) === null ? "Electron's installer left no binary" : null;
+  return findElectronBinary(root) === null ? "Electron's installer left no binary" : null;
 }
 
 /**
@@ -58,7 +58,7 @@ export async function fetchElectron(root, timeoutMs = 300_000) {
  * @param {string} binary
  * @returns {string | null} why it cannot start, or null
  */
-export function sandboxProblem(binary) {
+export function findSandboxProblem(binary) {
   if (process.platform !== 'linux' || isRoot()) return null;
   const helper = join(dirname(binary), 'chrome-sandbox');
   const helperStats = statSync(helper, { throwIfNoEntry: false });

@@ -53,7 +53,7 @@ async function startServer(port: number, handlers: Parameters<typeof startWebSer
   };
   const log = { warn: createLogMethod('warn'), error: createLogMethod('error') };
   try {
-    return await startWebServer({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
+    return await startWebServer({ handlers, rendererFolder: join(packageRoot, 'dist', 'renderer'), port, log });
   } catch (error) {
     const isTaken = error instanceof Error && 'code' in error && error.code === 'EADDRINUSE';
     if (!isTaken) throw error;

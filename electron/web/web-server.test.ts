@@ -31,7 +31,7 @@ beforeEach(async () => {
   logged = [];
   const log = pino({}, { write: (line) => void logged.push(JSON.parse(line) as { reason?: string }) });
   const handlers = createStubHandlers({ calls: { 'lab.script': async () => ({ script: '#!/bin/sh' }) } });
-  const server = await startWebServer({ handlers, folder, port: 0, log });
+  const server = await startWebServer({ handlers, rendererFolder: folder, port: 0, log });
   const url = new URL(server.url);
   origin = url.origin;
   host = url.host;
@@ -216,7 +216,7 @@ it('closes the connection after bytes that are not a WebSocket frame', async () 
 
 it('closes all connections when it is closed', async () => {
   const log = pino({ enabled: false });
-  const server = await startWebServer({ handlers: createStubHandlers({}), folder: tmpdir(), port: 0, log });
+  const server = await startWebServer({ handlers: createStubHandlers({}), rendererFolder: tmpdir(), port: 0, log });
   const url = new URL(server.url);
   const socket = new WebSocket(`ws://${url.host}/rpc`, ['quorate', `token.${url.hash.slice(7)}`], {
     origin: url.origin,

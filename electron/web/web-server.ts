@@ -43,7 +43,7 @@ const securityHeaders = {
 export interface WebServerOptions {
   readonly handlers: RpcHandlers;
   /** The absolute path of the built user interface. */
-  readonly folder: string;
+  readonly rendererFolder: string;
   /** 0 for any free port. */
   readonly port: number;
   /** Logs refused requests and bugs, but never the token. */
@@ -95,7 +95,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
       sendError(response, refusal.status, isForeignHost ? foreignHostMessage : '');
       return;
     }
-    const file = await readStaticFile(options.folder, request.url ?? '/');
+    const file = await readStaticFile(options.rendererFolder, request.url ?? '/');
     if (!file) {
       logRefusal(request, 'no such file');
       sendError(response, 404, '');
@@ -122,8 +122,8 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     webSocket.on('error', (error) => logRefusal(request, error.message));
     startHeartbeat(webSocket);
     serveClient(createWebSocketTransport(webSocket), options.handlers, {
-      onRefused: (reason) => logRefusal(request, reason),
-      onDefect: (error, call) => log.error({ err: error, call }, 'a handler failed'),
+      onProtocolViolation: (reason) => logRefusal(request, reason),
+      onHandlerBug: (error, call) => log.error({ err: error, call }, 'a handler failed'),
     });
   };
 

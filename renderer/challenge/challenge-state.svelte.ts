@@ -26,7 +26,7 @@ export class ChallengeState {
     this.shell.client.subscribe('challenge', { lab: this.lab }, (view) => (this.#view = view));
 
   /** Opens a terminal once the challenge is running, because challenges are solved in one. Call it in an `$effect`. */
-  readonly openShell = (): void => {
+  readonly openTerminalOnce = (): void => {
     if (this.#view?.state === 'running' && !this.#hasOpenedTerminal) this.#hasOpenedTerminal = this.openTerminal();
   };
 
@@ -34,7 +34,7 @@ export class ChallengeState {
     return this.#view;
   }
   /** The RPC call in progress, or null. */
-  get busy(): ChallengeMethod | null {
+  get pendingCall(): ChallengeMethod | null {
     return this.#pendingCall;
   }
   /** The error of the last call, or null if it succeeded. */
@@ -57,26 +57,26 @@ export class ChallengeState {
   /** Gives up after confirmation. */
   async giveUp(): Promise<void> {
     const question = {
-      title: challengeTexts.giveUpAsk,
+      title: challengeTexts.giveUpQuestion,
       lead: challengeTexts.giveUpLead,
       cancelTitle: words.common.cancel,
-      confirmTitle: challengeTexts.giveUpGo,
+      confirmTitle: challengeTexts.giveUpConfirm,
     };
-    if (await this.shell.questions.ask(question)) await this.call('challenge.giveUp');
+    if (await this.shell.questions.confirm(question)) await this.call('challenge.giveUp');
   }
 
   /** After confirmation, destroys the lab and deploys the same challenge again. */
   async restart(): Promise<void> {
     const { shell, lab } = this;
     const question = {
-      title: challengeTexts.againAsk,
-      lead: challengeTexts.againLead(lab),
+      title: challengeTexts.startAgainQuestion,
+      lead: challengeTexts.startAgainLead(lab),
       cancelTitle: words.common.cancel,
-      confirmTitle: challengeTexts.againGo,
+      confirmTitle: challengeTexts.startAgainConfirm,
     };
-    if (!(await shell.questions.ask({ ...question, danger: true }))) return;
+    if (!(await shell.questions.confirm({ ...question, isDangerous: true }))) return;
     // During this call, the app switches to the page that shows the old lab's destruction, so navigate back afterwards.
-    const started = await shell.attempt(shell.callApproved('challenge.again', { lab }));
+    const started = await shell.awaitOrShowError(shell.callWithRecipeApproval('challenge.again', { lab }));
     if (started === undefined) return;
     shell.followRun(lab, started.runId, 'deploy');
     shell.router.go({ page: 'lab', lab });

@@ -21,16 +21,16 @@
 </script>
 
 {#if causes.length > 0}
-  <Part title={text.cause}>
+  <Part title={text.causeHeading}>
     {#each causes as { name, title, warning } (name)}
       <p>{title}.</p>
       <p class="sub t12"><RichText text={warning} /></p>
     {/each}
   </Part>
-  <Part title={text.repair}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>
+  <Part title={text.repairHeading}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>
 {/if}
-<Part title={text.typed}>
-  {#if typedCommands.length === 0}<p class="sub">{text.nothingTyped}</p>{/if}
+<Part title={text.typedCommandsHeading}>
+  {#if typedCommands.length === 0}<p class="sub">{text.noTypedCommands}</p>{/if}
   <ol class="t12">
     {#each typedCommands as { node, text: line }, index (index)}
       {@const isByQuorate = node === null}

@@ -18,7 +18,7 @@
 </script>
 
 <Part
-  title={challengeWords.goals}
+  title={challengeWords.goalsHeading}
   note={checkedAt === null ? '' : challengeWords.checkedAt(formatTimeOfDay(checkedAt))}
 >
   <ul aria-live="polite">

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import { tick } from 'svelte';
-  import { hasErased, hintKinds, type ChallengeView } from '../../shared/model/challenge.ts';
+  import { hasErasedData, hintKinds, type ChallengeView } from '../../shared/model/challenge.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -31,18 +31,18 @@
   const labTasks = new LabTasks(getShell());
   const titleByState = {
     starting: challengeWords.starting,
-    failed: challengeWords.failed,
-    running: challengeWords.find,
+    failed: challengeWords.setupFailed,
+    running: challengeWords.runningTitle,
     solved: challengeWords.solved,
     'given-up': challengeWords.givenUp,
   };
   let body = $state<HTMLElement | null>(null);
-  const isBusy = $derived(challenge.busy !== null);
+  const isBusy = $derived(challenge.pendingCall !== null);
   /** Whether the challenge was solved or given up. The pane then explains the fault and its repair. */
   const hasEnded = $derived(view.ending !== null);
   const progressText = $derived.by(() => {
-    if (view.state === 'starting') return challengeWords.staging;
-    return challenge.busy === 'challenge.check' ? challengeWords.checking : null;
+    if (view.state === 'starting') return challengeWords.settingUp;
+    return challenge.pendingCall === 'challenge.check' ? challengeWords.checking : null;
   });
   /**
    * The hints to show: none once the challenge is solved. The repair hint is omitted once the explanation at the end
@@ -54,7 +54,7 @@
   const menuItems = $derived([
     {
       id: 'again',
-      title: challengeWords.again,
+      title: challengeWords.startAgain,
       disabled: isBusy || view.state === 'starting',
       run: () => void challenge.restart(),
     },
@@ -76,32 +76,32 @@
 {#snippet failure()}{#if challenge.error !== null}<Failure error={challenge.error} />{/if}{/snippet}
 
 <PaneFrame
-  name={challengeWords.pane}
+  name={challengeWords.paneName}
   region="challenge"
-  overline={challengeWords.place(view.level, view.seed)}
+  overline={challengeWords.paneOverline(view.level, view.seed)}
   title={titleByState[view.state]}
   busyText={progressText}
   failure={challenge.error === null ? null : failure}
   bind:body
 >
   {#snippet headerButtons()}
-    <Menu items={menuItems} label={words.common.more(challengeWords.pane.toLowerCase())}>
+    <Menu items={menuItems} label={words.common.moreAbout(challengeWords.paneName.toLowerCase())}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   {/snippet}
 
   {#if view.error !== null}<Failure error={view.error} />{/if}
   {#if view.report !== ''}
-    <Part title={challengeWords.reported}><blockquote><RichText text={view.report} /></blockquote></Part>
+    <Part title={challengeWords.userReportTitle}><blockquote><RichText text={view.report} /></blockquote></Part>
     <Goals goals={view.goals} checkedAt={view.checkedAt} />
   {/if}
   <!-- The challenge cannot be solved any more if its setup failed, or if the user has erased the data. -->
-  {#if view.state === 'failed' || hasErased(view.goals)}
-    <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{challengeWords.again}</Button></div>
+  {#if view.state === 'failed' || hasErasedData(view.goals)}
+    <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{challengeWords.startAgain}</Button></div>
   {/if}
   {#if view.ending !== null}<Ending causes={view.ending.causes} typedCommands={view.ending.typed} />{/if}
   {#each visibleHints as { kind, lines } (kind)}
-    <Part title={challengeWords.hints[kind]}>
+    <Part title={challengeWords.hintTitles[kind]}>
       {#if kind === 'repair'}<Repair commands={lines} />
       {:else}{#each lines as line, index (index)}<p><RichText text={line} /></p>{/each}{/if}
     </Part>
@@ -111,8 +111,8 @@
     {#if view.state === 'running'}
       <Button kind="quiet" disabled={isBusy} onclick={() => void challenge.giveUp()}>{challengeWords.giveUp}</Button>
       {#if view.hints.length < hintKinds.length}
-        <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void showNextHint()}>
-          {challengeWords.hint(view.hints.length, hintKinds.length)}
+        <Button busy={challenge.pendingCall === 'challenge.hint'} onclick={() => void showNextHint()}>
+          {challengeWords.nextHint(view.hints.length, hintKinds.length)}
         </Button>
       {/if}
     {:else if view.state !== 'starting'}
@@ -125,7 +125,7 @@
         <Button
           kind="primary"
           disabled={view.state === 'starting'}
-          busy={challenge.busy === 'challenge.check'}
+          busy={challenge.pendingCall === 'challenge.check'}
           onclick={() => void check()}
         >
           {challengeWords.check}

@@ -30,7 +30,7 @@
       <TypedCommand lines={[command]} />
     </li>
   {:else}
-    <li class="sub">{words.challenge.noRepair}</li>
+    <li class="sub">{words.challenge.repairUnknown}</li>
   {/each}
 </ol>
 

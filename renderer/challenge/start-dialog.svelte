@@ -21,13 +21,13 @@
   let error = $state.raw<WireError | null>(null);
   /** The error to show below the form. An error about the seed appears at the seed's field instead. */
   const formError = $derived(error?.field === 'seed' ? null : (error ?? recipeOffers.error));
-  const onClose = () => (shell.asksForChallenge = false);
+  const onClose = () => (shell.isChallengeDialogOpen = false);
 
   async function start(recipe: string): Promise<void> {
     [startingRecipe, error] = [recipe, null];
     try {
       const seedOption = seed.trim() === '' ? {} : { seed: parseOptionAmount('seed', seed.trim(), seedLimits) };
-      const { lab, runId } = await shell.callApproved('challenge.start', { recipe, level, ...seedOption });
+      const { lab, runId } = await shell.callWithRecipeApproval('challenge.start', { recipe, level, ...seedOption });
       shell.followRun(lab, runId, 'deploy');
       shell.router.go({ page: 'lab', lab });
       onClose();
@@ -69,7 +69,7 @@
       <li>
         <div class="grow">
           <b class="cut">{title}</b>
-          <span class="dim t12">{text.number(counts[level])}</span>
+          <span class="dim t12">{text.challengeCount(counts[level])}</span>
         </div>
         <Button
           small

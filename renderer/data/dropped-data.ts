@@ -38,6 +38,6 @@ export function buildDataSources(droppedEntries: readonly PickedEntry[]): readon
 }
 
 async function* readBase64Chunks(file: File, path: string): AsyncGenerator<string> {
-  for (let offset = 0; offset < file.size; offset += uploadLimits.chunkBytes)
+  for (let offset = 0; offset < file.size; offset += uploadLimits.partBytes)
     yield toBase64(await readFileChunk(file, path, offset));
 }

@@ -41,25 +41,25 @@
 
   /** Swaps a source with the one before it in the load order, and checks the files again. */
   const moveUp = (source: DataSource, index: number) =>
-    load.check(load.sources.toSpliced(index, 1).toSpliced(index - 1, 0, source), load.add);
+    load.check(load.sources.toSpliced(index, 1).toSpliced(index - 1, 0, source), load.addsToExistingData);
 </script>
 
 <Dialog
   open
-  title={dataWords.ask(load.name, load.lab)}
-  lead={dataWords.lead}
+  title={dataWords.loadQuestion(load.sourceNames, load.lab)}
+  lead={dataWords.loadExplanation}
   width={600}
   {onClose}
   focus={() => cancelButton}
 >
   <div class="parts">
     {#if canAdd}
-      <div role="radiogroup" aria-label={dataWords.mode}>
+      <div role="radiogroup" aria-label={dataWords.modeLabel}>
         {#each [false, true] as addsToData (addsToData)}
           <Choice
             group="load-mode"
             {...addsToData ? dataWords.add : dataWords.replace}
-            checked={load.add === addsToData}
+            checked={load.addsToExistingData === addsToData}
             disabled={load.isStarting}
             onChoose={() => load.check(load.sources, addsToData)}
           />
@@ -67,7 +67,7 @@
       </div>
     {/if}
     {#if load.sources.length > 1}
-      <ol aria-label={dataWords.order}>
+      <ol aria-label={dataWords.orderLabel}>
         {#each load.sources as source, index (source)}
           <li class="row t12">
             <span class="dim">{index + 1}.</span>
@@ -76,7 +76,7 @@
               small
               kind="quiet"
               icon={ArrowUp}
-              name={dataWords.earlier(source.name)}
+              name={dataWords.moveEarlier(source.name)}
               disabled={index === 0 || load.isStarting}
               onclick={() => moveUp(source, index)}
             />
@@ -89,28 +89,28 @@
         {#if load.error.detail}<pre class="listing">{load.error.detail}</pre>{/if}
       </Notice>
     {:else if load.preview === null}
-      <p class="row sub t12"><Mark kind="run" />{load.progress || dataWords.checking(load.name)}</p>
+      <p class="row sub t12"><Mark kind="run" />{load.progressMessage || dataWords.checking(load.sourceNames)}</p>
     {:else}
       {@const { database, format, has: fileCounts, replaces: replacedCounts, fix } = load.preview}
       <DataFacts
         facts={[
           [dataWords.format, `${database}, ${format}`],
-          [load.add ? dataWords.adds : dataWords.has, formatDataCounts(fileCounts)],
-          [dataWords.replaces, formatDataCounts(replacedCounts)],
+          [load.addsToExistingData ? dataWords.addsLabel : dataWords.contains, formatDataCounts(fileCounts)],
+          [dataWords.replacesLabel, formatDataCounts(replacedCounts)],
         ]}
         findings={load.preview}
       />
-      {#if load.losses.length > 0}
+      {#if load.dataLossErrors.length > 0}
         <Notice
           kind="warn"
           urgent
-          title={formatDataErrorCount(load.losses.length, /* loses data */ true)}
+          title={formatDataErrorCount(load.dataLossErrors.length, /* loses data */ true)}
           text={fix ?? ''}
         >
-          <ErrorList errors={load.losses} />
+          <ErrorList errors={load.dataLossErrors} />
         </Notice>
       {/if}
-      <Fold title={dataWords.harmless} count={harmlessErrors.length}><ErrorList errors={harmlessErrors} /></Fold>
+      <Fold title={dataWords.harmlessErrors} count={harmlessErrors.length}><ErrorList errors={harmlessErrors} /></Fold>
     {/if}
   </div>
   {#snippet actions()}
@@ -123,7 +123,7 @@
       busy={load.isStarting}
       onclick={() => load.confirm()}
     >
-      {load.losses.length > 0 ? dataWords.goAnyway : dataWords.go(load.lab)}
+      {load.dataLossErrors.length > 0 ? dataWords.confirmLoadAnyway : dataWords.confirmLoad(load.lab)}
     </Button>
   {/snippet}
 </Dialog>

@@ -23,9 +23,9 @@
 </script>
 
 <div class="result">
-  <DataFacts facts={[[dataWords.result, formatDataCounts(loadedCounts)]]} findings={result} />
-  <Fold title={dataWords.losses} count={dataLossErrors.length}><ErrorList errors={dataLossErrors} /></Fold>
-  <p class="sub t12">{dataWords.earlierData}</p>
+  <DataFacts facts={[[dataWords.loadedLabel, formatDataCounts(loadedCounts)]]} findings={result} />
+  <Fold title={dataWords.dataLossErrorsTitle} count={dataLossErrors.length}><ErrorList errors={dataLossErrors} /></Fold>
+  <p class="sub t12">{dataWords.howToRestoreEarlierData}</p>
   <CommandLine command={formatShellLine(['quorate', 'data', 'load', lab, result.earlierData])} />
 </div>
 

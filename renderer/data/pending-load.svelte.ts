@@ -9,14 +9,14 @@ import type { Shell } from '../lib/shell.svelte.ts';
  */
 export class PendingLoad {
   sources = $state.raw<readonly DataSource[]>([]);
-  add = $state(false);
+  addsToExistingData = $state(false);
   /** The progress message of the running check. Empty before the first message. */
-  progress = $state('');
+  progressMessage = $state('');
   preview = $state.raw<DataPreview | null>(null);
   error = $state.raw<WireError | null>(null);
   isStarting = $state(false);
-  readonly name = $derived(formatInputNames(this.sources.map(({ name }) => name)));
-  readonly losses = $derived(this.preview?.errors.filter(({ losesData }) => losesData) ?? []);
+  readonly sourceNames = $derived(formatInputNames(this.sources.map(({ name }) => name)));
+  readonly dataLossErrors = $derived(this.preview?.errors.filter(({ losesData }) => losesData) ?? []);
 
   #checkAborter = new AbortController();
   #resolveConfirmation: (isConfirmed: boolean) => void = () => undefined;
@@ -36,8 +36,8 @@ export class PendingLoad {
     this.#checkAborter = new AbortController();
     const { signal } = this.#checkAborter;
     this.sources = sources;
-    this.add = add;
-    this.progress = '';
+    this.addsToExistingData = add;
+    this.progressMessage = '';
     this.preview = null;
     this.error = null;
     this.#previousCheck = this.#previousCheck.then(() => (signal.aborted ? undefined : this.#checkAndLoad(signal)));
@@ -56,20 +56,20 @@ export class PendingLoad {
   }
 
   async #checkAndLoad(signal: AbortSignal): Promise<void> {
-    const { shell, lab, add, sources } = this;
+    const { shell, lab, addsToExistingData, sources } = this;
     const context = {
       client: shell.client,
       signal,
-      onProgress: (text: string) => void (this.progress = text),
+      onProgress: (text: string) => void (this.progressMessage = text),
       onCleanupError: (error: unknown) => shell.showError(toWireError(error)),
     };
     try {
-      await withCheckedFiles(context, { lab, add, sources }, async (preview, id) => {
+      await withCheckedFiles(context, { lab, add: addsToExistingData, sources }, async (preview, id) => {
         if (signal.aborted) return;
         this.preview = preview;
         const isConfirmed = await new Promise<boolean>((resolve) => (this.#resolveConfirmation = resolve));
         if (!isConfirmed) return;
-        const { runId } = await shell.client.call('data.load', { id, ignoreErrors: this.losses.length > 0 });
+        const { runId } = await shell.client.call('data.load', { id, ignoreErrors: this.dataLossErrors.length > 0 });
         shell.followRun(lab, runId, 'load-data');
         this.onStarted();
       });

@@ -14,21 +14,21 @@
   }
   let { file }: Props = $props();
   const shell = getShell();
-  const damagedWords = words.damaged;
+  const damagedWords = words.damagedFile;
 
   async function remove({ name, path }: DamagedFile): Promise<void> {
-    const isConfirmed = await shell.questions.ask({
-      title: damagedWords.question(name),
-      lead: damagedWords.questionLead,
-      facts: [[damagedWords.file, `\`${path}\``]],
+    const isConfirmed = await shell.questions.confirm({
+      title: damagedWords.removalQuestion(name),
+      lead: damagedWords.removalConsequence,
+      affectedObjects: [[damagedWords.file, `\`${path}\``]],
       cancelTitle: words.common.cancel,
-      confirmTitle: damagedWords.go,
-      danger: true,
+      confirmTitle: damagedWords.confirmRemoval,
+      isDangerous: true,
     });
-    if (isConfirmed) await shell.attempt(shell.client.call('damaged.remove', { path }));
+    if (isConfirmed) await shell.awaitOrShowError(shell.client.call('damaged.remove', { path }));
   }
 </script>
 
-<Notice kind="warn" title={damagedWords.title(file.name)} text={damagedWords.text(file.path)}>
+<Notice kind="warn" title={damagedWords.title(file.name)} text={damagedWords.explanation(file.path)}>
   {#snippet actions()}<Button small onclick={() => void remove(file)}>{damagedWords.remove}</Button>{/snippet}
 </Notice>

@@ -7,7 +7,7 @@
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
   import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
-  import { saveText } from '../lib/save-text.ts';
+  import { saveAsDownload } from '../lib/save-as-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -44,10 +44,13 @@
   const groups = $derived(
     [
       {
-        title: words.documents.templates,
+        title: words.documents.templatesHeading,
         documents: labDocuments?.documents.filter(({ node }) => node === null) ?? [],
       },
-      { title: words.documents.used, documents: labDocuments?.documents.filter(({ node }) => node !== null) ?? [] },
+      {
+        title: words.documents.usedFilesHeading,
+        documents: labDocuments?.documents.filter(({ node }) => node !== null) ?? [],
+      },
     ].filter(({ documents }) => documents.length > 0),
   );
 
@@ -63,7 +66,7 @@
   });
 
   function deploy(source: LabDocuments): void {
-    onDeploy(recipe, buildRedeployRequest(recipe, source), words.documents.lead(title, lab));
+    onDeploy(recipe, buildRedeployRequest(recipe, source), words.documents.deployFormLead(title, lab));
   }
 
   /** Splits the text at placeholders such as `$NAME`. The parts with an odd index are the placeholders. */
@@ -71,11 +74,11 @@
   const getFileName = ({ name }: LabDocument): string => `${lab}-${name}`;
 </script>
 
-<Dialog open title={words.documents.of(title, lab)} lead={recipe.documents?.help ?? ''} width={880} {onClose}>
+<Dialog open title={words.documents.dialogTitle(title, lab)} lead={recipe.documents?.help ?? ''} width={880} {onClose}>
   {#if error !== null}
     <Notice kind="danger" title={error.message} text={error.fix ?? ''} />
   {:else if labDocuments !== null && selectedDocument === undefined}
-    <p class="sub">{recipe.documents?.none ?? words.documents.none}</p>
+    <p class="sub">{recipe.documents?.none ?? words.documents.noFiles}</p>
   {:else}
     <Tabs.Root bind:value={selectedName} orientation="vertical" class="documents">
       <Tabs.List class="document-list" aria-label={words.documents.files}>
@@ -113,7 +116,7 @@
       {@const loadedDocuments = labDocuments}
       <Button
         icon={Download}
-        onclick={() => saveText(getFileName(selectedDocument), selectedDocument.text, 'application/yaml')}
+        onclick={() => saveAsDownload(getFileName(selectedDocument), selectedDocument.text, 'application/yaml')}
       >
         {words.documents.save}
       </Button>

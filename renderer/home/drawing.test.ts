@@ -13,10 +13,10 @@ test('three nodes form a triangle', () => {
 });
 
 test.each([1, 2, 5, 9, 50])('%i nodes each have a place of their own inside the drawing', (count) => {
-  const { nodes, box, width, height } = layOutClusterDrawing(voters(count), 4, 6);
+  const { nodes, nodeSize, width, height } = layOutClusterDrawing(voters(count), 4, 6);
   expect(new Set(nodes.map(({ x, y }) => `${x} ${y}`)).size).toBe(count);
-  expect(Math.max(...nodes.map(({ x }) => x + box.width))).toBe(width);
-  expect(Math.max(...nodes.map(({ y }) => y + box.height))).toBe(height);
+  expect(Math.max(...nodes.map(({ x }) => x + nodeSize.width))).toBe(width);
+  expect(Math.max(...nodes.map(({ y }) => y + nodeSize.height))).toBe(height);
 });
 
 test('a recipe is drawn with the roles of the database that clients write to', () => {

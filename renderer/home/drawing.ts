@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../shared/model/database.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 
@@ -20,7 +20,7 @@ export interface DrawnNode {
 export interface ClusterDrawing {
   readonly nodes: readonly DrawnNode[];
   /** The size of each node. */
-  readonly box: { readonly width: number; readonly height: number };
+  readonly nodeSize: { readonly width: number; readonly height: number };
   readonly width: number;
   readonly height: number;
 }
@@ -58,7 +58,7 @@ export function layOutClusterDrawing(
   });
   return {
     nodes: drawnNodes,
-    box: nodeSize,
+    nodeSize,
     width: Math.max(0, columnCount * columnPitch - gap),
     height: Math.max(0, rowCount * rowPitch - gap),
   };
@@ -74,7 +74,7 @@ export function getRecipeGlyphs(
   const database = recipe.databases.find(({ id }) => id === recipe.drills?.database) ?? recipe.databases[0];
   return Array.from({ length: Math.min(recipe.defaultNodes, 5) }, (_, nodeIndex) => {
     if (database === undefined) return ['none'];
-    if (!hasVotes(database)) return [nodeIndex === 0 ? 'active' : 'standby'];
+    if (!hasElections(database)) return [nodeIndex === 0 ? 'active' : 'standby'];
     return [nodeIndex === 0 && database.traits.leaderless !== true ? 'leader' : 'voter'];
   });
 }

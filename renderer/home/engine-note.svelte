@@ -21,7 +21,7 @@
 
   async function checkAgain(): Promise<void> {
     isChecking = true;
-    await shell.attempt(shell.stores.recheckEngine());
+    await shell.awaitOrShowError(shell.stores.recheckEngine());
     isChecking = false;
   }
 </script>
@@ -29,7 +29,9 @@
 <Notice kind="warn" title={note.message} text={note.why}>
   <div class="fix"><CommandLine command={note.fix} /></div>
   {#snippet actions()}
-    <Button small icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>{words.common.lookAgain}</Button>
+    <Button small icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>
+      {words.common.checkAgain}
+    </Button>
   {/snippet}
 </Notice>
 

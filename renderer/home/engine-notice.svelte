@@ -35,14 +35,14 @@
 
   async function checkAgain(): Promise<void> {
     isChecking = true;
-    await shell.attempt(shell.stores.recheckEngine());
+    await shell.awaitOrShowError(shell.stores.recheckEngine());
     isChecking = false;
   }
 </script>
 
 <Notice kind="danger" {title} text={problem.text}>
   {#if problem.tried.length > 0}
-    <p class="t12 sub">{words.engine.tried}</p>
+    <p class="t12 sub">{words.engine.alsoTried}</p>
     <ul>
       {#each problem.tried as attempt (attempt)}<li><code>{attempt}</code></li>{/each}
     </ul>
@@ -50,9 +50,9 @@
   {#if health.fix}<div class="fix"><CommandLine command={health.fix} /></div>{/if}
   {#snippet actions()}
     <Button kind="primary" icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>
-      {words.common.lookAgain}
+      {words.common.checkAgain}
     </Button>
-    <span class="sub t12">{words.engine.byItself}</span>
+    <span class="sub t12">{words.engine.checksAutomatically}</span>
   {/snippet}
 </Notice>
 

@@ -35,7 +35,7 @@ test('empty fields are not sent, and typed text is sent as it is', () => {
 test('a lab file fills in the form, and everything else has its default', () => {
   expect(createDeployForm({ name: 'a', nodes: 5, memoryMiB: 512, settings: {} }, [timer], 3)).toEqual({
     name: 'a',
-    on: '',
+    engineTarget: '',
     vm: false,
     nodes: '5',
     memoryMiB: '512',
@@ -56,8 +56,8 @@ test('each error is shown at its field, with the title of the field', () => {
     ['memoryMiB', 'Memory per node must be at least 128 MiB.'],
     ['electionTimer', 'Election timer must be at least 100 ms.'],
   ]);
-  expect(errors.others).toEqual([error('colour')]);
-  expect(groupDeployFormErrors(null, [timer])).toEqual({ byField: new Map(), others: [] });
+  expect(errors.generalErrors).toEqual([error('colour')]);
+  expect(groupDeployFormErrors(null, [timer])).toEqual({ byField: new Map(), generalErrors: [] });
 });
 
 test('all mistakes in a text are shown at its field, with their lines', () => {
@@ -84,5 +84,5 @@ test('all mistakes in a text are shown at its field, with their lines', () => {
 test('virtual machines are only asked for while an Incus cluster is chosen', () => {
   const form = createDeployForm({ on: 'incus:lab', vm: true }, [], 3);
   expect(toDeployRequestInput('lxd', form, [])).toMatchObject({ on: 'incus:lab', vm: true });
-  expect(toDeployRequestInput('lxd', { ...form, on: 'docker' }, [])).not.toHaveProperty('vm');
+  expect(toDeployRequestInput('lxd', { ...form, engineTarget: 'docker' }, [])).not.toHaveProperty('vm');
 });

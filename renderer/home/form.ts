@@ -1,5 +1,10 @@
 import type { WireError } from '../../shared/errors.ts';
-import { offersBothKinds, type LabRequest, type Parameter, type RequestInput } from '../../shared/model/request.ts';
+import {
+  offersContainersAndVms,
+  type LabRequest,
+  type Parameter,
+  type RequestInput,
+} from '../../shared/model/request.ts';
 import {
   getParameterDefaults,
   findErrorField,
@@ -16,7 +21,7 @@ import { words } from '../lib/words.ts';
 export interface DeployForm {
   name: string;
   /** Where the lab runs; empty for the default. */
-  on: string;
+  engineTarget: string;
   vm: boolean;
   nodes: string;
   memoryMiB: string;
@@ -28,14 +33,14 @@ export interface DeployFormErrors {
   /** The errors by field: `name`, `on`, `vm`, `nodes`, `memoryMiB`, or the key of a parameter. */
   readonly byField: ReadonlyMap<string, WireError>;
   /** Errors that belong to no field of the form. */
-  readonly others: readonly WireError[];
+  readonly generalErrors: readonly WireError[];
 }
 
 /** Creates a form in which every field is empty or at its default. The backend fills in the empty ones. */
 export function createEmptyDeployForm(parameters: readonly Parameter[], defaultNodes: number): DeployForm {
   return {
     name: '',
-    on: '',
+    engineTarget: '',
     vm: false,
     nodes: String(defaultNodes),
     memoryMiB: '',
@@ -52,7 +57,7 @@ export function createDeployForm(
   const form = createEmptyDeployForm(parameters, defaultNodes);
   return {
     name: request.name ?? form.name,
-    on: request.on ?? form.on,
+    engineTarget: request.on ?? form.engineTarget,
     vm: request.vm ?? form.vm,
     nodes: String(request.nodes ?? form.nodes),
     memoryMiB: request.memoryMiB === undefined ? form.memoryMiB : String(request.memoryMiB),
@@ -66,9 +71,9 @@ export function toDeployRequestInput(recipe: string, form: DeployForm, parameter
   return {
     recipe,
     ...(form.name.trim() === '' ? {} : { name: form.name.trim() }),
-    ...(form.on === '' ? {} : { on: form.on }),
+    ...(form.engineTarget === '' ? {} : { on: form.engineTarget }),
     // `vm` only applies to an engine target that offers both containers and virtual machines.
-    ...(form.vm && offersBothKinds(form.on) ? { vm: true } : {}),
+    ...(form.vm && offersContainersAndVms(form.engineTarget) ? { vm: true } : {}),
     ...(form.nodes.trim() === '' ? {} : { nodes: form.nodes.trim() }),
     ...(form.memoryMiB.trim() === '' ? {} : { memoryMiB: form.memoryMiB.trim() }),
     ...(Object.keys(settings).length === 0 ? {} : { settings }),
@@ -89,7 +94,7 @@ export function groupDeployFormErrors(error: WireError | null, parameters: reado
     else if (positionInField === undefined) byField.set(field, labelled);
     else byField.set(field, appendLineError(labelled, positionInField.line, byField.get(field)));
   }
-  return { byField, others };
+  return { byField, generalErrors: others };
 }
 
 /**
@@ -100,7 +105,7 @@ function appendLineError(
   line: number,
   earlierErrors: WireError | undefined,
 ): WireError {
-  const message = words.options.inLine(line, `${error.message} ${fix}`.trimEnd());
+  const message = words.options.errorAtLine(line, `${error.message} ${fix}`.trimEnd());
   return { ...error, message: earlierErrors === undefined ? message : `${earlierErrors.message}\n${message}` };
 }
 
@@ -111,7 +116,7 @@ function appendLineError(
 function withFormLabels(text: string, parameters: readonly Parameter[]): string {
   return replaceKeysWithTitles(text, [
     ['name', words.options.name],
-    ['on', words.options.on],
+    ['on', words.options.engineTarget],
     ['nodes', words.options.nodes],
     ['memoryMiB', words.options.memory],
     ...listParameterTitles(parameters),

@@ -4,7 +4,7 @@
   import { toWireError, type WireError } from '../../shared/errors.ts';
   import type { LabRequest } from '../../shared/model/request.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-  import { resultsRoute } from '../lib/route.svelte.ts';
+  import { buildResultsRoute } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -18,7 +18,7 @@
   import HomeSection from './home-section.svelte';
   import ImportFile from './import-file.svelte';
   import { formatLabCounts } from './lab-row.ts';
-  import Labs, { mostCards } from './labs.svelte';
+  import Labs, { maxLabCards } from './labs.svelte';
   import Learn from './learn.svelte';
   import { listNextWalkthroughs } from './learn.ts';
   import Recipes from './recipes.svelte';
@@ -32,7 +32,7 @@
   let { onOpenDeployOptions, onShowScript }: Props = $props();
   const shell = getShell();
   const snapshots = new SnapshotList(shell);
-  snapshots.follow();
+  snapshots.reloadOnChanges();
 
   let failure = $state.raw<{ readonly title: string; readonly error: WireError } | null>(null);
   /** The last imported file, if it has validation errors. */
@@ -62,7 +62,7 @@
   const hasFilter = $derived((labCount ?? 0) > maxLabsWithoutFilter);
   let filterText = $state('');
   const labsNote = $derived.by(() => {
-    if (featuredWalkthrough !== undefined) return words.home.firstNote;
+    if (featuredWalkthrough !== undefined) return words.home.startHereNote;
     return isEngineUnavailable ? '' : labCountsText;
   });
 
@@ -93,15 +93,15 @@
   {#each engineNotes as note (note.message)}<EngineNote {note} />{/each}
   {#each shell.stores.damagedFiles as file (file.path)}<DamagedNote {file} />{/each}
 
-  <div class="sections" class:rows={(labCount ?? 0) > mostCards} style:--labs={labCount}>
+  <div class="sections" class:rows={(labCount ?? 0) > maxLabCards} style:--labs={labCount}>
     <HomeSection
       id="labs"
-      title={featuredWalkthrough === undefined ? words.home.labs : words.home.first}
+      title={featuredWalkthrough === undefined ? words.home.labs : words.home.startHere}
       note={labsNote}
     >
       {#snippet actions()}
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={filterText} />{/if}
-        <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}>
+        <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(buildResultsRoute(null))}>
           {words.home.results}
         </Button>
         <ImportFile

@@ -15,14 +15,14 @@
   let { recipeTitle, error }: Props = $props();
   let isDialogOpen = $state(false);
 
-  const title = $derived(words.home.imageFailedOf(recipeTitle));
+  const title = $derived(words.home.imageFailedTitle(recipeTitle));
   const output = $derived(error.detail ?? '');
 </script>
 
 <div class="failure t12" role="group" aria-label={title}>
   <Mark kind="danger" size={14} />
   <strong>{words.home.imageFailed}</strong>
-  <Button kind="quiet" small onclick={() => (isDialogOpen = true)}>{words.home.imageWhy}</Button>
+  <Button kind="quiet" small onclick={() => (isDialogOpen = true)}>{words.home.showImageError}</Button>
 </div>
 
 {#if isDialogOpen}

@@ -41,12 +41,13 @@
     if (checked.kind === 'walkthrough') return openWalkthrough(shell, { file, handle: null });
     const { lab: deployRequest, problems } = checked;
     const isValid = problems.length === 0;
-    if (checked.kind === 'experiment' && isValid) throw new Error(words.home.isExperiment);
+    if (checked.kind === 'experiment' && isValid) throw new Error(words.home.fileIsExperiment);
     // Stop if the user declines to add the request's recipe.
     if (deployRequest !== null && isValid && !(await ensureRecipeListed(deployRequest))) return;
     const recipe = deployRequest === null ? undefined : shell.stores.recipe(deployRequest.recipe);
     if (deployRequest === null || recipe === undefined || !isValid) onRefused({ name: file.name, checked });
-    else onOpenDeployDialog(recipe, deployRequest, [words.options.fromFile(file.name), ...checked.notes].join(' '));
+    else
+      onOpenDeployDialog(recipe, deployRequest, [words.options.filledFromFile(file.name), ...checked.notes].join(' '));
   }
 
   /**

@@ -26,7 +26,7 @@ export class LabRowActions {
   }
 
   /** Runs the action that the row suggests for the lab's state. */
-  async runSuggestion(suggestion: LabRowContent['help']): Promise<void> {
+  async runSuggestion(suggestion: LabRowContent['suggestedAction']): Promise<void> {
     if (suggestion.do === 'open') return this.open();
     const { name } = this.getLab();
     this.isBusy = true;
@@ -37,7 +37,7 @@ export class LabRowActions {
   }
 
   /** Returns the items of the lab's menu. `showScript` opens the dialog with the lab's deploy script. */
-  menuItems(showScript: () => void): readonly MenuItem[] {
+  buildMenuItems(showScript: () => void): readonly MenuItem[] {
     const { name, runId } = this.getLab();
     const tasks = this.#tasks;
     const hasSnapshotRun = this.shell.stores.findSnapshotRun(name) !== undefined;
@@ -47,14 +47,20 @@ export class LabRowActions {
       {
         id: 'start',
         title: words.row.startAll,
-        separator: true,
+        hasSeparatorAbove: true,
         disabled: hasSnapshotRun,
         run: () => void tasks.start(name),
       },
       { id: 'stop', title: words.row.stopAll, disabled: hasSnapshotRun, run: () => void tasks.stop(name) },
       ...buildSnapshotMenuItems(this.shell, name, hasActiveRun),
-      { id: 'script', title: words.row.script, separator: true, run: showScript },
-      { id: 'destroy', title: words.row.destroy, danger: true, separator: true, run: () => void tasks.destroy(name) },
+      { id: 'script', title: words.row.script, hasSeparatorAbove: true, run: showScript },
+      {
+        id: 'destroy',
+        title: words.row.destroy,
+        danger: true,
+        hasSeparatorAbove: true,
+        run: () => void tasks.destroy(name),
+      },
     ];
   }
 }

@@ -11,9 +11,9 @@ import { buildLabRowContent, type LabRowContent } from './lab-row.ts';
 interface RowProps {
   readonly lab: LabSummary;
   /** Whether the row may subscribe to its lab's view. Only a few rows may. */
-  readonly live: boolean;
+  readonly mayWatch: boolean;
   /** The name of the snapshot to which the lab is only partly restored, if any. */
-  readonly restoring: string | undefined;
+  readonly partlyRestoredSnapshot: string | undefined;
 }
 
 /**
@@ -25,7 +25,7 @@ export class LabRowStatus {
   // These are derived values so that a new summary of the same lab does not restart the subscription.
   readonly #name = $derived.by(() => this.props.lab.name);
   readonly #isWatched = $derived.by(
-    () => this.props.live && this.props.lab.nodes.some(({ state }) => state === 'running'),
+    () => this.props.mayWatch && this.props.lab.nodes.some(({ state }) => state === 'running'),
   );
 
   constructor(
@@ -43,15 +43,15 @@ export class LabRowStatus {
 
   /** The headline and the suggested action. */
   readonly content: LabRowContent = $derived.by(() => {
-    const { lab, restoring } = this.props;
+    const { lab, partlyRestoredSnapshot } = this.props;
     return buildLabRowContent(lab, {
       run: this.shell.stores.runs?.find((run) => run.lab === lab.name),
       databases: this.#view?.databases ?? lab.databases,
-      engineAnswers: this.#isEngineReady,
+      isEngineResponding: this.#isEngineReady,
       nodes: this.#view?.nodes,
       actions: this.shell.stores.recipe(lab.recipe)?.actions,
       isWatched: this.#isWatched,
-      restoring,
+      partlyRestoredSnapshot,
     });
   });
 
@@ -69,9 +69,9 @@ export class LabRowStatus {
     const { place: engineTarget } = lab;
     return [
       lab.recipeTitle === '' ? lab.recipe : lab.recipeTitle,
-      this.content.nodes,
-      ...(owner === null ? [] : [words.row.of(owner)]),
-      ...(engineTarget === undefined ? [] : [words.row.on(engineTarget)]),
+      this.content.nodeCountText,
+      ...(owner === null ? [] : [words.row.owner(owner)]),
+      ...(engineTarget === undefined ? [] : [words.row.engineTarget(engineTarget)]),
       ...(lab.createdAt === null ? [] : [words.row.created(formatTimeAgo(secondsClock.now - lab.createdAt))]),
     ]
       .filter((part) => part !== '')
@@ -82,13 +82,13 @@ export class LabRowStatus {
    * The line below the headline. If the lab is not watched now, the line starts with the age of the last observation.
    */
   get note(): string {
-    const { isObserved, note } = this.content;
-    const mayBeOutdated = isObserved && this.#view === null;
+    const { isBasedOnObservation, note } = this.content;
+    const mayBeOutdated = isBasedOnObservation && this.#view === null;
     if (!mayBeOutdated) return note;
     const replicas = this.props.lab.databases.flatMap((database) => database.replicas);
     const lastObservedAt = Math.max(0, ...replicas.map((replica) => replica.observedAt ?? 0));
     const wasEverObserved = lastObservedAt > 0;
-    return wasEverObserved ? `${words.row.checked(formatTimeAgo(secondsClock.now - lastObservedAt))} ${note}` : note;
+    return wasEverObserved ? `${words.row.checkedAgo(formatTimeAgo(secondsClock.now - lastObservedAt))} ${note}` : note;
   }
 
   /** The engine counts as ready until the backend has reported on it. */

@@ -29,17 +29,17 @@
     get lab() {
       return lab;
     },
-    get live() {
+    get mayWatch() {
       return isLive;
     },
-    get restoring() {
+    get partlyRestoredSnapshot() {
       return partlyRestoredSnapshot;
     },
   });
   const actions = new LabRowActions(shell, () => lab);
   const name = $derived(lab.name);
   const content = $derived(status.content);
-  const menuItems = $derived(actions.menuItems(onShowScript));
+  const menuItems = $derived(actions.buildMenuItems(onShowScript));
 </script>
 
 <li class={[isCard ? 'card' : 'line', content.tone]}>
@@ -55,20 +55,20 @@
     <span class="note sub t12" title={status.note.replaceAll('`', '')}><RichText isAdvice text={status.note} /></span>
   </div>
   <div class="buttons row">
-    {#if isCard && content.help.do !== 'open'}
+    {#if isCard && content.suggestedAction.do !== 'open'}
       <Button aria-label="{words.row.open} {name}" onclick={() => actions.open()}>{words.row.open}</Button>
     {/if}
     <Button
       busy={actions.isBusy}
       small={!isCard}
       class="help"
-      title={content.help.title}
-      aria-label="{content.help.title} {content.help.title.includes(name) ? '' : name}"
-      onclick={() => void actions.runSuggestion(content.help)}
+      title={content.suggestedAction.title}
+      aria-label="{content.suggestedAction.title} {content.suggestedAction.title.includes(name) ? '' : name}"
+      onclick={() => void actions.runSuggestion(content.suggestedAction)}
     >
-      {content.help.title}
+      {content.suggestedAction.title}
     </Button>
-    <Menu items={menuItems} label={words.common.more(name)}>
+    <Menu items={menuItems} label={words.common.moreAbout(name)}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
   </div>

@@ -23,7 +23,7 @@ function lab(states: readonly NodeState[], more: Partial<LabSummary> = {}): LabS
   };
 }
 
-const healthy: LabRowFacts = { run: undefined, databases: [], engineAnswers: true, isWatched: true };
+const healthy: LabRowFacts = { run: undefined, databases: [], isEngineResponding: true, isWatched: true };
 const northbound = (answers: readonly boolean[]) => cluster(answers.map((answering) => (answering ? 'up' : 'silent')));
 
 test('a healthy lab shows its headline and a button to open it', () => {
@@ -31,7 +31,12 @@ test('a healthy lab shows its headline and a button to open it', () => {
     ...healthy,
     databases: [northbound([true, true, true])],
   });
-  expect([row.mark, row.headline, row.help.do, row.group]).toEqual(['ok', 'Can lose any 1 node', 'open', 'running']);
+  expect([row.mark, row.headline, row.suggestedAction.do, row.group]).toEqual([
+    'ok',
+    'Can lose any 1 node',
+    'open',
+    'running',
+  ]);
 });
 
 test('with one stopped node, the row names it and offers to start it', () => {
@@ -40,7 +45,7 @@ test('with one stopped node, the row names it and offers to start it', () => {
     databases: [northbound([true, true, false])],
   });
   expect([row.mark, row.tone, row.headline]).toEqual(['warn', 'warn', 'node-3 is stopped']);
-  expect(row.help).toMatchObject({ remedy: { do: 'start', nodes: ['node-3'] }, title: 'Start node-3' });
+  expect(row.suggestedAction).toMatchObject({ remedy: { do: 'start', nodes: ['node-3'] }, title: 'Start node-3' });
 });
 
 test('with two of three nodes stopped, the row reports the lost quorum and offers to start both', () => {
@@ -49,7 +54,7 @@ test('with two of three nodes stopped, the row reports the lost quorum and offer
     databases: [northbound([true, false, false])],
   });
   expect([row.mark, row.headline]).toEqual(['danger', 'OVN NB has no quorum']);
-  expect(row.help).toMatchObject({ remedy: { do: 'start', nodes: ['node-2', 'node-3'] } });
+  expect(row.suggestedAction).toMatchObject({ remedy: { do: 'start', nodes: ['node-2', 'node-3'] } });
 });
 
 test.each([
@@ -73,26 +78,26 @@ test.each([
 
 test('a lab with only stopped nodes counts as stopped, not as broken', () => {
   const row = buildLabRowContent(lab(['stopped', 'stopped']), { ...healthy, databases: [northbound([false, false])] });
-  expect([row.mark, row.group, row.help.do]).toEqual(['stopped', 'stopped', 'start-all']);
+  expect([row.mark, row.group, row.suggestedAction.do]).toEqual(['stopped', 'stopped', 'start-all']);
 });
 
 test('the row offers to resume a paused node, and to reconnect a disconnected one', () => {
   const paused = buildLabRowContent(lab(['running', 'paused', 'running']), healthy);
-  expect(paused.help).toMatchObject({ title: 'Resume node-2' });
+  expect(paused.suggestedAction).toMatchObject({ title: 'Resume node-2' });
   const summary = lab(['running', 'running', 'running']);
   const cut = { ...summary, nodes: summary.nodes.map((node, index) => ({ ...node, cut: index === 1 })) };
-  expect(buildLabRowContent(cut, healthy).help).toMatchObject({ title: 'Reconnect node-2' });
+  expect(buildLabRowContent(cut, healthy).suggestedAction).toMatchObject({ title: 'Reconnect node-2' });
 });
 
 test('if a node was never started, the row offers to finish the deploy', () => {
-  expect(buildLabRowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).help.title).toBe(
+  expect(buildLabRowContent(lab(['created', 'created'], { state: 'incomplete' }), healthy).suggestedAction.title).toBe(
     'Finish deploy',
   );
 });
 
 test('the row of an incomplete lab offers to finish the deploy', () => {
   const row = buildLabRowContent(lab(['running', 'running'], { state: 'incomplete' }), healthy);
-  expect([row.headline, row.note, row.help.title]).toEqual([
+  expect([row.headline, row.note, row.suggestedAction.title]).toEqual([
     'The lab is incomplete',
     'Its deploy was interrupted, or another Quorate process is still working on it.',
     'Finish deploy',
@@ -102,7 +107,7 @@ test('the row of an incomplete lab offers to finish the deploy', () => {
 test('the row of a lab that another process is deploying offers no repair', () => {
   const warnings = [{ code: 'change/running', message: '' }] as const;
   const row = buildLabRowContent(lab(['running', 'running'], { state: 'incomplete', warnings }), healthy);
-  expect([row.headline, row.help.do]).toEqual([words.row.changing, 'open']);
+  expect([row.headline, row.suggestedAction.do]).toEqual([words.row.changing, 'open']);
 });
 
 test('there is no number of nodes to lose while a voter has not responded, whether the lab is still watched or not', () => {
@@ -158,9 +163,9 @@ test('without an engine the row shows no status', () => {
   const row = buildLabRowContent(lab(['running', 'running']), {
     ...healthy,
     databases: [northbound([true, true])],
-    engineAnswers: false,
+    isEngineResponding: false,
   });
-  expect([row.isObserved, row.mark, row.headline]).toEqual([false, 'todo', 'Status unknown']);
+  expect([row.isBasedOnObservation, row.mark, row.headline]).toEqual([false, 'todo', 'Status unknown']);
 });
 
 test('a failed run shows at which step it stopped, and why', () => {
@@ -185,7 +190,7 @@ test('a failed run shows at which step it stopped, and why', () => {
       note: '',
     })),
   };
-  expect(getRunProgress(run)).toEqual({ at: 2, all: 3 });
+  expect(getRunProgress(run)).toEqual({ stepNumber: 2, stepCount: 3 });
   const row = buildLabRowContent(lab(['running', 'running'], { runId: 'r' }), { ...healthy, run });
   expect([row.mark, row.headline, row.note]).toEqual([
     'danger',
@@ -195,13 +200,16 @@ test('a failed run shows at which step it stopped, and why', () => {
 });
 
 test('an interrupted restore is reported before the problems it causes, and can be finished', () => {
-  const row = buildLabRowContent(lab(['running', 'created']), { ...healthy, restoring: 'before-upgrade' });
-  expect([row.mark, row.headline, row.help.do]).toEqual([
+  const row = buildLabRowContent(lab(['running', 'created']), { ...healthy, partlyRestoredSnapshot: 'before-upgrade' });
+  expect([row.mark, row.headline, row.suggestedAction.do]).toEqual([
     'warn',
     'Only partly restored to before-upgrade',
     'finish-restore',
   ]);
-  const changing = buildLabRowContent(lab(['running'], { runId: 'r' }), { ...healthy, restoring: 'before-upgrade' });
+  const changing = buildLabRowContent(lab(['running'], { runId: 'r' }), {
+    ...healthy,
+    partlyRestoredSnapshot: 'before-upgrade',
+  });
   expect(changing.group).toBe('changing');
 });
 

@@ -30,13 +30,13 @@ export interface LabRowContent {
   readonly group: LabGroup;
   readonly tone: 'plain' | 'warn' | 'danger';
   /** The node count that is shown under the name, e.g. `2 of 3 nodes running`. */
-  readonly nodes: string;
+  readonly nodeCountText: string;
   /** The headline, without a final full stop. */
   readonly headline: string;
   readonly note: string;
   /** Whether the headline or the note is based on an observation of the databases, and so can be out of date. */
-  readonly isObserved: boolean;
-  readonly help: SuggestedLabAction;
+  readonly isBasedOnObservation: boolean;
+  readonly suggestedAction: SuggestedLabAction;
 }
 
 /** What is known about a lab besides its summary. */
@@ -49,14 +49,14 @@ export interface LabRowFacts {
   readonly nodes?: VerdictInput['nodes'] | undefined;
   /** The actions of the lab's recipe. */
   readonly actions?: readonly ActionInfo[] | undefined;
-  readonly engineAnswers: boolean;
+  readonly isEngineResponding: boolean;
   /**
    * Whether this row is observing its lab. If not, the row shows the last observation, and gets no further responses
    * from the servers.
    */
   readonly isWatched: boolean;
   /** The name of the snapshot to which the lab is only partly restored, if any. */
-  readonly restoring?: string | undefined;
+  readonly partlyRestoredSnapshot?: string | undefined;
 }
 
 /**
@@ -81,9 +81,9 @@ export function buildLastKnownLabRow(
   return buildLabRowContent(lab, {
     run,
     databases: lab.databases,
-    engineAnswers: true,
+    isEngineResponding: true,
     isWatched: false,
-    restoring: partlyRestoredSnapshot,
+    partlyRestoredSnapshot,
   });
 }
 
@@ -92,12 +92,12 @@ export function buildLastKnownLabRow(
  * proof, and otherwise the lab's health. The mark `run` means in progress, and `todo` means not known.
  */
 function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
-  const { run, engineAnswers, restoring: partlyRestoredSnapshot } = facts;
+  const { run, isEngineResponding, partlyRestoredSnapshot } = facts;
   const runningCount = countRunningNodes(lab);
   const base = buildDefaultContent(lab);
 
-  if (!engineAnswers)
-    return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineAway };
+  if (!isEngineResponding)
+    return { ...base, mark: 'todo', group: 'stopped', headline: words.row.unknown, note: words.row.engineUnresponsive };
   if (run !== undefined) return { ...base, ...buildRunContent(run) };
   // The lab is being changed by a run whose steps are not known here, e.g. in another process.
   if (lab.runId !== null || lab.state === 'forming' || lab.warnings[0]?.code === 'change/running')
@@ -107,8 +107,8 @@ function selectContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
       ...base,
       ...needsAttention,
       headline: words.row.partlyRestored(partlyRestoredSnapshot),
-      note: words.row.restoreStopped,
-      help: { do: 'finish-restore', title: words.run.finishRestore },
+      note: words.row.restoreInterrupted,
+      suggestedAction: { do: 'finish-restore', title: words.run.finishRestore },
     };
 
   // A challenge hides the lab's status, so the row must not reveal it either.
@@ -132,8 +132,14 @@ function buildDefaultContent(lab: LabSummary) {
   const runningCount = countRunningNodes(lab);
   const total = lab.nodes.length;
   const isPartlyRunning = runningCount > 0 && runningCount < total;
-  const nodes = isPartlyRunning ? words.row.someRunning(runningCount, total) : words.home.nodes(total);
-  return { nodes, isObserved: false, note: '', tone: 'plain', help: openAction } as const;
+  const nodes = isPartlyRunning ? words.row.someRunning(runningCount, total) : words.home.nodeCount(total);
+  return {
+    nodeCountText: nodes,
+    isBasedOnObservation: false,
+    note: '',
+    tone: 'plain',
+    suggestedAction: openAction,
+  } as const;
 }
 
 /**
@@ -150,20 +156,20 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
   const actions = facts.actions ?? [];
   const [remedy] = listRepairs(verdictInput, actions);
   const suggestedAction: SuggestedLabAction =
-    remedy === undefined ? base.help : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
+    remedy === undefined ? base.suggestedAction : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
   const quorums = databases.map(getQuorum);
   const detailSentence = verdict.detail === '' ? '' : `${verdict.detail}.`;
-  const observedRow = { ...base, isObserved: true, headline: verdict.text, note: detailSentence };
+  const observedRow = { ...base, isBasedOnObservation: true, headline: verdict.text, note: detailSentence };
   const downNodesSummary = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
-    return { ...observedRow, ...needsAttention, mark: 'danger', tone: 'danger', help: suggestedAction };
+    return { ...observedRow, ...needsAttention, mark: 'danger', tone: 'danger', suggestedAction };
   // Whether the quorum of any database is known. If none is, only the states of the nodes can be reported.
   const isQuorumKnown = quorums.some(({ state }) => state !== 'unknown');
   const hasNeverStartedNode = lab.nodes.some(({ state }) => state === 'created');
   const hasNothingElseToReport = downNodesSummary === null && !isQuorumKnown;
   if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
     return { ...base, ...buildIncompleteContent(lab) };
-  if (runningCount === 0 && downNodesSummary !== null && downNodesSummary.isAtRest) {
+  if (runningCount === 0 && downNodesSummary !== null && downNodesSummary.isStoppedOrNeverStarted) {
     const startAction: SuggestedLabAction = { do: 'start-all', title: words.row.start };
     return {
       ...base,
@@ -171,23 +177,25 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
       group: 'stopped',
       headline: words.row.stopped,
       note: words.row.allStopped,
-      help: startAction,
+      suggestedAction: startAction,
     };
   }
   // Some nodes are down: the row's headline names them, and the text of the verdict moves to the note.
   if (downNodesSummary !== null) {
     const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
-    const noteWithoutQuorum = areAllUnreachable ? words.row.mayRun : words.row.others(runningCount, lab.nodes.length);
+    const noteWithoutQuorum = areAllUnreachable
+      ? words.row.nodesMayStillRun
+      : words.row.otherNodesRunning(runningCount, lab.nodes.length);
     const verdictSentence = verdict.text.endsWith('…') ? verdict.text : `${verdict.text}.`;
     const note = isQuorumKnown ? verdictSentence : noteWithoutQuorum;
     const isFine = isQuorumKnown && verdict.mark === 'ok';
     return {
       ...base,
       ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
-      isObserved: isQuorumKnown,
+      isBasedOnObservation: isQuorumKnown,
       headline: downNodesSummary.headline,
       note,
-      help: suggestedAction,
+      suggestedAction,
     };
   }
   if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...buildIncompleteContent(lab) };
@@ -205,7 +213,7 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
     return { ...unobservedRow, note: isWatched ? '' : words.row.neverChecked };
   }
   if (!isQuorumKnown) return { ...unobservedRow, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
-  if (severity === 'warn') return { ...observedRow, ...needsAttention, help: suggestedAction };
+  if (severity === 'warn') return { ...observedRow, ...needsAttention, suggestedAction };
   // The verdict is still waiting for responses, but they will not arrive while the lab is not watched.
   if (verdict.mark === 'run' && !isWatched) return { ...unobservedRow, note: words.row.noResponse };
   return { ...observedRow, mark: verdict.mark, group: 'running' };
@@ -222,10 +230,10 @@ export function formatLabCounts(
 ): string {
   const groups = labs.map((lab) => buildLastKnownLabRow(lab, runs, findPartialRestore(lab.name)).group);
   const countFormatters: readonly (readonly [LabGroup, (number: number) => string])[] = [
-    ['running', words.home.running],
-    ['changing', words.home.changing],
-    ['needs attention', words.home.needsAttention],
-    ['stopped', words.home.stopped],
+    ['running', words.home.runningCount],
+    ['changing', words.home.changingCount],
+    ['needs attention', words.home.needsAttentionCount],
+    ['stopped', words.home.stoppedCount],
   ];
   return countFormatters
     .flatMap(([group, formatCount]) => {
@@ -238,18 +246,22 @@ export function formatLabCounts(
 const needsAttention = { mark: 'warn', group: 'needs attention', tone: 'warn' } as const;
 
 /** Returns the row of a lab whose deploy or other change did not finish. */
-function buildIncompleteContent({ warnings: [warning] }: LabSummary): Omit<LabRowContent, 'nodes' | 'isObserved'> {
+function buildIncompleteContent({
+  warnings: [warning],
+}: LabSummary): Omit<LabRowContent, 'nodeCountText' | 'isBasedOnObservation'> {
   return {
     ...needsAttention,
     headline: words.row.incomplete,
-    note: warning?.message ?? words.row.notOurs,
-    help: { do: 'remedy', title: words.row.finish, remedy: { do: 'finish' } },
+    note: warning?.message ?? words.row.deployInterruptedOrRunningElsewhere,
+    suggestedAction: { do: 'remedy', title: words.row.finish, remedy: { do: 'finish' } },
   };
 }
 
 /** Returns the row of a lab that a run is changing, or whose run has failed and waits for the user. */
-function buildRunContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'help'> {
-  const { at: stepNumber, all: stepCount } = getRunProgress(run);
+function buildRunContent(
+  run: RunView,
+): Pick<LabRowContent, 'mark' | 'group' | 'tone' | 'headline' | 'note' | 'suggestedAction'> {
+  const { stepNumber, stepCount } = getRunProgress(run);
   const suggestedAction: SuggestedLabAction = { do: 'open', title: words.row.show };
   if (run.state === 'failed') {
     const headline = `${words.run.stoppedAt(stepNumber, stepCount)}.`;
@@ -259,7 +271,7 @@ function buildRunContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | '
       tone: 'danger',
       headline,
       note: run.error?.message ?? '',
-      help: suggestedAction,
+      suggestedAction,
     };
   }
   const note = run.steps[stepNumber - 1]?.title ?? '';
@@ -269,12 +281,12 @@ function buildRunContent(run: RunView): Pick<LabRowContent, 'mark' | 'group' | '
     tone: 'plain',
     headline: words.row.step(stepNumber, stepCount),
     note,
-    help: suggestedAction,
+    suggestedAction,
   };
 }
 
 /** Describes the nodes that are in the worst state. Returns null if all nodes are running and connected. */
-function describeDownNodes(lab: LabSummary): { headline: string; isAtRest: boolean } | null {
+function describeDownNodes(lab: LabSummary): { headline: string; isStoppedOrNeverStarted: boolean } | null {
   const worstFirst = ['unreachable', 'gone', 'stopped', 'created', 'paused'] as const;
   const state = worstFirst.find((candidate) => lab.nodes.some((node) => node.state === candidate));
   // If all nodes are running, name the disconnected ones instead.
@@ -282,6 +294,6 @@ function describeDownNodes(lab: LabSummary): { headline: string; isAtRest: boole
     .filter((node) => (state === undefined ? node.cut : node.state === state))
     .map(({ name }) => name);
   if (names.length === 0) return null;
-  const headline = words.row.nodeIs[state ?? 'cut'](formatList(names), names.length > 1);
-  return { headline, isAtRest: state === 'stopped' || state === 'created' };
+  const headline = words.row.sentenceByNodeState[state ?? 'cut'](formatList(names), names.length > 1);
+  return { headline, isStoppedOrNeverStarted: state === 'stopped' || state === 'created' };
 }

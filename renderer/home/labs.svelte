@@ -1,6 +1,6 @@
 <script lang="ts" module>
   /** Up to this many labs are shown as cards. With more, all are shown as rows. */
-  export const mostCards = 3;
+  export const maxLabCards = 3;
 </script>
 
 <script lang="ts">
@@ -33,7 +33,7 @@
    */
   const maxWatchedLabs = 6;
   const labs = $derived(shell.stores.labs);
-  const showsCards = $derived((labs?.length ?? 0) <= mostCards);
+  const showsCards = $derived((labs?.length ?? 0) <= maxLabCards);
   const shownLabs = $derived.by(() => {
     if (showsCards) return labs ?? [];
     const matching = (labs ?? []).filter((lab) =>

@@ -49,15 +49,15 @@
 
 <HomeSection
   id="learn"
-  title={text.section}
-  note={text.sectionNote(cards.length, cards.filter(isWalkthroughFinished).length)}
+  title={text.homeSectionTitle}
+  note={text.homeSectionNote(cards.length, cards.filter(isWalkthroughFinished).length)}
   isRegion
 >
   {#snippet actions()}
-    <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.asksForChallenge = true)}>
-      {words.challenge.open}
+    <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.isChallengeDialogOpen = true)}>
+      {words.challenge.openDialog}
     </Button>
-    <Button small kind="quiet" icon={List} onclick={() => (openedPart = allParts)}>{text.all}</Button>
+    <Button small kind="quiet" icon={List} onclick={() => (openedPart = allParts)}>{text.openListDialog}</Button>
     <Button
       small
       kind="quiet"
@@ -72,7 +72,7 @@
     {#if tiledParts.length > 0}
       <ul class="parts" class:alone={nextWalkthrough === undefined}>
         {#each tiledParts as { title, topic, goal, cards: partCards } (title)}
-          {@const progressText = text.partDone(partCards.filter(isWalkthroughFinished).length, partCards.length)}
+          {@const progressText = text.finishedCount(partCards.filter(isWalkthroughFinished).length, partCards.length)}
           <li>
             <button
               type="button"
@@ -98,8 +98,8 @@
 {#if openedPart !== null}
   <Dialog
     open
-    title={openedPart === allParts ? text.allTitle : openedPart}
-    lead={text.lead}
+    title={openedPart === allParts ? text.listDialogTitle : openedPart}
+    lead={text.listDialogLead}
     width={680}
     onClose={() => (openedPart = null)}
   >

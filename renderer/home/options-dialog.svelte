@@ -5,7 +5,7 @@
   import {
     memoryLimits,
     getNodeLimits,
-    offersBothKinds,
+    offersContainersAndVms,
     type LabRequest,
     type Parameter,
   } from '../../shared/model/request.ts';
@@ -20,7 +20,7 @@
   import ParameterField from '../parts/parameter-field.svelte';
   import RichText from '../parts/rich-text.svelte';
   import { groupDeployFormErrors, createDeployForm, toDeployRequestInput } from './form.ts';
-  import PlaceFields from './place-fields.svelte';
+  import EngineTargetFields from './engine-target-fields.svelte';
 
   /**
    * The dialog that deploys a recipe with options: name, engine, nodes, memory and the recipe's settings. The backend
@@ -99,7 +99,9 @@
    * Nodes get no privileges on the host if they are local virtual machines, or run on an Incus cluster (the only target
    * that offers both containers and virtual machines).
    */
-  const possiblePrivileges = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
+  const possiblePrivileges = $derived(
+    form.engineTarget === 'vm' || offersContainersAndVms(form.engineTarget) ? [] : recipe.privileges,
+  );
   /** The privileges that apply now. Some apply only while a setting is on. */
   const privileges = $derived(
     possiblePrivileges.filter(({ with: settingKey }) => settingKey === undefined || form.settings[settingKey] === true),
@@ -195,7 +197,7 @@
             {#each followUps as followUp, index (index)}
               {@const { do: actionId, on: node, with: settings } = followUp}
               {@const title = listLabFileActions(recipe).find(({ id }) => id === actionId)?.title ?? actionId}
-              <li>{words.options.nextAction(title, node, settings)}</li>
+              <li>{words.options.followUp(title, node, settings)}</li>
             {/each}
           </ol>
         </div>
@@ -221,7 +223,7 @@
           />
         {/snippet}
       </Field>
-      <PlaceFields bind:targetName={form.on} bind:usesVms={form.vm} {getFieldError} />
+      <EngineTargetFields bind:targetName={form.engineTarget} bind:usesVms={form.vm} {getFieldError} />
       <ParameterField
         parameter={nodesParameter}
         value={form.nodes}
@@ -237,7 +239,7 @@
       {#each commonParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
       {#if rareParameters.length > 0}
         <details bind:open={areRareSettingsShown}>
-          <summary>{words.options.more(rareParameters.length)}</summary>
+          <summary>{words.options.moreSettings(rareParameters.length)}</summary>
           <div class="column rare">
             {#each rareParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
           </div>
@@ -260,17 +262,17 @@
   </form>
   {#snippet actions()}
     <!-- Errors are beside the buttons, because the form can be longer than the dialog. -->
-    {#each errors.others as formError (formError.message)}
+    {#each errors.generalErrors as formError (formError.message)}
       <div class="refusal"><Notice kind="danger" urgent title={formError.message} text={formError.fix ?? ''} /></div>
     {/each}
     {#if errors.byField.size > 0}
       <span class="grow">
-        <Button kind="danger" onclick={focusFirstError}>{words.options.showMistake(errors.byField.size)}</Button>
+        <Button kind="danger" onclick={focusFirstError}>{words.options.showErrors(errors.byField.size)}</Button>
       </span>
     {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
     <Button kind="primary" type="submit" form="options" busy={isDeploying} disabled={validationError !== null}>
-      {validRequest === null ? words.home.deployButton : words.options.go(validRequest.name)}
+      {validRequest === null ? words.home.deployButton : words.options.deployNamedLab(validRequest.name)}
     </Button>
   {/snippet}
 </Dialog>

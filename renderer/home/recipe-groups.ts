@@ -6,7 +6,7 @@ import { matchesFilter } from './matches.ts';
 
 /** A column of recipes on the home page. */
 export interface RecipeGroup {
-  readonly id: keyof typeof words.home.groups;
+  readonly id: keyof typeof words.home.recipeGroups;
   readonly recipes: readonly RecipeCard[];
 }
 

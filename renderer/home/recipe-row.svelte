@@ -36,14 +36,14 @@
     if (recipe.imageError !== undefined) return '';
     // Only recipe folders have a version. Their images are not built in advance.
     const isBuiltOnDeploy = recipe.version !== undefined && recipe.image === 'to-build';
-    return isBuiltOnDeploy ? words.home.imageLater : words.home.image[recipe.image];
+    return isBuiltOnDeploy ? words.home.imageBuiltOnDeploy : words.home.imageStatus[recipe.image];
   });
   const tagline = $derived(getRecipeTagline(recipe));
   const tooltip = $derived((recipe.summary === tagline ? [tagline] : [tagline, recipe.summary]).join('\n'));
   const menuItems: readonly MenuItem[] = [
     {
       id: 'show',
-      title: words.recipe.show,
+      title: words.recipe.showFiles,
       run: () => void shell.recipeDialogs.review({ source: { name: recipe.kind }, purpose: 'show' }),
     },
     { id: 'remove', title: words.recipe.remove, danger: true, run: () => void confirmAndRemoveRecipe(shell, recipe) },
@@ -69,8 +69,8 @@
     <Button
       disabled={!canDeploy}
       busy={isDeploying}
-      aria-label={words.home.deployName(recipe.title)}
-      title={words.home.deploys(recipe.defaultNodes)}
+      aria-label={words.home.deployButtonLabel(recipe.title)}
+      title={words.home.deployTooltip(recipe.defaultNodes)}
       onclick={onDeploy}
     >
       {words.home.deployButton}
@@ -87,7 +87,7 @@
   {#if recipe.version !== undefined && isUserRecipe(recipe)}
     <div class="more own sub t11">
       <span class="grow"><code>{recipe.kind}</code><TestLine version={recipe.version} /></span>
-      <Menu items={menuItems} label={words.common.more(recipe.title)}>
+      <Menu items={menuItems} label={words.common.moreAbout(recipe.title)}>
         {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
       </Menu>
     </div>

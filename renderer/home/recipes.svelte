@@ -39,7 +39,7 @@
 
   async function deploy(recipe: RecipeCard): Promise<void> {
     deployingKind = recipe.kind;
-    await runAndShowError(words.home.notDeployed, () => tasks.deploy({ recipe: recipe.kind }));
+    await runAndShowError(words.home.deployFailed, () => tasks.deploy({ recipe: recipe.kind }));
     deployingKind = null;
   }
 </script>
@@ -58,9 +58,9 @@
   {/snippet}
   {#if stores.recipesError !== null && stores.recipes === null}
     <div>
-      <Notice kind="warn" title={words.home.noRecipes} text={stores.recipesError.message}>
+      <Notice kind="warn" title={words.home.recipesNotLoaded} text={stores.recipesError.message}>
         {#snippet actions()}
-          <Button small icon={RefreshCw} onclick={() => void stores.loadRecipes()}>{words.common.lookAgain}</Button>
+          <Button small icon={RefreshCw} onclick={() => void stores.loadRecipes()}>{words.common.checkAgain}</Button>
         {/snippet}
       </Notice>
     </div>
@@ -72,7 +72,7 @@
       {:else}
         {#each groups as { id, recipes } (id)}
           <div class="group" role="group" aria-labelledby="recipes-{id}">
-            <h2 id="recipes-{id}">{words.home.groups[id]}</h2>
+            <h2 id="recipes-{id}">{words.home.recipeGroups[id]}</h2>
             <div class="rows">
               {#each recipes as recipe (recipe.kind)}
                 <RecipeRow

@@ -23,13 +23,13 @@
   const recipe = $derived(checkedFile.lab === null ? undefined : shell.stores.recipe(checkedFile.lab.recipe));
   // A file in another tool's format cannot be imported, but it can suggest a similar lab.
   const isForeignFormat = $derived(checkedFile.kind === null);
-  const summary = $derived([words.home.mistakes(checkedFile.problems.length), ...checkedFile.notes].join(' '));
+  const summary = $derived([words.home.errorCount(checkedFile.problems.length), ...checkedFile.notes].join(' '));
 
   function openDeployDialog(knownRecipe: RecipeCard): void {
     openOptionsDialog(
       knownRecipe,
       checkedFile.lab ?? {},
-      isForeignFormat ? words.options.similar(fileName) : words.options.fromFile(fileName),
+      isForeignFormat ? words.options.mostSimilarToFile(fileName) : words.options.filledFromFile(fileName),
     );
     onClose();
   }
@@ -42,7 +42,7 @@
     {#if recipe !== undefined}
       {@const knownRecipe = recipe}
       <Button kind="primary" onclick={() => openDeployDialog(knownRecipe)}>
-        {isForeignFormat ? words.home.similarLab(knownRecipe.title) : words.home.correctHere}
+        {isForeignFormat ? words.home.deploySimilarLab(knownRecipe.title) : words.home.correctHere}
       </Button>
     {/if}
   {/snippet}

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import { toWireError, type WireError } from '../../shared/errors.ts';
-  import { saveText } from '../lib/save-text.ts';
+  import { saveAsDownload } from '../lib/save-as-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -27,7 +27,7 @@
   });
 </script>
 
-<Dialog open title={words.script.title(lab)} lead={words.script.lead} width={760} {onClose}>
+<Dialog open title={words.script.title(lab)} lead={words.script.introduction} width={760} {onClose}>
   {#if error !== null}
     <Notice kind="danger" title={error.message} text={error.fix ?? ''} />
   {:else}
@@ -39,7 +39,7 @@
     <Button onclick={onClose}>{words.common.close}</Button>
     {#if script !== null}
       {@const text = script}
-      <Button icon={Download} onclick={() => saveText(`${lab}.sh`, text, 'text/x-shellscript')}>
+      <Button icon={Download} onclick={() => saveAsDownload(`${lab}.sh`, text, 'text/x-shellscript')}>
         {words.script.save}
       </Button>
       <CopyButton {text} showsLabel small={false} />

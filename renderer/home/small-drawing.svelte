@@ -11,7 +11,12 @@
   let { glyphsByNode, hasBoxes = false }: Props = $props();
   const padding = $derived(hasBoxes ? 6 : 0);
   const gap = $derived(hasBoxes ? 8 : 3);
-  const { nodes: placedNodes, box, width, height } = $derived(layOutClusterDrawing(glyphsByNode, padding, gap));
+  const {
+    nodes: placedNodes,
+    nodeSize: box,
+    width,
+    height,
+  } = $derived(layOutClusterDrawing(glyphsByNode, padding, gap));
   /** The drawing with boxes, which is used on the cards of labs, has room to be larger. */
   const zoom = $derived(hasBoxes ? 1.25 : 1);
 </script>

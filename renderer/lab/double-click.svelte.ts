@@ -20,7 +20,7 @@ export class DoubleClick {
   ) {}
 
   /** Whether the side panel must stay closed because a second click may follow. */
-  get isWaiting(): boolean {
+  get isWaitingForSecondClick(): boolean {
     return this.#isAwaitingSecondClick;
   }
 

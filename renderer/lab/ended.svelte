@@ -9,7 +9,7 @@
   const shell = getShell();
   const lab = getLab();
   const words = labWords.lab;
-  const title = $derived(lab.end?.error?.message ?? words.gone(lab.name));
+  const title = $derived(lab.subscriptionEnd?.error?.message ?? words.labIsGone(lab.name));
   const goHome = (): void => shell.router.go({ page: 'home' });
 </script>
 
@@ -20,13 +20,13 @@
 {#if lab.liveView !== null}
   <div class="end" role="alert">
     <Mark kind="danger" />
-    <p class="grow"><b>{title}</b> {lab.end?.error?.fix ?? words.goneText}</p>
+    <p class="grow"><b>{title}</b> {lab.subscriptionEnd?.error?.fix ?? words.lastKnownValuesBelow}</p>
     <Button small onclick={goHome}>{words.home}</Button>
   </div>
 {:else}
   <main id="main" tabindex="-1" data-region="canvas">
     <div role="alert">
-      <Empty {title} text={lab.end?.error?.fix ?? words.nowhere}>
+      <Empty {title} text={lab.subscriptionEnd?.error?.fix ?? words.hasNoResources}>
         {#snippet action()}<Button kind="primary" onclick={goHome}>{words.home}</Button>{/snippet}
       </Empty>
     </div>

@@ -6,7 +6,7 @@ import { findAdjacentEventTime } from './recorder/marks.ts';
 
 /** The callbacks for shortcuts that do more than change the screen's state. */
 export interface LabKeyCallbacks {
-  openBreak(): void;
+  openBreakMenu(): void;
   addNode(): void;
 }
 
@@ -63,7 +63,7 @@ export class LabKeys {
     const { lab, callbacks } = this;
     switch (findShortcut('lab', event)) {
       case 'break':
-        callbacks.openBreak();
+        callbacks.openBreakMenu();
         return true;
       case 'addNode': {
         const isIdle = lab.liveView?.runId === null;
@@ -72,21 +72,21 @@ export class LabKeys {
         return true;
       }
       case 'logical':
-        if (lab.canvas !== 'cluster') return false;
+        if (lab.canvasMode !== 'cluster') return false;
         lab.toggleLayer('logical');
         return true;
       case 'event': {
         // Steps through the flight recorder's events. Without an event to go to, returns to the live view.
         const direction = event.key === '[' ? -1 : 1;
-        const eventTime = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
-        if (eventTime === null) lab.past.returnToLive();
-        else lab.past.seek(eventTime, /* is the time of an event */ true);
+        const eventTime = findAdjacentEventTime(lab.events, lab.pastViews.cursor, direction);
+        if (eventTime === null) lab.pastViews.returnToLive();
+        else lab.pastViews.seek(eventTime, /* is the time of an event */ true);
         return true;
       }
       case 'back': {
-        const isLive = lab.past.cursor === null;
+        const isLive = lab.pastViews.cursor === null;
         if (isLive) return lab.deselect();
-        lab.past.returnToLive();
+        lab.pastViews.returnToLive();
         return true;
       }
       case 'undoMove': // The canvas handles it.
@@ -101,16 +101,16 @@ export class LabKeys {
     let tabToFocus = this.#findFocusedSession()?.key ?? dock.tabs.left;
     switch (findShortcut('dock', event)) {
       case 'toggle':
-        lab.resize({ dockShown: !lab.sizes.dockShown });
+        lab.updateLayout({ dockShown: !lab.sizes.dockShown });
         break;
       case 'maximise':
         lab.maximiseDock(!lab.isDockMaximised);
         break;
       case 'tab': {
         // `event.code` is e.g. `Digit3` for the third tab.
-        const tabId = dock.showNth(Number(event.code.slice('Digit'.length)));
+        const tabId = dock.showTabAt(Number(event.code.slice('Digit'.length)));
         if (tabId === null) return false;
-        lab.resize({ dockShown: true });
+        lab.updateLayout({ dockShown: true });
         tabToFocus = tabId;
         break;
       }

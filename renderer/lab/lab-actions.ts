@@ -33,9 +33,9 @@ export function buildLabPaletteActions(
     return [
       {
         id: `shell:${name}`,
-        title: words.shell(name),
+        title: words.openShell(name),
         group: name,
-        keys: formatShortcut('node', 'shell'),
+        keyboardShortcuts: formatShortcut('node', 'shell'),
         run: () => openers.openShell(name),
       },
       {
@@ -59,7 +59,7 @@ export function buildLabPaletteActions(
         id: `${item.id}:${name}`,
         title: item.title,
         group: leadershipNote === null ? name : `${name}, ${leadershipNote}`,
-        keywords: ledDatabases.map(({ short }) => `${short} ${words.leading}`).join(' '),
+        keywords: ledDatabases.map(({ short }) => `${short} ${words.leaderKeywords}`).join(' '),
         run: item.run,
       })),
     ];
@@ -70,64 +70,69 @@ export function buildLabPaletteActions(
     group: words.groups.databases,
     run: () => lab.selectDatabase(database.id),
   }));
-  const toggleableLayers = lab.canvas === 'cluster' ? listCanvasLayers(view, lab.recipe) : [];
+  const toggleableLayers = lab.canvasMode === 'cluster' ? listCanvasLayers(view, lab.recipe) : [];
   const isDockSplit = dock.tabs.right !== null;
   const screenActions: readonly PaletteAction[] = [
     ...toggleableLayers.map(([layer, title]): PaletteAction => ({
       id: `layer:${layer}`,
-      title: (lab.layers[layer] ? words.hide : words.show)(words.layer(title)),
+      title: (lab.layers[layer] ? words.hide : words.show)(words.layerNoun(title)),
       group: words.groups.canvas,
-      ...(layer === 'logical' ? { keys: formatShortcut('lab', 'logical') } : {}),
+      ...(layer === 'logical' ? { keyboardShortcuts: formatShortcut('lab', 'logical') } : {}),
       run: () => lab.toggleLayer(layer),
     })),
     {
       id: 'dock',
-      title: (lab.sizes.dockShown ? words.hide : words.show)(words.dock),
+      title: (lab.sizes.dockShown ? words.hide : words.show)(words.dockNoun),
       group: words.groups.dock,
-      keys: formatShortcut('dock', 'toggle'),
-      run: () => lab.resize({ dockShown: !lab.sizes.dockShown }),
+      keyboardShortcuts: formatShortcut('dock', 'toggle'),
+      run: () => lab.updateLayout({ dockShown: !lab.sizes.dockShown }),
     },
     {
       id: 'dock:maximise',
       title: lab.isDockMaximised ? dockWords.unmaximise : dockWords.maximise,
       group: words.groups.dock,
-      keys: formatShortcut('dock', 'maximise'),
+      keyboardShortcuts: formatShortcut('dock', 'maximise'),
       run: () => lab.maximiseDock(!lab.isDockMaximised),
     },
     {
       id: 'dock:recorder',
-      title: words.show(words.recorder),
+      title: words.show(words.recorderNoun),
       group: words.groups.dock,
       run: () => {
-        lab.resize({ dockShown: true });
-        dock.show('recorder');
+        lab.updateLayout({ dockShown: true });
+        dock.selectTab('recorder');
       },
     },
-    { id: 'select:lab', title: labWords.lab.about(view.name), group: view.name, run: () => lab.setLabSelected(true) },
+    {
+      id: 'select:lab',
+      title: labWords.lab.showDetails(view.name),
+      group: view.name,
+      run: () => lab.setLabSelected(true),
+    },
     {
       id: 'dock:history',
       title: dockWords.showHistory,
       group: words.groups.dock,
       run: () => {
-        lab.resize({ dockShown: true });
-        dock.show('history');
+        lab.updateLayout({ dockShown: true });
+        dock.selectTab('history');
       },
     },
     {
       id: 'dock:split',
-      title: isDockSplit ? words.join : words.split,
+      title: isDockSplit ? words.unsplitDock : words.splitDock,
       group: words.groups.dock,
-      run: () => dock.split(runningNodes),
+      run: () => dock.toggleSplit(runningNodes),
     },
     {
       id: 'dock:all',
-      title: dock.isBroadcasting ? words.typeOne : words.typeAll,
+      title: dock.isBroadcasting ? words.stopBroadcast : words.startBroadcast,
       group: words.groups.dock,
       run: () => dock.toggleBroadcast(runningNodes),
     },
-    ...dock.options.offered.map((option): PaletteAction => ({
+    ...dock.options.availableOptions.map((option): PaletteAction => ({
       id: `dock:${option}`,
-      title: words.option(dockWords.menu.option[option], dock.options.chosen[option]),
+      title: words.terminalOption(dockWords.menu.option[option], dock.options.values[option]),
       group: words.groups.dock,
       run: () => dock.toggleOption(option),
     })),
@@ -139,10 +144,16 @@ export function buildLabPaletteActions(
             id: 'member:add',
             title: words.addNode,
             group: view.name,
-            keys: formatShortcut('lab', 'addNode'),
+            keyboardShortcuts: formatShortcut('lab', 'addNode'),
             run: () => void nodeTasks.addMember(),
           },
         ]
       : [];
-  return [...nodeActions, ...databaseActions, ...recipeActions.actions(), ...addNodeActions, ...screenActions];
+  return [
+    ...nodeActions,
+    ...databaseActions,
+    ...recipeActions.listPaletteActions(),
+    ...addNodeActions,
+    ...screenActions,
+  ];
 }

@@ -11,7 +11,7 @@
   import type { MenuEntry } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
   import BreakMenu from './breaking/break-menu.svelte';
-  import type { LabScreenServices } from './lab-parts.svelte.ts';
+  import type { LabScreenServices } from './lab-screen-services.svelte.ts';
   import { getLab } from './lab-state.svelte.ts';
   import ViewTabs from './view-tabs.svelte';
   import { labWords } from './words.ts';
@@ -41,7 +41,7 @@
 <!-- The top bar belongs to the app, so this content is rendered into it through portals. -->
 {#if lab.liveView !== null}
   {@const { recipeTitle, nodes, place } = lab.liveView}
-  {@const chipText = pageWords.top.chip(recipeTitle, nodes.length, place)}
+  {@const chipText = pageWords.topBar.labSummary(recipeTitle, nodes.length, place)}
   <Portal to="#screen-name">
     <span class="name">
       <Menu items={labMenuItems} label={words.more(lab.name)} align="start">
@@ -51,7 +51,7 @@
     <button
       class="chip cut"
       aria-pressed={lab.isLabSelected}
-      title={words.about(lab.name)}
+      title={words.showDetails(lab.name)}
       onclick={toggleLabSelection}
     >
       {chipText}
@@ -69,13 +69,15 @@
         <Button
           icon={GraduationCap}
           aria-pressed={!walkthrough.isHidden}
-          onclick={() => walkthrough.show(walkthrough.isHidden)}
+          onclick={() => walkthrough.setOpen(walkthrough.isHidden)}
         >
-          {pageWords.walkthrough.pane}
+          {pageWords.walkthrough.paneLabel}
         </Button>
       {/if}
       <BreakMenu breakState={breaks} />
-      {#if tests.isOffered}<Button icon={FlaskConical} onclick={() => tests.open()}>{labWords.test.item}</Button>{/if}
+      {#if tests.isOffered}<Button icon={FlaskConical} onclick={() => tests.open()}>
+          {labWords.test.openButton}
+        </Button>{/if}
     </span>
   </Portal>
 {/if}

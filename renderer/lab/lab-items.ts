@@ -21,13 +21,13 @@ interface LabMenuDependencies {
   readonly actions: ActionTasks;
   readonly labTasks: LabTasks;
   /** While a snapshot is taken, the nodes cannot be started or stopped. */
-  readonly isSaving: boolean;
-  readonly onScript: (lab: string) => void;
-  readonly onDocuments: () => void;
+  readonly isTakingSnapshot: boolean;
+  readonly onShowScript: (lab: string) => void;
+  readonly onShowDocuments: () => void;
   /** The menu items for taking and restoring snapshots. */
-  readonly snapshots: readonly MenuItem[];
+  readonly snapshotItems: readonly MenuItem[];
   /** The menu entries for the walkthroughs that apply to this lab. */
-  readonly walkthroughs: readonly MenuEntry[];
+  readonly walkthroughEntries: readonly MenuEntry[];
   readonly recording: RecordingState;
 }
 
@@ -36,11 +36,11 @@ export function buildLabMenuItems({
   lab,
   actions,
   labTasks,
-  isSaving,
-  onScript,
-  onDocuments,
-  snapshots,
-  walkthroughs,
+  isTakingSnapshot,
+  onShowScript,
+  onShowDocuments,
+  snapshotItems,
+  walkthroughEntries,
   recording,
 }: LabMenuDependencies): readonly MenuEntry[] {
   const words = labWords.lab;
@@ -50,44 +50,44 @@ export function buildLabMenuItems({
   const documents = lab.recipe?.documents;
   const hasDocuments = documents !== undefined && appliesToSettings(documents, lab.liveView?.request.settings ?? {});
   return [
-    ...actions.labItems(),
-    { id: 'script', title: words.script, icon: Copy, run: () => onScript(lab.name) },
+    ...actions.listLabMenuEntries(),
+    { id: 'script', title: words.script, icon: Copy, run: () => onShowScript(lab.name) },
     ...(hasDocuments
       ? [
           {
             id: 'documents',
-            title: pageWords.documents.item(documents.title),
+            title: pageWords.documents.menuItem(documents.title),
             icon: FileText,
-            run: () => onDocuments(),
+            run: () => onShowDocuments(),
           },
         ]
       : []),
-    ...walkthroughs,
+    ...walkthroughEntries,
     recording.isOn
       ? { id: 'record', title: pageWords.walkthrough.endRecording, icon: CircleStop, run: () => void recording.end() }
       : { id: 'record', title: pageWords.walkthrough.record, icon: CircleDot, run: () => recording.begin() },
     {
       id: 'start',
-      separator: true,
+      hasSeparatorAbove: true,
       title: words.startAll,
       icon: Play,
-      disabled: isSaving || !hasNodeToStart,
+      disabled: isTakingSnapshot || !hasNodeToStart,
       run: () => void labTasks.start(lab.name),
     },
     {
       id: 'stop',
       title: words.stopAll,
       icon: Square,
-      disabled: isSaving || !hasNodeToStop,
+      disabled: isTakingSnapshot || !hasNodeToStop,
       run: () => void labTasks.stop(lab.name),
     },
-    ...snapshots.map((item) => ({ ...item, icon: item.id === 'restore' ? History : Camera })),
+    ...snapshotItems.map((item) => ({ ...item, icon: item.id === 'restore' ? History : Camera })),
     {
       id: 'destroy',
       title: words.destroy,
       icon: Trash2,
       danger: true,
-      separator: true,
+      hasSeparatorAbove: true,
       run: () => void labTasks.destroy(lab.name),
     },
   ];

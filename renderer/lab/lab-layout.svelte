@@ -60,11 +60,11 @@
     <Splitter
       axis="x"
       resizesPanelBefore
-      label={pageWords.walkthrough.width}
+      label={pageWords.walkthrough.paneWidthLabel}
       size={paneWidth}
       min={320}
       max={maxColumnWidth}
-      onResize={(width) => lab.resize({ steps: width })}
+      onResize={(width) => lab.updateLayout({ steps: width })}
     />
   {/if}
   <div
@@ -84,7 +84,7 @@
           size={rightColumnWidth}
           min={300}
           max={maxColumnWidth}
-          onResize={(width) => lab.resize({ side: width })}
+          onResize={(width) => lab.updateLayout({ side: width })}
         />
         <div class="cards">{@render rightColumn()}</div>
       </div>
@@ -97,7 +97,7 @@
           size={dockHeight}
           min={80}
           max={maxDockHeight}
-          onResize={(height) => lab.resize({ dock: height })}
+          onResize={(height) => lab.updateLayout({ dock: height })}
         />
       {/if}
     </div>

@@ -23,7 +23,7 @@ export class LabOrigin {
     return this.#followUps;
   }
   /** The error that prevented reading the follow-up actions, or null. */
-  get error(): WireError | null {
+  get followUpsError(): WireError | null {
     return this.#followUpsError;
   }
   /** Whether any follow-up action is neither done nor skipped. The state `left` means skipped. */
@@ -39,7 +39,7 @@ export class LabOrigin {
   }
 
   /** Creates the effects that keep this object up to date. Call it during a component's initialisation. */
-  readonly follow = (): void => {
+  readonly createEffects = (): void => {
     // Join the names into a string, so that a new view with the same nodes does not rerun the effects.
     const nodeNamesKey = $derived(this.lab.liveView?.nodes.map(({ name }) => name).join(' ') ?? null);
     const hasNoActiveRun = $derived(this.lab.liveView?.runId === null);

@@ -4,7 +4,7 @@ import { buildLinkOverview, type LinkOverview } from '../../shared/links/overvie
 import type { LabEvent } from '../../shared/model/event.ts';
 import { followLab } from '../../shared/rpc/follow-lab.ts';
 import type { LabView } from '../../shared/model/lab.ts';
-import type { NodeCommandTemplates } from '../../shared/node-lines.ts';
+import type { NodeCommandTemplates } from '../../shared/node-command-templates.ts';
 import type { LabRecipe, RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
 import { secondsClock, tenthsClock } from '../lib/clock.svelte.ts';
@@ -16,9 +16,9 @@ import { shareUnchangedParts } from './structural-sharing.ts';
 import { writeStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
 /** What the canvas draws. Only labs with OVN have the `network` mode. */
-export type CanvasView = 'cluster' | 'network';
+export type CanvasMode = 'cluster' | 'network';
 
-const noFaults: LinkOverview = { all: [], sides: null, otherFaults: [] };
+const noFaults: LinkOverview = { allFaults: [], sides: null, otherFaults: [] };
 
 /** The layout of the lab screen. Sizes are in CSS pixels, and null means the default size. */
 interface LayoutSizes {
@@ -68,7 +68,7 @@ export class LabState {
   #selectedObject = $state.raw<string | null>(null);
   #selectedEntity = $state.raw<string | null>(null);
   #isLabSelected = $state(false);
-  #canvasMode = $state.raw<CanvasView>('cluster');
+  #canvasMode = $state.raw<CanvasMode>('cluster');
   /** The canvas layers that the user has turned on or off, overriding the defaults. */
   #layerOverrides = $state.raw<Partial<Record<CanvasLayer, boolean>>>({});
   readonly #shownLayers = $derived.by(() => ({ ...getDefaultLayers(this.#liveView), ...this.#layerOverrides }));
@@ -81,7 +81,7 @@ export class LabState {
   #isDockMaximised = $state(false);
   /** How far the backend's clock is ahead of this page's. */
   #clockSkewMs = 0;
-  readonly past: PastViewState;
+  readonly pastViews: PastViewState;
 
   constructor(
     readonly client: BackendClient,
@@ -89,7 +89,7 @@ export class LabState {
     private readonly storage: Storage,
     private readonly findRecipe: (kind: string) => RecipeCard | undefined,
   ) {
-    this.past = new PastViewState(client, name);
+    this.pastViews = new PastViewState(client, name);
     this.#layerOverrides = readStored(storage, name, 'layers', layersSchema) ?? this.#layerOverrides;
     this.#sizes = readStored(storage, name, 'sizes', sizesSchema) ?? this.#sizes;
   }
@@ -169,7 +169,7 @@ export class LabState {
 
   /** The displayed view, live or past. Null before the first view arrives, and for a time that was not recorded. */
   get view(): LabView | null {
-    return this.past.shownTime === null ? this.#liveView : this.past.view;
+    return this.pastViews.shownTime === null ? this.#liveView : this.pastViews.view;
   }
   /** The newest view, even if a past one is shown. */
   get liveView(): LabView | null {
@@ -178,7 +178,7 @@ export class LabState {
   /**
    * The command lines that a user would type for actions on nodes, or null until the lab's engine has reported them.
    */
-  get nodeLines(): NodeCommandTemplates | null {
+  get commandTemplates(): NodeCommandTemplates | null {
     return this.#commandTemplates;
   }
   get events(): readonly LabEvent[] {
@@ -187,7 +187,7 @@ export class LabState {
   get cards(): ReadonlyMap<string, NodeCardModel> {
     return this.#shownCards;
   }
-  get links(): readonly ReplicationLink[] {
+  get replicationLinks(): readonly ReplicationLink[] {
     return this.#replicationLinks;
   }
   /** The faulty links and the partition in the displayed view. */
@@ -195,7 +195,7 @@ export class LabState {
     return this.#shownFaults;
   }
   /** Set once the subscription to the lab has ended, because the lab was destroyed or does not exist. */
-  get end(): { readonly error: WireError | null } | null {
+  get subscriptionEnd(): { readonly error: WireError | null } | null {
     return this.#subscriptionEnd;
   }
   /**
@@ -214,12 +214,12 @@ export class LabState {
   }
 
   /** Like `shownTime`, but updated ten times a second. */
-  get nowFine(): number {
-    return this.past.shownTime ?? tenthsClock.now + this.#clockSkewMs;
+  get preciseShownTime(): number {
+    return this.pastViews.shownTime ?? tenthsClock.now + this.#clockSkewMs;
   }
   /** The time of the shown view by the backend's clock. While live, it changes once a second. */
-  get now(): number {
-    return this.past.shownTime ?? this.presentTime;
+  get shownTime(): number {
+    return this.pastViews.shownTime ?? this.presentTime;
   }
   /** The current time by the backend's clock, even while a past view is shown. It changes once a second. */
   get presentTime(): number {
@@ -227,18 +227,18 @@ export class LabState {
   }
 
   /** The names of the selected nodes, in the order in which they were selected. */
-  get nodes(): readonly string[] {
+  get selectedNodes(): readonly string[] {
     return this.#selectedNodes;
   }
   /** The selected node, or null unless exactly one is selected. */
-  get node(): string | null {
+  get selectedNode(): string | null {
     return this.#selectedNodes.length === 1 ? (this.#selectedNodes[0] ?? null) : null;
   }
-  get database(): string | null {
+  get selectedDatabaseId(): string | null {
     return this.#selectedDatabase;
   }
   /** The key of the selected tunnel or replication link. */
-  get link(): string | null {
+  get selectedLinkKey(): string | null {
     return this.#selectedLink;
   }
   /** The id of the selected logical switch, router or port. */
@@ -297,7 +297,7 @@ export class LabState {
     this.selectDatabase(null);
     this.selectNodes([from, to]);
   }
-  isPair(from: string, to: string): boolean {
+  isPairSelected(from: string, to: string): boolean {
     return this.#selectedNodes.length === 2 && this.#selectedNodes.includes(from) && this.#selectedNodes.includes(to);
   }
   selectLink(key: string): void {
@@ -330,11 +330,11 @@ export class LabState {
     return hadSelection;
   }
 
-  get canvas(): CanvasView {
+  get canvasMode(): CanvasMode {
     return this.#canvasMode;
   }
   /** Switches the canvas mode. The cluster mode shows no logical objects, so it deselects them. */
-  showCanvas(view: CanvasView): void {
+  setCanvasMode(view: CanvasMode): void {
     if (view === 'cluster') this.#selectedObject = null;
     this.#canvasMode = view;
   }
@@ -350,7 +350,7 @@ export class LabState {
   get sizes(): LayoutSizes {
     return this.#sizes;
   }
-  resize(change: Partial<LayoutSizes>): void {
+  updateLayout(change: Partial<LayoutSizes>): void {
     this.#sizes = { ...this.#sizes, ...change };
     writeStored(this.storage, this.name, 'sizes', this.#sizes);
   }
@@ -361,7 +361,7 @@ export class LabState {
   }
   maximiseDock(isMaximised: boolean): void {
     this.#isDockMaximised = isMaximised;
-    this.resize({ dockShown: true });
+    this.updateLayout({ dockShown: true });
   }
 }
 

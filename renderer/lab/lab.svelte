@@ -27,7 +27,7 @@
   import LabBar from './lab-bar.svelte';
   import { buildLabMenuItems } from './lab-items.ts';
   import LabLayout from './lab-layout.svelte';
-  import { LabScreenServices } from './lab-parts.svelte.ts';
+  import { LabScreenServices } from './lab-screen-services.svelte.ts';
   import { LabState, setLab } from './lab-state.svelte.ts';
   import { setLinks } from './links/link-tasks.svelte.ts';
   import PartitionDialog from './links/partition-dialog.svelte';
@@ -85,7 +85,7 @@
   } = services;
   const { challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
-  labOrigin.follow();
+  labOrigin.createEffects();
   setNetwork(services.network);
   setLinks(services.links);
   setLogs(services.logs);
@@ -94,7 +94,7 @@
   setIncident(services.incident);
 
   const route = $derived(shell.router.route);
-  const contextMenu = $derived(menus.open);
+  const contextMenu = $derived(menus.currentMenu);
   const isResultsRoute = $derived('view' in route);
   /** The run in the right column. A run that the walkthrough started is not shown there. */
   const runId = $derived(shownRunId === null || walkthrough.ownsRun(shownRunId) ? null : shownRunId);
@@ -103,11 +103,11 @@
   /** Whether the lab has a view, and no run is changing it. */
   const isLabIdle = $derived(lab.liveView?.runId === null);
   /** Whether the lab was destroyed, or does not exist. */
-  const isLabGone = $derived(lab.end !== null);
+  const isLabGone = $derived(lab.subscriptionEnd !== null);
   /** The incident to show. It is hidden while a shown run changes the lab, because that run explains what happens. */
   const incident = $derived(showsRunOrDrill && !isLabIdle ? null : services.incident.incident);
   const hasRightColumn = $derived(
-    showsRunOrDrill || services.hasPanel || (incident !== null && !services.incident.isFolded),
+    showsRunOrDrill || services.isSidePanelOpen || (incident !== null && !services.incident.isFolded),
   );
   /**
    * Whether the lab's setup is unfinished or its recipe is unreadable. This is false while the lab is being changed,
@@ -127,13 +127,13 @@
     buildLabMenuItems({
       lab,
       actions,
-      snapshots: buildSnapshotMenuItems(shell, labName, !isLabIdle),
-      onScript: onShowScript,
-      onDocuments: showDocuments,
+      snapshotItems: buildSnapshotMenuItems(shell, labName, !isLabIdle),
+      onShowScript,
+      onShowDocuments: showDocuments,
       labTasks: services.labTasks,
       recording,
-      walkthroughs: lab.liveView === null ? [] : walkthroughTasks.menu(lab.liveView),
-      isSaving: shell.stores.findSnapshotRun(labName) !== undefined,
+      walkthroughEntries: lab.liveView === null ? [] : walkthroughTasks.listLabSubmenus(lab.liveView),
+      isTakingSnapshot: shell.stores.findSnapshotRun(labName) !== undefined,
     }),
   );
 
@@ -151,12 +151,12 @@
   $effect(services.writing.watch);
   $effect(services.network.watch);
   $effect(services.network.followRecorder);
-  $effect(services.repairs.watch);
-  $effect(services.incident.forgetChoice);
+  $effect(services.repairs.startPendingRemedy);
+  $effect(services.incident.resetFoldChoiceAfterIncident);
   $effect(walkthrough.watch);
   $effect(recording.watch);
   $effect(challenge.watch);
-  $effect(challenge.openShell);
+  $effect(challenge.openTerminalOnce);
   $effect(firstStepsState.openShell);
   $effect(() => (shownDrillId === null ? undefined : drills.follow(shownDrillId)));
   // While the setup is unfinished, the lab's side panel is open, because only that panel says how to continue.
@@ -171,19 +171,19 @@
   });
   $effect(() => {
     // Read the theme here, so that the effect reruns when it changes.
-    if (shell.theme.shown) dock.recolour();
+    if (shell.theme.shown) dock.applyTheme();
   });
   // Offers this lab's actions in the command palette.
   $effect(() =>
-    shell.actions.offer(
+    shell.actions.register(
       () => [
         ...buildLabPaletteActions(lab, dock, nodeTasks, actions, services),
-        ...services.links.actions(),
-        ...services.network.actions(),
-        ...services.captures.actions(),
-        ...services.writing.actions(shell),
-        ...tests.actions(),
-        ...(lab.liveView === null ? [] : walkthroughTasks.labActions(lab.liveView)),
+        ...services.links.listPaletteActions(),
+        ...services.network.listPaletteActions(),
+        ...services.captures.listPaletteActions(),
+        ...services.writing.listPaletteActions(shell),
+        ...tests.listPaletteActions(),
+        ...(lab.liveView === null ? [] : walkthroughTasks.listLabPaletteActions(lab.liveView)),
       ],
       labName,
     ),
@@ -209,7 +209,7 @@
   <Stage
     onAddNode={() => void nodeTasks.addMember()}
     onOpenShell={services.openShell}
-    onOpenNodeMenu={(node, at) => menus.openNode(node, at)}
+    onOpenNodeMenu={(node, at) => menus.openNodeMenu(node, at)}
   >
     {#if incident !== null && !hasRightColumn}<IncidentLine {incident} />{/if}
   </Stage>
@@ -222,7 +222,7 @@
   {:else if runId !== null}
     <ActionRun {runId} {lab} onOpenTerminal={services.openShell} isInWalkthrough={walkthrough.view !== null} />
   {/if}
-  {#if services.hasPanel}
+  {#if services.isSidePanelOpen}
     <Side
       tasks={nodeTasks}
       {actions}
@@ -241,7 +241,7 @@
     A walkthrough can replace its lab with a new one. Its pane reports that, so the notice for a destroyed lab is
     suppressed meanwhile.
   -->
-  {#if isLabGone && !isResultsRoute && !(walkthrough.isWorking && lab.liveView !== null)}<Ended />{/if}
+  {#if isLabGone && !isResultsRoute && !(walkthrough.isChangingLab && lab.liveView !== null)}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
     <Results
       lab={labName}
@@ -271,17 +271,17 @@
   {#if services.upload !== null}
     {#key services.upload}<UploadDialog upload={services.upload} onClose={() => (services.upload = null)} />{/key}
   {/if}
-  {#if services.links.dialog !== null && lab.liveView !== null}
-    <PartitionDialog view={lab.liveView} initialPartition={services.links.dialog} />
+  {#if services.links.dialogPartition !== null && lab.liveView !== null}
+    <PartitionDialog view={lab.liveView} initialPartition={services.links.dialogPartition} />
   {/if}
-  {#if tests.dialogPreset !== null && lab.liveView !== null}<TestSheet
+  {#if tests.sheetPreset !== null && lab.liveView !== null}<TestSheet
       view={lab.liveView}
-      preset={tests.dialogPreset}
+      preset={tests.sheetPreset}
       {tests}
       {drills}
     />{/if}
   <PointMenu
-    position={contextMenu?.at ?? null}
+    position={contextMenu?.position ?? null}
     name={contextMenu?.name ?? ''}
     items={contextMenu?.items ?? []}
     head={contextMenu?.head}

@@ -8,10 +8,10 @@
 </script>
 
 <!-- Frames the canvas while it shows a past view. If nothing was recorded at that time, it says why. -->
-{#if lab.past.shownTime !== null}
+{#if lab.pastViews.shownTime !== null}
   <div class="frame"></div>
-  {#if lab.past.noViewReason !== ''}
-    <div class="why"><Empty title={words.notRecorded} text={lab.past.noViewReason} /></div>
+  {#if lab.pastViews.noViewReason !== ''}
+    <div class="why"><Empty title={words.notRecorded} text={lab.pastViews.noViewReason} /></div>
   {/if}
 {/if}
 

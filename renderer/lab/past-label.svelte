@@ -8,11 +8,11 @@
 </script>
 
 <!-- A label on the canvas with the time of the past view being shown, and a button that returns to the live view. -->
-{#if lab.past.shownTime !== null}
-  {@const hasRecordedView = lab.past.noViewReason === ''}
+{#if lab.pastViews.shownTime !== null}
+  {@const hasRecordedView = lab.pastViews.noViewReason === ''}
   <div class="past-label" role="status">
-    <b>{hasRecordedView ? words.asItWas(lab.past.shownTime) : words.unseen(lab.past.shownTime)}</b>
-    <Button small onclick={() => lab.past.returnToLive()}>{words.backToLive}</Button>
+    <b>{hasRecordedView ? words.asItWasAt(lab.pastViews.shownTime) : words.notObservedAt(lab.pastViews.shownTime)}</b>
+    <Button small onclick={() => lab.pastViews.returnToLive()}>{words.backToLive}</Button>
   </div>
 {/if}
 

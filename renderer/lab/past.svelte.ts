@@ -14,11 +14,11 @@ const hasViewFor = ({ view, from, until }: PastView, time: number): boolean =>
   view !== null && (from ?? -Infinity) <= time && time < until;
 
 interface PastViewResponse {
-  readonly at: number;
+  readonly shownTime: number;
   /** The time for which the view was requested. */
   readonly requestedTime: number;
   readonly recorded: PastView;
-  readonly failed: boolean;
+  readonly hasFailed: boolean;
 }
 
 /**
@@ -28,7 +28,7 @@ interface PastViewResponse {
 export class PastViewState {
   #cursor = $state.raw<number | null>(null);
   #response = $state.raw<PastViewResponse | null>(null);
-  #pendingRequest: { readonly at: number; readonly requestedTime: number } | null = null;
+  #pendingRequest: { readonly shownTime: number; readonly requestedTime: number } | null = null;
   #isFetching = false;
 
   constructor(
@@ -43,7 +43,7 @@ export class PastViewState {
 
   /** The time that is shown. Null while live, and until the backend has responded. */
   get shownTime(): number | null {
-    return this.#response?.at ?? null;
+    return this.#response?.shownTime ?? null;
   }
 
   /**
@@ -66,8 +66,8 @@ export class PastViewState {
     if (this.#response === null || this.#response.recorded.view !== null) return '';
     // Without a view, `from` and `until` bound the gap in the recording. `from` is null before the first recording.
     const { from, until } = this.#response.recorded;
-    if (this.#response.failed) return labWords.past.failed;
-    return from === null ? labWords.past.before(until) : labWords.past.nobodyLooked(from, until);
+    if (this.#response.hasFailed) return labWords.past.recordingUnavailable;
+    return from === null ? labWords.past.beforeFirstRecording(until) : labWords.past.labWasClosed(from, until);
   }
 
   /**
@@ -81,10 +81,10 @@ export class PastViewState {
     const previous = this.#response;
     if (previous !== null && hasViewFor(previous.recorded, requestedTime)) {
       this.#pendingRequest = null;
-      this.#response = { ...previous, at: shownTime, requestedTime };
+      this.#response = { ...previous, shownTime, requestedTime };
       return;
     }
-    this.#pendingRequest = { at: shownTime, requestedTime };
+    this.#pendingRequest = { shownTime, requestedTime };
     if (!this.#isFetching) void this.#fetchPending();
   }
 
@@ -100,15 +100,20 @@ export class PastViewState {
     this.#isFetching = true;
     for (let request = this.#pendingRequest; request !== null; request = this.#pendingRequest) {
       this.#pendingRequest = null;
-      const { at, requestedTime } = request;
+      const { shownTime, requestedTime } = request;
       const response = await this.#fetchView(requestedTime).then(
         (recorded): PastViewResponse => ({
-          at,
+          shownTime,
           requestedTime: Math.max(requestedTime, recorded.from ?? requestedTime),
           recorded,
-          failed: false,
+          hasFailed: false,
         }),
-        (): PastViewResponse => ({ at, requestedTime, recorded: { view: null, from: null, until: 0 }, failed: true }),
+        (): PastViewResponse => ({
+          shownTime,
+          requestedTime,
+          recorded: { view: null, from: null, until: 0 },
+          hasFailed: true,
+        }),
       );
       // The user may have returned to the live view meanwhile.
       if (this.#cursor !== null) this.#response = response;

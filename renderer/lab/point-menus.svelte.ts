@@ -11,7 +11,7 @@ export interface WindowPoint {
 }
 
 interface OpenMenu {
-  readonly at: WindowPoint;
+  readonly position: WindowPoint;
   readonly name: string;
   /** Called again whenever the lab changes while the menu is open. */
   readonly content: () => { readonly head?: MenuHead; readonly items: readonly MenuEntry[] };
@@ -36,10 +36,10 @@ export class PointMenus {
   ) {}
 
   /** The open menu with its current entries, or null if none is open. */
-  get open(): (Omit<OpenMenu, 'content'> & ReturnType<OpenMenu['content']>) | null {
+  get currentMenu(): (Omit<OpenMenu, 'content'> & ReturnType<OpenMenu['content']>) | null {
     return this.#openMenu === null
       ? null
-      : { at: this.#openMenu.at, name: this.#openMenu.name, ...this.#openMenu.content() };
+      : { position: this.#openMenu.position, name: this.#openMenu.name, ...this.#openMenu.content() };
   }
 
   close(): void {
@@ -48,25 +48,25 @@ export class PointMenus {
 
   /** Opens a menu. Its entries act on the lab as it is now, so the canvas leaves any past moment that it shows. */
   #show(menu: OpenMenu): void {
-    this.lab.past.returnToLive();
+    this.lab.pastViews.returnToLive();
     this.#openMenu = menu;
   }
 
   /** Opens the menu of everything that can be done with a node. */
-  openNode(node: string, at: WindowPoint): void {
-    const content = () => ({ items: this.dependencies.nodeTasks.items(node) });
-    this.#show({ name: labWords.lab.actionsFor(node), at, content });
+  openNodeMenu(node: string, at: WindowPoint): void {
+    const content = () => ({ items: this.dependencies.nodeTasks.buildMenuItems(node) });
+    this.#show({ name: labWords.lab.actionsFor(node), position: at, content });
   }
 
   /**
    * Opens the menu of the recipe's actions for a node. It waits one frame, so that the calling menu closes and restores
    * the focus first.
    */
-  readonly openNodeActions = (node: string): void => {
+  readonly openRecipeActionsMenu = (node: string): void => {
     const { actions } = this.dependencies;
-    const content = () => ({ head: actions.getMenuHead(node), items: actions.items(node) });
+    const content = () => ({ head: actions.getMenuHead(node), items: actions.listNodeMenuEntries(node) });
     requestAnimationFrame(() =>
-      this.#show({ name: labWords.actions.actionsFor(node), at: getPointBelowNode(node), content }),
+      this.#show({ name: labWords.actions.nodeMenuTitle(node), position: getPointBelowNode(node), content }),
     );
   };
 }

@@ -31,9 +31,13 @@
 
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
-  {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} onMenu={onOpenNodeMenu} {onAddNode} />{/if}
+  {#if lab.canvasMode === 'network'}<NetworkView />{:else}<Canvas
+      {onOpenShell}
+      onMenu={onOpenNodeMenu}
+      {onAddNode}
+    />{/if}
   <PastBanner />
-  <div class="notices" class:below={lab.canvas === 'network'}>
+  <div class="notices" class:below={lab.canvasMode === 'network'}>
     <PastLabel />
     <Saving lab={lab.name} />
     <LinksChanging />

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { resultsRoute } from '../lib/route.svelte.ts';
+  import { buildResultsRoute } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { countResults } from '../results/links.ts';
-  import { getLab, type CanvasView } from './lab-state.svelte.ts';
+  import { getLab, type CanvasMode } from './lab-state.svelte.ts';
   import { networkWords } from './network/words.ts';
   import { labWords } from './words.ts';
 
@@ -10,26 +10,26 @@
   const shell = getShell();
   const lab = getLab();
   const words = networkWords.views;
-  const canvasViews = $derived<readonly CanvasView[]>(
+  const canvasViews = $derived<readonly CanvasMode[]>(
     lab.recipe?.hasNetwork === true ? ['cluster', 'network'] : ['cluster'],
   );
   // Only the route of a lab's results has the key `view`.
   const isShowingResults = $derived('view' in shell.router.route);
   const resultCount = $derived(countResults(shell, lab.name));
 
-  function showCanvasView(view: CanvasView): void {
-    lab.showCanvas(view);
+  function showCanvasView(view: CanvasMode): void {
+    lab.setCanvasMode(view);
     shell.router.go({ page: 'lab', lab: lab.name });
   }
 </script>
 
 <div role="group" aria-label={words.name}>
   {#each canvasViews as view (view)}
-    <button aria-pressed={!isShowingResults && lab.canvas === view} onclick={() => showCanvasView(view)}>
+    <button aria-pressed={!isShowingResults && lab.canvasMode === view} onclick={() => showCanvasView(view)}>
       {words[view]}
     </button>
   {/each}
-  <button aria-pressed={isShowingResults} onclick={() => shell.router.go(resultsRoute(lab.name))}>
+  <button aria-pressed={isShowingResults} onclick={() => shell.router.go(buildResultsRoute(lab.name))}>
     {labWords.lab.results}
     {#if resultCount > 0}<span class="dim figures">{resultCount}</span>{/if}
   </button>

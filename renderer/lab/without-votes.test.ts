@@ -28,7 +28,7 @@ function lab(database: DatabaseView): LabView {
 
 const roles = (database: DatabaseView) =>
   [...buildNodeCards(lab(database)).values()].flatMap((card) =>
-    card.roles.map(({ kind, word, tone }) => [kind, word, tone]),
+    card.roles.map(({ kind, roleName, tone }) => [kind, roleName, tone]),
   );
 
 /** node-2 is this many rows behind. */
@@ -52,7 +52,7 @@ describe('node cards', () => {
   test('show that a backup of a dead server is not in sync, whatever it says itself', () => {
     const dead = activeBackup(['dead', 'backup']);
     expect(roles(dead)[1]).toEqual(['standby', 'not in sync', 'warn']);
-    expect(buildNodeCards(lab(dead)).get('node-2')?.roles[0]?.label).toBe(
+    expect(buildNodeCards(lab(dead)).get('node-2')?.roles[0]?.tooltip).toBe(
       'OVN NB on node-2: not in sync: node-1 does not respond',
     );
   });
@@ -86,8 +86,8 @@ describe('leader according to each node', () => {
 test('facts of a backup contain no measurements while it is not in sync', () => {
   const facts = (database: DatabaseView): Readonly<Record<string, string>> => {
     const [, backup] = database.replicas;
-    const { main, more } = backup === undefined ? { main: [], more: [] } : listReplicaFacts(backup, database);
-    return Object.fromEntries([...main, ...more].map(({ name, value }) => [name, value]));
+    const { main, collapsed } = backup === undefined ? { main: [], collapsed: [] } : listReplicaFacts(backup, database);
+    return Object.fromEntries([...main, ...collapsed].map(({ name, value }) => [name, value]));
   };
   expect(facts(behind(2))).toMatchObject({
     'Replicates from': 'tcp:172.28.31.11:6641',

@@ -7,7 +7,7 @@ import { firstWords } from './words/first.ts';
 import { actionWords } from './words/actions.ts';
 import { incidentWords } from './words/incident.ts';
 import { linkWords } from './words/links.ts';
-import { madeWords } from './words/made.ts';
+import { creationWords } from './words/creation.ts';
 import { measuredWords } from './words/measured.ts';
 import { proofWords } from './words/proof.ts';
 import { replicationWords } from './words/replication.ts';
@@ -40,7 +40,7 @@ export const labWords = {
   ...replicationWords,
   ...incidentWords,
   ...linkWords,
-  ...madeWords,
+  ...creationWords,
   ...measuredWords,
   ...proofWords,
   ...testWords,

@@ -17,11 +17,11 @@ export interface PaletteAction {
    * Set if the entry is one of hundreds of its kind. It is then only listed in search results, and after all other
    * entries.
    */
-  readonly lookUp?: true;
+  readonly isReference?: true;
   /** Set if the entry only opens something to read. Other entries that match the same search rank higher. */
   readonly isReadOnly?: true;
   /** The keyboard shortcut, e.g. `B`. */
-  readonly keys?: string;
+  readonly keyboardShortcuts?: string;
   /** Why the action is not possible now. The entry is still shown, but cannot be run. */
   readonly unavailableReason?: string;
   run(): void;
@@ -39,7 +39,7 @@ export class PaletteActions {
    * Registers a source of entries. Returns a function that removes it, for use as the clean-up of an `$effect`.
    * @param lab the lab that all of them are about
    */
-  offer(source: () => readonly PaletteAction[], lab?: string): () => void {
+  register(source: () => readonly PaletteAction[], lab?: string): () => void {
     const sourceWithLab = lab === undefined ? source : () => source().map((action) => ({ ...action, lab }));
     this.#sources.add(sourceWithLab);
     return () => this.#sources.delete(sourceWithLab);
@@ -50,12 +50,12 @@ export class PaletteActions {
   }
 
   /** Requests an entry of a screen that is still being opened. The entry runs as soon as the screen registers it. */
-  request(id: string): void {
+  runWhenRegistered(id: string): void {
     this.#requestedId = id;
   }
 
   /** The requested entry, once a screen has registered it. `app.svelte` runs it. Reactive. */
-  get requested(): PaletteAction | undefined {
+  get requestedAction(): PaletteAction | undefined {
     return this.#requestedId === null ? undefined : this.all.find((action) => action.id === this.#requestedId);
   }
 

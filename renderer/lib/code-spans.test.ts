@@ -3,12 +3,12 @@ import { splitCodeSpans } from './code-spans.ts';
 
 test('text in backticks is code', () => {
   expect(splitCodeSpans('Start it with `sudo x`.')).toEqual([
-    { text: 'Start it with ', code: false },
-    { text: 'sudo x', code: true },
-    { text: '.', code: false },
+    { text: 'Start it with ', isCode: false },
+    { text: 'sudo x', isCode: true },
+    { text: '.', isCode: false },
   ]);
 });
 
 test('a single backtick stays as it is', () => {
-  expect(splitCodeSpans('a ` b')).toEqual([{ text: 'a ` b', code: false }]);
+  expect(splitCodeSpans('a ` b')).toEqual([{ text: 'a ` b', isCode: false }]);
 });

@@ -58,12 +58,12 @@ export class BackendConnection implements BackendClient {
   }
 
   /** Why the backend does not accept this page. Reactive. */
-  get refusal(): string {
+  get refusalMessage(): string {
     return this.#refusalMessage;
   }
 
   /** Tries to reconnect immediately, without waiting for the retry delay. */
-  tryNow(): void {
+  reconnectNow(): void {
     if (this.#state === 'open' || this.#state === 'connecting') return;
     clearTimeout(this.#retryTimer);
     void this.#connect();

@@ -16,7 +16,7 @@ class Pipe implements Transport {
   onFrame = (listener: (frame: RpcFrame) => void) => (this.#onFrame = listener);
   onClose = (listener: (reason: string) => void) => (this.#onClose = listener);
   close = () => undefined;
-  buffered = () => 0;
+  getBufferedBytes = () => 0;
 
   answer(frame: ServerFrame): void {
     this.#onFrame(JSON.stringify(frame));
@@ -107,7 +107,7 @@ test('stops trying a refused token until the user asks for it', async () => {
   const connection = new BackendConnection(dial);
   await vi.advanceTimersByTimeAsync(60_000);
   expect([connection.state, dial.mock.calls.length]).toEqual(['refused', 5]);
-  connection.tryNow();
+  connection.reconnectNow();
   await vi.advanceTimersByTimeAsync(60_000);
   expect(dial).toHaveBeenCalledTimes(6);
   connection.close();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { takeToken } from './dial.ts';
+import { moveTokenToStorage } from './dial.ts';
 
 function page(hash: string, stored: string | null = null) {
   const items = new Map(stored === null ? [] : [['quorate.token', stored]]);
@@ -10,7 +10,7 @@ function page(hash: string, stored: string | null = null) {
   let address = `/${hash}`;
   const location = { hash, pathname: '/', search: '' };
   const history = { replaceState: (_state: unknown, _title: string, url: string) => (address = url) };
-  const token = takeToken(location, history, storage);
+  const token = moveTokenToStorage(location, history, storage);
   return { token, address, stored: storage.getItem('quorate.token') };
 }
 

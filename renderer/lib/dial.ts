@@ -25,7 +25,7 @@ const storageKey = 'quorate.token';
  * Moves the access token from the URL fragment `#token=…` to this tab's session storage, so that it does not get into
  * the history, bookmarks or screenshots. Returns the token of this tab, or `''`.
  */
-export function takeToken(
+export function moveTokenToStorage(
   location: Pick<Location, 'hash' | 'pathname' | 'search'>,
   history: Pick<History, 'replaceState'>,
   storage: Pick<Storage, 'getItem' | 'setItem'>,
@@ -91,7 +91,7 @@ function createSocketTransport(socket: WebSocket): Transport {
         listener(event.reason === '' ? 'The connection to the Quorate backend was closed.' : event.reason);
     },
     close: () => socket.close(),
-    buffered: () => socket.bufferedAmount,
+    getBufferedBytes: () => socket.bufferedAmount,
   };
 }
 
@@ -127,7 +127,7 @@ function createPortTransport(port: MessagePort): Transport {
       window.addEventListener('message', onMessage);
     },
     close: () => port.close(),
-    buffered: () => 0,
+    getBufferedBytes: () => 0,
   };
 }
 

@@ -18,7 +18,7 @@ test('shows the name, cores and memory of an engine that is ready', () => {
   expect(buildEngineStatus(health)).toMatchObject({
     mark: 'ok',
     title: 'Docker 20.10.24 is ready',
-    facts: '2 cores · 24 GiB',
+    capacity: '2 cores · 24 GiB',
   });
 });
 

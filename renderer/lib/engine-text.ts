@@ -9,16 +9,21 @@ export interface EngineStatus {
   readonly tone: 'plain' | 'danger' | 'dim';
   readonly title: string;
   /** The engine's cores and memory, or `''` if unknown. */
-  readonly facts: string;
+  readonly capacity: string;
 }
 
 /** The status to show while there is no connection to the backend. */
-export const engineUnknown: EngineStatus = { mark: 'todo', tone: 'dim', title: words.engine.unknown, facts: '' };
+export const unknownEngineStatus: EngineStatus = {
+  mark: 'todo',
+  tone: 'dim',
+  title: words.engine.unknown,
+  capacity: '',
+};
 
 /** Builds the top bar's status from the engine's health. @param health null until the backend has sent it */
 export function buildEngineStatus(health: EngineHealth | null): EngineStatus {
   if (health === null || health.state === 'looking')
-    return { mark: 'run', tone: 'dim', title: words.engine.looking, facts: '' };
+    return { mark: 'run', tone: 'dim', title: words.engine.searching, capacity: '' };
   const engineName = getEngineDisplayName(health);
   switch (health.state) {
     case 'ready':
@@ -26,20 +31,23 @@ export function buildEngineStatus(health: EngineHealth | null): EngineStatus {
         mark: 'ok',
         tone: 'plain',
         title: words.engine.ready(engineName, health.version ?? ''),
-        facts: words.engine.facts(health.cores, health.memoryMiB === null ? null : formatMemorySize(health.memoryMiB)),
+        capacity: words.engine.coresAndMemory(
+          health.cores,
+          health.memoryMiB === null ? null : formatMemorySize(health.memoryMiB),
+        ),
       };
     case 'missing':
-      return { mark: 'danger', tone: 'danger', title: words.engine.none, facts: '' };
+      return { mark: 'danger', tone: 'danger', title: words.engine.notFound, capacity: '' };
     case 'denied':
-      return { mark: 'danger', tone: 'danger', title: words.engine.denied(engineName), facts: '' };
+      return { mark: 'danger', tone: 'danger', title: words.engine.permissionDenied(engineName), capacity: '' };
     case 'stopped':
-      return { mark: 'danger', tone: 'danger', title: words.engine.stopped(engineName), facts: '' };
+      return { mark: 'danger', tone: 'danger', title: words.engine.unresponsive(engineName), capacity: '' };
   }
 }
 
 /** Returns the engine's display name: `Docker`, `Podman`, or a general name if there is no engine. */
 export function getEngineDisplayName(health: EngineHealth): string {
-  if (health.engine === null) return words.engine.any;
+  if (health.engine === null) return words.engine.genericName;
   return health.engine.charAt(0).toUpperCase() + health.engine.slice(1);
 }
 

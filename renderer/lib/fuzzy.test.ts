@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { findFuzzyMatch, fuzzyScores } from './fuzzy.ts';
 
 test.each([
-  ['node-1', 'Kill node-1…', fuzzyScores.whole],
-  ['node-1', 'Kill node-10…', fuzzyScores.start],
-  ['ovn', 'Deploy MicroOVN', fuzzyScores.inside],
-  ['dstry', 'Destroy a…', fuzzyScores.letters],
-  ['node3', 'Show node-3', fuzzyScores.letters],
-  ['dm', 'Deploy MicroOVN', fuzzyScores.letters],
+  ['node-1', 'Kill node-1…', fuzzyScores.wholeWord],
+  ['node-1', 'Kill node-10…', fuzzyScores.wordStart],
+  ['ovn', 'Deploy MicroOVN', fuzzyScores.insideWord],
+  ['dstry', 'Destroy a…', fuzzyScores.abbreviation],
+  ['node3', 'Show node-3', fuzzyScores.abbreviation],
+  ['dm', 'Deploy MicroOVN', fuzzyScores.abbreviation],
   ['help', 'Use the light theme, Page', undefined],
   ['logs', 'Hide the layer Logical, Canvas', undefined],
 ])('%s in "%s"', (word, text, score) => expect(findFuzzyMatch(word, text)?.score).toBe(score));

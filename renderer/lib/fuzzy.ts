@@ -6,7 +6,7 @@ export interface FuzzyMatch {
   readonly matchedIndices: readonly number[];
 }
 
-export const fuzzyScores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
+export const fuzzyScores = { wholeWord: 10, wordStart: 8, insideWord: 3, abbreviation: 2 } as const;
 
 /**
  * Finds a lower-case search word in a text. From best to worst, it matches as a whole word, as the start of a word,
@@ -21,7 +21,7 @@ export function findFuzzyMatch(searchWord: string, text: string): FuzzyMatch | n
 /** Finds a lower-case search word in a text, but only as a whole word. */
 export function findWholeWordMatch(searchWord: string, text: string): FuzzyMatch | null {
   const match = matchSubstring(searchWord, text.toLowerCase());
-  return match?.score === fuzzyScores.whole ? match : null;
+  return match?.score === fuzzyScores.wholeWord ? match : null;
 }
 
 const isWordCharacter = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
@@ -38,8 +38,8 @@ function matchSubstring(searchWord: string, text: string): FuzzyMatch | null {
   ) {
     const isAtWordStart = !isWordCharacter(text.charAt(startIndex - 1));
     const isAtWordEnd = !isWordCharacter(text.charAt(startIndex + searchWord.length));
-    const scoreIfAtWordStart = isAtWordEnd ? fuzzyScores.whole : fuzzyScores.start;
-    const score = isAtWordStart ? scoreIfAtWordStart : fuzzyScores.inside;
+    const scoreIfAtWordStart = isAtWordEnd ? fuzzyScores.wholeWord : fuzzyScores.wordStart;
+    const score = isAtWordStart ? scoreIfAtWordStart : fuzzyScores.insideWord;
     if ((isAtWordStart || searchWord.length >= 3) && score > (best?.score ?? 0))
       best = { score, matchedIndices: Array.from(searchWord, (_letter, index) => startIndex + index) };
   }
@@ -60,12 +60,12 @@ function matchAbbreviation(searchWord: string, text: string): FuzzyMatch | null 
       positions.push(textWord.indexOf(letter, previousPosition + 1));
     }
     if (positions[0] === 0 && !positions.includes(-1))
-      return { score: fuzzyScores.letters, matchedIndices: positions.map((position) => wordStart + position) };
+      return { score: fuzzyScores.abbreviation, matchedIndices: positions.map((position) => wordStart + position) };
   }
   const initials = textWords.map(([textWord]) => textWord.charAt(0)).join('');
   if (!initials.startsWith(searchWord)) return null;
   return {
-    score: fuzzyScores.letters,
+    score: fuzzyScores.abbreviation,
     matchedIndices: textWords.slice(0, searchWord.length).map(({ index }) => index),
   };
 }

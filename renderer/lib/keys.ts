@@ -25,14 +25,14 @@ export const keyTable = {
     ends: { chords: ['Home', 'End'] },
     shell: { chords: ['Enter'] },
     select: { chords: [' '] },
-    menu: { chords: ['Shift+F10'], also: ['ContextMenu'] },
-    zoom: { chords: ['+', '-'], also: ['='] },
+    menu: { chords: ['Shift+F10'], hiddenChords: ['ContextMenu'] },
+    zoom: { chords: ['+', '-'], hiddenChords: ['='] },
     fit: { chords: ['0'] },
     pan: { chords: ['Shift+ArrowLeft', 'Shift+ArrowRight', 'Shift+ArrowUp', 'Shift+ArrowDown'] },
   },
   recorder: {
     event: { chords: ['ArrowLeft', 'ArrowRight'] },
-    live: { chords: ['End'], also: ['Escape'] },
+    live: { chords: ['End'], hiddenChords: ['Escape'] },
   },
   dock: {
     toggle: { chords: ['Ctrl+Backquote'] },
@@ -41,7 +41,7 @@ export const keyTable = {
   },
   terminal: {
     copy: { chords: ['Ctrl+Shift+KeyC'] },
-    paste: { chords: ['Ctrl+Shift+KeyV'], also: ['Cmd+KeyV'] },
+    paste: { chords: ['Ctrl+Shift+KeyV'], hiddenChords: ['Cmd+KeyV'] },
     find: { chords: ['Ctrl+Shift+KeyF'] },
     leave: { chords: ['Ctrl+Shift+ArrowUp'] },
   },
@@ -52,7 +52,7 @@ export const keyTable = {
   tab: {
     neighbour: { chords: ['ArrowLeft', 'ArrowRight'] },
     ends: { chords: ['Home', 'End'] },
-    enter: { chords: ['Enter'], also: [' ', 'ArrowDown'] },
+    enter: { chords: ['Enter'], hiddenChords: [' ', 'ArrowDown'] },
     move: { chords: ['Alt+ArrowLeft', 'Alt+ArrowRight'] },
     close: { chords: ['Delete'] },
   },
@@ -65,7 +65,7 @@ export const keyTable = {
 interface Binding {
   readonly chords: readonly string[];
   /** Chords that work too, but are not shown. */
-  readonly also?: readonly string[];
+  readonly hiddenChords?: readonly string[];
   /** A label to show instead of a long list of chords. */
   readonly label?: string;
 }
@@ -73,27 +73,27 @@ interface Binding {
 /** A part of the window that has its own shortcuts. */
 export type KeyScope = keyof typeof keyTable;
 /** The name of a shortcut in a scope. */
-export type KeyName<S extends KeyScope> = keyof (typeof keyTable)[S] & string;
+export type ShortcutName<S extends KeyScope> = keyof (typeof keyTable)[S] & string;
 type KeyPress = Pick<KeyboardEvent, 'key' | 'code' | 'ctrlKey' | 'metaKey' | 'altKey' | 'shiftKey'>;
 
 const getBindings = (scope: KeyScope): Readonly<Record<string, Binding>> => keyTable[scope];
 
 /** Returns the name of the scope's shortcut that a key event matches, or null if there is none. */
-export function findShortcut<S extends KeyScope>(scope: S, event: KeyPress): KeyName<S> | null {
-  for (const [name, { chords, also = [] }] of Object.entries(getBindings(scope)))
-    if ([...chords, ...also].some((chord) => matchesChord(chord, event))) return name as KeyName<S>;
+export function findShortcut<S extends KeyScope>(scope: S, event: KeyPress): ShortcutName<S> | null {
+  for (const [name, { chords, hiddenChords = [] }] of Object.entries(getBindings(scope)))
+    if ([...chords, ...hiddenChords].some((chord) => matchesChord(chord, event))) return name as ShortcutName<S>;
   return null;
 }
 
 /** Formats a shortcut for display, e.g. `Ctrl+Shift+P`, `F6, Shift+F6`, `Shift+← → ↑ ↓`. */
-export function formatShortcut<S extends KeyScope>(scope: S, name: KeyName<S>): string {
+export function formatShortcut<S extends KeyScope>(scope: S, name: ShortcutName<S>): string {
   const { chords = [], label } = getBindings(scope)[name] ?? {};
   if (label !== undefined) return label;
   const parsedChords = chords.map(parseChord);
   // Arrows and single characters share the modifiers of the first chord, which are shown once.
   if (parsedChords.every(({ key }) => key.startsWith('Arrow') || key.length === 1))
-    return `${parsedChords[0]?.held ?? ''}${parsedChords.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
-  return parsedChords.map(({ held, key }) => `${held}${getKeyDisplayName(key)}`).join(', ');
+    return `${parsedChords[0]?.modifiers ?? ''}${parsedChords.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
+  return parsedChords.map(({ modifiers, key }) => `${modifiers}${getKeyDisplayName(key)}`).join(', ');
 }
 
 /**
@@ -107,25 +107,25 @@ export function handlesPlainKeys(target: EventTarget | null): boolean {
 
 /** Whether a key event has the chord's key and modifiers. */
 function matchesChord(chord: string, event: KeyPress): boolean {
-  const { held, key } = parseChord(chord);
+  const { modifiers, key } = parseChord(chord);
   if (event.code !== key && event.key.toLowerCase() !== key.toLowerCase()) return false;
   // Shift is ignored for a plain character, because the keyboard layout decides which characters need it.
-  const isPlainCharacter = held === '' && key.length === 1;
+  const isPlainCharacter = modifiers === '' && key.length === 1;
   // `Cmd+` needs the Cmd key. `Ctrl+` accepts either Ctrl or Cmd, and any other chord allows neither.
-  const matchesCtrlOrCmd = held.includes('Cmd')
+  const matchesCtrlOrCmd = modifiers.includes('Cmd')
     ? event.metaKey
-    : (event.ctrlKey || event.metaKey) === held.includes('Ctrl');
+    : (event.ctrlKey || event.metaKey) === modifiers.includes('Ctrl');
   return (
     matchesCtrlOrCmd &&
-    event.altKey === held.includes('Alt') &&
-    (isPlainCharacter || event.shiftKey === held.includes('Shift'))
+    event.altKey === modifiers.includes('Alt') &&
+    (isPlainCharacter || event.shiftKey === modifiers.includes('Shift'))
   );
 }
 
 /** Splits a chord into its modifiers and its key, e.g. `Ctrl+Shift+` and `KeyP`. */
-function parseChord(chord: string): { readonly held: string; readonly key: string } {
+function parseChord(chord: string): { readonly modifiers: string; readonly key: string } {
   const held = /^(?:(?:Ctrl|Cmd|Alt|Shift)\+)*/.exec(chord)?.[0] ?? '';
-  return { held, key: chord.slice(held.length) };
+  return { modifiers: held, key: chord.slice(held.length) };
 }
 
 const keyDisplayNames: Readonly<Record<string, string>> = {

@@ -18,7 +18,7 @@ export class LabTasks {
 
   /** Starts a deploy, and goes to the lab's page, which shows its steps. @throws LabError the errors of `lab.deploy` */
   async deploy(request: RequestInput): Promise<void> {
-    const { lab, runId, warning } = await this.shell.callApproved('lab.deploy', request);
+    const { lab, runId, warning } = await this.shell.callWithRecipeApproval('lab.deploy', request);
     if (warning !== undefined) this.shell.toasts.show({ mark: 'warn', title: warning });
     this.shell.followRun(lab, runId);
     this.shell.router.go({ page: 'lab', lab });
@@ -37,15 +37,19 @@ export class LabTasks {
     const { shell } = this;
     const nodes = shell.stores.lab(lab)?.nodes.map(({ name }) => name) ?? [];
     // Asks for confirmation if starting the nodes would create a second primary.
-    const consent = await new RemedyRunner(shell).check(lab, { do: 'start', nodes }, words.ask.startAll);
+    const consent = await new RemedyRunner(shell).confirmSecondPrimaryRisk(
+      lab,
+      { do: 'start', nodes },
+      words.confirmations.startAll,
+    );
     if (consent === 'no') return;
-    await shell.attempt(shell.client.call('lab.act', { lab, action: 'start' }));
+    await shell.awaitOrShowError(shell.client.call('lab.act', { lab, action: 'start' }));
   }
 
   /** Stops all nodes at once, after asking for confirmation. */
   async stop(lab: string): Promise<void> {
-    if (!(await this.shell.questions.ask(buildStopQuestion(lab, this.shell.stores.lab(lab))))) return;
-    await this.shell.attempt(this.shell.client.call('lab.act', { lab, action: 'stop' }));
+    if (!(await this.shell.questions.confirm(buildStopQuestion(lab, this.shell.stores.lab(lab))))) return;
+    await this.shell.awaitOrShowError(this.shell.client.call('lab.act', { lab, action: 'stop' }));
   }
 
   /**
@@ -53,11 +57,11 @@ export class LabTasks {
    * of what was removed.
    */
   async destroy(lab: string): Promise<void> {
-    const answer = await this.shell.questions.choose(await buildDestroyQuestion(this.shell, lab));
+    const answer = await this.shell.questions.prompt(await buildDestroyQuestion(this.shell, lab));
     if (answer === 'no') return;
     const isKeepSnapshotsChecked = answer === 'with-option';
     const request = { lab, ...(isKeepSnapshotsChecked ? { keepSnapshots: true } : {}) };
-    const startedRun = await this.shell.attempt(this.shell.client.call('lab.destroy', request));
+    const startedRun = await this.shell.awaitOrShowError(this.shell.client.call('lab.destroy', request));
     if (startedRun !== undefined) this.shell.router.go({ page: 'run', runId: startedRun.runId });
   }
 }
@@ -65,12 +69,14 @@ export class LabTasks {
 function buildStopQuestion(lab: string, summary: LabSummary | undefined): ConfirmationQuestion {
   const activeNodes = (summary?.nodes ?? []).filter(({ state }) => state === 'running' || state === 'paused');
   return {
-    title: words.ask.stopAll(lab),
-    lead: words.ask.stopAllLead,
-    ...(activeNodes.length === 0 ? {} : { facts: [[words.ask.nodes, activeNodes.map(({ name }) => name).join(', ')]] }),
+    title: words.confirmations.stopAllQuestion(lab),
+    lead: words.confirmations.stopAllLead,
+    ...(activeNodes.length === 0
+      ? {}
+      : { affectedObjects: [[words.confirmations.nodes, activeNodes.map(({ name }) => name).join(', ')]] }),
     cancelTitle: words.common.cancel,
-    confirmTitle: words.ask.stopAllGo(lab),
-    danger: true,
+    confirmTitle: words.confirmations.stopAllConfirm(lab),
+    isDangerous: true,
   };
 }
 
@@ -90,27 +96,31 @@ async function buildDestroyQuestion(shell: Shell, lab: string): Promise<Confirma
   const networks = view?.networks.map((network) => network.name) ?? [];
   const openTerminalCount = terminals.filter((terminal) => terminal.state !== 'closed').length;
   const removedObjects = [
-    ...(containerNames === '' ? [] : [[words.ask.containers, containerNames] as const]),
-    ...(networks.length > 0 ? [[words.ask.networks, networks.join(', ')] as const] : []),
-    ...(openTerminalCount === 0 ? [] : [[words.ask.terminals, words.ask.openTerminals(openTerminalCount)] as const]),
+    ...(containerNames === '' ? [] : [[words.confirmations.containers, containerNames] as const]),
+    ...(networks.length > 0 ? [[words.confirmations.networks, networks.join(', ')] as const] : []),
+    ...(openTerminalCount === 0
+      ? []
+      : [[words.confirmations.terminals, words.confirmations.openTerminals(openTerminalCount)] as const]),
   ];
   return {
-    title: words.ask.destroy(lab),
-    lead: foreignOwner === null ? words.ask.destroyLead : words.ask.destroyOthers(foreignOwner),
-    facts: snapshotsText === null ? removedObjects : [...removedObjects, [words.ask.snapshots, snapshotsText]],
-    note: words.ask.imageKept,
+    title: words.confirmations.destroyQuestion(lab),
+    lead:
+      foreignOwner === null ? words.confirmations.destroyLead : words.confirmations.destroyForeignLabLead(foreignOwner),
+    affectedObjects:
+      snapshotsText === null ? removedObjects : [...removedObjects, [words.confirmations.snapshots, snapshotsText]],
+    note: words.confirmations.imageKept,
     ...(snapshotsText === null
       ? {}
       : {
-          option: {
-            title: words.ask.keepSnapshots(lab),
-            facts: removedObjects,
-            note: words.ask.snapshotsKept(snapshotsText),
+          checkbox: {
+            title: words.confirmations.keepSnapshots(lab),
+            affectedObjects: removedObjects,
+            note: words.confirmations.snapshotsKept(snapshotsText),
           },
         }),
     cancelTitle: words.common.cancel,
-    confirmTitle: words.ask.destroyGo(lab),
-    danger: true,
+    confirmTitle: words.confirmations.destroyConfirm(lab),
+    isDangerous: true,
   };
 }
 
@@ -136,7 +146,7 @@ async function describeSnapshots(client: BackendClient, lab: string): Promise<st
   const listing = client.call('snapshot.list', { lab }).catch(() => null);
   const snapshots = await Promise.race([listing, timeout]);
   // If the list is not known, there may be snapshots that would be removed.
-  if (snapshots === null) return words.ask.snapshotsUnknown;
+  if (snapshots === null) return words.confirmations.snapshotsUnknown;
   if (snapshots.length === 0) return null;
   return `${snapshots.map(({ name }) => name).join(', ')} (${formatDiskSize(sumDiskBytes(snapshots))})`;
 }

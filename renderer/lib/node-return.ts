@@ -1,4 +1,4 @@
-import { hasVotes } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/database.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { findRemedySecondPrimaryRisk, type SecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';
@@ -15,9 +15,9 @@ type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
  * alternative.
  */
 export type NodeReturnDecision =
-  | { readonly to: 'go'; readonly wasUserAsked: boolean }
-  | { readonly to: 'cancel' }
-  | { readonly to: 'instead'; readonly remedy: Remedy };
+  | { readonly outcome: 'go'; readonly wasUserAsked: boolean }
+  | { readonly outcome: 'cancel' }
+  | { readonly outcome: 'instead'; readonly remedy: Remedy };
 
 /**
  * Asks for confirmation before nodes are started, resumed, reconnected or restarted, if that would create a second
@@ -32,25 +32,25 @@ export async function confirmNodeReturn(
 ): Promise<NodeReturnDecision> {
   const recipe = shell.stores.recipe(shell.stores.lab(labName)?.recipe ?? '');
   // A kill brings nothing back, and databases that elect their leader cannot get a second primary.
-  const doAllDatabasesElect = recipe?.databases.every(hasVotes) === true;
-  if (remedy.do === 'kill' || doAllDatabasesElect) return { to: 'go', wasUserAsked: false };
+  const doAllDatabasesElect = recipe?.databases.every(hasElections) === true;
+  if (remedy.do === 'kill' || doAllDatabasesElect) return { outcome: 'go', wasUserAsked: false };
   const view = await getCurrentView(shell, labName);
-  if (view === undefined) return { to: 'cancel' };
+  if (view === undefined) return { outcome: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
   const splitBrainRisk = findRemedySecondPrimaryRisk(view, remedy, actions);
   // The remedy can carry its own caution. That happens if several primaries are down, because bringing back only the
   // older one is a risk.
   const caution = splitBrainRisk?.caution ?? remedy.caution;
-  if (caution === undefined) return { to: 'go', wasUserAsked: false };
+  if (caution === undefined) return { outcome: 'go', wasUserAsked: false };
   const safeRemedy = splitBrainRisk?.safeRemedy ?? null;
   const question = buildQuestion(
     buttonTitle ?? formatRemedyTitle(remedy, actions),
     caution,
     safeRemedy === null ? null : formatRemedyTitle(safeRemedy, actions),
   );
-  const answer = await shell.questions.choose(question);
-  if (answer === 'instead' && safeRemedy !== null) return { to: 'instead', remedy: safeRemedy };
-  return answer === 'yes' ? { to: 'go', wasUserAsked: true } : { to: 'cancel' };
+  const answer = await shell.questions.prompt(question);
+  if (answer === 'instead' && safeRemedy !== null) return { outcome: 'instead', remedy: safeRemedy };
+  return answer === 'yes' ? { outcome: 'go', wasUserAsked: true } : { outcome: 'cancel' };
 }
 
 function buildQuestion(
@@ -63,7 +63,7 @@ function buildQuestion(
     title: `${actionText}?`,
     lead: caution,
     cancelTitle: words.common.cancel,
-    confirmTitle: words.ask.anyway(actionText),
+    confirmTitle: words.confirmations.proceedAnyway(actionText),
     risk: { alternativeTitle: safeAlternativeTitle },
   };
 }
@@ -79,5 +79,5 @@ async function getCurrentView(shell: Shell, labName: string): Promise<LabView | 
   const hasPendingQueries = shownView?.databases.some(({ replicas }) => replicas.some(({ asking }) => asking === true));
   // A view whose replicas are still being queried could miss a primary.
   if (shownView !== null && hasPendingQueries !== true) return shownView;
-  return shell.attempt(shell.client.call('lab.inspect', { lab: labName, usage: false, warnings: false }));
+  return shell.awaitOrShowError(shell.client.call('lab.inspect', { lab: labName, usage: false, warnings: false }));
 }

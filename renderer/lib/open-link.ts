@@ -4,8 +4,8 @@ import { words } from './words.ts';
 /** Opens a web page in a new tab, after a confirmation. Ignores links that are not safe to open. */
 export async function openLink({ questions }: Shell, url: string): Promise<void> {
   if (!isWebLink(url)) return;
-  const { openLink: title, openLinkGo: confirmTitle, cancel: cancelTitle } = words.common;
-  if (await questions.ask({ title, lead: url, cancelTitle, confirmTitle }))
+  const { openLinkQuestion: title, openLinkConfirm: confirmTitle, cancel: cancelTitle } = words.common;
+  if (await questions.confirm({ title, lead: url, cancelTitle, confirmTitle }))
     window.open(url, '_blank', 'noopener,noreferrer');
 }
 

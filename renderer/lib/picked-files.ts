@@ -49,7 +49,7 @@ export async function listDroppedFiles(
   const roots = [...items].flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? []);
   const picked: PickedEntry[] = [];
   const addRecursively = async (entry: FileSystemEntry, path: string): Promise<void> => {
-    if (picked.length >= maxFiles) throw new Error(words.files.tooMany(maxFiles));
+    if (picked.length >= maxFiles) throw new Error(words.files.tooManyFiles(maxFiles));
     if (entry.isFile) {
       const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
       picked.push({ path, file });

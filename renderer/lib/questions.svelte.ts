@@ -7,16 +7,16 @@ export interface ConfirmationQuestion {
   readonly title: string;
   /** The explanation below the question. */
   readonly lead?: string;
-  readonly facts?: AffectedObjects;
+  readonly affectedObjects?: AffectedObjects;
   /** A sentence below the affected objects, e.g. about what is kept. */
   readonly note?: string;
   /** A checkbox, e.g. `Keep the snapshots`, and what is shown while it is checked. */
-  readonly option?: { readonly title: string; readonly facts: AffectedObjects; readonly note: string };
+  readonly checkbox?: { readonly title: string; readonly affectedObjects: AffectedObjects; readonly note: string };
   /** The title of the cancel button, which has the focus. */
   readonly cancelTitle: string;
   /** The title of the confirm button, which repeats the verb and the name, e.g. `Destroy microovn-1`. */
   readonly confirmTitle: string;
-  readonly danger?: boolean;
+  readonly isDangerous?: boolean;
   /**
    * Set if confirming does avoidable harm. The primary button then offers a safe alternative with this title. If the
    * title is null, there is no alternative, and the cancel button is the primary one.
@@ -43,14 +43,14 @@ export class ConfirmationDialogs {
    * Shows a question. Resolves to true if the user confirmed, and to false after the cancel button or Esc, or if
    * another question replaced this one.
    */
-  async ask(question: ConfirmationQuestion): Promise<boolean> {
-    return (await this.choose(question)) !== 'no';
+  async confirm(question: ConfirmationQuestion): Promise<boolean> {
+    return (await this.prompt(question)) !== 'no';
   }
 
   /**
    * Shows a question, and resolves to the exact response. Use it for a question with a checkbox or a safe alternative.
    */
-  choose(question: ConfirmationQuestion): Promise<ConfirmationAnswer> {
+  prompt(question: ConfirmationQuestion): Promise<ConfirmationAnswer> {
     // Decline the question that is still open, if any.
     this.#resolveAnswer('no');
     this.#question = question;
@@ -58,7 +58,7 @@ export class ConfirmationDialogs {
   }
 
   /** Closes the dialog with the user's response. */
-  answer(answer: ConfirmationAnswer): void {
+  submitAnswer(answer: ConfirmationAnswer): void {
     this.#question = null;
     const resolve = this.#resolveAnswer;
     this.#resolveAnswer = () => undefined;

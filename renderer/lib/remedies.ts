@@ -1,7 +1,7 @@
 import { type Remedy, mentionsRemedy } from '../../shared/verdict/remedy.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { confirmNodeReturn } from './node-return.ts';
-import { resultsRoute, snapshotsResultId } from './route.svelte.ts';
+import { buildResultsRoute, snapshotsResultId } from './route.svelte.ts';
 import type { Shell } from './shell.svelte.ts';
 
 type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
@@ -21,9 +21,9 @@ export class RemedyRunner {
    */
   async apply(lab: string, remedy: Remedy): Promise<void> {
     const { shell } = this;
-    if (remedy.do === 'snapshots') return shell.router.go(resultsRoute(lab, snapshotsResultId));
+    if (remedy.do === 'snapshots') return shell.router.go(buildResultsRoute(lab, snapshotsResultId));
     if (remedy.do === 'heal') {
-      await shell.attempt(shell.client.call('links.heal', { lab }));
+      await shell.awaitOrShowError(shell.client.call('links.heal', { lab }));
       return;
     }
     // The other remedies with `nodes` start, resume or reconnect them.
@@ -45,16 +45,20 @@ export class RemedyRunner {
    * @returns `harmless` if there was nothing to ask, `agreed` if the user confirmed, and `no` if the caller must not
    *   continue
    */
-  async check(lab: string, remedy: NodeRemedy, buttonTitle?: string): Promise<'harmless' | 'agreed' | 'no'> {
+  async confirmSecondPrimaryRisk(
+    lab: string,
+    remedy: NodeRemedy,
+    buttonTitle?: string,
+  ): Promise<'harmless' | 'agreed' | 'no'> {
     const decision = await confirmNodeReturn(this.shell, lab, remedy, buttonTitle);
-    if (decision.to === 'go') return decision.wasUserAsked ? 'agreed' : 'harmless';
-    if (decision.to === 'instead') await this.apply(lab, decision.remedy);
+    if (decision.outcome === 'go') return decision.wasUserAsked ? 'agreed' : 'harmless';
+    if (decision.outcome === 'instead') await this.apply(lab, decision.remedy);
     return 'no';
   }
 
   async #finishDeploy(lab: string, from?: number): Promise<void> {
     const request = { lab, ...(from === undefined ? {} : { from }) };
-    const startedRun = await this.shell.attempt(this.shell.callApproved('lab.finish', request));
+    const startedRun = await this.shell.awaitOrShowError(this.shell.callWithRecipeApproval('lab.finish', request));
     if (startedRun === undefined) return;
     this.shell.followRun(lab, startedRun.runId);
     this.shell.router.go({ page: 'lab', lab });
@@ -63,8 +67,9 @@ export class RemedyRunner {
   /** Starts, resumes or reconnects all nodes of a remedy at once. */
   async #bringNodesBack(lab: string, remedy: NodeRemedy): Promise<void> {
     const { shell } = this;
-    if ((await this.check(lab, remedy)) === 'no') return;
-    const act = (node: string) => shell.attempt(shell.client.call('node.act', { lab, node, action: remedy.do }));
+    if ((await this.confirmSecondPrimaryRisk(lab, remedy)) === 'no') return;
+    const act = (node: string) =>
+      shell.awaitOrShowError(shell.client.call('node.act', { lab, node, action: remedy.do }));
     await Promise.all(remedy.nodes.map(act));
   }
 
@@ -75,7 +80,7 @@ export class RemedyRunner {
    */
   async #releaseFromFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;
-    const wasKept = await shell.attempt(shell.client.call('run.keep', { runId: id }).then(() => true));
+    const wasKept = await shell.awaitOrShowError(shell.client.call('run.keep', { runId: id }).then(() => true));
     if (wasKept === true) shell.dismissRun(lab);
     return wasKept === true;
   }

@@ -1,4 +1,4 @@
-import { actionTitle, bringBackTitle } from '../../shared/text/action-title.ts';
+import { formatActionTitleWithNode, formatBringBackTitle } from '../../shared/text/action-title.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
@@ -34,7 +34,9 @@ export function formatRemedyTitle(remedy: Remedy, actions: readonly ActionInfo[]
       const isForced = String(remedy.settings?.['force']) === 'true';
       const { node = null, backAs: newRole } = remedy;
       const bringsBackOldPrimary = node !== null && newRole !== undefined;
-      const title = bringsBackOldPrimary ? bringBackTitle(node, newRole) : actionTitle(action, node);
+      const title = bringsBackOldPrimary
+        ? formatBringBackTitle(node, newRole)
+        : formatActionTitleWithNode(action, node);
       return `${title}${isForced ? ' by force' : ''}${canRunWithoutDialog(remedy, actions) ? '' : '…'}`;
     }
     case 'type':

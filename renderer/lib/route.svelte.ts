@@ -23,7 +23,7 @@ export type ResultsRoute = Extract<Route, { page: 'lab' | 'results' }>;
 export const snapshotsResultId = 'snapshots';
 
 /** Builds the route to Results: inside a lab's page, or as a page of its own if `lab` is null. */
-export function resultsRoute(lab: string | null, resultId?: string): ResultsRoute {
+export function buildResultsRoute(lab: string | null, resultId?: string): ResultsRoute {
   const resultField = resultId === undefined ? {} : { result: resultId };
   return lab === null ? { page: 'results', ...resultField } : { page: 'lab', lab, view: 'results', ...resultField };
 }
@@ -46,7 +46,7 @@ function parseResultsRoute(encodedLab: string | undefined, encodedResultId: stri
   const lab = encodedLab === undefined ? undefined : tryDecode(encodedLab);
   const resultId = encodedResultId === undefined ? undefined : tryDecode(encodedResultId);
   const isUndecodable = lab === null || resultId === null;
-  return isUndecodable ? { page: 'home' } : resultsRoute(lab ?? null, resultId);
+  return isUndecodable ? { page: 'home' } : buildResultsRoute(lab ?? null, resultId);
 }
 
 /** Parses a deploy link's query, e.g. `recipe=postgres&name=demo&nodes=3`. An invalid number of nodes is ignored. */

@@ -1,6 +1,6 @@
 import type { PcapChunk } from '../../shared/model/capture.ts';
 import { fromBase64 } from './base64.ts';
-import { saveText } from './save-text.ts';
+import { saveAsDownload } from './save-as-file.ts';
 
 /**
  * Fetches a pcap file from the backend chunk by chunk, and saves it as a download.
@@ -14,7 +14,7 @@ export async function savePcap(name: string, fetchChunk: (cursor: number) => Pro
   for (let cursor: number | null = 0; cursor !== null;) {
     const chunk: PcapChunk = await fetchChunk(cursor);
     chunkBytes.push(fromBase64(chunk.base64));
-    cursor = chunk.next;
+    cursor = chunk.nextOffsetBytes;
   }
-  saveText(`${name}.pcap`, new Blob(chunkBytes), 'application/vnd.tcpdump.pcap');
+  saveAsDownload(`${name}.pcap`, new Blob(chunkBytes), 'application/vnd.tcpdump.pcap');
 }

@@ -35,7 +35,7 @@ export class Shell {
   readonly recipeDialogs = new RecipeDialogs();
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();
-  asksForChallenge = $state(false);
+  isChallengeDialogOpen = $state(false);
 
   /** The runs that this page started, by lab. They are shown even while the backend does not list them. */
   readonly #followedRuns = new SvelteMap<string, FollowedRun>();
@@ -82,7 +82,7 @@ export class Shell {
    * retries the call.
    * @throws LabError 'cancelled' if the user does not approve it
    */
-  async callApproved<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
+  async callWithRecipeApproval<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
     try {
       return await this.client.call(name, input);
     } catch (thrown) {
@@ -98,7 +98,7 @@ export class Shell {
    * Waits for an operation that the user has started. On failure, shows the error as a toast and resolves to undefined.
    * To show an error elsewhere, catch it before.
    */
-  async attempt<T>(work: Promise<T>): Promise<T | undefined> {
+  async awaitOrShowError<T>(work: Promise<T>): Promise<T | undefined> {
     try {
       return await work;
     } catch (thrown) {

@@ -59,7 +59,7 @@ export class BackendStores {
   }
 
   /** Sets the callback for a file that is found damaged while the app is open. */
-  onDamaged(callback: (file: DamagedFile) => void): void {
+  onFileDamaged(callback: (file: DamagedFile) => void): void {
     this.#onFileDamaged = callback;
   }
 

@@ -19,7 +19,7 @@ export type WalkthroughDialog =
 export class WalkthroughDialogs {
   #current = $state.raw<WalkthroughDialog | null>(null);
 
-  get shown(): WalkthroughDialog | null {
+  get current(): WalkthroughDialog | null {
     return this.#current;
   }
 

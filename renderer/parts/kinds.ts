@@ -21,13 +21,13 @@ export interface MenuItem {
   /** A second line that says what happens, or why the item is disabled. */
   readonly note?: string;
   /** The commands that the item runs, as a user would type them. */
-  readonly lines?: readonly string[];
+  readonly commandLines?: readonly string[];
   readonly icon?: LucideIcon;
   /** The keyboard shortcut, e.g. `B`. */
-  readonly keys?: string;
+  readonly shortcut?: string;
   readonly danger?: boolean;
   readonly disabled?: boolean;
-  readonly separator?: boolean;
+  readonly hasSeparatorAbove?: boolean;
   /** Set for an item that is a toggle: whether it is on. Toggling it leaves the menu open. */
   readonly checked?: boolean;
   run(): void;
@@ -38,7 +38,7 @@ export interface SubMenu {
   readonly id: string;
   readonly title: string;
   readonly icon?: LucideIcon;
-  readonly separator?: boolean;
+  readonly hasSeparatorAbove?: boolean;
   readonly items: readonly MenuEntry[];
 }
 
@@ -49,5 +49,5 @@ export type MenuEntry = MenuItem | SubMenu;
 export interface MenuHead {
   readonly title: string;
   /** They have no full stop at the end. */
-  readonly lines: readonly string[];
+  readonly sentences: readonly string[];
 }

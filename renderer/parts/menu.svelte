@@ -7,7 +7,7 @@
   import { DropdownMenu } from 'bits-ui';
   import type { Snippet } from 'svelte';
   import { isPrintableKey } from '../lib/letter.ts';
-  import MenuLines from './menu-lines.svelte';
+  import MenuEntries from './menu-entries.svelte';
 
   /** A button that opens a dropdown menu. */
   interface Props {
@@ -64,10 +64,10 @@
       {#if header !== undefined}
         <div class="head" id="{id}-head">
           <b>{header.title}</b>
-          {#each header.lines as line (line)}<span>{line}</span>{/each}
+          {#each header.sentences as line (line)}<span>{line}</span>{/each}
         </div>
       {/if}
-      <MenuLines {items} />
+      <MenuEntries {items} />
     </DropdownMenu.Content>
   </DropdownMenu.Portal>
 </DropdownMenu.Root>

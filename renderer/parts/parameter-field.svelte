@@ -75,7 +75,7 @@
       />
       {#if grants.length > 0}
         <div class="grants" class:given={value === true} id="{id}-grants">
-          <b>{value === true ? words.options.get : words.options.wouldGet}</b>
+          <b>{value === true ? words.options.privilegesGranted : words.options.privilegesIfTurnedOn}</b>
           <ul>
             {#each grants as grant (grant)}<li>{grant}</li>{/each}
           </ul>

@@ -20,10 +20,12 @@
 </script>
 
 {#each splitCodeSpans(text) as piece, index (index)}{@const remedyCommand =
-    isAdvice && piece.code ? parseRemedyCommand(piece.text) : null}{#if remedyCommand !== null}<RemedyLink
+    isAdvice && piece.isCode ? parseRemedyCommand(piece.text) : null}{#if remedyCommand !== null}<RemedyLink
       {...remedyCommand}
       isName={commandsWithButton.includes(piece.text)}
-    />{:else if piece.code}<code><Unbroken text={piece.text} /></code>{:else}<Unbroken text={piece.text} />{/if}{/each}
+    />{:else if piece.isCode}<code><Unbroken text={piece.text} /></code>{:else}<Unbroken
+      text={piece.text}
+    />{/if}{/each}
 
 <style>
   code {

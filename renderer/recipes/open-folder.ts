@@ -45,7 +45,7 @@ export async function openDroppedRecipe(
  */
 export function openRecipeFile(shell: Shell, file: File): void {
   const path = getAbsolutePath(shell, file);
-  if (path === '') throw new Error(words.recipe.wholeFolder);
+  if (path === '') throw new Error(words.recipe.dropWholeFolder);
   openReview(shell, { path });
 }
 
@@ -60,7 +60,7 @@ async function readContents(entries: readonly PickedEntry[]): Promise<RecipeSour
     if (file === null || namesBelowFolder.some(isIgnoredRecipeFile)) return [];
     return { path: path.slice(path.indexOf('/') + 1), file };
   });
-  if (recipeFiles.length > folderLimits.files) throw new Error(words.files.tooMany(folderLimits.files));
+  if (recipeFiles.length > folderLimits.files) throw new Error(words.files.tooManyFiles(folderLimits.files));
   if (sumPickedBytes(recipeFiles) > folderLimits.uploadBytes)
     throw new Error(words.recipe.tooLarge(folderLimits.uploadBytes / 1024));
   const encodeFile = async ({ path, file }: (typeof recipeFiles)[number]) => ({

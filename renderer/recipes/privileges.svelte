@@ -27,11 +27,11 @@
         <div>
           <p>
             <code>{need}</code>
-            {#if level !== 'usual'}<b>{recipeWords.levels[level]}</b>{/if}
-            {#if isNew}<b class="new">{recipeWords.isNew}</b>{/if}
+            {#if level !== 'usual'}<b>{recipeWords.privilegeLevels[level]}</b>{/if}
+            {#if isNew}<b class="new">{recipeWords.newBadge}</b>{/if}
           </p>
           <p>{description}</p>
-          <p class="sub t12">{recipeWords.reason(reason)}</p>
+          <p class="sub t12">{recipeWords.authorsReason(reason)}</p>
         </div>
       </li>
     {/each}

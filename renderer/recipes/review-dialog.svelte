@@ -47,7 +47,7 @@
   const title = $derived.by(() => {
     if (review === null) {
       const isInspecting = inspection === null && error === null;
-      return isInspecting ? recipeWords.reading : recipeWords.cannotRead;
+      return isInspecting ? recipeWords.readingRecipe : recipeWords.cannotRead;
     }
     if (!asksForApproval) return recipeWords.title(review.title);
     return purpose === 'add' ? recipeWords.addQuestion(review.title) : recipeWords.runQuestion(review.title);
@@ -55,10 +55,10 @@
   /** The sentence below the title (the prop `lead` of `Dialog`), or no prop if there is none. */
   const subtitleProps = $derived.by(() => {
     if (inspection === null) return {};
-    if (review === null) return { lead: recipeWords.mistakes(inspection.problems.length) };
-    if (review.origin === 'shipped') return { lead: recipeWords.shipped };
-    if (review.approved) return { lead: recipeWords.approved };
-    return asksForApproval ? { lead: recipeWords.lead } : {};
+    if (review === null) return { lead: recipeWords.validationErrorCount(inspection.problems.length) };
+    if (review.origin === 'shipped') return { lead: recipeWords.shippedWithQuorate };
+    if (review.approved) return { lead: recipeWords.alreadyApproved };
+    return asksForApproval ? { lead: recipeWords.approvalWarning } : {};
   });
 
   const close = (isApproved = false) => shell.recipeDialogs.close(request, isApproved);
@@ -100,7 +100,9 @@
     <Review {review}>
       {#if asksForApproval && ungrantedHostPrivileges.length > 0}
         <label>
-          <input type="checkbox" bind:checked={allowsHostPrivileges} />{recipeWords.allowHost(ungrantedHostPrivileges)}
+          <input type="checkbox" bind:checked={allowsHostPrivileges} />{recipeWords.allowHostPrivileges(
+            ungrantedHostPrivileges,
+          )}
         </label>
       {/if}
       {#if inspection?.warnings.length}
@@ -123,7 +125,7 @@
     </Button>
     {#if review !== null && asksForApproval}
       {@const shownReview = review}
-      {@const addButtonLabel = review.approved ? recipeWords.addGo : recipeWords.approveAndAdd}
+      {@const addButtonLabel = review.approved ? recipeWords.addButton : recipeWords.approveAndAdd}
       <!-- Ignore the second click of a double-click, which was meant for the button that was here before. -->
       <Button
         kind={allowsHostPrivileges ? 'danger-primary' : 'primary'}
@@ -137,7 +139,7 @@
     {:else if review === null && 'path' in source}
       <Button kind="primary" busy={isBusy} onclick={() => void inspect()}>{recipeWords.checkAgain}</Button>
     {:else if review === null && 'files' in source}
-      <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipeFolder(shell))}>
+      <Button kind="primary" busy={isBusy} onclick={() => void shell.awaitOrShowError(chooseRecipeFolder(shell))}>
         {recipeWords.chooseAgain}
       </Button>
     {/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { shortHash, type RecipeReview, type ReviewedFile } from '../../shared/model/recipe-folder.ts';
+  import { shortenHash, type RecipeReview, type ReviewedFile } from '../../shared/model/recipe-folder.ts';
   import type { Snippet } from 'svelte';
   import { words } from '../lib/words.ts';
   import Privileges from './privileges.svelte';
@@ -39,9 +39,9 @@
   {/if}
   <dt>{recipeWords.version}</dt>
   <dd class="version">
-    <code title={review.hash}>{shortHash(review.hash)}</code>
+    <code title={review.hash}>{shortenHash(review.hash)}</code>
     {#if review.replaces !== undefined}<span class="sub t12">
-        {recipeWords.replaces(shortHash(review.replaces))}
+        {recipeWords.replacesVersion(shortenHash(review.replaces))}
       </span>{/if}
     {#if review.origin !== 'shipped'}<span class="sub t12"><TestLine version={review} /></span>{/if}
   </dd>
@@ -57,10 +57,10 @@
   <h3>
     {recipeWords.files}
     {#if review.earlier !== undefined}<span class="sub t12">
-        {recipeWords.comparedWith(shortHash(review.earlier.hash))}
+        {recipeWords.comparedWith(shortenHash(review.earlier.hash))}
       </span>{/if}
   </h3>
-  {#if review.partial}<p class="sub">{recipeWords.partial}</p>{/if}
+  {#if review.partial}<p class="sub">{recipeWords.onlyRecipeFileKnown}</p>{/if}
   {#each review.files as file (file.path)}<FileView {file} startsOpen={expandedFiles.includes(file)} />{/each}
   {#each review.earlier?.removedFiles ?? [] as path (path)}
     <p class="removed"><code>{path}</code> <b class="t12">{recipeWords.removed}</b></p>

@@ -23,13 +23,13 @@
 {#snippet heading()}
   <code>{file.path}</code>
   {#if file.change !== undefined}<span class="t12" class:news={file.change !== 'same'}>
-      {recipeWords.changes[file.change]}
+      {recipeWords.changeLabels[file.change]}
     </span>{/if}
 {/snippet}
 
 <!-- A file whose contents cannot be shown as text is only listed with its size. -->
 {#if file.text === null}
-  <p class="unshown">{@render heading()} <span class="t12 c-warn">{recipeWords.notShown(file.bytes)}</span></p>
+  <p class="unshown">{@render heading()} <span class="t12 c-warn">{recipeWords.fileNotShown(file.bytes)}</span></p>
 {:else}
   <details bind:open={isOpen}>
     <summary>{@render heading()}</summary>
@@ -37,7 +37,7 @@
     {#if isOpen && !showsDiff}
       <pre class="listing" role="group" aria-label={file.path}>{file.text}</pre>
     {:else if isOpen}
-      <div class="listing" role="group" aria-label={recipeWords.difference(file.path)}>
+      <div class="listing" role="group" aria-label={recipeWords.changesOfFile(file.path)}>
         {#each file.difference ?? [] as line, index (index)}<p class={diffLineClasses[line.charAt(0)]}>{line}</p>{/each}
       </div>
     {/if}

@@ -21,7 +21,7 @@
 -->
 <span class:c-danger={testResult?.passed === false}>
   <Mark kind={mark} size={12} />
-  {words.recipe.test(testResult)}
+  {words.recipe.testResult(testResult)}
 </span>
 
 <style>

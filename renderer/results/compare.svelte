@@ -53,7 +53,7 @@
 
 {#if thisResult.kind === 'experiment'}
   <label class="row">
-    {words.compare.other}
+    {words.compare.compareWith}
     <select bind:value={otherId}>
       {#each others as other (other.id)}<option value={other.id}>
           {getLabel(other)} · {formatTimeWithDay(other.at, secondsClock.now)}
@@ -64,9 +64,9 @@
   {:else if reports.value !== null}<Comparison views={reports.value} />{/if}
 {:else}
   <RunsTable
-    accessibleName={words.drill.all}
+    accessibleName={words.drill.allDrillsTitle}
     results={sameKindResults}
-    detailColumn={[words.drill.which, sameKindResults.map(getLabel)]}
+    detailColumn={[words.drill.labAndFaultColumn, sameKindResults.map(getLabel)]}
     openResultId={thisResult.id}
     {lab}
   />

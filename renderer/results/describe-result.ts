@@ -2,7 +2,7 @@ import type { ResultWithFigures, ResultFigures, ResultEntry, ResultKind } from '
 import { captureText } from './capture/text.ts';
 import { challengeText } from './challenge/text.ts';
 import { drillText } from './drill/text.ts';
-import { experimentText } from './experiment/text.ts';
+import { experimentFormatter } from './experiment/text.ts';
 import { incidentText } from './incident/text.ts';
 import type { ResultOutcome, ResultFigure, ResultKindFormatter } from './kind.ts';
 import { proofText } from './proof/text.ts';
@@ -12,7 +12,7 @@ import { writingText } from './writing/text.ts';
 const formatters: { readonly [K in ResultKind]: ResultKindFormatter<ResultFigures<K>> } = {
   drill: drillText,
   proof: proofText,
-  experiment: experimentText,
+  experiment: experimentFormatter,
   writing: writingText,
   incident: incidentText,
   capture: captureText,
@@ -23,13 +23,13 @@ const formatters: { readonly [K in ResultKind]: ResultKindFormatter<ResultFigure
 export interface ResultDescription extends ResultOutcome {
   /** What was tested, e.g. `Split brain`. May be empty. */
   readonly subject: string;
-  readonly lead?: string | undefined;
+  readonly summary?: string | undefined;
   readonly figures: readonly ResultFigure[];
   /**
    * Results with the same `key` are runs of the same test. `variations` are the details in which such runs can differ.
    * Null if the result is not comparable with others.
    */
-  readonly test: { readonly key: string; readonly traits: readonly string[] } | null;
+  readonly testIdentity: { readonly key: string; readonly variations: readonly string[] } | null;
 }
 
 function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWithFigures<K>): ResultDescription {
@@ -39,9 +39,9 @@ function describeFigures<K extends ResultKind>({ kind, figures, stop }: ResultWi
   return {
     ...formatter.getOutcome(figures, hasEndedEarly),
     subject: formatter.getSubject(figures),
-    lead: formatter.getLead?.(figures, hasEndedEarly),
+    summary: formatter.getSummary?.(figures, hasEndedEarly),
     figures: formatter.listFigures(figures),
-    test: testIdentity,
+    testIdentity,
   };
 }
 
@@ -55,12 +55,18 @@ export function describeResult(result: ResultEntry): ResultDescription {
     const mark = earlyEnd === 'cancelled' ? 'stopped' : 'warn';
     const subject = result.kind === 'proof' ? '' : runTitle;
     const [singularKindName] = words.kinds[result.kind];
-    return { mark, title: words.stop.title(singularKindName, earlyEnd), subject, figures: [], test: null };
+    return {
+      mark,
+      title: words.endedEarly.title(singularKindName, earlyEnd),
+      subject,
+      figures: [],
+      testIdentity: null,
+    };
   }
   const description = describeFigures(result);
   const hasEndedEarly = result.stop !== undefined;
   if (!hasEndedEarly) return description;
-  const title = `${description.title}, ${words.stop.short[result.stop.how]}`;
+  const title = `${description.title}, ${words.endedEarly.titleSuffixes[result.stop.how]}`;
   return { ...description, title, mark: description.mark === 'danger' ? 'danger' : 'warn' };
 }
 
@@ -70,20 +76,22 @@ export function listEarlierRuns(
   allResults: readonly ResultEntry[],
   maxCount: number,
 ): readonly ResultEntry[] {
-  const key = describeResult(result).test?.key;
+  const key = describeResult(result).testIdentity?.key;
   if (key === undefined) return [];
   return allResults
     .filter(
       (candidate) =>
-        candidate.kind === result.kind && candidate.at < result.at && describeResult(candidate).test?.key === key,
+        candidate.kind === result.kind &&
+        candidate.at < result.at &&
+        describeResult(candidate).testIdentity?.key === key,
     )
     .slice(0, maxCount);
 }
 
 /** Lists what distinguishes each of these results: its lab and its variations, except those that all results share. */
-export function listDistinguishingTraits(results: readonly ResultEntry[]): readonly (readonly string[])[] {
+export function listDistinguishingDetails(results: readonly ResultEntry[]): readonly (readonly string[])[] {
   const detailsPerResult = results.map((result) => [
-    ...new Set([result.lab, ...(describeResult(result).test?.traits ?? [])]),
+    ...new Set([result.lab, ...(describeResult(result).testIdentity?.variations ?? [])]),
   ]);
   const isSharedByAll = (detail: string) => detailsPerResult.every((details) => details.includes(detail));
   return detailsPerResult.map((details) => details.filter((detail) => !isSharedByAll(detail)));

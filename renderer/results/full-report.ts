@@ -34,14 +34,14 @@ export async function loadFullReport(
 export function describeReportLead(result: ResultEntry, report: FullResultReport | null): string {
   const { stop: earlyEnd } = result;
   // Without a cause, Quorate itself was killed.
-  if (earlyEnd !== undefined && earlyEnd.how !== 'cancelled') return earlyEnd.cause ?? words.stop.killed;
+  if (earlyEnd !== undefined && earlyEnd.how !== 'cancelled') return earlyEnd.cause ?? words.endedEarly.processExited;
   if (report === null || result.figures === null) return '';
   const { drill, proof, experiment } = report;
   if (drill !== undefined) return words.drill.lead(drill.fault, drill.target.node, drill.database, drill.canary.from);
-  if (proof !== undefined) return words.proof.claim(proof.headline);
+  if (proof !== undefined) return words.proof.quotedHeadline(proof.headline);
   if (experiment === undefined) {
     const isReportMissing = result.kind === 'experiment' || report.steps === undefined;
-    return isReportMissing ? words.onlyFigures : '';
+    return isReportMissing ? words.onlyFiguresRemain : '';
   }
   const firstFinding = experiment.verdict === 'unknown' ? [] : listExperimentFindings(experiment).slice(0, 1);
   const verdictWithoutFullStop = describeExperimentVerdict(experiment)?.replace(/\.$/, '') ?? '';

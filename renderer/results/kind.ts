@@ -24,12 +24,12 @@ export interface ResultKindFormatter<F> {
   /**
    * Returns the sentences below the outcome. Missing for kinds of result whose figures are not enough to write them.
    */
-  getLead?(figures: F, hasEndedEarly: boolean): string;
+  getSummary?(figures: F, hasEndedEarly: boolean): string;
   /** Returns the key figures: at most four, and the same ones for every result of the kind. */
   listFigures(figures: F): readonly ResultFigure[];
   /**
    * Identifies the test, so that the page can list earlier runs of it. Runs of the same test have equal keys.
    * `variations` are the details in which such runs can differ, besides the lab.
    */
-  identifyTest?(figures: F): { readonly key: string; readonly traits: readonly string[] };
+  identifyTest?(figures: F): { readonly key: string; readonly variations: readonly string[] };
 }

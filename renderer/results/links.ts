@@ -1,7 +1,7 @@
 import { getRunResultRef, type ResultEntry } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { PaletteAction } from '../lib/actions.svelte.ts';
-import { resultsRoute, type ResultsRoute } from '../lib/route.svelte.ts';
+import { buildResultsRoute, type ResultsRoute } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { resultWords } from './words.ts';
@@ -9,7 +9,7 @@ import { resultWords } from './words.ts';
 /** Returns the route to a run's result, within the screen of its lab. Null for a run that produces no result. */
 export function findResultRoute(run: RunView): ResultsRoute | null {
   const result = getRunResultRef(run);
-  return result === null ? null : resultsRoute(run.lab, result.id);
+  return result === null ? null : buildResultsRoute(run.lab, result.id);
 }
 
 /** Finds the stored result of a run, once there is one. It reads reactive state. */
@@ -35,9 +35,9 @@ export function countResults({ stores }: Shell, lab: string | null): number {
  * @param lab the lab whose screen is shown, if any
  */
 export function buildResultsPaletteActions(shell: Shell, lab: string | null): readonly PaletteAction[] {
-  const { all: allLabsTitle, of: formatLabTitle, also: keywords } = resultWords.palette;
+  const { showAll: allLabsTitle, showOfLab: formatLabTitle, searchKeywords: keywords } = resultWords.palette;
   const group = words.palette.groups.go;
-  const createOpener = (labFilter: string | null) => () => shell.router.go(resultsRoute(labFilter));
+  const createOpener = (labFilter: string | null) => () => shell.router.go(buildResultsRoute(labFilter));
   return [
     ...(lab === null
       ? []

@@ -13,7 +13,7 @@
   import Icon from '../parts/icon.svelte';
   import Menu from '../parts/menu.svelte';
   import TrafficTable from '../parts/traffic-table.svelte';
-  import { describeResult, listDistinguishingTraits, listEarlierRuns } from './describe-result.ts';
+  import { describeResult, listDistinguishingDetails, listEarlierRuns } from './describe-result.ts';
   import Compare from './compare.svelte';
   import DrillReport from './drill/report.svelte';
   import ExperimentReport from './experiment/report.svelte';
@@ -78,7 +78,7 @@
   /** The heading of the comparison, or null if this result cannot be compared. */
   const comparisonHeading = $derived.by(() => {
     if (result.figures === null || sameKindResults.length < 2) return null;
-    if (result.kind === 'drill') return { title: words.drill.all, lead: words.drill.allLead };
+    if (result.kind === 'drill') return { title: words.drill.allDrillsTitle, lead: words.drill.allDrillsLead };
     return result.kind === 'experiment'
       ? { title: words.experiment.comparison, lead: words.experiment.sameAxis }
       : null;
@@ -88,14 +88,14 @@
 
 {#snippet earlierRuns()}
   {#if runsOfSameTest.length > 1}
-    {@const differenceTexts = listDistinguishingTraits(runsOfSameTest).map(
+    {@const differenceTexts = listDistinguishingDetails(runsOfSameTest).map(
       (traits) => traits.join(', ') || words.noValue,
     )}
-    <Part title={words.before.title}>
+    <Part title={words.earlierRuns.title}>
       <RunsTable
-        accessibleName={words.before.title}
+        accessibleName={words.earlierRuns.title}
         results={runsOfSameTest}
-        detailColumn={[words.before.differs, differenceTexts]}
+        detailColumn={[words.earlierRuns.differences, differenceTexts]}
         openResultId={result.id}
         {lab}
       />
@@ -112,7 +112,7 @@
 <Sheet
   {row}
   title={activeComparisonHeading?.title}
-  summary={activeComparisonHeading?.lead ?? describeResult(result).lead ?? describeReportLead(result, report)}
+  summary={activeComparisonHeading?.lead ?? describeResult(result).summary ?? describeReportLead(result, report)}
   figures={activeComparisonHeading === null ? describeResult(result).figures : []}
 >
   {#snippet actions()}
@@ -125,11 +125,11 @@
     </Menu>
     {#if comparisonHeading !== null}
       <Button onclick={() => (isComparing = !isComparing)}>
-        {isComparing ? words.compare.back : words.compare.open}
+        {isComparing ? words.compare.backButton : words.compare.openButton}
       </Button>
     {/if}
     {#if onRunAgain !== undefined && trialKinds.some((kind) => kind === result.kind)}
-      <Button icon={RotateCw} onclick={() => onRunAgain(result)}>{words.again}</Button>
+      <Button icon={RotateCw} onclick={() => onRunAgain(result)}>{words.runAgain}</Button>
     {/if}
   {/snippet}
   {#if reportResponse.error !== null}<Failure error={reportResponse.error} />{/if}

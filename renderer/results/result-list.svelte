@@ -1,7 +1,7 @@
 <script lang="ts">
   import { secondsClock } from '../lib/clock.svelte.ts';
   import { formatTimeOfDay } from '../lib/format.ts';
-  import { resultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
+  import { buildResultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Icon from '../parts/icon.svelte';
   import Mark from '../parts/mark.svelte';
@@ -12,7 +12,7 @@
 
   interface Filter {
     /** Whether the results of all labs are listed, and not only those of `lab`. */
-    readonly showsAll: boolean;
+    readonly showsAllLabs: boolean;
     /** The only kind to list, or null for all kinds. */
     readonly kind: ResultRowKind | null;
   }
@@ -25,7 +25,7 @@
     note: string | null;
     onFilter: (filter: Filter) => void;
   }
-  let { lab, rows, shownId, showsAll, kind, note, onFilter }: Props = $props();
+  let { lab, rows, shownId, showsAllLabs: showsAll, kind, note, onFilter }: Props = $props();
 
   const { router } = getShell();
   const words = resultWords.list;
@@ -55,23 +55,25 @@
     const row = targetIndex === undefined ? undefined : rows[targetIndex];
     if (row === undefined) return;
     event.preventDefault();
-    router.replace(resultsRoute(lab, row.id));
+    router.replace(buildResultsRoute(lab, row.id));
     findRowAnchor(row.id)?.focus();
   }
 </script>
 
-<nav aria-label={words.name}>
+<nav aria-label={words.accessibleName}>
   <div class="filters">
     {#if lab === null}<b>{words.allLabs}</b>
     {:else}
-      <div class="scope" role="group" aria-label={words.scope}>
-        <button aria-pressed={!showsAll} onclick={() => onFilter({ showsAll: false, kind })}>{words.thisLab}</button>
-        <button aria-pressed={showsAll} onclick={() => onFilter({ showsAll: true, kind })}>{words.allLabs}</button>
+      <div class="scope" role="group" aria-label={words.labFilterLabel}>
+        <button aria-pressed={!showsAll} onclick={() => onFilter({ showsAllLabs: false, kind })}>
+          {words.thisLab}
+        </button>
+        <button aria-pressed={showsAll} onclick={() => onFilter({ showsAllLabs: true, kind })}>{words.allLabs}</button>
       </div>
     {/if}
     <select
-      aria-label={words.filter}
-      bind:value={() => kind, (chosen: ResultRowKind | null) => onFilter({ showsAll, kind: chosen })}
+      aria-label={words.kindFilterLabel}
+      bind:value={() => kind, (chosen: ResultRowKind | null) => onFilter({ showsAllLabs: showsAll, kind: chosen })}
     >
       <option value={null}>{words.allKinds}</option>
       {#each kinds as optionKind (optionKind)}<option value={optionKind}>
@@ -87,7 +89,7 @@
           {@const subtitleParts = [getSingularName(row.kind), row.subject, row.labText].filter((part) => part !== '')}
           <li>
             <a
-              href={formatRouteHash(resultsRoute(lab, row.id))}
+              href={formatRouteHash(buildResultsRoute(lab, row.id))}
               data-id={row.id}
               aria-current={row.id === shownId ? 'true' : undefined}
               tabindex={row.id === tabStopId ? 0 : -1}

@@ -2,7 +2,7 @@
   import Camera from '@lucide/svelte/icons/camera';
   import { untrack } from 'svelte';
   import { maxResults, type ResultEntry } from '../../shared/model/result.ts';
-  import { resultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
+  import { buildResultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words as pageWords } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -36,7 +36,7 @@
   const shell = getShell();
   const { stores, router } = shell;
   const snapshots = new SnapshotList(shell);
-  snapshots.follow();
+  snapshots.reloadOnChanges();
   /** Whether the results of all labs are listed, even within a lab's screen. */
   let showsAll = $state(false);
   let kindFilter = $state<ResultRowKind | null>(null);
@@ -71,14 +71,14 @@
   });
 
   /** Applies the list's filters, and clears the selection if they hide the selected result. */
-  function applyFilter(filter: { readonly showsAll: boolean; readonly kind: ResultRowKind | null }): void {
-    ({ showsAll, kind: kindFilter } = filter);
-    if (!rows.some((row) => row.id === id)) router.replace(resultsRoute(lab));
+  function applyFilter(filter: { readonly showsAllLabs: boolean; readonly kind: ResultRowKind | null }): void {
+    ({ showsAllLabs: showsAll, kind: kindFilter } = filter);
+    if (!rows.some((row) => row.id === id)) router.replace(buildResultsRoute(lab));
   }
 
   async function onRemoved(): Promise<void> {
     await snapshots.reload();
-    router.replace(resultsRoute(lab));
+    router.replace(buildResultsRoute(lab));
     // The button that had the focus has disappeared with the snapshot.
     mainElement?.focus();
   }
@@ -89,7 +89,7 @@
     {lab}
     {rows}
     {shownId}
-    {showsAll}
+    showsAllLabs={showsAll}
     kind={kindFilter}
     note={snapshots.error === null ? null : words.list.noSnapshots(snapshots.error.message)}
     onFilter={applyFilter}
@@ -111,17 +111,20 @@
     <div class="none">
       <h1 class="unseen">{words.title}</h1>
       {#if isLoading}<p class="dim">{words.loading}</p>
-      {:else if requestedId !== undefined}<Empty title={words.unknown.title} text={words.unknown.text(maxResults)} />
+      {:else if requestedId !== undefined}<Empty
+          title={words.resultNotFound.title}
+          text={words.resultNotFound.text(maxResults)}
+        />
       {:else if kindFilter === 'snapshot' && lab !== null && !isGone(lab)}
-        {@const takeSnapshot = () => void shell.attempt(new SnapshotTasks(shell).take(lab))}
-        <Empty title={pageWords.snapshots.none} text={pageWords.snapshots.noneText(lab)}>
+        {@const takeSnapshot = () => void shell.awaitOrShowError(new SnapshotTasks(shell).take(lab))}
+        <Empty title={pageWords.snapshots.emptyTitle} text={pageWords.snapshots.emptyText(lab)}>
           {#snippet action()}<Button kind="primary" icon={Camera} onclick={takeSnapshot}>
               {pageWords.snapshots.take}
             </Button>{/snippet}
         </Empty>
       {:else}
         {@const [, pluralKindLabel] = kindFilter === null ? [] : words.kinds[kindFilter]}
-        <Empty title={words.none.title(pluralKindLabel)} text={words.none.text} />
+        <Empty title={words.emptyList.title(pluralKindLabel)} text={words.emptyList.text} />
       {/if}
     </div>
   {/if}

@@ -31,7 +31,7 @@ export function buildResultRows(
   isLabGone: (lab: string) => boolean,
 ): readonly ResultRow[] {
   const formatLabName = (lab: string, isEarlierLab = false) =>
-    isEarlierLab || isLabGone(lab) ? words.destroyed(lab) : lab;
+    isEarlierLab || isLabGone(lab) ? words.destroyedLab(lab) : lab;
   const resultRows = results.map((result): ResultRow => {
     const { mark, title, subject } = describeResult(result);
     return {

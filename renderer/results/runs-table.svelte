@@ -2,7 +2,7 @@
   import type { ResultEntry } from '../../shared/model/result.ts';
   import { secondsClock } from '../lib/clock.svelte.ts';
   import { formatTimeWithDay } from '../lib/format.ts';
-  import { resultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
+  import { buildResultsRoute, formatRouteHash } from '../lib/route.svelte.ts';
   import Unbroken from '../parts/unbroken.svelte';
   import { describeResult } from './describe-result.ts';
   import ResultBar from './drill/result-bar.svelte';
@@ -28,7 +28,7 @@
   let { accessibleName, results, detailColumn, openResultId, lab }: Props = $props();
 
   const rows = $derived(results.map((result) => ({ result, figures: describeResult(result).figures })));
-  const { end: axisEnd, bars } = $derived(
+  const { axisLengthMs: axisEnd, bars } = $derived(
     buildDrillBars(results.flatMap((result) => (result.kind === 'drill' ? (result.figures ?? []) : []))),
   );
   const hasBars = $derived(axisEnd > 0);
@@ -38,9 +38,9 @@
 <table aria-label={accessibleName}>
   <thead>
     <tr>
-      <th scope="col">{words.before.run}</th>
+      <th scope="col">{words.earlierRuns.run}</th>
       <th scope="col">{detailHeading}</th>
-      {#if hasBars}<th scope="col" class="bar">{words.drill.axis(formatDrillTime(axisEnd))}</th>{/if}
+      {#if hasBars}<th scope="col" class="bar">{words.drill.axisRange(formatDrillTime(axisEnd))}</th>{/if}
       {#each rows[0]?.figures ?? [] as figure (figure.name)}<th scope="col" class="end">{figure.name}</th>{/each}
     </tr>
   </thead>
@@ -49,8 +49,8 @@
       {@const bar = bars[index]}
       <tr>
         <th scope="row">
-          {#if result.id === openResultId}<b>{words.before.own}</b>
-          {:else}<a href={formatRouteHash(resultsRoute(lab, result.id))}>
+          {#if result.id === openResultId}<b>{words.earlierRuns.thisRun}</b>
+          {:else}<a href={formatRouteHash(buildResultsRoute(lab, result.id))}>
               {formatTimeWithDay(result.at, secondsClock.now)}
             </a>{/if}
         </th>
@@ -63,7 +63,7 @@
     {/each}
   </tbody>
 </table>
-{#if hasBars}<p class="dim t12">{words.drill.bars}</p>{/if}
+{#if hasBars}<p class="dim t12">{words.drill.barsExplanation}</p>{/if}
 
 <style>
   table {

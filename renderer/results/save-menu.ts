@@ -2,7 +2,7 @@ import { renderExperimentReport } from '../../shared/experiment/report-html.ts';
 import type { StoredDrill } from '../../shared/model/drill.ts';
 import type { ResultEntry } from '../../shared/model/result.ts';
 import { savePcap } from '../lib/save-pcap.ts';
-import { saveText } from '../lib/save-text.ts';
+import { saveAsDownload } from '../lib/save-as-file.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import type { MenuItem } from '../parts/kinds.ts';
 import { formatDrillsCsv } from './drill/result-table.ts';
@@ -24,9 +24,9 @@ export function buildSaveMenuItems(
   const { experiment } = report;
   const fileName = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
   const formatJson = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
-  const saveCsv = () => saveText('drills.csv', formatDrillsCsv(drills), 'text/csv');
+  const saveCsv = () => saveAsDownload('drills.csv', formatDrillsCsv(drills), 'text/csv');
   const saveCapture = () =>
-    void shell.attempt(
+    void shell.awaitOrShowError(
       savePcap(fileName, (offset) => shell.client.call('result.file', { id: result.id, from: offset })),
     );
   const isCapture = result.kind === 'capture';
@@ -37,10 +37,10 @@ export function buildSaveMenuItems(
   items.push({
     id: 'json',
     title: words.json,
-    run: () => saveText(`${fileName}.json`, formatJson(), 'application/json'),
+    run: () => saveAsDownload(`${fileName}.json`, formatJson(), 'application/json'),
   });
   if (experiment !== undefined) {
-    const saveHtml = () => saveText(`${fileName}.html`, renderExperimentReport(experiment), 'text/html');
+    const saveHtml = () => saveAsDownload(`${fileName}.html`, renderExperimentReport(experiment), 'text/html');
     items.push({ id: 'html', title: words.html, run: saveHtml });
   }
   return items;

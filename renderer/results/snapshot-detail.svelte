@@ -32,7 +32,7 @@
 
   const summary = $derived(
     isComplete
-      ? [words.lead(lab), ...(isLabDestroyed ? [words.gone(lab)] : [])].join(' ')
+      ? [words.lead(lab), ...(isLabDestroyed ? [words.labDestroyed(lab)] : [])].join(' ')
       : pageWords.snapshots.interrupted,
   );
   const figures = $derived([
@@ -59,7 +59,7 @@
     <Button onclick={() => void remove()}>{words.remove}</Button>
     {#if isComplete}
       <Button icon={History} busy={isRestoreButtonBusy} onclick={() => void restore()}>
-        {isLabDestroyed ? words.restoreLab : words.restore}
+        {isLabDestroyed ? words.restoreDestroyedLab : words.restore}
       </Button>
     {/if}
   {/snippet}

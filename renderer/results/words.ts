@@ -1,6 +1,6 @@
 import type { DrillFault } from '../../shared/model/drill.ts';
 import type { WriteEffect } from '../../shared/model/incident.ts';
-import type { ResultKind, RunStop } from '../../shared/model/result.ts';
+import type { ResultKind, RunEarlyEnd } from '../../shared/model/result.ts';
 import { formatCountWithNoun } from '../lib/format.ts';
 
 const faultTitles: Readonly<Record<DrillFault, (target: string) => string>> = {
@@ -27,9 +27,9 @@ const writeEffects: Readonly<Record<WriteEffect, string>> = {
 export const resultWords = {
   title: 'Results',
   palette: {
-    all: 'Show the results of all labs',
-    of: (lab: string) => `Show the results of ${lab}`,
-    also: 'compare drills, experiment reports, proof, proofs',
+    showAll: 'Show the results of all labs',
+    showOfLab: (lab: string) => `Show the results of ${lab}`,
+    searchKeywords: 'compare drills, experiment reports, proof, proofs',
   },
   kinds: {
     drill: ['Drill', 'Drills'],
@@ -43,24 +43,24 @@ export const resultWords = {
   } satisfies Record<ResultKind | 'snapshot', readonly [one: string, many: string]>,
 
   list: {
-    name: 'List of results',
-    scope: 'Labs',
+    accessibleName: 'List of results',
+    labFilterLabel: 'Labs',
     thisLab: 'This lab',
     allLabs: 'All labs',
-    filter: 'Kind',
+    kindFilterLabel: 'Kind',
     allKinds: 'All kinds',
     today: 'Today',
     yesterday: 'Yesterday',
     undated: 'Time unknown',
-    destroyed: (lab: string) => `${lab}, destroyed`,
+    destroyedLab: (lab: string) => `${lab}, destroyed`,
     noSnapshots: (why: string) => `Snapshots cannot be listed. ${why}`,
   },
   loading: 'Loading…',
-  none: {
+  emptyList: {
     title: (kinds = 'results') => `No ${kinds.toLowerCase()} yet`,
     text: 'Tests, incidents and captures leave their results here, and stay when their lab is destroyed.',
   },
-  unknown: {
+  resultNotFound: {
     title: 'This result is not here',
     text: (maxCount: number) =>
       `Its run has not ended yet, or it was removed. The last ${maxCount} of each kind are kept.`,
@@ -74,57 +74,59 @@ export const resultWords = {
     json: 'Save as JSON',
     html: 'Save as HTML',
   },
-  again: 'Run again…',
-  onlyFigures: 'Only these figures are left. An earlier version of Quorate kept no more, or the report was damaged.',
-  stop: {
-    title: (kind: string, how: RunStop['how']) => `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
-    killed: 'The Quorate process exited before the run had finished.',
-    short: { failed: 'then failed', cancelled: 'then cancelled', interrupted: 'then interrupted' },
+  runAgain: 'Run again…',
+  onlyFiguresRemain:
+    'Only these figures are left. An earlier version of Quorate kept no more, or the report was damaged.',
+  endedEarly: {
+    title: (kind: string, how: RunEarlyEnd['how']) =>
+      `The ${kind.toLowerCase()} ${how === 'failed' ? how : `was ${how}`}`,
+    processExited: 'The Quorate process exited before the run had finished.',
+    titleSuffixes: { failed: 'then failed', cancelled: 'then cancelled', interrupted: 'then interrupted' },
   },
   steps: 'Steps and their commands',
   failedStep: 'failed',
   /** The table of runs of the same test. */
-  before: { title: 'The same test before', run: 'Run', differs: 'What differs', own: 'This one' },
-  compare: { open: 'Compare…', back: 'Back to the result', other: 'Compare with' },
+  earlierRuns: { title: 'The same test before', run: 'Run', differences: 'What differs', thisRun: 'This one' },
+  compare: { openButton: 'Compare…', backButton: 'Back to the result', compareWith: 'Compare with' },
   noValue: '–',
 
   drill: {
     fault: (fault: DrillFault, node: string | null) => faultTitles[fault](node ?? 'the leader'),
     lost: (lost: number) => `${formatCountWithNoun(lost, 'write')} lost`,
-    stopped: (time: string) => `Writes stopped for ${time}`,
-    back: (time: string) => `Writes worked again after ${time}`,
+    writesStoppedFor: (time: string) => `Writes stopped for ${time}`,
+    writesResumedAfter: (time: string) => `Writes worked again after ${time}`,
     noneFailed: 'No write failed',
-    neverBack: 'Writes did not come back in time',
+    writesNeverResumed: 'Writes did not come back in time',
     notStable: 'The lab did not recover in time',
     lead: (fault: DrillFault, node: string, database: string, from: string) =>
       `The fault was "${faultTitles[fault](node)}", while a client on ${from} wrote to ${database}.`,
     figures: { gap: 'Without writes', leader: 'New leader', write: 'First good write', lost: 'Lost writes' },
-    gap: { noneFailed: 'none failed', never: 'still failing' },
+    gap: { noneFailed: 'none failed', neverResumed: 'still failing' },
     unchecked: 'not checked',
-    ticks: 'Every write',
-    laps: 'What happened',
+    allWritesTitle: 'Every write',
+    eventsTitle: 'What happened',
     sinceFault: 'time since the fault',
     clients: 'The client on each node',
     clientColumns: ['Client', 'Acknowledged', 'Refused', 'Unknown', 'Lost'],
     lastError: (why: string) => `Last error: ${why}`,
-    all: 'All drills compared',
-    allLead:
+    allDrillsTitle: 'All drills compared',
+    allDrillsLead:
       '"New leader" and "First good write" count from the fault, "Without writes" from the last good write before it.',
-    which: 'Lab and fault',
-    axis: (end: string) => `0 to ${end}`,
-    bars: 'A bar shows the time until a new leader, then until the first good write.',
+    labAndFaultColumn: 'Lab and fault',
+    axisRange: (end: string) => `0 to ${end}`,
+    barsExplanation: 'A bar shows the time until a new leader, then until the first good write.',
   },
 
   proof: {
-    right: (nodes: number) => `The headline was right for ${nodes} of ${formatCountWithNoun(nodes, 'node')}`,
-    claim: (headline: string) => `The headline was "${headline}".`,
-    figures: { tried: 'Nodes tried', right: 'As predicted', longest: 'Longest without writes' },
-    afterwards: 'The lab afterwards',
+    headlineWasRight: (nodes: number) => `The headline was right for ${nodes} of ${formatCountWithNoun(nodes, 'node')}`,
+    quotedHeadline: (headline: string) => `The headline was "${headline}".`,
+    figures: { trialCount: 'Nodes tried', rightPredictions: 'As predicted', longestOutage: 'Longest without writes' },
+    labAfterwardsTitle: 'The lab afterwards',
   },
 
   experiment: {
     lost: (lost: number, of: number) => `${lost.toLocaleString('en-US')} of ${formatCountWithNoun(of, 'write')} lost`,
-    kept: (stale: number) =>
+    noWriteLost: (stale: number) =>
       stale === 0 ? 'No write lost' : `No write lost, ${formatCountWithNoun(stale, 'stale read')}`,
     unknown: 'Unknown whether writes were lost',
     unchecked: 'The writes were not checked',
@@ -151,7 +153,7 @@ export const resultWords = {
     },
     plot: {
       title: 'Latency of each write',
-      name: 'The latency of each write over time, for each client',
+      accessibleName: 'The latency of each write over time, for each client',
       legend: {
         acknowledged: 'acknowledged',
         lost: 'acknowledged and lost',
@@ -165,13 +167,13 @@ export const resultWords = {
 
   writing: {
     soFar: (title: string) => `${title} so far`,
-    none: 'No write was acknowledged',
+    noWriteAcknowledged: 'No write was acknowledged',
     atRisk: (writes: number) => `${formatCountWithNoun(writes, 'write')} at risk`,
     alsoAtRisk: (writes: number) => `${formatCountWithNoun(writes, 'more write was', 'more writes were')} at risk.`,
     incidents: 'Incidents in this time',
     lead: (time: string) => `A client wrote for ${time}.`,
-    running: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
-    interrupted: (at: string) =>
+    stillWritingAt: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
+    interruptedAt: (at: string) =>
       `Quorate exited while the client was writing. These counts are from ${at}. Later writes were not counted.`,
     unchecked: (writes: number) => `${formatCountWithNoun(writes, 'acknowledged write')} could not be checked.`,
     figures: { acknowledged: 'Acknowledged', failed: 'Failed', lost: 'Lost writes', pause: 'Longest without writes' },
@@ -183,30 +185,30 @@ export const resultWords = {
       [first, ...(others.length > 1 ? [`${others.length} more faults`] : others)].join(', then '),
     noFault: 'Unknown cause',
     notMeasured: 'The times are those of the headline. An outage can be longer for a client: Keep writing measures it.',
-    replaced: (at: string) => `Its faults had ended when the next incident began at ${at}.`,
-    repaired: (at: string) => `The lab was healthy again at ${at}.`,
-    open: (at: string) => `It still had a fault at ${at}, when it was last seen.`,
+    nextIncidentBeganAt: (at: string) => `Its faults had ended when the next incident began at ${at}.`,
+    repairedAt: (at: string) => `The lab was healthy again at ${at}.`,
+    stillOpenAt: (at: string) => `It still had a fault at ${at}, when it was last seen.`,
     figures: { faults: 'Faults', observed: 'Observed for', red: 'Headline was red' },
     never: 'never',
-    happened: 'What happened',
-    headlines: 'Headlines, and how long each was shown',
+    faultsTitle: 'What happened',
+    headlinesTitle: 'Headlines, and how long each was shown',
   },
 
   capture: {
     figures: { packets: 'Packets', size: 'Size' },
     traffic: 'Who sent how much',
-    lead: (maxCount: number) => `The last ${maxCount} captures can be saved with their packets.`,
+    retentionNote: (maxCount: number) => `The last ${maxCount} captures can be saved with their packets.`,
   },
 
   snapshot: {
     lead: (lab: string) => `All nodes of ${lab} at one moment, with their disks.`,
-    gone: (lab: string) => `${lab} was destroyed. A restore creates it again.`,
+    labDestroyed: (lab: string) => `${lab} was destroyed. A restore creates it again.`,
     figures: { recipe: 'Recipe', size: 'Size', taken: 'Taken' },
     nodes: 'Nodes',
     columns: ['Node', 'State when it was saved'],
     state: (state: string, isCut: boolean) => (isCut ? `${state}, disconnected` : state),
     restore: 'Restore…',
-    restoreLab: 'Restore',
+    restoreDestroyedLab: 'Restore',
     remove: 'Remove…',
   },
 } as const;

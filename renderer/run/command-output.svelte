@@ -52,7 +52,8 @@
     if (revealed !== null) revealed = null;
     else {
       revealed =
-        (await shell.attempt(shell.client.call('run.reveal', { runId, step: stepId, command: index }))) ?? null;
+        (await shell.awaitOrShowError(shell.client.call('run.reveal', { runId, step: stepId, command: index }))) ??
+        null;
       userExpanded = true;
     }
   }
@@ -94,16 +95,18 @@
         kind="quiet"
         small
         icon={revealed === null ? Eye : EyeOff}
-        name={revealed === null ? words.run.reveal : words.run.hide}
+        name={revealed === null ? words.run.showSecret : words.run.hideSecret}
         onclick={() => void toggleSecret()}
       />
     {/if}
     {#if isExpanded}<CopyButton text={commandLine} name="{words.common.copy} {command.line}" />{/if}
     {#if command.exitCode !== null && command.exitCode !== 0}
       {#if isExpectedFailure}
-        <span class="exit expected" title={words.run.expectedExitWhy}>{words.run.expectedExit(command.exitCode)}</span>
+        <span class="exit expected" title={words.run.expectedExitExplanation}>
+          {words.run.expectedExit(command.exitCode)}
+        </span>
       {:else}
-        <span class="exit">{words.run.exit(command.exitCode)}</span>
+        <span class="exit">{words.run.exitCode(command.exitCode)}</span>
       {/if}
     {/if}
     {#if !isOnlyCommand}<time>{durationText}</time>{/if}
@@ -116,7 +119,7 @@
       class:table={isTable}
       tabindex="0"
       role="group"
-      aria-label={words.run.output(command.line)}
+      aria-label={words.run.outputOf(command.line)}
       {@attach scrollOutput}>{output}</pre>
   {/if}
 </div>

@@ -7,7 +7,7 @@ import { words } from '../lib/words.ts';
 export function showDoneToast(shell: Shell, { id, title, startedAt, endedAt }: RunView): void {
   shell.toasts.show({
     mark: 'ok',
-    title: words.run.finished(title, formatPreciseDuration((endedAt ?? startedAt) - startedAt)),
+    title: words.run.finishedIn(title, formatPreciseDuration((endedAt ?? startedAt) - startedAt)),
     action: { title: words.run.steps, run: () => shell.router.go({ page: 'run', runId: id }) },
   });
 }

@@ -23,16 +23,16 @@
   const stages = $derived(listJoinStages(run, step, lab.view, lab.events));
   const markByState = { done: 'ok', now: 'run', todo: 'todo' } as const;
   /** Formats the time from the start of the step until a stage was reached. */
-  function formatStageTime({ at }: JoinStage): string {
+  function formatStageTime({ doneAt: at }: JoinStage): string {
     if (at === null || step.startedAt === null) return '';
-    return at <= step.startedAt ? words.run.join.earlier : formatPreciseDuration(at - step.startedAt);
+    return at <= step.startedAt ? words.run.join.beforeStep : formatPreciseDuration(at - step.startedAt);
   }
   /** Returns a stage's tooltip. The state `none` means that the node gets no replica of the stage's database. */
-  function describeStage({ state, when, at }: JoinStage): string {
-    if (state === 'none') return words.run.join.noCopy(node);
+  function describeStage({ state, doneWhen: when, doneAt: at }: JoinStage): string {
+    if (state === 'none') return words.run.join.noReplica(node);
     return state === 'done'
-      ? words.run.join.done(when, at === null ? '' : formatTimeOfDay(at))
-      : words.run.join.notYet(when);
+      ? words.run.join.observed(when, at === null ? '' : formatTimeOfDay(at))
+      : words.run.join.notObservedYet(when);
   }
 </script>
 

@@ -52,7 +52,7 @@ const event = (at: number, type: LabEvent['type'], action: string, attributes: R
   attributes,
 });
 const stages = (...given: Parameters<typeof listJoinStages>) =>
-  listJoinStages(...given).map(({ title, state, at }) => `${title} ${state}${at === null ? '' : ` ${at}`}`);
+  listJoinStages(...given).map(({ title, state, doneAt }) => `${title} ${state}${doneAt === null ? '' : ` ${doneAt}`}`);
 
 const first = member('node-1', 'voter', 'ONLINE');
 const record = [

@@ -6,7 +6,7 @@ import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RunView, StepView } from '../../shared/model/run.ts';
 import { isOnline } from '../lib/members.ts';
 import { words } from '../lib/words.ts';
-import { noRole } from '../../shared/model/members.ts';
+import { pendingMemberRole } from '../../shared/model/members.ts';
 
 /**
  * One stage of a node's join, as shown under the run's step. Its state is one of these:
@@ -22,27 +22,27 @@ export interface JoinStage {
   /**
    * By the backend's clock. Null if the stage is not done, or was already done when the page began to observe the lab.
    */
-  readonly at: Millis | null;
+  readonly doneAt: Millis | null;
   /** A sentence that says what has to be observed for the stage to be done. */
-  readonly when: string;
+  readonly doneWhen: string;
 }
 
 /** A stage before its state is known: its texts, as in {@link JoinStage}, and how to recognise that it is done. */
 interface StageDefinition {
   readonly id: string;
   readonly title: string;
-  readonly when: string;
+  readonly doneWhen: string;
   /** Whether an event reports that the stage is done. */
-  readonly event?: (event: LabEvent) => boolean;
+  readonly isDoneEvent?: (event: LabEvent) => boolean;
   /**
    * Whether the current view shows the stage as done. This is the fallback for an event that is missing because nobody
    * was observing the lab at the time.
    */
   readonly isDoneInView: boolean;
   /** Set for a stage that has no event. */
-  readonly at?: Millis | null;
+  readonly doneAt?: Millis | null;
   /** Whether the node has joined, but holds no replica of this stage's database. */
-  readonly none?: boolean;
+  readonly hasNoReplica?: boolean;
 }
 
 /**
@@ -86,21 +86,21 @@ export function listJoinStages(
   const { startedAt } = step;
   const eventsSinceStart = events.filter(({ timestamp }) => Date.parse(timestamp) >= startedAt);
   const evaluations = definitions.map((definition) => {
-    const event = definition.event === undefined ? undefined : eventsSinceStart.find(definition.event);
-    const doneAt = event === undefined ? (definition.at ?? null) : Date.parse(event.timestamp);
-    return { definition, at: doneAt, isDone: event !== undefined || definition.isDoneInView };
+    const event = definition.isDoneEvent === undefined ? undefined : eventsSinceStart.find(definition.isDoneEvent);
+    const doneAt = event === undefined ? (definition.doneAt ?? null) : Date.parse(event.timestamp);
+    return { definition, doneAt, isDone: event !== undefined || definition.isDoneInView };
   });
   const firstPending = step.state === 'running' ? evaluations.find(({ isDone }) => !isDone) : undefined;
   return evaluations.map((evaluation): JoinStage => {
-    const { id, title, when, none: hasNoReplica } = evaluation.definition;
-    if (evaluation.isDone) return { id, title, when, state: 'done', at: evaluation.at };
-    if (hasNoReplica === true) return { id, title, when, state: 'none', at: null };
-    return { id, title, when, state: evaluation === firstPending ? 'now' : 'todo', at: null };
+    const { id, title, doneWhen, hasNoReplica } = evaluation.definition;
+    if (evaluation.isDone) return { id, title, doneWhen, state: 'done', doneAt: evaluation.doneAt };
+    if (hasNoReplica === true) return { id, title, doneWhen, state: 'none', doneAt: null };
+    return { id, title, doneWhen, state: evaluation === firstPending ? 'now' : 'todo', doneAt: null };
   });
 }
 
 function tokenStage(step: StepView, node: string): StageDefinition {
-  return { id: 'token', ...words.run.join.token(node), isDoneInView: step.state === 'done', at: step.endedAt };
+  return { id: 'token', ...words.run.join.token(node), isDoneInView: step.state === 'done', doneAt: step.endedAt };
 }
 
 /** Builds the two stages in which the product accepts a node: it appears in the member list, and then it is online. */
@@ -113,13 +113,13 @@ function admissionStages(node: string, view: LabView): readonly StageDefinition[
     {
       id: 'trust',
       ...trustTexts(node),
-      event: (event) => isMemberEvent(event) && event.action === 'added',
+      isDoneEvent: (event) => isMemberEvent(event) && event.action === 'added',
       isDoneInView: member !== undefined,
     },
     {
       id: 'member',
       ...memberTexts(node),
-      event: (event) => isMemberEvent(event) && event.action === 'status' && isOnline(event.attributes['is']),
+      isDoneEvent: (event) => isMemberEvent(event) && event.action === 'status' && isOnline(event.attributes['is']),
       isDoneInView: isOnline(member?.status),
     },
   ];
@@ -139,11 +139,11 @@ function replicaStages(
     .map((database) => ({
       id: database.id,
       title: database.short,
-      when: words.run.join.copy(database.title, node),
-      event: ({ action, attributes }: LabEvent) =>
+      doneWhen: words.run.join.replicaDoneWhen(database.title, node),
+      isDoneEvent: ({ action, attributes }: LabEvent) =>
         action === 'replica-added' && attributes['database'] === database.id && attributes['node'] === node,
       isDoneInView: getQuorum(database).members.includes(node),
-      none:
+      hasNoReplica:
         step.state === 'done' && database.replicas.some((replica) => replica.node === node && replica.kind === 'none'),
     }));
 }
@@ -157,14 +157,14 @@ const rolesByReplicaKind: Partial<Record<ReplicaKind, string>> = {
 };
 
 /**
- * Returns a node's role as `voter`, `stand-by`, `spare`, or `noRole` if it is not known yet. If the member list uses
- * another term, the role follows from the node's replica.
+ * Returns a node's role as `voter`, `stand-by`, `spare`, or `pendingMemberRole` if it is not known yet. If the member
+ * list uses another term, the role follows from the node's replica.
  */
 function getMemberRole(node: string, view: LabView, membershipDatabase: DatabaseView): string {
-  const listedRole = view.members.find(({ name }) => name === node)?.role ?? noRole;
-  if ([noRole, ...Object.values(rolesByReplicaKind)].includes(listedRole)) return listedRole;
+  const listedRole = view.members.find(({ name }) => name === node)?.role ?? pendingMemberRole;
+  if ([pendingMemberRole, ...Object.values(rolesByReplicaKind)].includes(listedRole)) return listedRole;
   const replica = membershipDatabase.replicas.find((candidate) => candidate.node === node);
-  return rolesByReplicaKind[replica?.kind ?? 'none'] ?? noRole;
+  return rolesByReplicaKind[replica?.kind ?? 'none'] ?? pendingMemberRole;
 }
 
 /**
@@ -181,14 +181,14 @@ function finalRoleStage(node: string, view: LabView, membershipDatabase: Databas
   const expectedRole = getsVote ? 'voter' : role;
   return {
     id: 'role',
-    title: expectedRole === noRole ? words.run.join.role : expectedRole,
-    when: words.run.join.roleWhen(node, expectedRole),
-    event: ({ type, action, actor_id: name, attributes }) =>
+    title: expectedRole === pendingMemberRole ? words.run.join.role : expectedRole,
+    doneWhen: words.run.join.roleDoneWhen(node, expectedRole),
+    isDoneEvent: ({ type, action, actor_id: name, attributes }) =>
       type === 'member' &&
       action === 'role' &&
       name === node &&
-      expectedRole !== noRole &&
+      expectedRole !== pendingMemberRole &&
       attributes['is'] === expectedRole,
-    isDoneInView: role !== noRole && role === expectedRole,
+    isDoneInView: role !== pendingMemberRole && role === expectedRole,
   };
 }

@@ -87,7 +87,7 @@
   /** Sets the run page aside, and opens a terminal on a node. */
   function openTerminal(_lab: string, node: string): void {
     setAsideRunId = runId;
-    shell.actions.request(`shell:${node}`);
+    shell.actions.runWhenRegistered(`shell:${node}`);
   }
 </script>
 

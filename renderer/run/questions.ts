@@ -4,36 +4,48 @@ import type { ConfirmationQuestion } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
 import { describeCreatedObjects } from './run-text.ts';
 
-const { ask, run: runWords, common } = words;
+const { confirmations, run: runWords, common } = words;
 
 /**
  * Builds the confirmation dialog for cancelling a run that is in progress. It says what will be removed or left behind.
  */
 export function buildCancelRunQuestion(run: RunView): ConfirmationQuestion {
-  const { at: stepNumber, all: stepCount } = getRunProgress(run);
+  const { stepNumber, stepCount } = getRunProgress(run);
   const commonFields = {
-    title: ask.cancel(runWords.what[run.kind], stepNumber, stepCount),
+    title: confirmations.cancelQuestion(runWords.kindNames[run.kind], stepNumber, stepCount),
     // Dismissing the dialog lets the run continue.
-    cancelTitle: ask.continue,
-    danger: true,
+    cancelTitle: confirmations.continue,
+    isDangerous: true,
   };
   if (run.kind === 'restore-snapshot')
-    return { ...commonFields, lead: ask.cancelRestore(run.lab), confirmTitle: ask.cancelRestoreGo };
+    return {
+      ...commonFields,
+      lead: confirmations.cancelRestoreLead(run.lab),
+      confirmTitle: confirmations.cancelRestoreButton,
+    };
   if (run.kind === 'load-data')
-    return { ...commonFields, lead: words.data.cancelLead(run.lab), confirmTitle: words.data.cancelGo };
+    return { ...commonFields, lead: words.data.cancelExplanation(run.lab), confirmTitle: words.data.cancelRunButton };
   if (run.kind === 'take-snapshot')
-    return { ...commonFields, lead: ask.partOfSnapshot(run.lab), confirmTitle: ask.cancelGo };
-  return { ...commonFields, lead: ask.cancelLead(describeCreatedObjects(run)), confirmTitle: ask.cancelGo };
+    return {
+      ...commonFields,
+      lead: confirmations.discardSnapshotLead(run.lab),
+      confirmTitle: confirmations.cancelRunButton,
+    };
+  return {
+    ...commonFields,
+    lead: confirmations.cancelLead(describeCreatedObjects(run)),
+    confirmTitle: confirmations.cancelRunButton,
+  };
 }
 
 /** Builds the confirmation for undoing a failed run, which removes everything that the run created. */
 export function buildUndoRunQuestion(run: RunView): ConfirmationQuestion {
   const commonFields = {
-    title: ask.undo(runWords.what[run.kind]),
+    title: confirmations.undoQuestion(runWords.kindNames[run.kind]),
     cancelTitle: common.cancel,
-    confirmTitle: ask.undoGo,
-    danger: true,
+    confirmTitle: confirmations.undoButton,
+    isDangerous: true,
   };
-  if (run.kind === 'take-snapshot') return { ...commonFields, lead: ask.partOfSnapshot(run.lab) };
-  return { ...commonFields, lead: ask.undoLead(describeCreatedObjects(run)) };
+  if (run.kind === 'take-snapshot') return { ...commonFields, lead: confirmations.discardSnapshotLead(run.lab) };
+  return { ...commonFields, lead: confirmations.undoLead(describeCreatedObjects(run)) };
 }

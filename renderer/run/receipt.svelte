@@ -21,7 +21,8 @@
 
 <section class="receipt" aria-label={words.run.receipt.title}>
   <h3>
-    {words.run.receipt.removed} <span class="dim t12">{words.run.receipt.in(formatPreciseDuration(receipt.ms))}</span>
+    {words.run.receipt.removed}
+    <span class="dim t12">{words.run.receipt.inDuration(formatPreciseDuration(receipt.ms))}</span>
   </h3>
   <dl>
     {#each removedNamesByKind as [kind, names] (kind)}
@@ -31,19 +32,19 @@
       </dd>
     {/each}
     {#if removedNamesByKind.length === 0}<dt></dt>
-      <dd class="dim">{words.ask.nothing}</dd>{/if}
+      <dd class="dim">{words.confirmations.nothingYet}</dd>{/if}
     {#if receipt.closedTerminals > 0}
-      <dt>{words.ask.terminals}</dt>
-      <dd>{words.run.receipt.terminals(receipt.closedTerminals)}</dd>
+      <dt>{words.confirmations.terminals}</dt>
+      <dd>{words.run.receipt.closedTerminalCount(receipt.closedTerminals)}</dd>
     {/if}
   </dl>
-  <h3>{words.run.receipt.remained}</h3>
+  <h3>{words.run.receipt.remaining}</h3>
   {#if receipt.keptSnapshots}
     <dl>
       <dt>{words.run.receipt.kinds.snapshot}</dt>
       <dd>
         {#each receipt.keptSnapshots as name (name)}<span><code>{name}</code></span>{/each}
-        {words.run.receipt.keptSnapshots}
+        {words.run.receipt.keptSnapshotsHint}
       </dd>
     </dl>
   {:else if receipt.remained.length === 0}

@@ -21,7 +21,7 @@
 <div class="refusal" role="alert">
   <p><b><RichText text={error.message} /></b></p>
   {#if error.fix}<p><RichText isAdvice text={error.fix} /></p>{/if}
-  <Button small kind="primary" onclick={() => void shell.attempt(shell.client.call('run.keep', { runId }))}>
+  <Button small kind="primary" onclick={() => void shell.awaitOrShowError(shell.client.call('run.keep', { runId }))}>
     {words.run.closeRefusal}
   </Button>
 </div>

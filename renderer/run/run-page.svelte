@@ -7,7 +7,7 @@
   import Button from '../parts/button.svelte';
   import Mark from '../parts/mark.svelte';
   import Notice from '../parts/notice.svelte';
-  import StepsWithCanvas from './beside.svelte';
+  import StepsWithCanvas from './live-run-layout.svelte';
   import { getRunHeading } from './run-text.ts';
   import Steps from './steps.svelte';
 
@@ -84,7 +84,7 @@
     {/if}
   {:else if subscriptionError !== null}
     <main id="main" class="gone" tabindex="-1">
-      <Notice kind="warn" title={words.run.unknown} text={words.run.unknownWhy}>
+      <Notice kind="warn" title={words.run.unknownRunTitle} text={words.run.unknownExplanation}>
         {#snippet actions()}
           <Button kind="primary" onclick={() => shell.router.go({ page: 'home' })}>{words.common.home}</Button>
         {/snippet}

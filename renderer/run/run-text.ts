@@ -12,15 +12,15 @@ import type { MarkKind } from '../parts/kinds.ts';
  * refusal is a failure before the run has changed anything.
  */
 export function getRunHeading(run: RunView): string {
-  const { at: stepNumber, all: stepCount } = getRunProgress(run);
+  const { stepNumber, stepCount } = getRunProgress(run);
   if (run.kind === 'load-data' && run.error !== undefined) return words.data.notLoaded;
   switch (run.state) {
     case 'running':
-      return stepCount === 0 ? words.run.starting : words.run.step(stepNumber, stepCount);
+      return stepCount === 0 ? words.run.starting : words.run.stepProgress(stepNumber, stepCount);
     case 'failed':
       return findRunRefusal(run) === null ? words.run.stoppedAt(stepNumber, stepCount) : words.run.refused;
     case 'undoing':
-      return run.kind === 'load-data' ? words.data.puttingBack : words.run.undoing;
+      return run.kind === 'load-data' ? words.data.restoringEarlierData : words.run.undoing;
     case 'done':
       return words.run.state.done[run.kind];
     case 'undone':
@@ -38,7 +38,7 @@ export function getRunHeading(run: RunView): string {
 function describeFailure(run: RunView): string {
   const step = findFailedStep(run);
   const isStepError = run.error === undefined || run.error.message === step?.error?.message;
-  return isStepError ? words.run.failed(step?.title ?? run.title) : (run.error?.message ?? '');
+  return isStepError ? words.run.stepFailed(step?.title ?? run.title) : (run.error?.message ?? '');
 }
 
 /**
@@ -74,14 +74,14 @@ export const isDataReplacingRun = ({ kind }: RunView): boolean => kind === 'rest
 /** Describes the state in which a stopped run has left the lab. */
 function describeLabState(run: RunView): string {
   const { kind, lab, steps, error } = run;
-  if (wasRolledBack(run)) return words.run.wentBack;
+  if (wasRolledBack(run)) return words.run.earlierStepsUndone;
   const hasFirstStepFailed = steps[0]?.state === 'failed';
   const wasInputRejected = hasFirstStepFailed && error?.code === 'input/invalid';
-  if (wasInputRejected) return words.run.unchanged(lab);
+  if (wasInputRejected) return words.run.labUnchanged(lab);
   if (kind === 'restore-snapshot') return words.run.partlyRestored(lab);
   if (kind === 'load-data') return describeStoppedLoad(run);
-  if (kind === 'take-snapshot') return words.run.unchanged(lab);
-  return hasFirstStepFailed ? '' : words.run.earlierSteps;
+  if (kind === 'take-snapshot') return words.run.labUnchanged(lab);
+  return hasFirstStepFailed ? '' : words.run.earlierStepsKept;
 }
 
 /**
@@ -98,22 +98,23 @@ export function getRunNote(run: RunView, now: number, lastDurationMs: number | n
   if (isStoppedLoad) return describeLabState(run);
   if (run.state === 'undone') {
     const leftoverCount = run.receipt?.remained.length ?? 0;
-    return `${words.run.undone(leftoverCount)} ${words.run.inTotal(time)}.`;
+    return `${words.run.undoneNote(leftoverCount)} ${words.run.totalTime(time)}.`;
   }
   if (run.state === 'cancelled') {
     const labState = isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled;
-    return `${labState} ${words.run.inTotal(time)}.`;
+    return `${labState} ${words.run.totalTime(time)}.`;
   }
-  if (run.state === 'undoing') return words.run.soFar(time);
-  if (run.state !== 'running') return words.run.inTotal(time);
-  const lastDurationTexts = lastDurationMs === null ? [] : [words.run.lastTime(formatPreciseDuration(lastDurationMs))];
-  return [words.run.soFar(time), ...lastDurationTexts].join(' · ');
+  if (run.state === 'undoing') return words.run.timeSoFar(time);
+  if (run.state !== 'running') return words.run.totalTime(time);
+  const lastDurationTexts =
+    lastDurationMs === null ? [] : [words.run.lastDuration(formatPreciseDuration(lastDurationMs))];
+  return [words.run.timeSoFar(time), ...lastDurationTexts].join(' · ');
 }
 
 /** Describes what a run has created, which a cancel or an undo removes, e.g. `3 containers and 2 networks`. */
 export function describeCreatedObjects({ made: createdCounts }: RunView): string {
   const { containers, networks } = createdCounts;
-  return containers + networks === 0 ? words.ask.nothing : words.run.created(containers, networks);
+  return containers + networks === 0 ? words.confirmations.nothingYet : words.run.createdObjects(containers, networks);
 }
 
 /**
@@ -125,14 +126,15 @@ export function getRunFooter(run: RunView): string {
   const { kind, lab, state, title, made: createdCounts } = run;
   const isUnfinished = state === 'running' || state === 'failed';
   if (kind === 'restore-snapshot' && isUnfinished)
-    return state === 'running' ? words.run.restoring(lab) : words.run.retryRestore;
-  if (kind === 'take-snapshot' && isUnfinished) return state === 'running' ? words.run.saving : words.run.notSaved;
+    return state === 'running' ? words.run.restoringNote(lab) : words.run.retryRestore;
+  if (kind === 'take-snapshot' && isUnfinished)
+    return state === 'running' ? words.run.savingSnapshotNote : words.run.undoRemovesSnapshot;
   if (findRunRefusal(run) !== null) return title;
-  if (kind === 'load-data' && isUnfinished) return words.data.footer;
+  if (kind === 'load-data' && isUnfinished) return words.data.runFooter;
   const hasCreatedObjects = createdCounts.containers + createdCounts.networks > 0;
   if (kind === 'action' && !hasCreatedObjects) {
     const isDoneOrRolledBack = wasRolledBack(run) || state === 'done';
-    return isDoneOrRolledBack ? title : words.run.actionChanges;
+    return isDoneOrRolledBack ? title : words.run.actionChangesNote;
   }
   if (!isUnfinished) return title;
   if (!hasCreatedObjects) return words.run.createdNothing;
@@ -167,7 +169,7 @@ export function getStepText(step: StepView, previousStep?: StepView): StepText {
   const otherCommandCount = step.commands.length - 1;
   // Omit a note that the command line already contains, such as the name of an image.
   const stepNote = shownCommand?.line.includes(step.note) === true ? '' : step.note;
-  const note = [stepNote, otherCommandCount > 0 ? words.run.more(otherCommandCount) : '']
+  const note = [stepNote, otherCommandCount > 0 ? words.run.moreCommands(otherCommandCount) : '']
     .filter((part) => part !== '')
     .join(' · ');
   return { mark: getStepMark(step.state), command: shownCommand?.line ?? null, title: step.title, note };

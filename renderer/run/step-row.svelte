@@ -77,7 +77,7 @@
     if (!isExpanded) return prefersTitle ? step.note : stepText.note;
     // A note that is the step's result is shown in the expanded body instead.
     const stepNote = step.hasResult ? '' : step.note;
-    const commandCount = step.commands.length > 1 ? words.run.commands(step.commands.length) : '';
+    const commandCount = step.commands.length > 1 ? words.run.commandCount(step.commands.length) : '';
     return [stepNote, commandCount].filter((part) => part !== '').join(' · ');
   });
   const usesSeveralNodes = $derived(new Set(step.commands.map((command) => command.on)).size > 1);

@@ -62,7 +62,7 @@
   });
 
   const progress = $derived(getRunProgress(run));
-  const currentStep = $derived(run.steps[progress.at - 1]);
+  const currentStep = $derived(run.steps[progress.stepNumber - 1]);
   const isCancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
   const statusHeading = $derived(isCancelling ? words.run.cancelling : getRunHeading(run));
   const note = $derived.by(() => {
@@ -89,13 +89,13 @@
     if (run.state === 'failed' && refusal === null)
       return words.run.announceFailure(currentStep?.title ?? run.title, run.error?.message ?? '');
     if (run.state === 'running' && !isCancelling)
-      return words.run.announceStep(progress.at, progress.all, currentStep?.title ?? '');
+      return words.run.announceStep(progress.stepNumber, progress.stepCount, currentStep?.title ?? '');
     return `${run.title}: ${statusHeading}`;
   });
 
   // Scroll to the top if a message is shown there. Otherwise keep the running or failed step in view.
   $effect(() => {
-    const stepIndex = progress.at - 1;
+    const stepIndex = progress.stepNumber - 1;
     const hasMessageAtTop = refusal !== null || loadError !== undefined || Boolean(run.loaded);
     if (hasMessageAtTop) return void stepList?.parentElement?.scrollTo({ top: 0 });
     if (run.state !== 'running' && run.state !== 'failed') return;
@@ -105,16 +105,16 @@
   });
 
   async function cancel(): Promise<void> {
-    const isConfirmed = await shell.questions.ask(buildCancelRunQuestion(run));
+    const isConfirmed = await shell.questions.confirm(buildCancelRunQuestion(run));
     // The run may have ended or failed before the user answered.
     if (isConfirmed && run.state === 'running') {
       const { id } = run;
       cancellingRunId = id;
-      await shell.attempt(shell.client.call('run.cancel', { runId: id }));
+      await shell.awaitOrShowError(shell.client.call('run.cancel', { runId: id }));
       if (cancellingRunId === id) cancellingRunId = null;
     } else if (isConfirmed && run.state === 'failed' && !isDataReplacingRun(run)) {
       // A failed run cannot be cancelled, but undoing it removes what a cancellation would remove.
-      await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
+      await shell.awaitOrShowError(shell.client.call('run.undo', { runId: run.id }));
     }
   }
 </script>
@@ -139,7 +139,7 @@
       {#if run.state === 'running'}
         <Button small busy={isCancelling} onclick={() => void cancel()}>{words.run.cancel}</Button>
       {:else if hasEnded && onClose !== undefined}
-        <Button small kind="quiet" icon={X} name={labWords.actions.close} onclick={onClose} />
+        <Button small kind="quiet" icon={X} name={labWords.actions.closeSteps} onclick={onClose} />
       {:else if hasEnded}
         {#if canOpenLab}
           <Button
@@ -163,7 +163,7 @@
       role="progressbar"
       aria-label={run.title}
       aria-valuemin={0}
-      aria-valuemax={Math.max(1, progress.all)}
+      aria-valuemax={Math.max(1, progress.stepCount)}
       aria-valuenow={run.steps.filter((step) => step.state === 'done' || step.state === 'skipped').length}
     >
       {#each run.steps as step (step.id)}

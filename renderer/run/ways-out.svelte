@@ -39,13 +39,16 @@
   async function retry(nodeToStart?: string): Promise<void> {
     if (nodeToStart !== undefined) {
       // Asks for confirmation if starting the node would create a second primary.
-      const consent = await new RemedyRunner(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] });
+      const consent = await new RemedyRunner(shell).confirmSecondPrimaryRisk(run.lab, {
+        do: 'start',
+        nodes: [nodeToStart],
+      });
       if (consent === 'no') return;
     }
     isRetrying = true;
     if (nodeToStart !== undefined)
-      await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: nodeToStart, action: 'start' }));
-    const newRun = await shell.attempt(shell.client.call('run.retry', { runId: run.id }));
+      await shell.awaitOrShowError(shell.client.call('node.act', { lab: run.lab, node: nodeToStart, action: 'start' }));
+    const newRun = await shell.awaitOrShowError(shell.client.call('run.retry', { runId: run.id }));
     if (newRun !== undefined) {
       shell.followRun(run.lab, newRun.runId, run.kind);
       if (shell.router.route.page === 'run') shell.router.replace({ page: 'run', runId: newRun.runId });
@@ -54,12 +57,12 @@
   }
 
   async function keepLabAsItIs(): Promise<void> {
-    await shell.attempt(shell.client.call('run.keep', { runId: run.id }));
+    await shell.awaitOrShowError(shell.client.call('run.keep', { runId: run.id }));
   }
 
   async function undo(): Promise<void> {
-    const isConfirmed = await shell.questions.ask(buildUndoRunQuestion(run));
-    if (isConfirmed) await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
+    const isConfirmed = await shell.questions.confirm(buildUndoRunQuestion(run));
+    if (isConfirmed) await shell.awaitOrShowError(shell.client.call('run.undo', { runId: run.id }));
   }
 </script>
 
@@ -93,10 +96,10 @@
     </Button>
     {#if failedNode?.state === 'running'}
       <Button small icon={SquareTerminal} onclick={() => onOpenTerminal(failedNode.name)}>
-        {words.run.shell(failedNode.name)}
+        {words.run.openShellOn(failedNode.name)}
       </Button>
     {/if}
-    <Button small onclick={() => void keepLabAsItIs()}>{words.run.keep}</Button>
+    <Button small onclick={() => void keepLabAsItIs()}>{words.run.keepAsItIs}</Button>
     {#if !isDataReplacingRun(run)}
       <Button small kind="quiet" onclick={() => void undo()}>{words.run.undo}</Button>
     {/if}

@@ -16,15 +16,15 @@
 </script>
 
 <Dialog open title={words.about.title} lead={words.about.lead} {onClose}>
-  <p class="sub">{words.about.shown}</p>
-  <p class="sub">{words.about.local}</p>
+  <p class="sub">{words.about.observationNote}</p>
+  <p class="sub">{words.about.privacyNote}</p>
   <dl>
     <dt>{words.about.version}</dt>
     <dd>{version}</dd>
     <dt>{words.about.licence}</dt>
     <dd>{license}</dd>
     <dt>{words.about.engine}</dt>
-    <dd>{engineStatus.title}{engineStatus.facts ? ` · ${engineStatus.facts}` : ''}</dd>
+    <dd>{engineStatus.title}{engineStatus.capacity ? ` · ${engineStatus.capacity}` : ''}</dd>
     <dt>{words.about.canvas}</dt>
     <dd>{words.about.canvasLibrary}</dd>
     <dt>{words.about.layout}</dt>

@@ -13,8 +13,10 @@
 <div role="status" class="away" class:on={state === 'away' || state === 'refused'}>
   {#if state === 'away' || state === 'refused'}
     <Mark kind="warn" />
-    <span class="grow"><RichText text={state === 'refused' ? shell.client.refusal : words.connection.away} /></span>
-    <Button small onclick={() => shell.client.tryNow()}>{words.connection.tryNow}</Button>
+    <span class="grow">
+      <RichText text={state === 'refused' ? shell.client.refusalMessage : words.connection.backendUnresponsive} />
+    </span>
+    <Button small onclick={() => shell.client.reconnectNow()}>{words.connection.reconnectNow}</Button>
   {/if}
 </div>
 

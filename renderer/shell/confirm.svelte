@@ -21,8 +21,8 @@
    */
   let checkedQuestion = $state.raw<ConfirmationQuestion | null>(null);
   const isChecked = $derived(checkedQuestion !== null && checkedQuestion === question);
-  const facts = $derived(isChecked ? question?.option?.facts : question?.facts);
-  const note = $derived(isChecked ? question?.option?.note : question?.note);
+  const facts = $derived(isChecked ? question?.checkbox?.affectedObjects : question?.affectedObjects);
+  const note = $derived(isChecked ? question?.checkbox?.note : question?.note);
 
   /**
    * Cancels the dialog if the user types a character. The text was probably meant for a terminal, so the question has
@@ -31,7 +31,7 @@
   function onkeydown(event: KeyboardEvent): void {
     if (question === null || event.defaultPrevented || !isPrintableKey(event)) return;
     event.preventDefault();
-    shell.questions.answer('no');
+    shell.questions.submitAnswer('no');
   }
 </script>
 
@@ -43,7 +43,7 @@
     title={question.title}
     {...question.risk === undefined ? {} : { width: 580 }}
     {...question.lead === undefined ? {} : { lead: question.lead }}
-    onClose={() => shell.questions.answer('no')}
+    onClose={() => shell.questions.submitAnswer('no')}
     focus={() => cancelButton}
   >
     {#if facts}
@@ -55,22 +55,24 @@
       </dl>
     {/if}
     {#if note}<p class="note sub">{note}</p>{/if}
-    {#if question.option}
+    {#if question.checkbox}
       <label>
         <input
           type="checkbox"
           checked={isChecked}
           onchange={(event) => (checkedQuestion = event.currentTarget.checked ? question : null)}
         />
-        <span>{question.option.title}</span>
+        <span>{question.checkbox.title}</span>
       </label>
     {/if}
     {#snippet actions()}
       {#if question.risk === undefined}
-        <Button bind:element={cancelButton} onclick={() => shell.questions.answer('no')}>{question.cancelTitle}</Button>
+        <Button bind:element={cancelButton} onclick={() => shell.questions.submitAnswer('no')}>
+          {question.cancelTitle}
+        </Button>
         <Button
-          kind={question.danger ? 'danger-primary' : 'primary'}
-          onclick={() => shell.questions.answer(isChecked ? 'with-option' : 'yes')}
+          kind={question.isDangerous ? 'danger-primary' : 'primary'}
+          onclick={() => shell.questions.submitAnswer(isChecked ? 'with-option' : 'yes')}
         >
           {question.confirmTitle}
         </Button>
@@ -80,7 +82,7 @@
           confirmTitle={question.confirmTitle}
           cancelTitle={question.cancelTitle}
           alternativeTitle={question.risk.alternativeTitle}
-          onAnswer={(answer) => shell.questions.answer(answer)}
+          onAnswer={(answer) => shell.questions.submitAnswer(answer)}
         />
       {/if}
     {/snippet}

@@ -32,7 +32,7 @@
   const openLabRecipe = $derived(
     openLabName === null ? undefined : shell.stores.recipe(shell.stores.lab(openLabName)?.recipe ?? ''),
   );
-  const hintInLab = $derived(openLabRecipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
+  const hintInLab = $derived(openLabRecipe?.loadsData === true ? words.data.dropHint : words.files.dropInLab);
 
   /**
    * Takes over a drag event that carries files, and returns true. Returns false if the event carries no files, or if a
@@ -48,7 +48,7 @@
   function handleDrop(event: DragEvent): void {
     isDraggingOver = false;
     if (!claimFileDrag(event) || event.dataTransfer === null) return;
-    void shell.attempt(
+    void shell.awaitOrShowError(
       isFolderDrop(event.dataTransfer) ? openFolder(event.dataTransfer) : openFile(event.dataTransfer),
     );
   }

@@ -34,7 +34,7 @@ const titleStartBonus = 0.25;
 const minSynonymPrefixLength = 3;
 
 /** The limits for reference entries, such as the manual's headings. */
-const referenceLimits = { most: 8, letters: 3 } as const;
+const referenceLimits = { maxEntries: 8, minQueryLetters: 3 } as const;
 
 /**
  * Searches the command palette: returns the entries that match all words of the query in any order, best first. An
@@ -51,12 +51,12 @@ export function searchPaletteActions(
   const isDemoted = (action: PaletteAction) =>
     isOfOtherLab(action, openLab) || (openLab !== null && action.isReadOnly === true);
   const ranked = actions
-    .filter(({ lookUp }) => lookUp !== true || queryWords.join('').length >= referenceLimits.letters)
+    .filter(({ isReference }) => isReference !== true || queryWords.join('').length >= referenceLimits.minQueryLetters)
     .flatMap((action) => {
       const matches = queryWords.map((word) => findBestMatch(word, action));
       if (!matches.every((match) => match !== null)) return [];
       // Reference entries are not found by abbreviations, which score less than a match inside a word.
-      if (action.lookUp === true && matches.some((match) => match.score < fuzzyScores.inside)) return [];
+      if (action.isReference === true && matches.some((match) => match.score < fuzzyScores.insideWord)) return [];
       const scoreOutsideOpenLab = action.isReadOnly === true ? -readOnlyCost : 0;
       const baseScore = action.lab === openLab ? openLabBonus : scoreOutsideOpenLab;
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
@@ -68,8 +68,8 @@ export function searchPaletteActions(
     })
     .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
   return [
-    ...ranked.filter(({ action }) => action.lookUp !== true),
-    ...ranked.filter(({ action }) => action.lookUp === true).slice(0, referenceLimits.most),
+    ...ranked.filter(({ action }) => action.isReference !== true),
+    ...ranked.filter(({ action }) => action.isReference === true).slice(0, referenceLimits.maxEntries),
   ];
 }
 
@@ -97,15 +97,15 @@ function findBestMatch(word: string, { title, group, keywords = '' }: PaletteAct
     if (!isWhole && !isPrefix) return [];
     // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
     // "terminals".
-    const firstScore = (isWhole ? fuzzyScores.whole : fuzzyScores.start) - synonymCost;
+    const firstScore = (isWhole ? fuzzyScores.wholeWord : fuzzyScores.wordStart) - synonymCost;
     return meantWords.map((meantWord, index) => [meantWord, firstScore - index * laterMeaningCost] as const);
   });
   const titleMatch = findFuzzyMatch(word, title);
   const inGroup = findFuzzyMatch(word, group);
-  const startsWordOfGroup = inGroup !== null && inGroup.score >= fuzzyScores.start;
+  const startsWordOfGroup = inGroup !== null && inGroup.score >= fuzzyScores.wordStart;
   const groupMatch = startsWordOfGroup ? { score: inGroup.score - groupCost, matchedIndices: [] } : null;
   const isKeyword = findWholeWordMatch(word, keywords) !== null;
-  const keywordMatch = isKeyword ? { score: fuzzyScores.whole - synonymCost, matchedIndices: [] } : null;
+  const keywordMatch = isKeyword ? { score: fuzzyScores.wholeWord - synonymCost, matchedIndices: [] } : null;
   const synonymMatches = synonymScores.map(([meantWord, score]) => {
     const inTitle = findWholeWordMatch(meantWord, title);
     if (inTitle !== null) return { score, matchedIndices: inTitle.matchedIndices };

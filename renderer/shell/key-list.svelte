@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { formatShortcut, keyTable, type KeyName, type KeyScope } from '../lib/keys.ts';
+  import { formatShortcut, keyTable, type ShortcutName, type KeyScope } from '../lib/keys.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
@@ -13,19 +13,19 @@
   let closeButton = $state<HTMLButtonElement | null>(null);
   const scopes = Object.keys(keyTable) as KeyScope[];
   const listShortcuts = <S extends KeyScope>(scope: S) =>
-    Object.entries<string>(words.keys.does[scope]).map(([name, description]) => ({
-      keys: formatShortcut(scope, name as KeyName<S>),
+    Object.entries<string>(words.keys.descriptions[scope]).map(([name, description]) => ({
+      keys: formatShortcut(scope, name as ShortcutName<S>),
       description,
     }));
 </script>
 
-<Dialog open title={words.keys.title} lead={words.keys.lead} width={992} {onClose} focus={() => closeButton}>
+<Dialog open title={words.keys.title} lead={words.keys.introduction} width={992} {onClose} focus={() => closeButton}>
   <!-- A region that scrolls must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="scopes" role="group" tabindex="0" aria-label={words.keys.title}>
     {#each scopes as scope (scope)}
       <section>
-        <h3>{words.keys.scopes[scope]}</h3>
+        <h3>{words.keys.scopeTitles[scope]}</h3>
         <dl>
           {#each listShortcuts(scope) as { keys, description } (keys)}
             <dt><kbd>{keys}</kbd></dt>

@@ -17,13 +17,13 @@ import { buildManualSectionActions } from './manual/section-actions.ts';
 
 /** The callbacks with which palette entries open the page's dialogs. */
 export interface DialogOpeners {
-  options(recipe: RecipeCard): void;
-  script(lab: string): void;
-  documents(lab: string, recipe: RecipeCard): void;
-  importFile(): void;
-  manual(page?: string, anchor?: string): void;
-  keys(): void;
-  about(): void;
+  openDeployOptions(recipe: RecipeCard): void;
+  openScript(lab: string): void;
+  openDocuments(lab: string, recipe: RecipeCard): void;
+  openImport(): void;
+  openManual(page?: string, anchor?: string): void;
+  openShortcuts(): void;
+  openAbout(): void;
 }
 
 const { groups } = words.palette;
@@ -40,7 +40,7 @@ export function buildGlobalPaletteActions(
 ): readonly PaletteAction[] {
   const tasks = new LabTasks(shell);
   const labs = shell.stores.labs ?? [];
-  const engineAvailability = shell.canDeploy ? {} : { unavailableReason: words.engine.none };
+  const engineAvailability = shell.canDeploy ? {} : { unavailableReason: words.engine.notFound };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
     ...buildResultsPaletteActions(shell, openLab),
@@ -51,55 +51,55 @@ export function buildGlobalPaletteActions(
         group: groups.deploy,
         title: words.palette.deploy(recipe.title),
         ...engineAvailability,
-        run: () => void shell.attempt(tasks.deploy({ recipe: recipe.kind })),
+        run: () => void shell.awaitOrShowError(tasks.deploy({ recipe: recipe.kind })),
       },
       {
         id: `options:${recipe.kind}`,
         group: groups.deploy,
         title: words.palette.deployOptions(recipe.title),
         ...engineAvailability,
-        run: () => dialogs.options(recipe),
+        run: () => dialogs.openDeployOptions(recipe),
       },
     ]),
-    { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => dialogs.importFile() },
+    { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => dialogs.openImport() },
     ...buildRecipeFolderActions(shell),
     ...labs.flatMap((lab) =>
       buildLabOperationActions(shell, lab, dialogs).map((action) => ({ ...action, lab: lab.name })),
     ),
-    ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
+    ...new WalkthroughTasks(shell).listPaletteActions(shell.stores.walkthroughs),
     {
       id: 'challenge',
-      group: words.walkthrough.group,
-      title: words.challenge.palette,
-      run: () => (shell.asksForChallenge = true),
+      group: words.walkthrough.paletteGroup,
+      title: words.challenge.paletteTitle,
+      run: () => (shell.isChallengeDialogOpen = true),
     },
     {
       id: 'manual',
       group: groups.help,
       title: words.manual.title,
-      keys: formatShortcut('page', 'manual'),
-      run: () => dialogs.manual(),
+      keyboardShortcuts: formatShortcut('page', 'manual'),
+      run: () => dialogs.openManual(),
     },
     {
       id: 'keys',
       group: groups.help,
-      title: words.palette.keys,
-      keys: formatShortcut('page', 'keys'),
-      run: () => dialogs.keys(),
+      title: words.palette.showShortcuts,
+      keyboardShortcuts: formatShortcut('page', 'keys'),
+      run: () => dialogs.openShortcuts(),
     },
     ...manualPages.map(({ path, title }) => ({
       id: `manual:${path}`,
       group: groups.help,
-      title: words.manual.page(title),
+      title: words.manual.pageTitle(title),
       isReadOnly: true as const,
-      run: () => dialogs.manual(path),
+      run: () => dialogs.openManual(path),
     })),
-    ...buildManualSectionActions(manualPages, (path, anchor) => dialogs.manual(path, anchor)),
+    ...buildManualSectionActions(manualPages, (path, anchor) => dialogs.openManual(path, anchor)),
     {
       id: 'look',
       group: groups.page,
-      title: words.palette.refresh,
-      run: () => void shell.attempt(shell.stores.recheckEngine()),
+      title: words.palette.refreshEngineStatus,
+      run: () => void shell.awaitOrShowError(shell.stores.recheckEngine()),
     },
     ...themeChoices.map((choice) => ({
       id: `theme:${choice}`,
@@ -107,7 +107,7 @@ export function buildGlobalPaletteActions(
       title: words.palette.theme[choice],
       run: () => shell.theme.choose(choice),
     })),
-    { id: 'about', group: groups.page, title: words.top.about, run: () => dialogs.about() },
+    { id: 'about', group: groups.page, title: words.topBar.about, run: () => dialogs.openAbout() },
   ];
 }
 
@@ -119,19 +119,19 @@ function buildRecipeFolderActions(shell: Shell): readonly PaletteAction[] {
       id: 'recipe:add',
       group,
       title: words.recipe.addFolder,
-      run: () => void shell.attempt(chooseRecipeFolder(shell)),
+      run: () => void shell.awaitOrShowError(chooseRecipeFolder(shell)),
     },
     ...(shell.stores.recipes ?? []).filter(isUserRecipe).flatMap((recipe) => [
       {
         id: `recipe:show:${recipe.kind}`,
         group,
-        title: words.recipe.showOf(recipe.title),
+        title: words.recipe.showRecipe(recipe.title),
         run: () => void shell.recipeDialogs.review({ source: { name: recipe.kind }, purpose: 'show' }),
       },
       {
         id: `recipe:remove:${recipe.kind}`,
         group,
-        title: words.recipe.removeOf(recipe.title),
+        title: words.recipe.removeRecipe(recipe.title),
         run: () => void confirmAndRemoveRecipe(shell, recipe),
       },
     ]),
@@ -149,7 +149,7 @@ function buildNavigationActions(shell: Shell, { name: lab, nodes }: LabSummary):
       group: groups.go,
       title: words.palette.showNode(name, lab),
       run: () => {
-        shell.actions.request(`select:${name}`);
+        shell.actions.runWhenRegistered(`select:${name}`);
         goToLab();
       },
     })),
@@ -168,7 +168,9 @@ function buildLabOperationActions(
   const tasks = new LabTasks(shell);
   const group = groups.labs;
   const snapshotAvailability =
-    shell.stores.findSnapshotRun(lab) === undefined ? {} : { unavailableReason: words.snapshots.busy };
+    shell.stores.findSnapshotRun(lab) === undefined
+      ? {}
+      : { unavailableReason: words.snapshots.unavailableWhileTaking };
   const labChangingActions: readonly PaletteAction[] = [
     ...(state === 'incomplete'
       ? [{ id: `finish:${lab}`, group, title: words.palette.finishLab(lab), run: () => void tasks.finish(lab) }]
@@ -191,12 +193,12 @@ function buildLabOperationActions(
     { id: `destroy:${lab}`, group, title: words.palette.destroyLab(lab), run: () => void tasks.destroy(lab) },
   ];
   return [
-    { id: `script:${lab}`, group, title: words.palette.scriptLab(lab), run: () => dialogs.script(lab) },
+    { id: `script:${lab}`, group, title: words.palette.showLabAsScript(lab), run: () => dialogs.openScript(lab) },
     ...listRecipeIfItHasDocuments(shell, kind).map((recipe) => ({
       id: `documents:${lab}`,
       group,
-      title: words.documents.open(recipe.documents?.title ?? '', lab),
-      run: () => dialogs.documents(lab, recipe),
+      title: words.documents.showAction(recipe.documents?.title ?? '', lab),
+      run: () => dialogs.openDocuments(lab, recipe),
     })),
     ...labChangingActions.map((action): PaletteAction => ({ ...action, changesLab: true })),
   ];

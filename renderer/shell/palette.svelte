@@ -105,15 +105,18 @@
                 </b>{:else}{letter}{/if}{/each}
           </span>
           {#if action.unavailableReason}<span class="dim t12">{action.unavailableReason}</span>{/if}
-          {#if action.keys}<kbd>{action.keys}</kbd>{/if}
+          {#if action.keyboardShortcuts}<kbd>{action.keyboardShortcuts}</kbd>{/if}
           <span class="group">{startsGroup ? action.group : ''}</span>
         </li>
       {/each}
     </ul>
-    {#if matches.length === 0}<p class="none dim">{words.palette.none(query)}</p>{/if}
+    {#if matches.length === 0}<p class="none dim">{words.palette.noResults(query)}</p>{/if}
     <p class="hint dim t11">
-      {isBestMatchInOtherLab ? words.palette.otherLab : words.palette.hint}<span class="unseen" role="status">
-        {words.palette.count(matches.length)}
+      {isBestMatchInOtherLab ? words.palette.otherLabHint : words.palette.keyboardHint}<span
+        class="unseen"
+        role="status"
+      >
+        {words.palette.matchCount(matches.length)}
       </span>
     </p>
   </div>

@@ -5,7 +5,7 @@
   import Search from '@lucide/svelte/icons/search';
   import Sun from '@lucide/svelte/icons/sun';
   import type { EngineHealth } from '../../shared/model/engine.ts';
-  import { buildEngineStatus, engineUnknown } from '../lib/engine-text.ts';
+  import { buildEngineStatus, unknownEngineStatus } from '../lib/engine-text.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { themeChoices } from '../lib/theme.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -39,7 +39,7 @@
   const isBackendUnreachable = $derived(shell.client.state === 'away' || shell.client.state === 'refused');
   const engineStatus = $derived.by(() => {
     if (engineHealth === undefined) return null;
-    return isBackendUnreachable ? engineUnknown : buildEngineStatus(engineHealth);
+    return isBackendUnreachable ? unknownEngineStatus : buildEngineStatus(engineHealth);
   });
   const themeIcons = { system: Monitor, light: Sun, dark: Moon };
   function switchToNextTheme(): void {
@@ -64,16 +64,18 @@
       {#if labSummary !== undefined}<span class="chip hide-s">{labSummary}</span>{/if}
     </span>
   {/if}
-  <button class="find" onclick={onOpenPalette} title={words.top.find}>
+  <button class="find" onclick={onOpenPalette} title={words.topBar.searchPrompt}>
     <Icon icon={Search} />
-    <span>{words.top.find}</span>
+    <span>{words.topBar.searchPrompt}</span>
     <span class="keys" aria-hidden="true"><kbd>Ctrl</kbd><kbd>⇧</kbd><kbd>P</kbd></span>
   </button>
   {#if engineStatus !== null}
     <span class="engine {engineStatus.tone}" role="status">
       <Mark kind={engineStatus.mark} size={14} />
       <span>
-        {engineStatus.title}{#if engineStatus.facts}<span class="dim hide-s">{` · ${engineStatus.facts}`}</span>{/if}
+        {engineStatus.title}{#if engineStatus.capacity}<span class="dim hide-s">
+            {` · ${engineStatus.capacity}`}
+          </span>{/if}
       </span>
     </span>
   {/if}
@@ -82,7 +84,7 @@
   <Button
     kind="quiet"
     icon={themeIcons[shell.theme.choice]}
-    name={words.top.theme[shell.theme.choice]}
+    name={words.topBar.theme[shell.theme.choice]}
     onclick={switchToNextTheme}
   />
   <Button kind="quiet" icon={BookOpen} name={words.manual.title} onclick={onOpenManual} />

@@ -1,5 +1,5 @@
 import type { PaletteAction } from '../lib/actions.svelte.ts';
-import { resultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
+import { buildResultsRoute, snapshotsResultId } from '../lib/route.svelte.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import type { MenuItem } from '../parts/kinds.ts';
@@ -14,9 +14,9 @@ const snapshotWords = words.snapshots;
 export function buildSnapshotMenuItems(shell: Shell, lab: string, isBusy: boolean): readonly MenuItem[] {
   const { takeSnapshot, openNameDialog, showSnapshots } = createHandlers(shell, lab);
   return [
-    { id: 'snapshot', title: snapshotWords.take, separator: true, disabled: isBusy, run: takeSnapshot },
-    { id: 'snapshot-as', title: snapshotWords.takeAs, disabled: isBusy, run: openNameDialog },
-    { id: 'restore', title: snapshotWords.restore, run: showSnapshots },
+    { id: 'snapshot', title: snapshotWords.take, hasSeparatorAbove: true, disabled: isBusy, run: takeSnapshot },
+    { id: 'snapshot-as', title: snapshotWords.takeNamed, disabled: isBusy, run: openNameDialog },
+    { id: 'restore', title: snapshotWords.showSnapshots, run: showSnapshots },
   ];
 }
 
@@ -25,14 +25,14 @@ export function buildSnapshotPaletteActions(shell: Shell, lab: string): readonly
   const { takeSnapshot, openNameDialog, showSnapshots } = createHandlers(shell, lab);
   const group = words.palette.groups.labs;
   return [
-    { id: `snapshot:${lab}`, group, title: snapshotWords.takeOf(lab), run: takeSnapshot },
-    { id: `snapshot-as:${lab}`, group, title: snapshotWords.takeOfAs(lab), run: openNameDialog },
-    { id: `restore:${lab}`, group, title: snapshotWords.restoreOf(lab), run: showSnapshots },
+    { id: `snapshot:${lab}`, group, title: snapshotWords.takeForLab(lab), run: takeSnapshot },
+    { id: `snapshot-as:${lab}`, group, title: snapshotWords.takeNamedForLab(lab), run: openNameDialog },
+    { id: `restore:${lab}`, group, title: snapshotWords.restoreForLab(lab), run: showSnapshots },
   ];
 }
 
 const createHandlers = (shell: Shell, lab: string) => ({
-  takeSnapshot: () => void shell.attempt(new SnapshotTasks(shell).take(lab)),
+  takeSnapshot: () => void shell.awaitOrShowError(new SnapshotTasks(shell).take(lab)),
   openNameDialog: () => void (shell.snapshotDialogs.lab = lab),
-  showSnapshots: () => shell.router.go(resultsRoute(lab, snapshotsResultId)),
+  showSnapshots: () => shell.router.go(buildResultsRoute(lab, snapshotsResultId)),
 });

@@ -40,13 +40,19 @@
   }
 </script>
 
-<Dialog open title={snapshotWords.nameTitle(lab)} lead={snapshotWords.nameLead} {onClose} focus={() => nameField}>
+<Dialog
+  open
+  title={snapshotWords.nameDialogTitle(lab)}
+  lead={snapshotWords.nameDialogExplanation}
+  {onClose}
+  focus={() => nameField}
+>
   <form id={formId} onsubmit={(event) => void takeSnapshot(event)}>
     {#if error !== null && !isNameError}
       <Notice kind="danger" urgent title={error.message} text={error.fix ?? ''} />
     {/if}
     <Field
-      title={snapshotWords.name}
+      title={snapshotWords.nameLabel}
       help={snapshotWords.nameHelp}
       error={isNameError ? error?.message : undefined}
       fix={isNameError ? error?.fix : undefined}

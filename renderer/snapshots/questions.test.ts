@@ -35,7 +35,7 @@ test('the question before a restore says what is lost, and which nodes are remov
     lead: 'All changes since 12:18:07 are lost.',
     cancelTitle: 'Cancel',
     confirmTitle: 'Restore demo',
-    danger: true,
+    isDangerous: true,
   });
   expect(ask({ 'node-1': 'running', 'node-2': 'gone', 'node-3': 'running', 'node-4': 'running' }).lead).toBe(
     'All changes since 12:18:07 are lost. node-3 and node-4 were added since then and are removed. node-2 was removed since then and is restored.',

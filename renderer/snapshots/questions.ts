@@ -22,15 +22,15 @@ export function buildRestoreSnapshotQuestion(
   const addedNodes = currentNodes.filter((node) => !snapshotNodes.includes(node));
   const removedNodes = snapshotNodes.filter((node) => !currentNodes.includes(node));
   return {
-    title: snapshotWords.askRestore(lab, name),
+    title: snapshotWords.restoreQuestion(lab, name),
     lead: [
-      snapshotWords.lost(formatTimeWithDay(takenAt, now)),
-      ...(addedNodes.length > 0 ? [snapshotWords.added(addedNodes)] : []),
-      ...(removedNodes.length > 0 ? [snapshotWords.removed(removedNodes)] : []),
+      snapshotWords.changesLostSince(formatTimeWithDay(takenAt, now)),
+      ...(addedNodes.length > 0 ? [snapshotWords.nodesAddedSince(addedNodes)] : []),
+      ...(removedNodes.length > 0 ? [snapshotWords.nodesRemovedSince(removedNodes)] : []),
     ].join(' '),
     cancelTitle: words.common.cancel,
-    confirmTitle: snapshotWords.restoreGo(lab),
-    danger: true,
+    confirmTitle: snapshotWords.restoreButton(lab),
+    isDangerous: true,
   };
 }
 
@@ -40,13 +40,13 @@ export function buildRestoreSnapshotQuestion(
  */
 export function buildRemoveSnapshotQuestion({ lab, name, bytes }: Snapshot, labExists: boolean): ConfirmationQuestion {
   return {
-    title: snapshotWords.askRemove(name),
+    title: snapshotWords.removeQuestion(name),
     lead: [
-      (labExists ? snapshotWords.labUnchanged : snapshotWords.onlyCopy)(lab),
-      ...(bytes === null ? [] : [snapshotWords.uses(formatDiskSize(bytes))]),
+      (labExists ? snapshotWords.labUnchanged : snapshotWords.labDestroyed)(lab),
+      ...(bytes === null ? [] : [snapshotWords.diskUsage(formatDiskSize(bytes))]),
     ].join(' '),
     cancelTitle: words.common.cancel,
-    confirmTitle: snapshotWords.removeGo(name),
-    danger: true,
+    confirmTitle: snapshotWords.removeButton(name),
+    isDangerous: true,
   };
 }

@@ -16,7 +16,7 @@
   /** Cancels without confirmation, because only the unfinished snapshot is lost. */
   async function cancel(runId: string): Promise<void> {
     cancelledRunId = runId;
-    await shell.attempt(shell.client.call('run.cancel', { runId }));
+    await shell.awaitOrShowError(shell.client.call('run.cancel', { runId }));
   }
 </script>
 
@@ -28,7 +28,7 @@
   {#if run !== undefined}
     <div class="saving">
       <Mark kind="run" />
-      <span>{text.saving(run.snapshot ?? '')}</span>
+      <span>{text.inProgress(run.snapshot ?? '')}</span>
       <Button small busy={cancelledRunId === run.id} onclick={() => void cancel(run.id)}>{words.common.cancel}</Button>
     </div>
   {/if}

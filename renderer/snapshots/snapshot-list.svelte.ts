@@ -53,7 +53,7 @@ export class SnapshotList {
   }
 
   /** Creates the effect that keeps the list up to date. Call it during a component's initialisation. */
-  readonly follow = (): void => {
+  readonly reloadOnChanges = (): void => {
     // Join into strings, so that unchanged labs and runs do not rerun the effect.
     const labsKey = $derived(this.shell.stores.labs?.map(({ name }) => name).join(' '));
     const runsKey = $derived(this.shell.stores.runs?.map(({ id, state }) => `${id} ${state}`).join(' '));

@@ -32,7 +32,7 @@ export class SnapshotTasks {
       const showSteps = () => router.go({ page: 'run', runId: id });
       toasts.show({
         mark: 'ok',
-        title: snapshotWords.saved(lab, name),
+        title: snapshotWords.succeeded(lab, name),
         action: { title: words.run.steps, run: showSteps },
       });
     }
@@ -42,8 +42,8 @@ export class SnapshotTasks {
     const showLab = () => router.go({ page: 'lab', lab });
     toasts.show({
       mark: 'danger',
-      title: snapshotWords.notSaved(lab, name),
-      action: { title: snapshotWords.show, run: showLab },
+      title: snapshotWords.failed(lab, name),
+      action: { title: snapshotWords.showButton, run: showLab },
     });
   }
 
@@ -57,10 +57,12 @@ export class SnapshotTasks {
     const existingLab = stores.lab(lab);
     if (
       existingLab !== undefined &&
-      !(await questions.ask(buildRestoreSnapshotQuestion(snapshot, existingLab, Date.now())))
+      !(await questions.confirm(buildRestoreSnapshotQuestion(snapshot, existingLab, Date.now())))
     )
       return false;
-    const started = await this.shell.attempt(this.shell.callApproved('snapshot.restore', { lab, name }));
+    const started = await this.shell.awaitOrShowError(
+      this.shell.callWithRecipeApproval('snapshot.restore', { lab, name }),
+    );
     if (started === undefined) return false;
     this.shell.followRun(lab, started.runId, 'restore-snapshot');
     router.go({ page: 'lab', lab });
@@ -69,7 +71,7 @@ export class SnapshotTasks {
 
   /** Completes a restore that was cancelled or interrupted. */
   async finishRestore(lab: string): Promise<void> {
-    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', { lab }));
+    const started = await this.shell.awaitOrShowError(this.shell.callWithRecipeApproval('lab.finish', { lab }));
     if (started === undefined) return;
     this.shell.followRun(lab, started.runId, 'restore-snapshot');
     this.shell.router.go({ page: 'lab', lab });
@@ -79,8 +81,8 @@ export class SnapshotTasks {
   async remove(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
     const { client, questions, stores } = this.shell;
-    if (!(await questions.ask(buildRemoveSnapshotQuestion(snapshot, stores.lab(lab) !== undefined)))) return false;
+    if (!(await questions.confirm(buildRemoveSnapshotQuestion(snapshot, stores.lab(lab) !== undefined)))) return false;
     const removing = client.call('snapshot.remove', { lab, name }).then(() => true);
-    return (await this.shell.attempt(removing)) === true;
+    return (await this.shell.awaitOrShowError(removing)) === true;
   }
 }

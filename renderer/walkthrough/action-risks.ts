@@ -3,7 +3,7 @@ import type { PromotionBehaviour } from '../../shared/model/recipe.ts';
 import { listNodesBeyondCut } from '../../shared/verdict/beyond-cut.ts';
 import { forecastPromotion } from '../../shared/verdict/promotion-forecast.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
-import { isReturnAction } from '../../shared/verdict/second-primary.ts';
+import { bringsNodeBack } from '../../shared/verdict/second-primary.ts';
 import type { LabAction } from '../../shared/walkthrough/walkthrough.ts';
 import { resolveNode } from '../../shared/verdict/roles.ts';
 import { LabError } from '../../shared/errors.ts';
@@ -32,7 +32,7 @@ export function findComebackRemedy(
   action: LabAction,
   view: LabView | null,
 ): Extract<Remedy, { nodes: unknown }> | null {
-  if (action.verb !== 'node' || !isReturnAction(action.action)) return null;
+  if (action.verb !== 'node' || !bringsNodeBack(action.action)) return null;
   // An action without a node applies to all nodes.
   const nodes = action.node === null ? (view?.nodes.map(({ name }) => name) ?? []) : [action.node];
   return { do: action.action, nodes };
@@ -54,7 +54,7 @@ export function buildPromotionQuestion(
     node,
     promotes: promotionBehaviour,
     settings,
-    beyondPartition: listNodesBeyondCut(view, node),
+    nodesBeyondPartition: listNodesBeyondCut(view, node),
   });
   if (forecast === null) return null;
   const { lead: summary, splitBrainWarning, effects } = forecast;
@@ -65,6 +65,6 @@ export function buildPromotionQuestion(
     // `risk` marks the confirmation as dangerous. It offers no safer alternative.
     ...(splitBrainWarning === null
       ? { confirmTitle: actionTitle }
-      : { confirmTitle: words.ask.anyway(actionTitle), risk: { alternativeTitle: null } }),
+      : { confirmTitle: words.confirmations.proceedAnyway(actionTitle), risk: { alternativeTitle: null } }),
   };
 }

@@ -1,6 +1,6 @@
 import { assertNever } from '../../shared/errors.ts';
 import { formatDiskFaultTitle } from '../../shared/model/disk.ts';
-import { actionTitle as recipeActionTitle } from '../../shared/text/action-title.ts';
+import { formatActionTitleWithNode as recipeActionTitle } from '../../shared/text/action-title.ts';
 import { describeCaptureScope } from '../../shared/text/capture-text.ts';
 import { describePartitionRequest, formatNodeOrRole } from '../../shared/text/link-text.ts';
 import { nodeVerbs } from '../../shared/text/node-verbs.ts';
@@ -11,8 +11,8 @@ const actionWords = words.walkthrough.action;
 
 /** Looks up the display titles of a recipe's action and of a recipe. */
 export interface ActionTitleLookup {
-  action(id: string): string | undefined;
-  recipe(kind: string): string | undefined;
+  findActionTitle(id: string): string | undefined;
+  findRecipeTitle(kind: string): string | undefined;
 }
 
 /** Describes what a `quorate` command in a walkthrough does, e.g. `Kill node-1`. */
@@ -26,16 +26,16 @@ export function describeWalkthroughAction(action: LabAction, titles: ActionTitle
         action.node === null ? actionWords.allNodes : formatNodeOrRole(action.node),
       );
     case 'add-member':
-      return actionWords.add;
+      return actionWords.addMember;
     case 'remove-member':
-      return actionWords.remove(formatNodeOrRole(action.node), action.force);
+      return actionWords.removeMember(formatNodeOrRole(action.node), action.force);
     case 'replace-member':
-      return actionWords.replace(formatNodeOrRole(action.node), action.force);
+      return actionWords.replaceMember(formatNodeOrRole(action.node), action.force);
     case 'do': {
       const settings = Object.entries(action.settings).map(([key, value]) => `${key}=${value}`);
-      const title = titles.action(action.id) ?? action.id;
+      const title = titles.findActionTitle(action.id) ?? action.id;
       const target = action.node ? formatNodeOrRole(action.node) : action.node;
-      return actionWords.do(recipeActionTitle({ title }, target), settings);
+      return actionWords.recipeAction(recipeActionTitle({ title }, target), settings);
     }
     case 'capture':
       return actionWords.capture(describeCaptureScope(action.request));
@@ -51,7 +51,7 @@ export function describeWalkthroughAction(action: LabAction, titles: ActionTitle
       return actionWords.experiment(action.source);
     case 'deploy': {
       const { recipe, nodes: nodeCount } = action.needs;
-      return actionWords.deploy(titles.recipe(recipe) ?? recipe, nodeCount);
+      return actionWords.deploy(titles.findRecipeTitle(recipe) ?? recipe, nodeCount);
     }
     default:
       return assertNever(action);

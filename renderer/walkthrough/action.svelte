@@ -24,9 +24,9 @@
   const commandStatus = $derived(walkthrough.view?.commands[command.id]);
   const progress = $derived(commandStatus?.state ?? 'todo');
   const title = $derived(walkthrough.getActionTitle(action));
-  const runLabel = $derived(progress === 'failed' ? walkthroughWords.tryAgain : walkthroughWords.act);
+  const runLabel = $derived(progress === 'failed' ? walkthroughWords.tryAgain : walkthroughWords.runAction);
   const confirmationSuffix = $derived(walkthrough.needsConfirmation(action) ? '…' : '');
-  const buttonLabel = $derived(progress === 'done' ? walkthroughWords.ran : `${runLabel}${confirmationSuffix}`);
+  const buttonLabel = $derived(progress === 'done' ? walkthroughWords.alreadyRun : `${runLabel}${confirmationSuffix}`);
   const isExpectedToFail = $derived(command.fails);
 </script>
 
@@ -40,7 +40,7 @@
     <Button
       small
       busy={progress === 'running'}
-      disabled={walkthrough.isWorking || progress === 'done'}
+      disabled={walkthrough.isChangingLab || progress === 'done'}
       aria-label="{buttonLabel.replace('…', '')}: {title}"
       onclick={() => void walkthrough.run(command)}
     >

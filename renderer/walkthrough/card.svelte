@@ -3,7 +3,7 @@
    * How a walkthrough is presented. `featured`: as the main suggestion on Home. `next`: as a small box that suggests
    * what to do next. `row`: as an entry in a list.
    */
-  export type CardForm = 'featured' | 'next' | 'row';
+  export type WalkthroughCardVariant = 'featured' | 'next' | 'row';
 </script>
 
 <script lang="ts">
@@ -20,7 +20,7 @@
     walkthrough: WalkthroughCard;
     /** The walkthrough's position in the course, counted from 1. Omitted if it is not part of the course. */
     courseNumber?: number | undefined;
-    variant: CardForm;
+    variant: WalkthroughCardVariant;
     /** False while no engine is available, or a walkthrough is starting. */
     canStart: boolean;
     isStarting: boolean;
@@ -33,7 +33,7 @@
   const isTitleTruncated = $derived(variant === 'next');
   const doneStepCount = $derived(walkthrough.progress?.done ?? 0);
   const finished = $derived(isWalkthroughFinished(walkthrough));
-  const startLabel = $derived(finished ? text.again : text.start);
+  const startLabel = $derived(finished ? text.startAgain : text.start);
   const buttonLabel = $derived(isWalkthroughInProgress(walkthrough) ? text.resume : startLabel);
 </script>
 
@@ -49,7 +49,7 @@
     </b>
     <p class="sub" title={isRow ? undefined : walkthrough.summary}>{walkthrough.summary}</p>
     <p class="facts">
-      {text.minutes(walkthrough.minutes)} · {text.needs(walkthrough.needs.nodes, walkthrough.recipeTitle)}
+      {text.minutes(walkthrough.minutes)} · {text.requiredLab(walkthrough.needs.nodes, walkthrough.recipeTitle)}
       {#if finished}· {text.finished}{:else if doneStepCount > 0}· {text.progress(
           doneStepCount,
           walkthrough.steps.length,

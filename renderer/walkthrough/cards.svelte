@@ -2,13 +2,13 @@
   import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
-  import Card, { type CardForm } from './card.svelte';
+  import Card, { type WalkthroughCardVariant } from './card.svelte';
   import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
   /** A list of walkthrough cards on Home. It starts the one that the user chooses. */
   interface Props {
     cards: readonly WalkthroughCard[];
-    variant: CardForm;
+    variant: WalkthroughCardVariant;
     /** All walkthroughs in order, from which the shipped ones get their numbers. */
     course?: readonly WalkthroughCard[];
     /** Runs `work`, and shows any error under the given title. */

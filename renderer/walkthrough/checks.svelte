@@ -29,14 +29,14 @@
       {@const isBeingEvaluated = view?.state === 'unknown' && view.message === ''}
       <li data-state={view?.state ?? 'asking'}>
         {#if view === undefined || isBeingEvaluated}
-          <Mark kind="run" size={20} name={text.asking} />
+          <Mark kind="run" size={20} name={text.checking} />
         {:else}
-          <Mark kind={marks[view.state]} size={20} name={text.check[view.state]} />
+          <Mark kind={marks[view.state]} size={20} name={text.checkStates[view.state]} />
         {/if}
         <div class="grow">
           <p><Inline content={check.content} /></p>
           {#if view !== undefined && view.message !== ''}
-            <p class="seen">{view.state === 'unknown' ? `${text.unknown}: ` : ''}{view.message}</p>
+            <p class="seen">{view.state === 'unknown' ? `${text.couldNotCheck}: ` : ''}{view.message}</p>
           {/if}
         </div>
         {#if view?.state === 'done'}<time>{formatTimeOfDay(view.since)}</time>{/if}

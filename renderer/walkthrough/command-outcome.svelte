@@ -21,7 +21,7 @@
   const currentStepIndex = $derived(walkthrough.view?.at ?? 0);
   // `view.values` are the variables that this command takes from the output of earlier commands.
   const variables = $derived(
-    view.values.map(({ name, shown: value, step: producingStep }) => ({ name, value, producingStep })),
+    view.values.map(({ name, maskedValue: value, step: producingStep }) => ({ name, value, producingStep })),
   );
   const missingEarlierVariable = $derived(
     variables.find(({ value, producingStep }) => value === null && producingStep < currentStepIndex),
@@ -31,10 +31,12 @@
   const notes = $derived(
     [
       ...variables.map(({ name, value, producingStep }) => {
-        if (value !== null) return text.value(name, value);
-        return producingStep < currentStepIndex ? text.missingFrom(name, producingStep + 1) : text.missing(name);
+        if (value !== null) return text.variableValue(name, value);
+        return producingStep < currentStepIndex
+          ? text.variableFromEarlierStep(name, producingStep + 1)
+          : text.variableNotSetYet(name);
       }),
-      isExpectedToFail && !isFinished ? text.fails : '',
+      isExpectedToFail && !isFinished ? text.expectedToFail : '',
       view.note,
     ].filter((note) => note !== ''),
   );
@@ -49,14 +51,18 @@
         {#if missingEarlierVariable !== undefined}
           <Button
             small
-            disabled={walkthrough.isWorking}
+            disabled={walkthrough.isChangingLab}
             onclick={() => walkthrough.showStep(missingEarlierVariable.producingStep)}
           >
             {text.showStep(missingEarlierVariable.producingStep + 1)}
           </Button>
         {/if}
-        <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(currentStepIndex)}>
-          {text.restart}
+        <Button
+          small
+          disabled={walkthrough.isChangingLab}
+          onclick={() => void walkthrough.resetLabToStep(currentStepIndex)}
+        >
+          {text.restartStep}
         </Button>
       </div>
     {/if}

@@ -25,8 +25,8 @@
   const commandView = $derived(walkthrough.view?.commands[command.id]);
   const progress = $derived(commandView?.state ?? 'todo');
   /** Whether the command needs a value from an earlier command that has not provided it yet. */
-  const lacksEarlierOutput = $derived(commandView?.values.some(({ shown: value }) => value === null) === true);
-  const isBlocked = $derived(walkthrough.isWorking || lacksEarlierOutput);
+  const lacksEarlierOutput = $derived(commandView?.values.some(({ maskedValue: value }) => value === null) === true);
+  const isBlocked = $derived(walkthrough.isChangingLab || lacksEarlierOutput);
   const line = $derived(commandView?.line ?? command.text);
   const isExpectedToFail = $derived(command.fails);
   const displayedStatus = $derived(progress === 'done' && isExpectedToFail ? 'failedAsMeant' : progress);
@@ -35,7 +35,7 @@
   /** Runs the command, ignoring the second click of a double-click. */
   function runCommand({ detail: clickCount }: MouseEvent): void {
     const pressesEnter = true;
-    if (clickCount < 2) void walkthrough.type(command, pressesEnter);
+    if (clickCount < 2) void walkthrough.typeCommand(command, pressesEnter);
   }
 </script>
 
@@ -45,7 +45,7 @@
   <div class="command" data-state={progress}>
     <header>
       {#if displayedStatus !== 'todo'}<Mark kind={marks[displayedStatus]} />{/if}
-      <span class="grow" aria-live="polite">{text.on[displayedStatus]} <b>{command.node}</b></span>
+      <span class="grow" aria-live="polite">{text.nodePrefixByStatus[displayedStatus]} <b>{command.node}</b></span>
       <Button
         small
         icon={progress === 'done' ? RotateCw : Play}
@@ -61,9 +61,9 @@
     <button
       class="line"
       disabled={isBlocked}
-      title={text.type(command.node)}
-      aria-label="{text.type(command.node)}: {line}"
-      onclick={() => void walkthrough.type(command, /* pressesEnter */ false)}
+      title={text.typeIntoTerminal(command.node)}
+      aria-label="{text.typeIntoTerminal(command.node)}: {line}"
+      onclick={() => void walkthrough.typeCommand(command, /* pressesEnter */ false)}
     >
       <SquareTerminal size={14} aria-hidden="true" />
       <code><Unbroken text={line} /></code>

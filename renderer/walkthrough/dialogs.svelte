@@ -5,7 +5,7 @@
 
   // Mounts the walkthrough dialog that a page has requested: the review of a walkthrough file, or a recorded draft.
   const { walkthroughDialogs } = getShell();
-  const shown = $derived(walkthroughDialogs.shown);
+  const shown = $derived(walkthroughDialogs.current);
   const onClose = () => walkthroughDialogs.close();
 </script>
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/download';
   import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
-  import { saveText } from '../lib/save-text.ts';
+  import { saveAsDownload } from '../lib/save-as-file.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -21,14 +21,16 @@
   const text = words.walkthrough;
 </script>
 
-<Dialog open title={text.draft(lab)} lead={text.draftLead(draft.path)} width={760} {onClose}>
+<Dialog open title={text.draftTitle(lab)} lead={text.draftLead(draft.path)} width={760} {onClose}>
   <!-- A region that scrolls must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <pre tabindex="0" aria-label={text.draft(lab)}>{draft.text}</pre>
+  <pre tabindex="0" aria-label={text.draftTitle(lab)}>{draft.text}</pre>
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
     <Button onclick={() => walkthroughDialogs.open({ kind: 'file', name: draft.path })}>{text.tryDraft}</Button>
-    <Button icon={Download} onclick={() => saveText(`${lab}.md`, draft.text, 'text/markdown')}>{text.saveDraft}</Button>
+    <Button icon={Download} onclick={() => saveAsDownload(`${lab}.md`, draft.text, 'text/markdown')}>
+      {text.saveDraft}
+    </Button>
     <CopyButton text={draft.text} showsLabel small={false} />
   {/snippet}
 </Dialog>

@@ -21,7 +21,7 @@
   const unfinishedSteps = $derived(
     view.steps.flatMap((step, index) => (step.state === 'done' ? [] : [{ step, index }])),
   );
-  const nextWalkthrough = $derived(currentWalkthrough.findCard(end.next));
+  const nextWalkthrough = $derived(currentWalkthrough.findWalkthroughCard(end.next));
   let isStarting = $state(false);
 
   async function startNext(listing: WalkthroughCard): Promise<void> {
@@ -32,8 +32,8 @@
 </script>
 
 {#if end.learned.length > 0}
-  <section aria-label={text.learned}>
-    <h3>{text.learned}</h3>
+  <section aria-label={text.learnedTitle}>
+    <h3>{text.learnedTitle}</h3>
     <ul class="learned">
       {#each end.learned as sentence, index (index)}<li><RichText text={sentence} /></li>{/each}
     </ul>
@@ -42,11 +42,13 @@
 <section>
   <p>{text.stepsDone(view.steps.length - unfinishedSteps.length, view.steps.length)}</p>
   {#each unfinishedSteps as { step, index } (step.id)}
-    <button class="step" onclick={() => currentWalkthrough.showStep(index)}>{text.goTo(index + 1, step.title)}</button>
+    <button class="step" onclick={() => currentWalkthrough.showStep(index)}>
+      {text.stepMenuEntry(index + 1, step.title)}
+    </button>
   {/each}
 </section>
 {#if nextWalkthrough !== undefined}
-  <section class="next" aria-label={text.nextOne}>
+  <section class="next" aria-label={text.nextSectionLabel}>
     <header>
       <h3 class="grow">{text.nextTitle(nextWalkthrough.title)}</h3>
       <Button
@@ -60,12 +62,15 @@
     </header>
     <p>{nextWalkthrough.summary}</p>
     <p class="dim t12">
-      {text.minutes(nextWalkthrough.minutes)} · {text.needs(nextWalkthrough.needs.nodes, nextWalkthrough.recipeTitle)}
+      {text.minutes(nextWalkthrough.minutes)} · {text.requiredLab(
+        nextWalkthrough.needs.nodes,
+        nextWalkthrough.recipeTitle,
+      )}
     </p>
   </section>
 {/if}
-<section aria-label={text.thisLab}>
-  <h3>{text.thisLab}</h3>
+<section aria-label={text.labSectionTitle}>
+  <h3>{text.labSectionTitle}</h3>
   <p>{text.finishedNote(view.lab)}</p>
   <Button kind="danger" onclick={() => void currentWalkthrough.destroy()}>{text.destroy}</Button>
 </section>

@@ -38,7 +38,9 @@
   let existingRequest = $state.raw<LabRequest | null>(null);
   $effect(() => {
     if (lab !== undefined)
-      void shell.attempt(shell.client.call('lab.inspect', { lab }).then(({ request }) => (existingRequest = request)));
+      void shell.awaitOrShowError(
+        shell.client.call('lab.inspect', { lab }).then(({ request }) => (existingRequest = request)),
+      );
   });
   /**
    * The version of the file whose host privileges the user has confirmed. A change of the file needs a new
@@ -51,13 +53,15 @@
   const needsHostPrivileges = $derived(hostPrivileges.length > 0);
   const fileName = $derived(name.split(/[\\/]/).at(-1) ?? name);
   const walkthrough = $derived(file?.walkthrough ?? null);
-  const title = $derived(walkthrough === null ? fileName : walkthroughWords.confirm(walkthrough.title));
+  const title = $derived(walkthrough === null ? fileName : walkthroughWords.confirmTitle(walkthrough.title));
   const lacksHostConsent = $derived(needsHostPrivileges && confirmedFile !== file);
   const hasErrors = $derived((file?.problems.length ?? 0) > 0);
 
   async function start(): Promise<void> {
     isStarting = true;
-    const hasStarted = await shell.attempt(tasks.startConfirmed(name, lab, needsHostPrivileges).then(() => true));
+    const hasStarted = await shell.awaitOrShowError(
+      tasks.startConfirmed(name, lab, needsHostPrivileges).then(() => true),
+    );
     isStarting = false;
     if (hasStarted === true) onClose();
   }
@@ -72,14 +76,14 @@
   focus={() => cancelButton}
 >
   {#if hasErrors}
-    <Problems title={walkthroughWords.fileMistakes} problems={file?.problems ?? []} />
+    <Problems title={walkthroughWords.fileErrors} problems={file?.problems ?? []} />
   {:else if file !== null}
     {#if file.commands.length > 0}<p class="count">{walkthroughWords.commandCount(file.commands.length)}</p>{/if}
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <dl tabindex="0" aria-label={walkthroughWords.commands}>
-      {#each file.commands as { on: location, text: commandLine, byItself: isRunByCheck }, index (index)}
-        <dt>{isRunByCheck ? walkthroughWords.byItself(location) : location}</dt>
+      {#each file.commands as { on: location, text: commandLine, runsAutomatically: isRunByCheck }, index (index)}
+        <dt>{isRunByCheck ? walkthroughWords.runsAutomaticallyOn(location) : location}</dt>
         <dd><code><Unbroken text={commandLine} /></code></dd>
       {/each}
     </dl>
@@ -96,7 +100,7 @@
     {#if needsHostPrivileges}
       <Notice
         kind="danger"
-        title={walkthroughWords.hostRights}
+        title={walkthroughWords.hostPrivileges}
         text={hostPrivileges.map((hostPrivilege) => `${hostPrivilege}.`).join(' ')}
       >
         <label>
@@ -105,7 +109,7 @@
             checked={confirmedFile === file}
             onchange={(event) => (confirmedFile = event.currentTarget.checked ? file : null)}
           />
-          {walkthroughWords.allowHostRights}
+          {walkthroughWords.allowHostPrivileges}
         </label>
       </Notice>
     {/if}
@@ -119,7 +123,7 @@
       busy={isStarting}
       onclick={() => void start()}
     >
-      {walkthroughWords.confirmGo}
+      {walkthroughWords.confirmStartButton}
     </Button>
   {/snippet}
 </Dialog>

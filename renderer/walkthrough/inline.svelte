@@ -28,10 +28,10 @@
     </button>
   {:else if part.type === 'pointer'}<button
       class="words pointer"
-      onpointerenter={() => walkthrough.point(part.to)}
-      onpointerleave={() => walkthrough.point(null)}
-      onfocus={() => walkthrough.point(part.to)}
-      onblur={() => walkthrough.point(null)}
+      onpointerenter={() => walkthrough.highlightTarget(part.to)}
+      onpointerleave={() => walkthrough.highlightTarget(null)}
+      onfocus={() => walkthrough.highlightTarget(part.to)}
+      onblur={() => walkthrough.highlightTarget(null)}
       onclick={() => walkthrough.selectTarget(part.to)}
     >
       <Self content={part.content} />

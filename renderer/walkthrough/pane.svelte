@@ -33,9 +33,9 @@
   let body = $state<HTMLElement | null>(null);
   const stepIndex = $derived(view.at);
   const showsSummary = $derived(view.end !== null);
-  const hasSkippedSteps = $derived(view.missed.length > 0);
+  const hasSkippedSteps = $derived(view.missedStepIndices.length > 0);
   /** True while the step cannot be shown, because a node that it names by role is not known yet. */
-  const isResolvingNodes = $derived(view.waiting);
+  const isResolvingNodes = $derived(view.isResolvingNodes);
   const isLastStep = $derived(stepIndex === view.steps.length - 1);
   const isBusy = $derived(view.work !== null);
   /**
@@ -47,34 +47,43 @@
     const hasChecks = Object.keys(view.checks).length > 0;
     return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
   });
-  const skippedStepsText = $derived(text.missed(view.missed.map((index) => index + 1)));
+  const skippedStepsText = $derived(text.skippedSteps(view.missedStepIndices.map((index) => index + 1)));
   const pageKey = $derived(showsSummary ? '' : view.step.id);
-  const title = $derived(showsSummary ? text.end : view.step.title);
-  const positionText = $derived(showsSummary ? view.title : text.step(view.title, stepIndex + 1, view.steps.length));
+  const title = $derived(showsSummary ? text.summaryTitle : view.step.title);
+  const positionText = $derived(
+    showsSummary ? view.title : text.stepPosition(view.title, stepIndex + 1, view.steps.length),
+  );
   const nextButton = $derived.by(() => {
-    if (showsSummary) return { title: text.keepLab, run: () => void walkthrough.leave() };
+    if (showsSummary) return { title: text.closeSummary, run: () => void walkthrough.leave() };
     if (isLastStep) return { title: text.finish, run: () => walkthrough.finish() };
     return { title: view.complete ? text.next : text.skip, run: () => walkthrough.showStep(stepIndex + 1) };
   });
   const menuEntries = $derived.by((): readonly MenuEntry[] => [
     ...(showsSummary
       ? []
-      : [{ id: 'restart', title: text.restart, disabled: isBusy, run: () => void walkthrough.jump(stepIndex) }]),
+      : [
+          {
+            id: 'restart',
+            title: text.restartStep,
+            disabled: isBusy,
+            run: () => void walkthrough.resetLabToStep(stepIndex),
+          },
+        ]),
     {
       id: 'steps',
-      title: text.startFrom,
-      items: view.steps.map(({ id, title, saved: hasSnapshot }, index) => ({
+      title: text.goToStepMenu,
+      items: view.steps.map(({ id, title, hasSnapshot }, index) => ({
         id,
-        title: text.goTo(index + 1, title),
-        note: hasSnapshot ? text.fast : text.slow,
+        title: text.stepMenuEntry(index + 1, title),
+        note: hasSnapshot ? text.restoresSnapshot : text.runsEarlierSteps,
         disabled: isBusy,
-        run: () => void walkthrough.jump(index),
+        run: () => void walkthrough.resetLabToStep(index),
       })),
     },
     {
       id: 'leave',
-      title: text.leave,
-      separator: true,
+      title: text.endWalkthrough,
+      hasSeparatorAbove: true,
       disabled: view.work?.kind === 'jump',
       run: () => void walkthrough.leave(),
     },
@@ -85,12 +94,12 @@
     void pageKey;
     body?.scrollTo(0, 0);
   });
-  $effect(() => walkthrough.showTerminal());
+  $effect(() => walkthrough.showRelevantTerminal());
 </script>
 
 {#snippet failure()}
   {#if view.error !== null}
-    <Notice kind="danger" urgent title={text.failed}>
+    <Notice kind="danger" urgent title={text.failureTitle}>
       <p class="sub">
         <RichText text={view.error.message} />
         <RichText isAdvice text={view.error.fix ?? ''} />
@@ -100,7 +109,7 @@
         {#if isResolvingNodes}<Button small onclick={() => walkthrough.showStep(stepIndex)}>
             {text.tryAgain}
           </Button>{/if}
-        <Button small onclick={() => void walkthrough.jump(stepIndex)}>{text.restart}</Button>
+        <Button small onclick={() => void walkthrough.resetLabToStep(stepIndex)}>{text.restartStep}</Button>
       {/snippet}
       {#if view.error.detail}<Output text={view.error.detail} />{/if}
     </Notice>
@@ -108,7 +117,7 @@
 {/snippet}
 
 <PaneFrame
-  name={text.pane}
+  name={text.paneLabel}
   region="walkthrough"
   overline={positionText}
   {title}
@@ -117,33 +126,33 @@
   bind:body
 >
   {#snippet headerButtons()}
-    <Menu items={menuEntries} label={text.more}>
+    <Menu items={menuEntries} label={text.moreMenuLabel}>
       {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
     </Menu>
-    <Button kind="quiet" small icon={X} name={text.close} onclick={() => walkthrough.show(false)} />
+    <Button kind="quiet" small icon={X} name={text.hidePane} onclick={() => walkthrough.setOpen(false)} />
   {/snippet}
   {#snippet progress()}
     <ol class="steps">
       {#each view.steps as step, index (step.id)}
         <li class={step.state} class:now={index === stepIndex && !showsSummary} title={step.title}>
-          <span class="unseen">{step.title}: {text.state[step.state]}</span>
+          <span class="unseen">{step.title}: {text.stepStates[step.state]}</span>
         </li>
       {/each}
     </ol>
   {/snippet}
 
   {#if view.problems.length > 0}
-    <Problems title={text.mistakes} problems={view.problems} />
+    <Problems title={text.fileHasErrors} problems={view.problems} />
   {/if}
   {#if !showsSummary && hasSkippedSteps && !view.complete && !isBusy}
     <div class="missed" role="note">
       <p class="t12">{skippedStepsText}</p>
-      <Button small onclick={() => void walkthrough.jump(stepIndex)}>{text.catchUp}</Button>
+      <Button small onclick={() => void walkthrough.resetLabToStep(stepIndex)}>{text.prepareLab}</Button>
     </div>
   {/if}
   {#if view.end !== null}<End {view} end={view.end} />
   {:else if !isResolvingNodes}{#key pageKey}<Blocks blocks={view.step.blocks} />{/key}
-  {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
+  {:else if view.error === null}<p class="dim">{text.waitingForNodes}</p>{/if}
 
   {#snippet busyButtons()}
     {#if view.work?.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
@@ -156,7 +165,9 @@
         {text.back}
       </Button>
       {#if canSolve && !isResolvingNodes}
-        <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.solve()}>{text.solve}</Button>
+        <Button kind="quiet" disabled={isBusy} onclick={() => void walkthrough.runStepCommands()}>
+          {text.solveStep}
+        </Button>
       {/if}
     {/if}
     <span class="right">

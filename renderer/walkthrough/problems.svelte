@@ -16,7 +16,7 @@
 <Notice kind="warn" {title}>
   <ul>
     {#each problems as { line, message, fix }, index (index)}
-      <li><RichText text="{words.walkthrough.line(line, message)} {fix ?? ''}" /></li>
+      <li><RichText text="{words.walkthrough.errorAtLine(line, message)} {fix ?? ''}" /></li>
     {/each}
   </ul>
 </Notice>

@@ -21,9 +21,9 @@
   {#each question.choices as choice, index (index)}
     {@const isChosen = chosenIndices.includes(index)}
     {@const { right: isCorrect, why: explanation } = choice}
-    {@const feedback = isCorrect ? walkthroughWords.right : walkthroughWords.wrong}
+    {@const feedback = isCorrect ? walkthroughWords.correctAnswer : walkthroughWords.wrongAnswer}
     <li class:chosen={isChosen}>
-      <button aria-pressed={isChosen} onclick={() => walkthrough.answer(question.id, index)}>
+      <button aria-pressed={isChosen} onclick={() => walkthrough.answerQuestion(question.id, index)}>
         {#if isChosen}
           <Mark kind={isCorrect ? 'ok' : 'stopped'} name={feedback} />
         {:else}

@@ -22,13 +22,13 @@ export class RecordingState {
   }
 
   begin(): void {
-    void this.shell.attempt(this.shell.client.call('walkthrough.record', { lab: this.lab }));
+    void this.shell.awaitOrShowError(this.shell.client.call('walkthrough.record', { lab: this.lab }));
   }
 
   /** Ends the recording, and shows the draft. */
   async end(): Promise<void> {
     const { client, walkthroughDialogs } = this.shell;
-    const draft = await this.shell.attempt(client.call('walkthrough.endRecording', { lab: this.lab }));
+    const draft = await this.shell.awaitOrShowError(client.call('walkthrough.endRecording', { lab: this.lab }));
     if (draft !== undefined) walkthroughDialogs.open({ kind: 'draft', lab: this.lab, draft });
   }
 }

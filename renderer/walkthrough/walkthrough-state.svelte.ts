@@ -28,7 +28,7 @@ interface WalkthroughStateDependencies {
   /** Types into one of a node's terminals. */
   typeInto(node: string, command: string, busyTerminalKeys?: readonly string[]): void;
   /** Shows a terminal of a node. `key` selects one, if the node has several. */
-  showShell(node: string, key?: string | null): void;
+  showNodeTerminal(node: string, key?: string | null): void;
 }
 
 /**
@@ -91,7 +91,7 @@ export class WalkthroughState {
   }
 
   /** Whether the walkthrough is changing the lab at this moment. */
-  get isWorking(): boolean {
+  get isChangingLab(): boolean {
     return this.#view !== null && this.#view.work !== null;
   }
 
@@ -104,7 +104,7 @@ export class WalkthroughState {
     return this.#ownRunIds.has(runId);
   }
 
-  show(isOpen: boolean): void {
+  setOpen(isOpen: boolean): void {
     this.#isOpen = isOpen;
     writeStored(this.storage, this.lab.name, 'walkthrough', isOpen);
   }
@@ -117,7 +117,7 @@ export class WalkthroughState {
     return this.#pointerTarget;
   }
 
-  point(target: PointerTarget | null): void {
+  highlightTarget(target: PointerTarget | null): void {
     this.#pointerTarget = target;
   }
 
@@ -143,25 +143,25 @@ export class WalkthroughState {
    * Shows the terminal that the learner should watch, without focusing it: the one in which "Do it for me" types, or
    * that of a step's first command when the step begins. Call it in an `$effect`.
    */
-  showTerminal(): void {
+  showRelevantTerminal(): void {
     const view = this.#view;
-    if (view === null || view.waiting || view.end !== null) return;
-    const { work, step, firstNode } = view;
+    if (view === null || view.isResolvingNodes || view.end !== null) return;
+    const { work, step, nextCommandNode } = view;
     const typingTerminal = work?.terminal;
     const typingTerminalId = typingTerminal === undefined ? '' : `${typingTerminal.node} ${typingTerminal.key ?? ''}`;
     if (typingTerminal !== undefined && typingTerminalId !== this.#lastShown.typingTerminalId)
-      untrack(() => this.dependencies.showShell(typingTerminal.node, typingTerminal.key));
+      untrack(() => this.dependencies.showNodeTerminal(typingTerminal.node, typingTerminal.key));
     this.#lastShown.typingTerminalId = typingTerminalId;
     // A jump restarts its step, so that step's terminal must be shown again.
     if (work?.kind === 'jump') this.#lastShown.stepId = '';
     if (work !== null || this.#lastShown.stepId === step.id) return;
     this.#lastShown.stepId = step.id;
-    if (firstNode !== null) untrack(() => this.dependencies.showShell(firstNode));
+    if (nextCommandNode !== null) untrack(() => this.dependencies.showNodeTerminal(nextCommandNode));
   }
 
   /** Types a command into the terminal of its node. */
-  async type({ id }: CommandBlock, pressesEnter: boolean): Promise<void> {
-    const filledCommand = await this.shell.attempt(
+  async typeCommand({ id }: CommandBlock, pressesEnter: boolean): Promise<void> {
+    const filledCommand = await this.shell.awaitOrShowError(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
     );
     if (filledCommand !== undefined)
@@ -175,8 +175,8 @@ export class WalkthroughState {
   /** Returns the title of an action, e.g. `Kill node-1`. */
   getActionTitle(action: LabAction): string {
     return describeWalkthroughAction(action, {
-      action: (id) => this.lab.recipe?.actions.find((action) => action.id === id)?.title,
-      recipe: (kind) => this.shell.stores.recipe(kind)?.title,
+      findActionTitle: (id) => this.lab.recipe?.actions.find((action) => action.id === id)?.title,
+      findRecipeTitle: (kind) => this.shell.stores.recipe(kind)?.title,
     });
   }
 
@@ -206,18 +206,22 @@ export class WalkthroughState {
     const riskDecision =
       comebackRemedy === null
         ? null
-        : await new RemedyRunner(this.shell).check(this.lab.name, comebackRemedy, this.getActionTitle(action));
+        : await new RemedyRunner(this.shell).confirmSecondPrimaryRisk(
+            this.lab.name,
+            comebackRemedy,
+            this.getActionTitle(action),
+          );
     if (riskDecision === 'no') return;
     const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolvedAction ?? action);
     if (mustConfirm) {
       // If the action's node could not be resolved, nothing can be forecast.
       const viewForForecast = resolvedAction === null ? null : this.lab.liveView;
       const question = this.#buildQuestion(resolvedAction ?? action, id, viewForForecast);
-      if (!(await this.shell.questions.ask(question))) return;
+      if (!(await this.shell.questions.confirm(question))) return;
     }
     // Leave the flight recorder's past, so that the user sees the effect.
-    this.lab.past.returnToLive();
-    await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
+    this.lab.pastViews.returnToLive();
+    await this.shell.awaitOrShowError(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
   /**
@@ -227,48 +231,60 @@ export class WalkthroughState {
    */
   #buildQuestion(action: LabAction, commandId: string, view: LabView | null): ConfirmationQuestion {
     if (action.verb === 'node' && isDisruptiveAction(action.action) && action.node !== null && view !== null)
-      return buildFaultConfirmation(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
+      return buildFaultConfirmation(view, action.node, action.action, {
+        commandTemplates: this.lab.commandTemplates,
+        isDrill: false,
+      });
     const recipeAction =
       action.verb === 'do' ? this.lab.recipe?.actions.find((offered) => offered.id === action.id) : undefined;
     // A row of the dialog, with a label and a text.
-    const commandRow = [walkthroughWords.ownCommand, `\`${this.#view?.commands[commandId]?.line ?? ''}\``] as const;
+    const commandRow = [
+      walkthroughWords.equivalentCommandLabel,
+      `\`${this.#view?.commands[commandId]?.line ?? ''}\``,
+    ] as const;
     const promotionQuestion =
       view === null ? null : buildPromotionQuestion(view, action, recipeAction?.promotes, this.getActionTitle(action));
-    if (promotionQuestion !== null) return { ...promotionQuestion, facts: [commandRow] };
+    if (promotionQuestion !== null) return { ...promotionQuestion, affectedObjects: [commandRow] };
     return {
       title: `${this.getActionTitle(action)}?`,
       lead: recipeAction?.help ?? walkthroughWords.actionLead[action.verb],
-      facts: [
-        ...(recipeAction?.loses === undefined ? [] : [[walkthroughWords.loses, recipeAction.loses] as const]),
+      affectedObjects: [
+        ...(recipeAction?.loses === undefined ? [] : [[walkthroughWords.lossLabel, recipeAction.loses] as const]),
         commandRow,
       ],
       cancelTitle: words.common.cancel,
-      confirmTitle: walkthroughWords.act,
-      danger: true,
+      confirmTitle: walkthroughWords.runAction,
+      isDangerous: true,
     };
   }
 
-  answer(question: string, choice: number): void {
-    void this.shell.attempt(this.shell.client.call('walkthrough.answer', { lab: this.lab.name, question, choice }));
+  answerQuestion(question: string, choice: number): void {
+    void this.shell.awaitOrShowError(
+      this.shell.client.call('walkthrough.answer', { lab: this.lab.name, question, choice }),
+    );
   }
 
   /** Shows another step. Changes nothing in the lab. */
   showStep(stepIndex: number): void {
-    void this.shell.attempt(this.shell.client.call('walkthrough.show', { lab: this.lab.name, step: stepIndex }));
+    void this.shell.awaitOrShowError(
+      this.shell.client.call('walkthrough.show', { lab: this.lab.name, step: stepIndex }),
+    );
   }
 
   /** After confirmation, restores the lab to its state at the start of a step. */
-  async jump(stepIndex: number): Promise<void> {
+  async resetLabToStep(stepIndex: number): Promise<void> {
     const view = this.#view;
     const targetStep = view?.steps[stepIndex];
     if (view === null || targetStep === undefined) return;
     const isCurrentStep = stepIndex === view.at;
-    const agreed = await this.shell.questions.ask({
+    const agreed = await this.shell.questions.confirm({
       title: isCurrentStep ? walkthroughWords.restartTitle : walkthroughWords.jumpTitle(stepIndex + 1),
-      lead: (targetStep.saved ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadSlow)(targetStep.title),
+      lead: (targetStep.hasSnapshot ? walkthroughWords.jumpLead : walkthroughWords.jumpLeadWithReplay)(
+        targetStep.title,
+      ),
       cancelTitle: words.common.cancel,
-      confirmTitle: walkthroughWords.jumpGo,
-      danger: true,
+      confirmTitle: walkthroughWords.jumpConfirmButton,
+      isDangerous: true,
     });
     // Ignore a failure here, because the pane shows the error.
     if (agreed)
@@ -276,30 +292,30 @@ export class WalkthroughState {
   }
 
   /** Has Quorate perform the current step ("Do it for me"). */
-  async solve(): Promise<void> {
-    this.lab.past.returnToLive();
+  async runStepCommands(): Promise<void> {
+    this.lab.pastViews.returnToLive();
     // Ignore a failure here, because the pane shows the error.
     await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
   }
 
   stop(): void {
-    void this.shell.attempt(this.shell.client.call('walkthrough.stop', { lab: this.lab.name }));
+    void this.shell.awaitOrShowError(this.shell.client.call('walkthrough.stop', { lab: this.lab.name }));
   }
 
   finish(): void {
-    void this.shell.attempt(this.shell.client.call('walkthrough.finish', { lab: this.lab.name }));
+    void this.shell.awaitOrShowError(this.shell.client.call('walkthrough.finish', { lab: this.lab.name }));
   }
 
   async leave(): Promise<void> {
-    await this.shell.attempt(this.shell.client.call('walkthrough.leave', { lab: this.lab.name }));
+    await this.shell.awaitOrShowError(this.shell.client.call('walkthrough.leave', { lab: this.lab.name }));
   }
 
-  findCard(name: string | null): WalkthroughCard | undefined {
+  findWalkthroughCard(name: string | null): WalkthroughCard | undefined {
     return this.shell.stores.walkthroughs.find((card) => card.name === name);
   }
 
   async startNext(card: WalkthroughCard): Promise<void> {
-    await this.shell.attempt(new WalkthroughTasks(this.shell).start(card));
+    await this.shell.awaitOrShowError(new WalkthroughTasks(this.shell).start(card));
   }
 
   /** Destroys the lab after confirmation. */

@@ -33,51 +33,51 @@ export class WalkthroughTasks {
       ...(allowsHostPrivileges ? { hostRights: allowsHostPrivileges } : {}),
       ...(lab === undefined ? {} : { lab }),
     };
-    const started = await this.shell.callApproved('walkthrough.start', input);
+    const started = await this.shell.callWithRecipeApproval('walkthrough.start', input);
     if (started.runId !== null) this.shell.followRun(started.lab, started.runId, 'deploy');
     this.shell.router.go({ page: 'lab', lab: started.lab });
   }
 
   /** Returns the command palette's entries that start a walkthrough or open a walkthrough file. */
-  actions(walkthroughs: readonly WalkthroughCard[]): readonly PaletteAction[] {
+  listPaletteActions(walkthroughs: readonly WalkthroughCard[]): readonly PaletteAction[] {
     return [
       ...walkthroughs.map((walkthrough) => ({
         id: `walkthrough:${walkthrough.name}`,
-        group: text.group,
+        group: text.paletteGroup,
         title: isWalkthroughInProgress(walkthrough)
           ? text.resumeName(walkthrough.title)
           : text.startName(walkthrough.title),
-        ...(this.shell.canDeploy ? {} : { unavailableReason: words.engine.none }),
-        run: () => void this.shell.attempt(this.start(walkthrough)),
+        ...(this.shell.canDeploy ? {} : { unavailableReason: words.engine.notFound }),
+        run: () => void this.shell.awaitOrShowError(this.start(walkthrough)),
       })),
       {
         id: 'walkthrough-file',
-        group: text.group,
+        group: text.paletteGroup,
         title: text.openFileName,
-        run: () => void this.shell.attempt(chooseWalkthrough(this.shell)),
+        run: () => void this.shell.awaitOrShowError(chooseWalkthrough(this.shell)),
       },
     ];
   }
 
   /** Returns the command palette's entries for the walkthroughs that can be done in an open lab. */
-  labActions(lab: LabView): readonly PaletteAction[] {
+  listLabPaletteActions(lab: LabView): readonly PaletteAction[] {
     return this.#listSuitableWalkthroughs(lab).map((walkthrough) => ({
       id: `walkthrough-in-lab:${walkthrough.name}`,
-      group: text.group,
+      group: text.paletteGroup,
       title: text.startIn(lab.name, walkthrough.title),
-      run: () => void this.shell.attempt(this.start(walkthrough, lab.name)),
+      run: () => void this.shell.awaitOrShowError(this.start(walkthrough, lab.name)),
     }));
   }
 
   /** Returns the submenu of the walkthroughs that can be done in a lab, or nothing if there are none. */
-  menu(lab: LabView): readonly SubMenu[] {
+  listLabSubmenus(lab: LabView): readonly SubMenu[] {
     const walkthroughs = this.#listSuitableWalkthroughs(lab);
     const items = walkthroughs.map((walkthrough) => ({
       id: walkthrough.name,
       title: walkthrough.title,
-      run: () => void this.shell.attempt(this.start(walkthrough, lab.name)),
+      run: () => void this.shell.awaitOrShowError(this.start(walkthrough, lab.name)),
     }));
-    return walkthroughs.length === 0 ? [] : [{ id: 'walkthroughs', title: text.forLab, items }];
+    return walkthroughs.length === 0 ? [] : [{ id: 'walkthroughs', title: text.labMenuTitle, items }];
   }
 
   #listSuitableWalkthroughs({ request }: LabView): readonly WalkthroughCard[] {

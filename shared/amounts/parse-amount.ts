@@ -137,7 +137,7 @@ function parseWithUnits(text: string, unit: string): number {
     return measure.getFactor(partUnit, unit) ?? NaN;
   };
   const coversWholeText = parts.length > 0 && parts.map(([partText]) => partText).join('') === unsigned;
-  if (!coversWholeText || (parts.length > 1 && measure?.hasSums !== true)) return NaN;
+  if (!coversWholeText || (parts.length > 1 && measure?.allowsCompoundValues !== true)) return NaN;
   let [sum, previousFactor] = [0, Infinity];
   for (const [, number, partUnit = ''] of parts) {
     const factor = factorOf(partUnit);

@@ -7,7 +7,7 @@ export interface Measure {
   /** All spellings of a unit, as the source of a regular expression. */
   readonly pattern: string;
   /** Whether several parts add up, as in `1m30s`. */
-  readonly hasSums: boolean;
+  readonly allowsCompoundValues: boolean;
   /**
    * Returns a unit's size as a multiple of the smallest unit, or undefined if the unit does not belong to this measure.
    * @param resultUnit the unit that the amount is converted to
@@ -33,7 +33,7 @@ const duration: Measure = {
   description: 'a duration',
   units: ['us', 'ms', 's', 'min', 'h', 'd'],
   pattern: durationSpellings.map(([spellings]) => spellings).join('|'),
-  hasSums: true,
+  allowsCompoundValues: true,
   getFactor: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
 
@@ -44,7 +44,7 @@ const size: Measure = {
   description: 'a size',
   units: ['B', 'kB', 'MB', 'GB', 'TB', 'KiB', 'MiB', 'GiB', 'TiB'],
   pattern: '[kKmMgGtT]i?[bB]?|[bB]|bytes?',
-  hasSums: false,
+  allowsCompoundValues: false,
   getFactor(unit, resultUnit) {
     // Matches e.g. `G`, `GB`, `GiB`, `b` and `bytes`, and captures the prefix and the `i` of a binary unit.
     const parts = /^(?:([kmgt])(i?)b?|b|bytes?)$/i.exec(unit);
@@ -61,7 +61,7 @@ const rate: Measure = {
   description: 'a rate',
   units: ['kbit', 'mbit', 'gbit'],
   pattern: '[kKmMgG]|[kKmMgG]?(?:bits?(?:/s)?|[bB](?:ps|/s))',
-  hasSums: false,
+  allowsCompoundValues: false,
   getFactor(unit) {
     const [, prefix = '', baseUnit = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
     // `k`, `kbit` and `kbps` count bits. With a capital B, as in `kB/s`, a unit counts bytes.
@@ -76,7 +76,7 @@ const percentage: Measure = {
   description: 'a percentage',
   units: ['%'],
   pattern: '%|percent',
-  hasSums: false,
+  allowsCompoundValues: false,
   getFactor: (unit) => (/^(?:%|percent)$/i.test(unit) ? 1 : undefined),
 };
 

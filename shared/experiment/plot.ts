@@ -7,18 +7,18 @@ const sizesPx = {
   right: 12,
   /** The row with a lane's name. */
   head: 20,
-  lane: 76,
+  dotArea: 76,
   /** The row with a lane's stale reads. */
   stale: 10,
   /** The space between lanes. */
   gap: 10,
   /** The row with a fault's title. */
   fault: 18,
-  foot: 22,
+  timeAxis: 22,
 } as const;
 
 /** The latencies at the bottom and at the top of a lane. The scale is logarithmic. */
-const latencyRangeMs = { least: 1, most: 10_000 } as const;
+const latencyRangeMs = { min: 1, max: 10_000 } as const;
 
 /** The width of a character of a fault's title at 11 px, rounded up. */
 const characterWidthPx = 6.4;
@@ -68,7 +68,7 @@ export interface ExperimentPlot {
        * The part during which the fault was certainly in effect, which is shaded darker. Before that, the commands that
        * inject it were still running.
        */
-      readonly certain: HorizontalSpan;
+      readonly certainSpan: HorizontalSpan;
     })[];
   /** The periods without writes, to be drawn along `bottom`. */
   readonly gaps: readonly HorizontalSpan[];
@@ -106,7 +106,7 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     const certain = toSpan(certainFrom, faultEnd);
     return {
       ...toSpan(from, faultEnd),
-      certain,
+      certainSpan: certain,
       kind,
       title,
       y,
@@ -114,7 +114,7 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     };
   });
   const top = titleRowEndXs.length * sizesPx.fault;
-  const laneHeight = sizesPx.head + sizesPx.lane + sizesPx.stale + sizesPx.gap;
+  const laneHeight = sizesPx.head + sizesPx.dotArea + sizesPx.stale + sizesPx.gap;
   const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * laneHeight, toX));
   const bottom = top + lanes.length * laneHeight;
   const minTickSpacingPx = 64;
@@ -125,18 +125,18 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     label: `${(index * tickIntervalMs) / 1000} s`,
   }));
   const gaps = view.gaps.map(({ from, to }) => toSpan(from, to));
-  return { width, height: bottom + sizesPx.foot, left, right, top, bottom, lanes, faults, gaps, ticks };
+  return { width, height: bottom + sizesPx.timeAxis, left, right, top, bottom, lanes, faults, gaps, ticks };
 }
 
 /** Lays out the lane of the client on `node`. */
 function layOutLane(view: PlottedExperiment, node: string, laneTopY: number, toX: (ms: number) => number): PlotLane {
   const top = laneTopY + sizesPx.head;
-  const bottom = top + sizesPx.lane;
-  const { least, most } = latencyRangeMs;
+  const bottom = top + sizesPx.dotArea;
+  const { min, max } = latencyRangeMs;
   const toY = (latencyMs: number) => {
-    const clampedMs = Math.min(Math.max(latencyMs, least), most);
-    const heightFraction = Math.log(clampedMs / least) / Math.log(most / least);
-    return roundPixels(bottom - heightFraction * sizesPx.lane);
+    const clampedMs = Math.min(Math.max(latencyMs, min), max);
+    const heightFraction = Math.log(clampedMs / min) / Math.log(max / min);
+    return roundPixels(bottom - heightFraction * sizesPx.dotArea);
   };
   const nodePoints = view.points.filter((point) => point.node === node);
   return {

@@ -20,7 +20,7 @@ test('shades a fault fully only from when it was in place', () => {
     sampleExperimentReport({ faults: [{ ...fault, inPlace: 5000, to: 8000 }] }),
     1064,
   );
-  expect(faults[0]?.certain).toEqual({ x: left + 500, width: 300 });
+  expect(faults[0]?.certainSpan).toEqual({ x: left + 500, width: 300 });
 });
 
 test('gives titles of faults that would overlap rows of their own', () => {

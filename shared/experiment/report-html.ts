@@ -1,8 +1,8 @@
 import type { ExperimentView } from '../model/experiment.ts';
 import { layOutPlot, type ExperimentPlot, type PlotLane } from './plot.ts';
 import {
-  clientTable,
-  faultTable,
+  buildClientTable,
+  buildFaultTable,
   listExperimentFindings,
   formatExperimentDuration,
   describeExperimentVerdict,
@@ -80,9 +80,9 @@ export function renderExperimentReport(view: ExperimentView): string {
 ${renderPlot(layOutPlot(view, plotWidthPx))}
 ${renderLegend()}
 <h2>Clients</h2>
-${renderTable(clientTable(view))}
+${renderTable(buildClientTable(view))}
 <h2>Faults</h2>
-${renderTable(faultTable(view))}
+${renderTable(buildFaultTable(view))}
 </body>
 </html>
 `;
@@ -103,8 +103,8 @@ function renderTable([headings = [], ...rows]: readonly (readonly string[])[]): 
 function renderPlot(plot: ExperimentPlot): string {
   const { width, height, bottom, faults } = plot;
   const elements = [
-    ...faults.flatMap(({ kind, y, certain, ...fullSpan }) =>
-      [fullSpan, certain].map(({ x, width }) =>
+    ...faults.flatMap(({ kind, y, certainSpan, ...fullSpan }) =>
+      [fullSpan, certainSpan].map(({ x, width }) =>
         renderBox(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y),
       ),
     ),

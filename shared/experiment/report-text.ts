@@ -60,7 +60,7 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
 }
 
 /** Builds the table of the clients. Its first row has the headings. */
-export function clientTable({ clients }: ExperimentView): readonly (readonly string[])[] {
+export function buildClientTable({ clients }: ExperimentView): readonly (readonly string[])[] {
   const formatDurationCell = (ms: number | null | undefined) =>
     typeof ms === 'number' ? formatExperimentDuration(ms) : '-';
   return [
@@ -77,7 +77,7 @@ export function clientTable({ clients }: ExperimentView): readonly (readonly str
 }
 
 /** Builds the table of the faults. Its first row has the headings. */
-export function faultTable({ faults }: ExperimentView): readonly (readonly string[])[] {
+export function buildFaultTable({ faults }: ExperimentView): readonly (readonly string[])[] {
   const formatTimeCell = (ms: number | null) => (ms === null ? '-' : formatExperimentTime(ms));
   return [
     ['Fault or action', 'Begun', 'In place', 'Ended'],

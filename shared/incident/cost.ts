@@ -1,4 +1,4 @@
-import { hasVotes, isCutFrom, type DatabaseView } from '../model/database.ts';
+import { hasElections, isCutFrom, type DatabaseView } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { formatList } from '../text/sentences.ts';
 import { getRolePhrases, formatLogSize } from '../verdict/role-phrases.ts';
@@ -28,12 +28,12 @@ export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: r
       node,
       promotes,
       settings,
-      beyondPartition: nodesBeyondPartition,
+      nodesBeyondPartition,
     });
     if (forecast?.splitBrainWarning != null) return forecast.splitBrainWarning;
-    if (forecast !== null && forecast.leftBehind.length > 0) {
+    if (forecast !== null && forecast.leftBehindSentences.length > 0) {
       const lagSentences = new Set(lab.databases.flatMap((database) => describeLag(database, node)));
-      return [...forecast.leftBehind, ...lagSentences].join(' ');
+      return [...forecast.leftBehindSentences, ...lagSentences].join(' ');
     }
   }
   const lossSentence = declaredLoss === undefined ? null : `What is lost: ${declaredLoss}`;
@@ -64,7 +64,7 @@ function describeLag(database: DatabaseView, node: string): readonly string[] {
   if (lagBytes === undefined || upToDateNodes.length === 0) return [];
   if (lagBytes > 0) return [`${node} is ${formatLogSize(lagBytes)} behind ${formatList(upToDateNodes)}.`];
   if (upToDateNodes.length > 1) return [`${formatList(upToDateNodes)} are equally up to date.`];
-  return [`${node} is the most up-to-date ${getRolePhrases(database).backup}.`];
+  return [`${node} is the most up-to-date ${getRolePhrases(database).backupNoun}.`];
 }
 
 /**
@@ -92,4 +92,4 @@ export function listPromotionsBeyondCut(
 }
 
 /** Whether the database has neither elections nor a failover manager. */
-const hasManualPromotion = (database: DatabaseView) => !hasVotes(database) && database.promotedBy === undefined;
+const hasManualPromotion = (database: DatabaseView) => !hasElections(database) && database.promotedBy === undefined;

@@ -12,7 +12,7 @@ const unheard = (node: string): Warning => {
 it('a cut has the line of a server that it explains, and of no other', () => {
   const quoteOf = (...warnings: Warning[]) =>
     analyseFaults(buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], linkFaultBetween(1, 3), { warnings }), [])
-      .faults[0]?.causes[0]?.quote;
+      .faults[0]?.warnings[0]?.quote;
   expect(quoteOf(unheard('node-2'), unheard('node-3'))?.text).toBe('node-3: no response to inactivity probe');
   expect(quoteOf(unheard('node-2'))).toBeUndefined();
 });

@@ -25,23 +25,23 @@ export interface IncidentFault {
   /** The affected nodes. Empty for links, and for a whole database. */
   readonly nodes: readonly string[];
   /** What is wrong now, e.g. `node-1 is down`. */
-  readonly state: string;
+  readonly stateText: string;
   /**
    * What happened, e.g. `node-1 was killed`. For a fault that only a warning shows, this is usually the same as
    * `stateText`.
    */
-  readonly happened: string;
+  readonly eventText: string;
   /** Null if its beginning was not observed. */
   readonly at: Millis | null;
   /** The warnings that report the fault itself. */
-  readonly causes: readonly Warning[];
+  readonly warnings: readonly Warning[];
 }
 
 /** The faults of a lab, and the warnings that follow from them. */
 export interface FaultAnalysis {
   /** Oldest first. A fault's number is its position, counted from 1. */
   readonly faults: readonly IncidentFault[];
-  readonly effects: readonly Warning[];
+  readonly explainedWarnings: readonly Warning[];
 }
 
 type FaultInput = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
@@ -90,7 +90,7 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
   // `node/away` only repeats that a node is down.
   const unassignedWarnings = lab.warnings.filter(
-    (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ causes }) => causes.includes(warning)),
+    (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ warnings }) => warnings.includes(warning)),
   );
   const isAboutDownNode = ({ node, peers = [] }: Warning) =>
     [node ?? '', ...peers].some((one) => downNodes.includes(one));
@@ -107,7 +107,7 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
       // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
-    effects: unassignedWarnings.filter((warning) => !rootWarnings.includes(warning)),
+    explainedWarnings: unassignedWarnings.filter((warning) => !rootWarnings.includes(warning)),
   };
 }
 
@@ -146,8 +146,8 @@ function findRootWarnings(warnings: readonly Warning[], hasKnownFault: boolean):
 }
 
 /** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
-export const isAftermath = ({ kind, causes }: IncidentFault): boolean =>
-  kind === 'warning' && causes.every((warning) => isLinkSymptom(warning) || effectCodes.includes(warning.code));
+export const isAftermath = ({ kind, warnings }: IncidentFault): boolean =>
+  kind === 'warning' && warnings.every((warning) => isLinkSymptom(warning) || effectCodes.includes(warning.code));
 
 /**
  * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`). Returns null if
@@ -157,16 +157,16 @@ export const isAftermath = ({ kind, causes }: IncidentFault): boolean =>
 function describeNodeFault(
   { state, cut, outside: isNonMember, ended }: NodeView,
   nodeCount = 1,
-): Pick<IncidentFault, 'state' | 'happened'> | null {
+): Pick<IncidentFault, 'stateText' | 'eventText'> | null {
   const [is, was] = [plural(nodeCount, 'is', 'are'), plural(nodeCount, 'was', 'were')];
   if (isNonMember === true) return null;
-  if (state === 'paused') return { state: `${is} paused`, happened: `${was} paused` };
-  if (state === 'running' && cut) return { state: `${is} disconnected`, happened: `${was} disconnected` };
+  if (state === 'paused') return { stateText: `${is} paused`, eventText: `${was} paused` };
+  if (state === 'running' && cut) return { stateText: `${is} disconnected`, eventText: `${was} disconnected` };
   if (state !== 'stopped') return null;
   let happened = 'ended';
   if (ended === 'killed' || ended === 'stopped') happened = `${was} ${ended}`;
   else if (ended === 'out of memory') happened = 'ran out of memory';
-  return { state: `${is} down`, happened };
+  return { stateText: `${is} down`, eventText: happened };
 }
 
 /**
@@ -180,7 +180,7 @@ function buildNodeFaults(
 ): readonly IncidentFault[] {
   const downNodes = nodes.filter((node) => describeNodeFault(node) !== null);
   const groups = groupBy(downNodes, (node) =>
-    downNodes.length > maxUngroupedNodes ? (describeNodeFault(node)?.happened ?? '') : node.name,
+    downNodes.length > maxUngroupedNodes ? (describeNodeFault(node)?.eventText ?? '') : node.name,
   );
   return groups.flatMap(([first, ...others]): readonly IncidentFault[] => {
     const names = [first, ...others].map(({ name }) => name);
@@ -191,10 +191,10 @@ function buildNodeFaults(
         key: `node ${first.name}`,
         kind: 'node',
         nodes: names,
-        state: `${formatNodeList(names)} ${description.state}`,
-        happened: `${formatNodeList(names)} ${description.happened}`,
+        stateText: `${formatNodeList(names)} ${description.stateText}`,
+        eventText: `${formatNodeList(names)} ${description.eventText}`,
         at: first.state === 'running' ? findCutTime(first.name) : first.since,
-        causes: warnings.filter(({ code, node }) => code === 'node/out-of-memory' && names.includes(node ?? '')),
+        warnings: warnings.filter(({ code, node }) => code === 'node/out-of-memory' && names.includes(node ?? '')),
       },
     ];
   });
@@ -215,10 +215,10 @@ function buildLinkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly
       key: `links ${index}`,
       kind: 'links',
       nodes: [],
-      state: message.length < maxStateLength ? message : shortState,
-      happened: (isCut ? cutTopology : null) ?? message,
+      stateText: message.length < maxStateLength ? message : shortState,
+      eventText: (isCut ? cutTopology : null) ?? message,
       at: findOnsetTime(change, events),
-      causes: [warning],
+      warnings: [warning],
     };
   });
 }
@@ -255,25 +255,29 @@ function buildWarningFaults(
       key: getKey(first),
       kind: 'warning',
       nodes: node === undefined ? [] : [node],
-      state: summary ?? (sentence.length <= maxStateLength ? sentence : genericState),
-      happened: summary ?? sentence,
+      stateText: summary ?? (sentence.length <= maxStateLength ? sentence : genericState),
+      eventText: summary ?? sentence,
       at: null,
-      causes,
+      warnings: causes,
       ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
     };
   });
 }
 
 /** Says which node became the second primary of a split brain, and when, if the events show that. */
-function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<IncidentFault, 'happened' | 'at'> {
+function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<IncidentFault, 'eventText' | 'at'> {
   const { leaders } = getTally(database);
   const phrases = getRolePhrases(database);
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
   // The attribute `was` lists the leaders before the event.
   const earlierLeaders = event?.attributes['was']?.split(', ') ?? [];
   const newLeaders = leaders.filter((node) => !earlierLeaders.includes(node));
-  if (newLeaders.length !== 1 || leaders.length !== 2) return { happened: phrases.areActive(leaders), at: null };
-  return { happened: `${formatList(newLeaders)} became a second ${phrases.missing}`, at: findOnsetTime(event, events) };
+  if (newLeaders.length !== 1 || leaders.length !== 2)
+    return { eventText: phrases.formatActiveNodes(leaders), at: null };
+  return {
+    eventText: `${formatList(newLeaders)} became a second ${phrases.activeNoun}`,
+    at: findOnsetTime(event, events),
+  };
 }
 
 function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (readonly [T, ...T[]])[] {
@@ -291,6 +295,6 @@ function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (
 export function formatFaultsTitle(faults: readonly IncidentFault[]): string {
   const [first, second] = faults;
   if (first === undefined) return '';
-  if (second === undefined) return first.state;
-  return faults.length === 2 ? `${first.state} · ${second.state}` : `${faults.length} faults at once`;
+  if (second === undefined) return first.stateText;
+  return faults.length === 2 ? `${first.stateText} · ${second.stateText}` : `${faults.length} faults at once`;
 }

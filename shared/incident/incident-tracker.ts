@@ -47,9 +47,9 @@ export class IncidentTracker {
    * The faulty links of the last view, and when their number last decreased. That time is reset to -Infinity when a new
    * faulty link appears, or when none is left.
    */
-  #faultyLinks: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = {
-    all: new Set(),
-    fewerAt: -Infinity,
+  #faultyLinks: { readonly keys: ReadonlySet<string>; readonly lastDecreaseAt: Millis } = {
+    keys: new Set(),
+    lastDecreaseAt: -Infinity,
   };
   #wasUnobserved = false;
 
@@ -72,7 +72,7 @@ export class IncidentTracker {
     // incident continues until the run has ended, unless the observation was interrupted.
     if (isRunActive && (!isOngoing || this.#wasUnobserved)) return null;
     this.#accumulateHeadlineTime(now);
-    const { faults, effects } = analyseFaults(view, []);
+    const { faults, explainedWarnings } = analyseFaults(view, []);
     const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
     const endedWhileUnobserved = this.#wasUnobserved && !faults.some(({ key }) => this.#lastFaultKeys.includes(key));
     const isRepairedAndLabOff = isLabOff && !isOngoing;
@@ -105,7 +105,7 @@ export class IncidentTracker {
     ];
     const recordedFaults = isTransitional
       ? baseIncident.faults
-      : mergeFaults(baseIncident.faults, faults, effects, now);
+      : mergeFaults(baseIncident.faults, faults, explainedWarnings, now);
     this.#incident = {
       ...baseIncident,
       faults: recordedFaults.slice(0, maxEntries),
@@ -132,12 +132,12 @@ export class IncidentTracker {
    * @returns whether links are being healed: some faults have just ended, others remain, and none is new
    */
   #trackLinkHealing(view: LabView, now: Millis): boolean {
-    const { all: previousLinks, fewerAt } = this.#faultyLinks;
+    const { keys: previousLinks, lastDecreaseAt } = this.#faultyLinks;
     const links = new Set(listLabLinks(view).map((link) => JSON.stringify(link)));
     const areOnlyKnownLinksLeft = links.size > 0 && [...links].every((link) => previousLinks.has(link));
-    const decreaseAt = links.size < previousLinks.size ? now : fewerAt;
-    this.#faultyLinks = { all: links, fewerAt: areOnlyKnownLinksLeft ? decreaseAt : -Infinity };
-    return now - this.#faultyLinks.fewerAt < changeSettleMs;
+    const decreaseAt = links.size < previousLinks.size ? now : lastDecreaseAt;
+    this.#faultyLinks = { keys: links, lastDecreaseAt: areOnlyKnownLinksLeft ? decreaseAt : -Infinity };
+    return now - this.#faultyLinks.lastDecreaseAt < changeSettleMs;
   }
 
   /**
@@ -148,11 +148,11 @@ export class IncidentTracker {
   #trackAndDetectNewIncident(allFaults: readonly IncidentFault[], now: Millis): boolean {
     const previous = this.#trackedFaults;
     const faults = allFaults.filter((fault) => !isAftermath(fault));
-    const fingerprint = (list: readonly IncidentFault[]) => list.map(({ happened }) => happened).join();
+    const fingerprint = (list: readonly IncidentFault[]) => list.map(({ eventText }) => eventText).join();
     if (fingerprint(faults) === fingerprint(previous.faults)) return false;
     this.#trackedFaults = { faults, since: now };
-    const overlapsPreviousFault = ({ happened, nodes }: IncidentFault) =>
-      previous.faults.some((one) => one.happened === happened || one.nodes.some((node) => nodes.includes(node)));
+    const overlapsPreviousFault = ({ eventText, nodes }: IncidentFault) =>
+      previous.faults.some((one) => one.eventText === eventText || one.nodes.some((node) => nodes.includes(node)));
     const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
     return hasNodeOrLinkFault && now - previous.since >= changeSettleMs && !faults.some(overlapsPreviousFault);
   }
@@ -186,15 +186,15 @@ function mergeFaults(
     kind !== 'node' &&
     hasNodeOrLinkFault &&
     now - at < changeSettleMs &&
-    !faults.some((fault) => fault.happened === happened);
+    !faults.some((fault) => fault.eventText === happened);
   const recorded = earlierFaults.filter((one) => !wasTransitional(one));
   // The aftermath of a recorded node or link fault gets no entry. A quote is a log line that a warning cites.
   const faultsToRecord = faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault));
-  for (const { kind, happened, at, causes } of faultsToRecord) {
-    const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
-    const index = recorded.findIndex((one) => one.happened === happened);
+  for (const { kind, eventText, at, warnings } of faultsToRecord) {
+    const quote = [...warnings, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
+    const index = recorded.findIndex((one) => one.happened === eventText);
     const existingEntry = recorded[index];
-    if (existingEntry === undefined) recorded.push({ kind, happened, at: at ?? now, quote });
+    if (existingEntry === undefined) recorded.push({ kind, happened: eventText, at: at ?? now, quote });
     else recorded[index] = { ...existingEntry, quote: existingEntry.quote ?? quote };
   }
   return recorded;

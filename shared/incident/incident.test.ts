@@ -38,8 +38,8 @@ describe('faults', () => {
     attributes,
   });
   const told = (of: Parameters<typeof analyseFaults>[0], events: readonly LabEvent[] = []) => {
-    const { faults, effects } = analyseFaults(of, events);
-    return [faults.map(({ happened, at }) => `${happened} ${at ?? '?'}`), effects.map(({ code }) => code)];
+    const { faults, explainedWarnings } = analyseFaults(of, events);
+    return [faults.map(({ eventText, at }) => `${eventText} ${at ?? '?'}`), explainedWarnings.map(({ code }) => code)];
   };
 
   test('a kill and a full disk are two faults, and the rest follows from them', () => {

@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView } from '../model/database.ts';
+import { hasElections, type DatabaseView } from '../model/database.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { formatList } from '../text/sentences.ts';
 import { listFailoverReadyNodes } from '../verdict/activity.ts';
@@ -11,14 +11,14 @@ import { getQuorum } from '../verdict/quorum.ts';
  * that writes stop.
  */
 export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNodes }: Verdict): readonly string[] {
-  const dataRiskSentences = lab.databases.filter((one) => !hasVotes(one)).flatMap(listDataRisks);
+  const dataRiskSentences = lab.databases.filter((one) => !hasElections(one)).flatMap(listDataRisks);
   const essentialNodes = lab.nodes
     .filter(({ state, cut, outside: isNonMember }) => state === 'running' && cut !== true && isNonMember !== true)
     .map(({ name }) => name)
     .filter((name) => !expendableNodes.includes(name));
   const isSavingSnapshot = lab.saving !== undefined;
   const noFurtherFailures: readonly string[] = [];
-  const isFragile = essentialNodes.length > 0 && !isSavingSnapshot && canWrite(lab, noFurtherFailures).can;
+  const isFragile = essentialNodes.length > 0 && !isSavingSnapshot && canWrite(lab, noFurtherFailures).canWrite;
   return [
     ...new Set(dataRiskSentences),
     ...(isFragile ? [`Writes can stop if ${formatNodeList(essentialNodes, 'or')} fails.`] : []),

@@ -1,7 +1,7 @@
 import type { LabView } from '../model/lab.ts';
 import type { LabLink } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
-import { isFaultFree, isWholeCut, listNetworkLinks, withNetworkLinks } from './reach.ts';
+import { isFaultFree, cutsAllPorts, listNetworkLinks, withNetworkLinks } from './reach.ts';
 import { omitKeys } from '../omit-keys.ts';
 
 /**
@@ -44,7 +44,9 @@ export function applyPartition(currentFaults: readonly LabLink[], cuts: readonly
   const partitionedNetworks = new Set(cuts.map(({ network }) => network));
   const isPermanent = !cuts.some(isTimed);
   const isReplaced = (earlierFault: LabLink) =>
-    isWholeCut(earlierFault) && partitionedNetworks.has(earlierFault.network) && (isPermanent || isTimed(earlierFault));
+    cutsAllPorts(earlierFault) &&
+    partitionedNetworks.has(earlierFault.network) &&
+    (isPermanent || isTimed(earlierFault));
   return applyLinkFaults(
     currentFaults.filter((earlierFault) => !isReplaced(earlierFault)),
     cuts,

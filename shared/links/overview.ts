@@ -4,7 +4,7 @@ import type { LabLink, LinkState } from '../model/link.ts';
 import { compareNames } from '../text/name-order.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { planRingPartition } from './partition.ts';
-import { isWholeCut, listLabLinks, findPartitionSides } from './reach.ts';
+import { cutsAllPorts, listLabLinks, findPartitionSides } from './reach.ts';
 
 /** The parts of a `LabView` that a link overview needs. */
 export interface LinkOverviewLab {
@@ -37,7 +37,7 @@ export interface PartitionSides {
 
 /** The link faults of a lab as a person would describe them: a partition, a ring, or individual links. */
 export interface LinkOverview {
-  readonly all: readonly FaultyLink[];
+  readonly allFaults: readonly FaultyLink[];
   /** Null if there is no partition. */
   readonly sides: PartitionSides | null;
   /**
@@ -61,7 +61,7 @@ const maxListedCuts = 3;
  */
 export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
   const all = mergeFaults(lab);
-  const twoWayCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
+  const twoWayCuts = all.filter((link) => cutsAllPorts(link) && link.isBothWays);
   // A partition consists of cuts in the same networks, so try each set of networks in turn.
   for (const networkKey of new Set(twoWayCuts.map(({ limitedToNetworks }) => limitedToNetworks.join()))) {
     const cuts = twoWayCuts.filter(({ limitedToNetworks }) => limitedToNetworks.join() === networkKey);
@@ -71,11 +71,11 @@ export function buildLinkOverview(lab: LinkOverviewLab): LinkOverview {
     if (isListedAsCuts) continue;
     const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
     const cutsBetweenSides = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
-    return { all, sides, otherFaults: all.filter((link) => !cutsBetweenSides.has(link)) };
+    return { allFaults: all, sides, otherFaults: all.filter((link) => !cutsBetweenSides.has(link)) };
   }
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-  const formsRing = isRing(all.filter(isWholeCut), members);
-  return { all, sides: null, otherFaults: all, ...(formsRing ? { ring: members } : {}) };
+  const formsRing = isRing(all.filter(cutsAllPorts), members);
+  return { allFaults: all, sides: null, otherFaults: all, ...(formsRing ? { ring: members } : {}) };
 }
 
 /** Whether these are exactly the cuts of a ring partition, which needs at least four members. */
@@ -91,7 +91,7 @@ function isRing(cuts: readonly FaultyLink[], members: readonly string[]): boolea
  * all `otherFaults` are two-way cuts in all networks, and exactly one member is a bridge.
  */
 export function findBridgedSides({ nodes }: LinkOverviewLab, { otherFaults }: LinkOverview): PartitionSides | null {
-  if (!otherFaults.every((link) => isWholeCut(link) && link.isBothWays && link.limitedToNetworks.length === 0))
+  if (!otherFaults.every((link) => cutsAllPorts(link) && link.isBothWays && link.limitedToNetworks.length === 0))
     return null;
   const sides = findSides(otherFaults, nodes);
   return sides?.bridges.length === 1 ? sides : null;
@@ -119,21 +119,21 @@ function mergeFaults(lab: LinkOverviewLab): readonly FaultyLink[] {
   const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
     JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
   // First merge the networks of each direction. Then merge the two directions.
-  const oneWayFaults = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
+  const oneWayFaults = new Map<string, { readonly link: LinkState; readonly networkRoles: readonly string[] }>();
   for (const { network, ...link } of listLabLinks(lab)) {
     const key = keyOf(link.from, link.to, link);
-    oneWayFaults.set(key, { link, roles: [...(oneWayFaults.get(key)?.roles ?? []), network] });
+    oneWayFaults.set(key, { link, networkRoles: [...(oneWayFaults.get(key)?.networkRoles ?? []), network] });
   }
-  const mergedFaults = [...oneWayFaults].flatMap(([key, { link, roles }]): FaultyLink[] => {
+  const mergedFaults = [...oneWayFaults].flatMap(([key, { link, networkRoles }]): FaultyLink[] => {
     const { from, to } = link;
     const reverseFault = oneWayFaults.get(keyOf(to, from, link));
-    const isBothWays = reverseFault?.roles.join() === roles.join();
+    const isBothWays = reverseFault?.networkRoles.join() === networkRoles.join();
     // A fault in both directions is listed once, from the node whose name sorts first.
     if (isBothWays && compareNames(from, to) > 0) return [];
-    const isEverywhere = listSharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
+    const isEverywhere = listSharedNetworks(lab, [from, to]).every(({ role }) => networkRoles.includes(role));
     const limitedToNetworks = isEverywhere
       ? []
-      : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
+      : lab.networks.filter(({ role }) => networkRoles.includes(role)).map(({ title }) => title);
     return [
       {
         ...link,

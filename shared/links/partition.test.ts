@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { raftRoleNames, createReplica, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LabLink, Partition } from '../model/link.ts';
 import { planPartition, type PartitionedLab } from './partition.ts';
-import { canTalk, findPartitionSides } from './reach.ts';
+import { canConnect, findPartitionSides } from './reach.ts';
 
 const namesOf = (count: number) => Array.from({ length: count }, (_, at) => `n${at + 1}`);
 
@@ -55,7 +55,7 @@ it.each<[Partition, string[]]>([
 
 it.each([4, 5, 6, 7, 8, 9, 16])('gives each of %i members in a ring another majority', (count) => {
   const cuts = cutsOf(lab(count), { shape: 'ring' });
-  const seen = namesOf(count).map((one) => namesOf(count).filter((other) => canTalk(cuts, one, other)));
+  const seen = namesOf(count).map((one) => namesOf(count).filter((other) => canConnect(cuts, one, other)));
   expect(seen.filter(({ length }) => length <= count / 2 || length === count)).toEqual([]);
   expect(new Set(seen.map(String)).size).toBe(count);
 });

@@ -16,7 +16,7 @@ export interface PlannedPartition {
 }
 
 /** Lists the node names and roles that a partition mentions. If it needs a node and names none, that is the leader. */
-export function listPartitionNames(partition: Partition): readonly string[] {
+export function listNodeReferences(partition: Partition): readonly string[] {
   if (partition.shape === 'ring') return [];
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
 }
@@ -26,7 +26,7 @@ export function listPartitionNames(partition: Partition): readonly string[] {
  * @throws LabError as `resolveNodes`
  */
 const resolvePartitionNodes = (lab: LabWithRoles, partition: Partition): readonly ResolvedNode[] =>
-  resolveNodes(lab, listPartitionNames(partition), { database: listMainDatabases(lab.databases)[0]?.id });
+  resolveNodes(lab, listNodeReferences(partition), { database: listMainDatabases(lab.databases)[0]?.id });
 
 /**
  * Returns the same partition with its references replaced by these nodes, which are in the order of

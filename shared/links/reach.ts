@@ -44,7 +44,7 @@ export const isFaultFree = (link: { delayMs: number; loss: number; rateKbit?: nu
   link.delayMs === 0 && link.loss === 0 && link.rateKbit === undefined;
 
 /** Whether a fault drops all packets on all ports. */
-export const isWholeCut = ({ loss, port }: LinkState): boolean => loss === 100 && port === undefined;
+export const cutsAllPorts = ({ loss, port }: LinkState): boolean => loss === 100 && port === undefined;
 
 /** Lists the faults that apply to what `from` sends to `to`. */
 export function listLinkFaults(
@@ -86,7 +86,7 @@ export const canReach = (
 ): boolean => listLinkFaults(faults, from, to, traffic).every(({ loss }) => loss < 100);
 
 /** Whether packets pass in both directions, as a connection needs. True for a node and itself. */
-export const canTalk = (faults: readonly LabLink[], a: string, b: string, traffic: TrafficSelector = {}): boolean =>
+export const canConnect = (faults: readonly LabLink[], a: string, b: string, traffic: TrafficSelector = {}): boolean =>
   canReach(faults, a, b, traffic) && canReach(faults, b, a, traffic);
 
 /**
@@ -106,7 +106,8 @@ export function findPartitionSides(
     // Iterating a Set also visits the nodes that are added meanwhile, so the side grows until it is complete.
     for (const nodeInSide of side) {
       const nodeCuts = cuts.filter(({ from, to }) => from === nodeInSide || to === nodeInSide);
-      for (const other of nodes) if (!side.has(other) && canTalk(nodeCuts, nodeInSide, other, traffic)) side.add(other);
+      for (const other of nodes)
+        if (!side.has(other) && canConnect(nodeCuts, nodeInSide, other, traffic)) side.add(other);
     }
     sides.push(nodes.filter((node) => side.has(node)));
   }

@@ -2,14 +2,14 @@ import * as v from 'valibot';
 
 /** The limits of a packet capture. */
 export const captureLimits = {
-  seconds: { usual: 600, most: 86_400 },
-  bytes: { usual: 100e6, least: 1000, most: 1e12 },
+  seconds: { default: 600, max: 86_400 },
+  bytes: { usual: 100e6, min: 1000, max: 1e12 },
   /** A capture in the app holds its packets in memory, so it has lower limits. */
   kept: { bytes: 50e6, packets: 200_000 },
   /** The Results screen stores the packets of only this many captures, the newest ones. */
   files: 5,
   /** The most interfaces that one capture listens on. Each needs its own tcpdump. */
-  interfaces: 32,
+  maxInterfaces: 32,
 } as const;
 
 const numberBetween = (min: number, max: number) => v.pipe(v.number(), v.minValue(min), v.maxValue(max));
@@ -23,9 +23,9 @@ export const captureInput = {
   network: v.optional(v.string()),
   /** A filter expression, as in pcap-filter(7). */
   filter: v.optional(v.string()),
-  seconds: v.optional(numberBetween(1, captureLimits.seconds.most)),
+  seconds: v.optional(numberBetween(1, captureLimits.seconds.max)),
   /** The maximum size of the pcap file. */
-  bytes: v.optional(numberBetween(captureLimits.bytes.least, captureLimits.bytes.most)),
+  bytes: v.optional(numberBetween(captureLimits.bytes.min, captureLimits.bytes.max)),
   packets: v.optional(v.pipe(numberBetween(1, Number.MAX_SAFE_INTEGER), v.integer())),
 };
 
@@ -141,7 +141,7 @@ export interface FoldRow {
   readonly untilMicros: number;
   readonly count: number;
   /** The parties that sent or received these messages. */
-  readonly among: readonly string[];
+  readonly participants: readonly string[];
 }
 
 /** The sequence diagram of one service's messages. */
@@ -159,7 +159,7 @@ export const ackText = 'ACK';
 /** A chunk of a pcap file. `next` is the value with which to request the following one, and is null after the last. */
 export interface PcapChunk {
   readonly base64: string;
-  readonly next: number | null;
+  readonly nextOffsetBytes: number | null;
 }
 
 /** The stored record of a finished capture of the app. */

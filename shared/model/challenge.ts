@@ -25,7 +25,7 @@ export const challengeInput = v.strictObject({
 export type ChallengeInput = v.InferOutput<typeof challengeInput>;
 
 /** How many challenges a recipe has. */
-export interface ChallengeOffer {
+export interface RecipeChallengeCounts {
   readonly recipe: string;
   readonly title: string;
   readonly counts: Readonly<Record<ChallengeLevel, number>>;
@@ -76,7 +76,7 @@ export const challengeGoal = v.object({
 export type ChallengeGoalView = v.InferOutput<typeof challengeGoal>;
 
 /** Whether the last check found that the lab's original data was erased. */
-export const hasErased = (goals: readonly ChallengeGoalView[]): boolean =>
+export const hasErasedData = (goals: readonly ChallengeGoalView[]): boolean =>
   goals.some(({ id, isMet }) => id === 'data' && isMet === false);
 
 /** The stored record of a challenge that has ended. */

@@ -20,7 +20,10 @@ export type DataFeature = (typeof dataFeatures)[number];
  */
 export const dataRequest = v.strictObject({
   lab: v.string(),
-  inputs: v.pipe(v.array(v.strictObject({ name: fileName, isFolder: v.boolean() })), v.maxLength(uploadLimits.names)),
+  inputs: v.pipe(
+    v.array(v.strictObject({ name: fileName, isFolder: v.boolean() })),
+    v.maxLength(uploadLimits.maxNames),
+  ),
   /** The total size of the inputs, as far as it is known. */
   bytes: v.pipe(v.number(), v.minValue(0)),
   /** Whether to load the inputs on top of the present data, instead of replacing it. */

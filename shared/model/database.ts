@@ -1,4 +1,4 @@
-import type { NeededFollowers, NeededPart, FailoverPrediction } from './dependencies.ts';
+import type { NeededFollowers, RequiredService, FailoverPrediction } from './dependencies.ts';
 import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
@@ -118,7 +118,7 @@ export interface DatabasePorts {
 }
 
 /** Whether a database is quorum-based: a majority of voters elects its leader. */
-export const hasVotes = ({ traits }: Pick<Replication, 'traits'>): boolean => traits.decides === 'majority';
+export const hasElections = ({ traits }: Pick<Replication, 'traits'>): boolean => traits.decides === 'majority';
 
 /**
  * The state of a replica, as its icon shows it.
@@ -428,7 +428,7 @@ export interface DatabaseView extends DatabaseInfo {
    */
   readonly predictions?: readonly FailoverPrediction[];
   /** The programs without which writes to the database take no effect, such as northd. Missing if there are none. */
-  readonly parts?: readonly NeededPart[];
+  readonly parts?: readonly RequiredService[];
   /** How many standbys have to confirm a commit. Missing if none has to. */
   readonly needsFollowers?: NeededFollowers;
   /** The last test write to the present leader. Missing if there was none. */

@@ -2,7 +2,7 @@
  * A program that has no replica of the database, but that must run for changes in the database to take effect. One
  * working instance is enough.
  */
-export interface NeededPart {
+export interface RequiredService {
   /** E.g. `northd`. */
   readonly name: string;
   /** The nodes on which it works, or would take over automatically. */

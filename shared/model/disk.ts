@@ -38,7 +38,7 @@ const diskFaultSchema = v.variant('is', [
 export type DiskFault = v.InferOutput<typeof diskFaultSchema>;
 
 /** The input of the RPC call `disk.break`. With `force`, a wipe may erase the only copy of a write. */
-export const diskBreak = v.strictObject({
+export const diskBreakInputSchema = v.strictObject({
   lab: v.string(),
   nodes: v.pipe(v.array(v.string()), v.minLength(1)),
   fault: diskFaultSchema,

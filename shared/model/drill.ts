@@ -191,7 +191,7 @@ export interface DrillView {
  * Whether simply starting the broken node would bring it back as a second primary. That happens if another node was
  * promoted by hand.
  */
-export function willReturnActive({
+export function willReturnAsSecondPrimary({
   fault,
   restored,
   remedy,

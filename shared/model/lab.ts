@@ -86,7 +86,7 @@ export interface LabView {
    * before the snapshot.
    */
   readonly saving?: SnapshotPause;
-  /** The keys (see `getRepairKey`) of the repairs that have just failed. Missing if there are none. */
+  /** The keys (see `getRemedyKey`) of the repairs that have just failed. Missing if there are none. */
   readonly failedRepairs?: readonly string[];
   /** When this view was made. */
   readonly at: Millis;

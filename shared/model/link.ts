@@ -39,7 +39,7 @@ export const linkLimits = { delayMs: 60_000, rateKbit: 1_000_000, port: 65_535, 
  * The units and ranges of the options of a fault, such as `--delay` and `--for` (its duration). The app's form and
  * experiments use them too. Jitter has the range of `delay`.
  */
-export const linkAmounts = {
+export const linkOptionRanges = {
   delay: { unit: 'ms', min: 0, max: linkLimits.delayMs },
   loss: { unit: '%', min: 0, max: 100, allowsFractions: true },
   // A rate needs a unit: tc(8) would read a bare number as bits, which users rarely mean.
@@ -73,7 +73,7 @@ export type LinkInput = v.InferOutput<typeof linkInput>;
  * The duration of timed faults, in seconds. A timed fault applies in addition to any permanent faults, and ends by
  * itself even if Quorate has exited.
  */
-export const linkSeconds = v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(linkLimits.seconds)));
+export const faultDurationSchema = v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(linkLimits.seconds)));
 
 /**
  * The predefined shapes of a partition.

@@ -2,7 +2,7 @@ import type { LabView } from './lab.ts';
 import type { NodeView } from './node.ts';
 
 /** The role of a member that is listed, but has not been given one yet. */
-export const noRole = 'PENDING';
+export const pendingMemberRole = 'PENDING';
 
 /**
  * Whether the product responds and does not list this node as a member. Also compares addresses, because users

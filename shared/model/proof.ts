@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 
 /** The range and default of a proof's timeout: the seconds in which writes must work again after a kill. */
-export const proofTimeoutSeconds = { unit: 's', min: 5, usual: 90, max: 600 } as const;
+export const proofTimeoutSeconds = { unit: 's', min: 5, default: 90, max: 600 } as const;
 
 /**
  * The input of a proof, apart from the lab's name. A proof kills each node in turn, and checks that writes behave as
@@ -14,7 +14,7 @@ export const proofInput = {
   /** The timeout in seconds. */
   limit: v.optional(
     v.pipe(v.number(), v.integer(), v.minValue(proofTimeoutSeconds.min), v.maxValue(proofTimeoutSeconds.max)),
-    proofTimeoutSeconds.usual,
+    proofTimeoutSeconds.default,
   ),
 } as const;
 
@@ -96,11 +96,11 @@ export interface ProofPreview {
    * The daemons that are stopped or paused now, e.g. `ovn-northd is stopped on node-2`. They will run again once the
    * proof restarts their node.
    */
-  readonly held: readonly string[];
+  readonly haltedDaemons: readonly string[];
 }
 
 /** The state or result of a proof. */
-export interface ProofView extends Omit<ProofPreview, 'held'> {
+export interface ProofView extends Omit<ProofPreview, 'haltedDaemons'> {
   /** When the proof began to take its initial snapshot of the lab, in milliseconds since 1970. Missing until then. */
   readonly at?: number;
   /** The node that is being tested or restarted. */

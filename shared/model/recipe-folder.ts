@@ -19,7 +19,7 @@ export const isIgnoredRecipeFile = (name: string): boolean =>
 export const recipeHash = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'it must be 64 hexadecimal digits'));
 
 /** Returns the prefix of a hash that is displayed. */
-export const shortHash = (hash: string): string => hash.slice(0, 12);
+export const shortenHash = (hash: string): string => hash.slice(0, 12);
 
 /** One version of a recipe that is a folder. */
 export interface RecipeVersion {

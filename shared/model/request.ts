@@ -4,14 +4,14 @@ import * as v from 'valibot';
  * The limits on the number of nodes in a lab. `usual` is the maximum of most recipes, and no recipe allows more than
  * `max`.
  */
-export const nodeLimits = { min: 1, usual: 9, max: 50 } as const;
+export const nodeLimits = { min: 1, usualMax: 9, max: 50 } as const;
 
 /** Returns the minimum and maximum number of nodes in a lab of a recipe. */
 export const getNodeLimits = (recipe?: {
   readonly maxNodes?: number;
 }): { readonly min: number; readonly max: number } => ({
   min: nodeLimits.min,
-  max: recipe?.maxNodes ?? nodeLimits.usual,
+  max: recipe?.maxNodes ?? nodeLimits.usualMax,
 });
 
 /** Memory limit of a node in MiB. */
@@ -87,7 +87,7 @@ export interface LabRequest {
 }
 
 /** Whether an engine target has both containers and virtual machines, so that `vm` chooses between them. */
-export const offersBothKinds = (engineTarget: string | undefined): boolean =>
+export const offersContainersAndVms = (engineTarget: string | undefined): boolean =>
   engineTarget?.startsWith('incus:') === true;
 
 /** Whether the nodes are virtual machines, each with a kernel of its own. */

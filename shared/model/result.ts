@@ -23,7 +23,7 @@ const schemas = {
 } as const;
 
 export type ResultKind = keyof typeof schemas;
-export const resultKind = v.picklist(Object.keys(schemas) as ResultKind[]);
+export const resultKindSchema = v.picklist(Object.keys(schemas) as ResultKind[]);
 
 /** The summary figures of a result, which lists and comparisons use. */
 export type ResultFigures<K extends ResultKind> = v.InferOutput<(typeof schemas)[K]>;
@@ -40,16 +40,16 @@ const createTimeBasedIdBuilder =
 export const resultKinds: {
   readonly [K in ResultKind]: {
     readonly schema: v.GenericSchema<unknown, ResultFigures<K>> & { readonly entries: v.ObjectEntries };
-    readonly idOf: (figures: ResultFigures<K>) => string;
+    readonly buildId: (figures: ResultFigures<K>) => string;
   };
 } = {
-  drill: { schema: schemas.drill, idOf: createTimeBasedIdBuilder('drill') },
-  proof: { schema: schemas.proof, idOf: createTimeBasedIdBuilder('proof') },
-  experiment: { schema: schemas.experiment, idOf: ({ id }) => id },
-  writing: { schema: schemas.writing, idOf: createTimeBasedIdBuilder('writing') },
-  incident: { schema: schemas.incident, idOf: createTimeBasedIdBuilder('incident') },
-  capture: { schema: schemas.capture, idOf: createTimeBasedIdBuilder('capture') },
-  challenge: { schema: schemas.challenge, idOf: createTimeBasedIdBuilder('challenge') },
+  drill: { schema: schemas.drill, buildId: createTimeBasedIdBuilder('drill') },
+  proof: { schema: schemas.proof, buildId: createTimeBasedIdBuilder('proof') },
+  experiment: { schema: schemas.experiment, buildId: ({ id }) => id },
+  writing: { schema: schemas.writing, buildId: createTimeBasedIdBuilder('writing') },
+  incident: { schema: schemas.incident, buildId: createTimeBasedIdBuilder('incident') },
+  capture: { schema: schemas.capture, buildId: createTimeBasedIdBuilder('capture') },
+  challenge: { schema: schemas.challenge, buildId: createTimeBasedIdBuilder('challenge') },
 };
 
 /** The kinds of results that are produced by runs. */
@@ -57,7 +57,7 @@ export const trialKinds = ['drill', 'proof', 'experiment'] as const;
 export type TrialKind = (typeof trialKinds)[number];
 
 /** Why a run ended early. */
-export interface RunStop {
+export interface RunEarlyEnd {
   /** `interrupted`: its process was killed. */
   readonly how: 'failed' | 'cancelled' | 'interrupted';
   /** The run's title, e.g. `Drill: kill node-1`. */
@@ -76,7 +76,11 @@ interface ResultHeader {
 
 /** A result that has figures, as a union over the kinds `K`. `stop` is set if its run ended early. */
 export type ResultWithFigures<K extends ResultKind = ResultKind> = {
-  [Kind in K]: ResultHeader & { readonly kind: Kind; readonly figures: ResultFigures<Kind>; readonly stop?: RunStop };
+  [Kind in K]: ResultHeader & {
+    readonly kind: Kind;
+    readonly figures: ResultFigures<Kind>;
+    readonly stop?: RunEarlyEnd;
+  };
 }[K];
 
 /**
@@ -85,7 +89,7 @@ export type ResultWithFigures<K extends ResultKind = ResultKind> = {
  */
 export type ResultEntry =
   | ResultWithFigures
-  | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: RunStop });
+  | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: RunEarlyEnd });
 
 /**
  * Returns the kind and id of the result that a run produces. Null if the run is not a drill, proof or experiment.

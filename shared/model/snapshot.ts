@@ -35,13 +35,13 @@ export interface SnapshotNode {
 }
 
 /** Title of the run that takes a snapshot. */
-export const takeSnapshotTitle = (lab: string, name: string): string => `Take snapshot ${name} of ${lab}`;
+export const formatTakeSnapshotTitle = (lab: string, name: string): string => `Take snapshot ${name} of ${lab}`;
 
 /** Title of the run that restores a snapshot. */
-export const restoreSnapshotTitle = (lab: string, name: string): string => `Restore ${lab} to ${name}`;
+export const formatRestoreSnapshotTitle = (lab: string, name: string): string => `Restore ${lab} to ${name}`;
 
 /** Title of the run that completes an interrupted restore. */
-export const finishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
+export const formatFinishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
 
 /**
  * A walkthrough takes a snapshot at the start of a step, with a name such as `step-3-1a2b3c`. Returns the step's

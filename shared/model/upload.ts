@@ -2,9 +2,9 @@ import * as v from 'valibot';
 
 export const uploadLimits = {
   /** The most files and folders that can be dropped at once, not counting their contents. */
-  names: 1000,
+  maxNames: 1000,
   /** The size of one part, which as Base64 fits into an RPC frame. */
-  chunkBytes: 512 * 1024,
+  partBytes: 512 * 1024,
 } as const;
 
 const isFileName = (text: string): boolean => !['', '.', '..'].includes(text) && !/[/\0]/.test(text);
@@ -18,7 +18,7 @@ export const relativePath = v.pipe(
   v.check((path) => path.split('/').every(isFileName), 'it must be a relative path'),
 );
 
-const namesSchema = v.pipe(v.array(fileName), v.maxLength(uploadLimits.names));
+const namesSchema = v.pipe(v.array(fileName), v.maxLength(uploadLimits.maxNames));
 
 /** The destination of an upload: files and folders with these names, in a folder of a node. */
 export const uploadTarget = {

@@ -59,7 +59,7 @@ export interface WritingClient extends WriteCounts {
   /** Milliseconds that the last acknowledged write took. */
   readonly took: number | null;
   /** Milliseconds between two writes. */
-  readonly pace: number;
+  readonly intervalMs: number;
   /**
    * The result of the client's last read from a server of its side. `stale`: the server lacks acknowledged writes. Null
    * before the first read.
@@ -113,11 +113,11 @@ export interface WritingView extends WriteCounts {
    */
   readonly unchecked: number;
   /** The writes that `atRisk` counts, grouped by their replicas, the largest group first. */
-  readonly risks: readonly WritesAtRisk[];
+  readonly atRiskGroups: readonly WritesAtRisk[];
   /** A single client or, in a partition, one for each side that has a running node. */
   readonly clients: readonly WritingClient[];
   /** The last time that writes stopped. Null if they never did. */
-  readonly pause: WritePause | null;
+  readonly lastPause: WritePause | null;
   /** The longest pause that has ended, in ms. */
   readonly longestPause: number | null;
   /** The newest spans, for the flight recorder. */
@@ -156,10 +156,10 @@ export type StoredWriting = v.InferOutput<typeof storedWriting>;
 
 /** Extracts the counts to store from the state of Keep writing. */
 export function toStoredWriting(lab: string, view: WritingView, now: Millis): StoredWriting {
-  const { startedAt: at, endedAt, acknowledged, failed, atRisk, lost, unchecked, pause, problem } = view;
+  const { startedAt, endedAt, acknowledged, failed, atRisk, lost, unchecked, lastPause, problem } = view;
   const until = endedAt ?? now;
-  const isPauseOngoing = pause !== null && pause.to === null;
-  const longestPause = isPauseOngoing ? Math.max(until - pause.from, view.longestPause ?? 0) : view.longestPause;
+  const isPauseOngoing = lastPause !== null && lastPause.to === null;
+  const longestPause = isPauseOngoing ? Math.max(until - lastPause.from, view.longestPause ?? 0) : view.longestPause;
   const counts = { acknowledged, failed, atRisk, lost, unchecked };
-  return { lab, at, until, hasEnded: endedAt !== null, ...counts, longestPause, problem };
+  return { lab, at: startedAt, until, hasEnded: endedAt !== null, ...counts, longestPause, problem };
 }

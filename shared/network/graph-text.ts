@@ -1,5 +1,5 @@
-import { listPortConnections, isPortDisabled, indexPortsByName, portTitle, type PortConnection } from './graph.ts';
-import { getRowTitle, type ChassisPlace, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
+import { listPortConnections, isPortDisabled, indexPortsByName, getPortTitle, type PortConnection } from './graph.ts';
+import { getRowTitle, type ChassisLocation, type LogicalNetwork, type RouterPort, type SwitchPort } from './network.ts';
 
 /**
  * The switches and routers of an OVN network with their connections, as `quorate graph` prints them. Each switch or
@@ -36,7 +36,7 @@ export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
   /** The name to display. */
   readonly title: string;
   /** For a child of a trunk, e.g. `VLAN 101 of web-0`. Otherwise empty. */
-  readonly inTrunk: string;
+  readonly trunkLabel: string;
 }
 
 /** Builds the graph of a logical network, with each switch, router and port exactly once. */
@@ -59,7 +59,8 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
       addresses: port.ips,
       node: port.boundTo?.node ?? null,
       title: getRowTitle(port),
-      inTrunk: port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${portTitle(portsByName, port.trunk.parent)}`,
+      trunkLabel:
+        port.trunk === undefined ? '' : `VLAN ${port.trunk.tag} of ${getPortTitle(portsByName, port.trunk.parent)}`,
     })),
   }));
   const routers = network.routers.map((router) => ({
@@ -75,7 +76,7 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
       addresses: networks,
       node: null,
       title: name,
-      inTrunk: '',
+      trunkLabel: '',
     })),
   }));
   return {
@@ -85,7 +86,7 @@ export function buildNetworkGraph(network: LogicalNetwork): NetworkGraph {
 }
 
 /** Returns a fault such as `node-2 down` if the node of this chassis is not running. */
-const chassisFaults = (chassisPlace: ChassisPlace | null) =>
+const chassisFaults = (chassisPlace: ChassisLocation | null) =>
   chassisPlace?.runs === false ? [`${chassisPlace.node ?? chassisPlace.chassis} down`] : [];
 
 /** Says why a distributed gateway port does not work. Empty if it works, and for any other port. */
@@ -128,7 +129,7 @@ const listBoxLines = ({ kind, name, subnets, faults, ports }: NetworkGraph['boxe
     [
       port.title,
       ...port.addresses,
-      port.inTrunk,
+      port.trunkLabel,
       needsPeer(kind, port) ? 'not connected' : port.type,
       port.node ?? '',
       port.state === 'up' ? '' : (port.state ?? ''),

@@ -25,7 +25,7 @@ export function indexPortsByName({ routers, switches }: LogicalNetwork): Readonl
  * Returns the name to display for a port: its own alias, or else the alias of the switch or router that it leads to, or
  * else its name. OpenStack Neutron gives no alias to the ports of a connection.
  */
-export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
+export function getPortTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
   const ownedPort = ports.get(name);
   // A router port does not name the switch port that it is connected to, so search for a port that names it as its
   // peer.

@@ -26,7 +26,7 @@ export interface NetworkSource {
 }
 
 /** A chassis, and the lab node on which it runs. */
-export interface ChassisPlace {
+export interface ChassisLocation {
   readonly chassis: string;
   /** Null if no node has registered a chassis of this name. */
   readonly node: string | null;
@@ -86,7 +86,7 @@ export interface SwitchPort {
   readonly trunk?: { readonly parent: string; readonly tag: number };
   /** For a localnet port: the nodes whose `ovn-bridge-mappings` include the port's physical network. */
   readonly mappedOn?: readonly string[];
-  readonly boundTo: ChassisPlace | null;
+  readonly boundTo: ChassisLocation | null;
   /** Null for an enabled port that no single chassis binds, e.g. of the type `router` or `localnet`. */
   readonly state: PortState | null;
 }
@@ -98,7 +98,7 @@ export interface LogicalRouter {
   readonly alias?: string;
   readonly enabled: boolean;
   /** Set for a gateway router, which exists on one chassis only (`options:chassis`). */
-  readonly pinnedTo: ChassisPlace | null;
+  readonly pinnedTo: ChassisLocation | null;
   readonly ports: readonly RouterPort[];
   /** The routes to directly connected subnets first, then the static routes by prefix. */
   readonly routes: readonly Route[];
@@ -127,10 +127,10 @@ export interface RouterPort {
    * The chassis that has claimed the gateway. The claim remains after that chassis's node has died, until another
    * chassis takes over.
    */
-  readonly activeOn: ChassisPlace | null;
+  readonly activeOn: ChassisLocation | null;
 }
 
-export interface GatewayChassis extends ChassisPlace {
+export interface GatewayChassis extends ChassisLocation {
   readonly priority: number;
   /**
    * The state of the BFD (liveness) sessions that other chassis have with this one: `up` if any of them works. Null if

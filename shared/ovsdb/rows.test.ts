@@ -40,7 +40,7 @@ test('applies initial, insert, modify and delete, with sets and maps as differen
       c: { insert: { n: 9 } },
     },
   });
-  expect(tables.table('T')).toEqual(
+  expect(tables.getTable('T')).toEqual(
     new Map([
       ['a', { n: 2, s: ['set', ['x', 'z']], m: ['map', [['k', 'w']]] }],
       ['c', { n: 9 }],
@@ -52,7 +52,7 @@ test('adds a second element to a set column, but replaces the value of an option
   const tables = new OvsdbTables({ T: ['ports'] });
   tables.apply({ T: { a: { initial: { ports: ['uuid', 'u1'], up: true, chassis: ['uuid', 'c1'] } } } });
   tables.apply({ T: { a: { modify: { ports: ['uuid', 'u2'], up: false, chassis: ['set', []] } } } });
-  const row = tables.table('T').get('a');
+  const row = tables.getTable('T').get('a');
   expect([readUuidColumn(row?.['ports']), row?.['up'], readUuidColumn(row?.['chassis'])]).toEqual([
     ['u1', 'u2'],
     false,

@@ -26,7 +26,7 @@ export class OvsdbTables {
     return this.#revision;
   }
 
-  table(name: string): OvsdbTable {
+  getTable(name: string): OvsdbTable {
     return this.#tables.get(name) ?? new Map<string, OvsdbRow>();
   }
 

@@ -53,7 +53,7 @@ export class JsonRpcSession {
     stream.onClose((reason) => this.#markClosed(reason));
   }
 
-  get closed(): boolean {
+  get isClosed(): boolean {
     return this.#closeReason !== undefined;
   }
 
@@ -126,7 +126,7 @@ export class JsonRpcSession {
 
   /** Marks the session as closed, rejects all pending calls and notifies the listeners. Only the first call counts. */
   #markClosed(reason: string): void {
-    if (this.closed) return;
+    if (this.isClosed) return;
     this.#closeReason = reason;
     for (const pendingCall of this.#pendingCalls.values()) {
       pendingCall.cancelTimeout();

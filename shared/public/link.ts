@@ -30,7 +30,7 @@ export interface LabLink extends LinkState {
 }
 
 /** A fault as the user requested it. A request without a delay, loss or rate heals that direction. */
-export type AskedLink = Omit<LinkState, 'until'>;
+export type RequestedLink = Omit<LinkState, 'until'>;
 
 /** The result of creating or healing a partition. */
 export interface LinksChanged {

@@ -5,7 +5,7 @@ import type { Challenge } from './challenge.ts';
 import type { CheckedFile, LabChanges, LabFile, StepReport, WalkthroughCard } from './files.ts';
 import type { Graph } from './graph.ts';
 import type { Inspection, LabSummary, Verdict } from './inspection.ts';
-import type { AskedLink, LabLink, LinksChanged } from './link.ts';
+import type { RequestedLink, LabLink, LinksChanged } from './link.ts';
 import type { Diagnosis, Remote } from './machine.ts';
 import type { Proof } from './proof.ts';
 import type { Action, LabDocument, Recipe } from './recipe.ts';
@@ -78,7 +78,11 @@ export interface Outputs {
   /**
    * `quorate link`. `links` are the requested changes, and `faults` are all link faults that the lab has afterwards.
    */
-  readonly link: { readonly lab: string; readonly links: readonly AskedLink[]; readonly faults: readonly LabLink[] };
+  readonly link: {
+    readonly lab: string;
+    readonly links: readonly RequestedLink[];
+    readonly faults: readonly LabLink[];
+  };
   /** `quorate partition` and `quorate heal`. */
   readonly partition: LinksChanged;
   /** `quorate link` and `quorate partition` with `--forecast`. The sentences have no full stop. */

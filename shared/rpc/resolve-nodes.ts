@@ -17,6 +17,6 @@ export async function resolveNodesViaBackend(
   const { words: nodeArguments } = input;
   if (nodeArguments.every(isNumberedNodeName)) return nodeArguments;
   const resolved = await client.call('node.resolve', input, signal);
-  for (const { says: sentence } of resolved) if (sentence !== null) report(sentence);
+  for (const { explanation: sentence } of resolved) if (sentence !== null) report(sentence);
   return resolved.map(({ node }) => node);
 }

@@ -14,9 +14,9 @@ const maxInputFrameBytes = 256 * 1024;
 
 /** The handlers of a call, topic or stream that has not ended. */
 interface RequestHandlers {
-  value(value: unknown): void;
-  bytes(bytes: Uint8Array): void;
-  end(error: WireError | null): void;
+  onValue(value: unknown): void;
+  onData(bytes: Uint8Array): void;
+  onEnd(error: WireError | null): void;
 }
 
 const noop = () => undefined;
@@ -51,19 +51,19 @@ export class RpcClient implements BackendClient {
       if (signal?.aborted) return reject(new LabError('cancelled', 'Cancelled.'));
       const cancel = () => {
         this.#send({ t: 'cancel', id });
-        this.#handlersById.get(id)?.end({ code: 'cancelled', message: 'Cancelled.' });
+        this.#handlersById.get(id)?.onEnd({ code: 'cancelled', message: 'Cancelled.' });
       };
       const cleanUp = () => {
         this.#handlersById.delete(id);
         signal?.removeEventListener('abort', cancel);
       };
       const id = this.#register({
-        value: (value) => {
+        onValue: (value) => {
           cleanUp();
           resolve(value as CallOutput<N>);
         },
-        bytes: noop,
-        end: (error) => {
+        onData: noop,
+        onEnd: (error) => {
           cleanUp();
           reject(fromWireError(error ?? { code: 'internal', message: 'The call ended without a response.' }));
         },
@@ -84,9 +84,9 @@ export class RpcClient implements BackendClient {
       return noop;
     }
     const id = this.#register({
-      value: (value) => onValue(value as TopicValue<N>),
-      bytes: noop,
-      end: (error) => {
+      onValue: (value) => onValue(value as TopicValue<N>),
+      onData: noop,
+      onEnd: (error) => {
         this.#handlersById.delete(id);
         onEnd(error);
       },
@@ -105,9 +105,9 @@ export class RpcClient implements BackendClient {
       return { write: noop, ack: noop, detach: noop };
     }
     const id = this.#register({
-      value: noop,
-      bytes: onData,
-      end: (error) => {
+      onValue: noop,
+      onData,
+      onEnd: (error) => {
         this.#handlersById.delete(id);
         onEnd(error);
       },
@@ -118,7 +118,7 @@ export class RpcClient implements BackendClient {
     return {
       write: (bytes) => {
         for (let from = 0; from < bytes.length && this.#handlersById.has(id); from += maxInputFrameBytes)
-          this.#transport.send(withStreamId(id, bytes.subarray(from, from + maxInputFrameBytes)));
+          this.#transport.send(buildBinaryFrame(id, bytes.subarray(from, from + maxInputFrameBytes)));
       },
       ack: (byteCount) => {
         unacknowledgedBytes += byteCount;
@@ -151,26 +151,26 @@ export class RpcClient implements BackendClient {
 
   #receive(frame: RpcFrame): void {
     if (typeof frame !== 'string') {
-      this.#handlersById.get(readStreamId(frame))?.bytes(frame.subarray(binaryHeaderBytes));
+      this.#handlersById.get(readStreamId(frame))?.onData(frame.subarray(binaryHeaderBytes));
       return;
     }
     // Not validated, because the other side is always our own backend.
     const message = JSON.parse(frame) as ServerFrame;
     const handlers = this.#handlersById.get(message.id);
-    if (message.t === 'ok' || message.t === 'value') handlers?.value(message.value);
-    else handlers?.end(message.error);
+    if (message.t === 'ok' || message.t === 'value') handlers?.onValue(message.value);
+    else handlers?.onEnd(message.error);
   }
 
   #failAllRequests(reason: string): void {
     if (this.#closeError) return;
     this.#closeError = toWireError(new LabError('door/closed', reason));
-    for (const handlers of [...this.#handlersById.values()]) handlers.end(this.#closeError);
+    for (const handlers of [...this.#handlersById.values()]) handlers.onEnd(this.#closeError);
     this.#handlersById.clear();
   }
 }
 
 /** Creates a binary frame: the stream id as 4 bytes (big-endian), then the terminal data. */
-export function withStreamId(id: number, bytes: Uint8Array): Uint8Array {
+export function buildBinaryFrame(id: number, bytes: Uint8Array): Uint8Array {
   const frame = new Uint8Array(binaryHeaderBytes + bytes.length);
   new DataView(frame.buffer).setUint32(0, id);
   frame.set(bytes, binaryHeaderBytes);

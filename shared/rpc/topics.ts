@@ -20,7 +20,7 @@ import type { WalkthroughView } from '../walkthrough/view.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../walkthrough/walkthrough.ts';
 import type { LabRecipe, RecipeCard } from '../model/recipe-card.ts';
 import type { TerminalInfo } from '../model/terminal.ts';
-import { labNameInput, runIdInput, terminalIdInput, walkthroughName } from './names.ts';
+import { labNameInput, runIdInput, terminalIdInput, walkthroughNameField } from './names.ts';
 
 /**
  * The input schema of each topic. A topic sends its current value immediately, and again after each change. The
@@ -81,7 +81,7 @@ export const topicSchemas = {
   /** When the recording of a walkthrough draft began in a lab; null if there is no recording. */
   recording: labNameInput,
   /** A walkthrough as it is currently written in its file. */
-  walkthroughFile: v.strictObject(walkthroughName),
+  walkthroughFile: v.strictObject(walkthroughNameField),
 } as const;
 
 interface TopicValues {

@@ -14,5 +14,5 @@ export interface Transport {
   onClose(listener: (reason: string) => void): void;
   close(): void;
   /** Number of bytes that are still waiting to be sent. Always 0 for a MessagePort, which does not report it. */
-  buffered(): number;
+  getBufferedBytes(): number;
 }

@@ -42,7 +42,7 @@ export function formatCaptureNotes({ notes, end }: CaptureView): string {
 
 /** Returns the arguments of the `quorate capture` command for a request. */
 export function buildCaptureArgv(lab: string, request: CaptureRequest): readonly string[] {
-  const { nodes, link, network, filter = '', seconds = captureLimits.seconds.usual } = request;
+  const { nodes, link, network, filter = '', seconds = captureLimits.seconds.default } = request;
   return [
     'quorate',
     'capture',
@@ -50,7 +50,7 @@ export function buildCaptureArgv(lab: string, request: CaptureRequest): readonly
     nodes.length === 0 ? 'all' : nodes.join(','),
     ...(link === true ? ['--link'] : []),
     ...(network === undefined ? [] : ['--network', network]),
-    ...(seconds === captureLimits.seconds.usual ? [] : ['--for', `${seconds}s`]),
+    ...(seconds === captureLimits.seconds.default ? [] : ['--for', `${seconds}s`]),
     ...(filter.startsWith('-') ? ['--'] : []),
     ...(filter === '' ? [] : [filter]),
   ];

@@ -13,7 +13,11 @@ import { formatList, plural } from './sentences.ts';
  * Returns the paragraphs that explain what a proof does to a lab. The app and the command line show them before they
  * ask for confirmation.
  */
-export function describeProofPlan({ nodes, database, held: stoppedDaemonClauses }: ProofPreview): readonly string[] {
+export function describeProofPlan({
+  nodes,
+  database,
+  haltedDaemons: stoppedDaemonClauses,
+}: ProofPreview): readonly string[] {
   const targets = nodes.length > 4 ? `${nodes.length} nodes` : formatList(nodes);
   return [
     `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,

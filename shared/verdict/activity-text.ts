@@ -1,12 +1,12 @@
-import { listFailoverReadyNodes, listReplicatingBackups } from './activity.ts';
+import { listFailoverReadyNodes, listReplicatingStandbys } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
-import { hasVotes, type DatabaseView, type ReplicationTraits } from '../model/database.ts';
+import { hasElections, type DatabaseView, type ReplicationTraits } from '../model/database.ts';
 import type { Quorum } from '../model/quorum.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /** Says who promotes a replica, e.g. `promotion by hand`. Empty if a majority elects the leader. */
 export function describePromotion(database: DatabaseView): string {
-  return hasVotes(database) ? '' : `promotion ${describePromoter(database)}`;
+  return hasElections(database) ? '' : `promotion ${describePromoter(database)}`;
 }
 
 /** Names who promotes a replica: `by Pacemaker`, or `by hand`. */
@@ -22,15 +22,15 @@ export const describePromoter = (database: DatabaseView): string => `by ${databa
  */
 export function describeActivity(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
   const phrases = getRolePhrases(database);
-  const activeText = phrases.active(leaders.length);
+  const activeText = phrases.formatActiveCount(leaders.length);
   if (state === 'split') return `${activeText} · split`;
-  if (state === 'no-leader') return `${leaders.length === 0 ? phrases.none : activeText} · no writes`;
+  if (state === 'no-leader') return `${leaders.length === 0 ? phrases.noActiveServer : activeText} · no writes`;
   const backupCount = database.replicas.filter(({ kind, answers }) => kind === 'standby' && answers).length;
-  const syncedCount = listReplicatingBackups(database).length;
+  const syncedCount = listReplicatingStandbys(database).length;
   const readyCount = listFailoverReadyNodes(database).length;
   const hasFailoverManager = database.promotedBy !== undefined;
-  if (backupCount === 0) return `${activeText}, no ${phrases.backup} · can lose 0`;
-  const allBackupsText = phrases.backups(backupCount);
+  if (backupCount === 0) return `${activeText}, no ${phrases.backupNoun} · can lose 0`;
+  const allBackupsText = phrases.formatBackupCount(backupCount);
   const someBackupsText =
     readyCount < syncedCount
       ? `${readyCount} of ${allBackupsText} can take over`
@@ -47,7 +47,7 @@ export function describeActivity(database: DatabaseView, { state, leaders, canLo
  * active node is one that clients cannot reach.
  */
 export function describeActiveNodes(database: DatabaseView, { state, leaders }: Quorum): string {
-  const phrase = getRolePhrases(database).areActive(leaders);
+  const phrase = getRolePhrases(database).formatActiveNodes(leaders);
   return state === 'no-leader' ? `${phrase} but disconnected` : phrase;
 }
 
@@ -74,7 +74,7 @@ interface DatabaseSummary {
   readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
   /** Who promotes a replica, e.g. `promotion by hand`. */
-  readonly promotion: string;
+  readonly promotionText: string;
 }
 
 /**
@@ -102,19 +102,19 @@ export function findActivityProblem(
   if (withoutActive.every(({ quorum }) => quorum.leaders.length > 0))
     return {
       text: `Clients cannot write to ${formatNames(withoutActive)}`,
-      detail: `${getRolePhrases(first).areActive(disconnectedActives)} but disconnected · ${first.promotion}`,
+      detail: `${getRolePhrases(first).formatActiveNodes(disconnectedActives)} but disconnected · ${first.promotionText}`,
     };
-  const text = `${formatNames(withoutActive)} ${plural(withoutActive.length, 'has', 'have')} no ${getRolePhrases(first).missing}`;
-  return { text, detail: `No writes · ${first.promotion}` };
+  const text = `${formatNames(withoutActive)} ${plural(withoutActive.length, 'has', 'have')} no ${getRolePhrases(first).activeNoun}`;
+  return { text, detail: `No writes · ${first.promotionText}` };
 }
 
 /**
  * Returns the headline's note about manually promoted databases, e.g. `node-1 is active · promotion by hand`. Empty if
  * there are none.
  */
-export function manualPromotionNote(manuallyPromoted: readonly DatabaseSummary[]): string {
+export function describeManualPromotion(manuallyPromoted: readonly DatabaseSummary[]): string {
   const nodes = [...new Set(manuallyPromoted.flatMap(({ quorum }) => quorum.leaders))].toSorted();
   const [first] = manuallyPromoted;
   if (first === undefined || nodes.length === 0) return '';
-  return `${getRolePhrases(first).areActive(nodes)} · ${first.promotion}`;
+  return `${getRolePhrases(first).formatActiveNodes(nodes)} · ${first.promotionText}`;
 }

@@ -32,9 +32,9 @@ function withSync(
 
 describe('followingOf', () => {
   test('a backup is in sync if its source responds, is active and is connected', () => {
-    expect(following(withSync({}))).toEqual({ state: 'follows', why: '' });
-    expect(following(withSync({ behind: 3 }))).toEqual({ state: 'behind', why: '3 rows behind' });
-    expect(following(withSync({ behind: 1 }))?.why).toBe('1 row behind');
+    expect(following(withSync({}))).toEqual({ state: 'follows', reason: '' });
+    expect(following(withSync({ behind: 3 }))).toEqual({ state: 'behind', reason: '3 rows behind' });
+    expect(following(withSync({ behind: 1 }))?.reason).toBe('1 row behind');
     expect(following(withSync({ behind: null }))?.state).toBe('follows');
   });
 
@@ -55,7 +55,7 @@ describe('followingOf', () => {
     ],
     ['it copies from itself', withSync({ node: 'node-2' }), 'it copies from itself'],
   ])('a backup is not in sync if %s', (_name, database, why) => {
-    expect(following(database)).toEqual({ state: 'outOfSync', why });
+    expect(following(database)).toEqual({ state: 'outOfSync', reason: why });
   });
 
   test('the state is unknown if the connection is unknown or a response is missing', () => {
@@ -69,11 +69,11 @@ describe('followingOf', () => {
   test('with a virtual IP address as its source, exactly one server must be active', () => {
     const behind = (conditions: readonly SyncCondition[]) => following(withSync({ node: null }, conditions));
     expect(behind(['active', 'backup'])?.state).toBe('follows');
-    expect(behind(['dead', 'backup'])).toEqual({ state: 'outOfSync', why: 'no server is active' });
-    expect(behind(['cut', 'backup', 'backup'])).toEqual({ state: 'outOfSync', why: 'no server is active' });
+    expect(behind(['dead', 'backup'])).toEqual({ state: 'outOfSync', reason: 'no server is active' });
+    expect(behind(['cut', 'backup', 'backup'])).toEqual({ state: 'outOfSync', reason: 'no server is active' });
     expect(following(withSync({ node: null }, ['cut', 'backup', 'active']))?.state).toBe('follows');
     const two = withSync({ node: null }, ['active', 'backup', 'active']);
-    expect(following(two)).toEqual({ state: 'outOfSync', why: 'node-1 and node-3 are active' });
+    expect(following(two)).toEqual({ state: 'outOfSync', reason: 'node-1 and node-3 are active' });
   });
 });
 
@@ -105,7 +105,10 @@ describe('quorumOf a database without votes', () => {
     const hung = base.replicas.map((one, i) => (i === 0 ? { ...one, kind: 'unknown' as const, answers: false } : one));
     expect(getQuorum({ ...base, replicas: hung })).toMatchObject({ state: 'unknown', leader: null, canLose: 0 });
     const virtual = hung.map((one) => (one.sync === undefined ? one : { ...one, sync: { ...one.sync, node: null } }));
-    expect(following({ ...base, replicas: virtual })).toEqual({ state: 'outOfSync', why: 'node-1 does not respond' });
+    expect(following({ ...base, replicas: virtual })).toEqual({
+      state: 'outOfSync',
+      reason: 'node-1 does not respond',
+    });
   });
 
   test('the state is unknown until the first response', () => {
@@ -144,13 +147,13 @@ describe('verdictOf databases without votes', () => {
       text: 'Can lose only node-2 or node-3',
       detail: 'node-1 is active · promotion by hand',
       mark: 'ok',
-      ground: 'none',
+      background: 'none',
       expendable: ['node-2', 'node-3'],
     });
-    expect(verdict.cells[0]).toMatchObject({
-      words: '1 active, 2 backups · promotion by hand',
-      leader: 'node-1 is active',
-      ground: 'none',
+    expect(verdict.databaseCells[0]).toMatchObject({
+      statusText: '1 active, 2 backups · promotion by hand',
+      leaderText: 'node-1 is active',
+      severityColour: 'none',
     });
   });
 
@@ -159,11 +162,14 @@ describe('verdictOf databases without votes', () => {
     const lost = one.replicas.map((r, i) =>
       i === 2 && r.sync !== undefined ? { ...r, sync: { ...r.sync, connected: false } } : r,
     );
-    const cell = computeVerdict(lab([{ ...one, replicas: lost }]), 0).cells[0];
-    expect(cell).toMatchObject({ words: '1 active, 1 of 2 backups in sync · promotion by hand', ground: 'warn' });
-    expect(computeVerdict(lab([activeBackup(['active', 'backup'], 2)], 2), 0).cells[0]).toMatchObject({
-      words: '1 active, 0 of 1 backup in sync · promotion by hand',
-      ground: 'warn',
+    const cell = computeVerdict(lab([{ ...one, replicas: lost }]), 0).databaseCells[0];
+    expect(cell).toMatchObject({
+      statusText: '1 active, 1 of 2 backups in sync · promotion by hand',
+      severityColour: 'warn',
+    });
+    expect(computeVerdict(lab([activeBackup(['active', 'backup'], 2)], 2), 0).databaseCells[0]).toMatchObject({
+      statusText: '1 active, 0 of 1 backup in sync · promotion by hand',
+      severityColour: 'warn',
     });
   });
 
@@ -178,7 +184,9 @@ describe('verdictOf databases without votes', () => {
     });
     expect(computeVerdict(without('node-2', 'node-3'), 0)).toMatchObject({
       text: 'Can lose only node-2 or node-3',
-      cells: [{ words: '1 active, 0 of 2 backups can take over · promotion by Pacemaker', ground: 'warn' }],
+      databaseCells: [
+        { statusText: '1 active, 0 of 2 backups can take over · promotion by Pacemaker', severityColour: 'warn' },
+      ],
     });
     const outOfSync = base.replicas.map((one) =>
       one.sync === undefined ? one : { ...one, sync: { ...one.sync, connected: false } },
@@ -195,12 +203,12 @@ describe('verdictOf databases without votes', () => {
       text: 'OVN NB and OVN SB are split',
       detail: 'node-1 and node-2 both take writes',
       mark: 'danger',
-      ground: 'danger',
+      background: 'danger',
     });
-    expect(computeVerdict(lab([split]), 0).cells[0]).toMatchObject({
-      words: '2 active · split',
-      leader: 'node-1 and node-2 are active',
-      ground: 'danger',
+    expect(computeVerdict(lab([split]), 0).databaseCells[0]).toMatchObject({
+      statusText: '2 active · split',
+      leaderText: 'node-1 and node-2 are active',
+      severityColour: 'danger',
     });
   });
 
@@ -209,15 +217,15 @@ describe('verdictOf databases without votes', () => {
     expect(computeVerdict(lab([none]), 940)).toMatchObject({
       text: 'OVN NB has no active copy',
       detail: 'No writes · promotion by hand',
-      ground: 'danger',
+      background: 'danger',
     });
-    expect(computeVerdict(lab([none]), 940).cells[0]).toMatchObject({
-      words: 'none active · no writes',
-      leader: 'none active for 0.94 s',
+    expect(computeVerdict(lab([none]), 940).databaseCells[0]).toMatchObject({
+      statusText: 'none active · no writes',
+      leaderText: 'none active for 0.94 s',
     });
-    expect(computeVerdict(lab([activeBackup(['cut', 'backup', 'backup'])]), 0).cells[0]).toMatchObject({
-      words: '1 active · no writes',
-      leader: 'node-1 is active but disconnected',
+    expect(computeVerdict(lab([activeBackup(['cut', 'backup', 'backup'])]), 0).databaseCells[0]).toMatchObject({
+      statusText: '1 active · no writes',
+      leaderText: 'node-1 is active but disconnected',
     });
   });
 
@@ -257,7 +265,7 @@ test.for<[ReplicationStatus['state'], why: string, primary: Partial<Replica>, ow
   ['behind', '1 row behind', {}, syncFrom('node-1', { behind: 1 })],
 ])('gives the reason for the state %s: %s', ([state, why, primary, own]) => {
   const view = withFirstTwo(primary, own);
-  expect(view.replicas.map((one) => getReplicationStatus(one, view))[1]).toEqual({ state, why });
+  expect(view.replicas.map((one) => getReplicationStatus(one, view))[1]).toEqual({ state, reason: why });
 });
 
 test.for<[Partial<Replica>, boolean]>([

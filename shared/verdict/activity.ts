@@ -11,7 +11,7 @@ export interface ReplicationStatus {
    */
   readonly state: 'follows' | 'behind' | 'outOfSync' | 'unknown';
   /** The reason, e.g. `node-1 does not respond`. Empty for `follows`. */
-  readonly why: string;
+  readonly reason: string;
 }
 
 /**
@@ -25,7 +25,7 @@ export function getReplicationStatus(
 ): ReplicationStatus | null {
   if (replica.kind !== 'standby' || !replica.answers) return null;
   const { sync } = replica;
-  if (sync === undefined) return { state: 'unknown', why: '' };
+  if (sync === undefined) return { state: 'unknown', reason: '' };
   const activeReplicas = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
   const source = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
@@ -41,15 +41,15 @@ export function getReplicationStatus(
       : findSourceProblem(replica, source, replicas);
   if (sourceProblem !== null) return sourceProblem;
   const { connected: isConnected, from: sourceAddress, behind: missingRows } = sync;
-  if (isConnected === null) return { state: 'unknown', why: 'its connection is unknown' };
+  if (isConnected === null) return { state: 'unknown', reason: 'its connection is unknown' };
   if (!isConnected) return outOfSync(`no connection to ${source?.node ?? sourceAddress}`);
   return missingRows === null || missingRows === 0
-    ? { state: 'follows', why: '' }
-    : { state: 'behind', why: `${missingRows} ${missingRows === 1 ? 'row' : 'rows'} behind` };
+    ? { state: 'follows', reason: '' }
+    : { state: 'behind', reason: `${missingRows} ${missingRows === 1 ? 'row' : 'rows'} behind` };
 }
 
 function outOfSync(reason: string): ReplicationStatus {
-  return { state: 'outOfSync', why: reason };
+  return { state: 'outOfSync', reason };
 }
 
 /**
@@ -61,7 +61,7 @@ function findVirtualSourceProblem(
   replicas: readonly Replica[],
 ): ReplicationStatus | null {
   if (activeReplicas.length === 1) return null;
-  if (replicas.some(({ asking }) => asking === true)) return { state: 'unknown', why: 'waiting for other servers' };
+  if (replicas.some(({ asking }) => asking === true)) return { state: 'unknown', reason: 'waiting for other servers' };
   if (activeReplicas.length > 1) return outOfSync(`${activeReplicas.map(({ node }) => node).join(' and ')} are active`);
   const unresponsiveActive = replicas.find(mayBeActive);
   if (unresponsiveActive !== undefined) return outOfSync(`${unresponsiveActive.node} does not respond`);
@@ -70,12 +70,12 @@ function findVirtualSourceProblem(
 
 /** Checks that a standby's source can send it the writes. Returns null if so. */
 function findSourceProblem(standby: Replica, source: Replica, replicas: readonly Replica[]): ReplicationStatus | null {
-  if (source.asking === true) return { state: 'unknown', why: `waiting for ${source.node}` };
+  if (source.asking === true) return { state: 'unknown', reason: `waiting for ${source.node}` };
   if (source.kind === 'stopped') return outOfSync(`the server on ${source.node} is stopped`);
   if (source.refusesStatus === true && source.cut !== true)
     return standby.sync?.connected === false
       ? outOfSync(`no connection to ${source.node}`)
-      : { state: 'unknown', why: `${source.node} refuses to report its state` };
+      : { state: 'unknown', reason: `${source.node} refuses to report its state` };
   if (!source.answers || source.leads === null) return outOfSync(`${source.node} does not respond`);
   if (!source.leads) {
     const canFollowStandby = standby.sync?.cascades === true;
@@ -99,7 +99,7 @@ export function mayBeActive({ kind, answers, leads }: Replica): boolean {
 }
 
 /** Lists the standbys that replicate from the active server, including those that are behind or impaired. */
-export function listReplicatingBackups(database: DatabaseView): readonly Replica[] {
+export function listReplicatingStandbys(database: DatabaseView): readonly Replica[] {
   return database.replicas.filter((replica) =>
     ['follows', 'behind'].includes(getReplicationStatus(replica, database)?.state ?? ''),
   );
@@ -110,7 +110,7 @@ export function listReplicatingBackups(database: DatabaseView): readonly Replica
  * failover manager has not excluded them (`passedOver`).
  */
 export function listFailoverReadyNodes(database: DatabaseView): readonly string[] {
-  return listReplicatingBackups(database)
+  return listReplicatingStandbys(database)
     .filter((replica) => replica.passedOver === undefined && explainUnfitCandidate(replica, database) === null)
     .map(({ node }) => node);
 }
@@ -141,7 +141,7 @@ export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replica
 }
 
 /** Whether a standby responds, but does not receive or apply the writes. */
-export function hasStaleBackup(database: DatabaseView): boolean {
+export function hasStaleStandby(database: DatabaseView): boolean {
   return database.replicas.some((replica) => {
     const replication = getReplicationStatus(replica, database);
     return replication !== null && (replication.state === 'outOfSync' || replica.impaired?.cause === 'behind');
@@ -155,7 +155,7 @@ export function hasStaleBackup(database: DatabaseView): boolean {
 export function explainUnfitCandidate(replica: Replica, database: DatabaseView): string | null {
   if (replica.impaired !== undefined) return replica.impaired.message;
   const replication = getReplicationStatus(replica, database);
-  if (replication?.state === 'outOfSync') return `${replica.node} is not in sync: ${replication.why}`;
+  if (replication?.state === 'outOfSync') return `${replica.node} is not in sync: ${replication.reason}`;
   // Refusing clients only counts against a standby that responds.
   const isResponsiveStandby = replication !== null;
   return isResponsiveStandby ? (replica.refusesClients ?? null) : null;

@@ -105,7 +105,7 @@ it('agrees with playing through the loss of every set of nodes', () => {
     const sets = Array.from({ length: 2 ** all.length }, (_, bits) => all.filter((at) => (bits >> at) % 2 === 1));
     const needs = listWriteRequirements(lab);
     const fatal = sets.filter((lost) => !survives(given, lost));
-    expect(sets.filter((lost) => !evaluateRequirements(needs, lost.map(nameOf)).can)).toEqual(fatal);
+    expect(sets.filter((lost) => !evaluateRequirements(needs, lost.map(nameOf)).canWrite)).toEqual(fatal);
 
     const works = survives(given, []);
     const { margin, expendable, mark } = computeVerdict(lab, 0);

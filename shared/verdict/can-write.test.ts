@@ -112,7 +112,7 @@ describe('clusters that were killed and written to', () => {
       lab,
       lost.map((n) => `node-${n}`),
     );
-    expect([result.can ? null : result.cause, computeVerdict(lab, 0).text]).toEqual([cause, text]);
+    expect([result.canWrite ? null : result.cause, computeVerdict(lab, 0).text]).toEqual([cause, text]);
   });
 
   it('does not complain of standbys that are passed over, unless all are', () => {
@@ -131,7 +131,7 @@ describe('a part that changes need', () => {
     expect(computeVerdict(lab({ why: 'northd is paused' }), 0)).toMatchObject({
       text: 'Changes do not take effect',
       detail: 'northd is paused',
-      ground: 'danger',
+      background: 'danger',
       healthy: false,
     });
   });
@@ -159,20 +159,20 @@ describe('a manager that predicts', () => {
 
   it('takes a promise away, also for larger sets', () => {
     const fenced = { ...managed, predictions: [{ without: ['node-1'], fails: 'It would wait for fencing' }] };
-    expect(canWriteTo(fenced, ['node-1', 'node-2'])).toMatchObject({ can: false, cause: 'predicted' });
+    expect(canWriteTo(fenced, ['node-1', 'node-2'])).toMatchObject({ canWrite: false, cause: 'predicted' });
     expect(computeVerdict(buildVerdictInput([fenced]), 0)).toMatchObject({
       text: 'Can lose only node-2 or node-3',
       detail: 'It would wait for fencing',
       mark: 'warn',
-      cells: [{ ground: 'warn', words: '1 active, 2 backups · can lose 0' }],
+      databaseCells: [{ severityColour: 'warn', statusText: '1 active, 2 backups · can lose 0' }],
     });
   });
 
   it('decides whether a stale copy matters', () => {
-    expect(canWriteTo(stale, ['node-1'])).toMatchObject({ can: false, maybe: true });
-    expect(canWriteTo(choosing('node-2'), ['node-1'])).toEqual({ can: true });
+    expect(canWriteTo(stale, ['node-1'])).toMatchObject({ canWrite: false, isUncertain: true });
+    expect(canWriteTo(choosing('node-2'), ['node-1'])).toEqual({ canWrite: true });
     expect(canWriteTo(choosing('node-3'), ['node-1'])).toEqual({
-      can: false,
+      canWrite: false,
       cause: 'bad-successor',
       database: 'nb',
       why: 'Pacemaker would promote node-3, but node-3 is not in sync: no connection to node-1',
@@ -184,13 +184,17 @@ it('cannot lose the leader while a voter that clients cannot use could be electe
   const refusing = withReplicaOverrides(cluster(up(5)), {
     'node-3': { refusesClients: 'clients cannot reach node-3' },
   });
-  expect(canWriteTo(refusing, ['node-1'])).toMatchObject({ can: false, cause: 'bad-successor', maybe: true });
-  expect(canWriteTo(refusing, ['node-1', 'node-3']).can).toBe(true);
+  expect(canWriteTo(refusing, ['node-1'])).toMatchObject({
+    canWrite: false,
+    cause: 'bad-successor',
+    isUncertain: true,
+  });
+  expect(canWriteTo(refusing, ['node-1', 'node-3']).canWrite).toBe(true);
   expect(computeVerdict(buildVerdictInput([refusing]), 0)).toMatchObject({
     expendable: ['node-2', 'node-3', 'node-4', 'node-5'],
     detail: 'node-3 could become the leader of OVN NB, but clients cannot reach node-3',
     mark: 'warn',
-    cells: [{ words: '5 of 5 voting · can lose 0' }],
+    databaseCells: [{ statusText: '5 of 5 voting · can lose 0' }],
   });
 });
 
@@ -276,7 +280,7 @@ describe('a manager whose own links are cut', () => {
       [five, withReplicaOverrides(twoBackups(byPacemaker), { 'node-2': { passedOver: 'Banned' } })],
       third,
     );
-    expect(without(third)).toEqual({ can: true });
+    expect(without(third)).toEqual({ canWrite: true });
     expect(canWrite(lab, ['node-1'])).toMatchObject({
       cause: 'no-successor',
       why: 'No backup of OVN NB is in the quorum of Corosync',
@@ -286,7 +290,7 @@ describe('a manager whose own links are cut', () => {
   it('stops a primary outside its quorum, unless it is configured otherwise', () => {
     const writes = (facts: Partial<DatabaseView>) => canWrite(isolated(membership(facts)), []);
     expect(writes({})).toMatchObject({ cause: 'outage', why: 'node-3 is cut off from the quorum of Corosync' });
-    expect([writes({ withoutQuorum: 'freezes' }).can, writes({ withoutQuorum: 'continues' }).can]).toEqual([
+    expect([writes({ withoutQuorum: 'freezes' }).canWrite, writes({ withoutQuorum: 'continues' }).canWrite]).toEqual([
       true,
       true,
     ]);
@@ -295,7 +299,7 @@ describe('a manager whose own links are cut', () => {
   it('only needs to reach one voter of the quorum if the voters are a separate store', () => {
     const store = threeVoters({ id: 'store', short: 'Store', traits: { ...ovsdbRaft.traits, manager: 'Pacemaker' } });
     expect(canWrite(buildViewWithLinkFaults([store, data], linkFaultBetween(1, 3, { port: 6643 })), [])).toEqual({
-      can: true,
+      canWrite: true,
     });
     expect(canWrite(isolated(store), [])).toMatchObject({
       why: 'node-3 is cut off from the quorum of Store',
@@ -325,5 +329,5 @@ it.for<[ObstacleCause, why: string, DatabaseView[], lost: string[]]>([
     ['node-1', 'node-2'],
   ],
 ])('explains %s: %s', ([cause, why, databases, lost]) => {
-  expect(canWrite(buildVerdictInput(databases), lost)).toMatchObject({ can: false, cause, why });
+  expect(canWrite(buildVerdictInput(databases), lost)).toMatchObject({ canWrite: false, cause, why });
 });

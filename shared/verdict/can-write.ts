@@ -1,7 +1,7 @@
 import { describeBlockedCommits } from './activity-text.ts';
 import { listFailoverReadyNodes } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
-import { listDatabaseRequirements, quorumRequirement } from './database-requirements.ts';
+import { listDatabaseRequirements, buildQuorumRequirement } from './database-requirements.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
@@ -10,7 +10,7 @@ import { getTally } from './quorum.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
 /** Whether clients can write, and the first reason if they cannot. */
-export type Writability = { readonly can: true } | ({ readonly can: false } & WriteObstacle);
+export type Writability = { readonly canWrite: true } | ({ readonly canWrite: false } & WriteObstacle);
 
 /**
  * Decides whether clients can write to every database if `lostNodes` fail at once, and no administrator intervenes. A
@@ -33,7 +33,7 @@ export function evaluateRequirements(
   lostNodes: readonly string[],
 ): Writability {
   const [first] = listObstacles(requirements, lostNodes);
-  return first === undefined ? { can: true } : { can: false, ...first };
+  return first === undefined ? { canWrite: true } : { canWrite: false, ...first };
 }
 
 /** A database together with its tally: the count of its votes or active replicas, and the resulting state. */
@@ -78,7 +78,7 @@ function listReplicaRequirements({ database, tally }: TalliedDatabase): readonly
   if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return requirementsExceptQuorum;
   if (database.withoutQuorum === undefined) return requirements;
   return [
-    { cause: 'no-quorum', why: `${database.short} needs one member`, nodes: tally.voting, count: 1 },
+    { cause: 'no-quorum', why: `${database.short} needs one member`, nodes: tally.voting, minSurvivors: 1 },
     ...requirementsExceptQuorum,
   ];
 }
@@ -96,7 +96,7 @@ function listStateRequirements({ database, tally }: TalliedDatabase): readonly W
       `${databaseName} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} take writes`}`,
     );
   if (state === 'no-leader' && !holdsElections)
-    return failWith('no-active', `${databaseName} has no ${getRolePhrases(database).missing}`);
+    return failWith('no-active', `${databaseName} has no ${getRolePhrases(database).activeNoun}`);
   const outageReason = explainOnlyReplicaOutage(database);
   if (outageReason !== null) return failWith('outage', outageReason);
   if (state === 'unknown' || asking) return failWith('unknown', `The state of ${databaseName} is not known`);
@@ -141,12 +141,12 @@ function listManagerRequirements(
   return listManagerDatabases(database, talliedDatabases)
     .filter((one) => one.database.withoutQuorum === 'freezes' && one.tally.state !== 'unknown')
     .map(({ database: managerDatabase, tally: managerTally }) => {
-      const managerQuorum = quorumRequirement(managerDatabase.short, managerTally);
+      const managerQuorum = buildQuorumRequirement(managerDatabase.short, managerTally);
       return {
         ...managerQuorum,
         cause: 'no-promotion',
         why: `${managerQuorum.why} to promote a copy`,
-        onlyIfLost: [leader],
+        appliesOnlyIfLost: [leader],
       };
     });
 }
@@ -180,9 +180,9 @@ function listPartitionRequirements(
   const stopsWithoutQuorum = withoutQuorum === undefined;
   if (isLeaderCutOff && stopsWithoutQuorum)
     return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${managerName}`, ...unsatisfiable }];
-  const why = `No ${getRolePhrases(database).backup} of ${database.short} is in the quorum of ${managerName}`;
+  const why = `No ${getRolePhrases(database).backupNoun} of ${database.short} is in the quorum of ${managerName}`;
   const successorsOnQuorumSide = listFailoverReadyNodes(database).filter(isOnQuorumSide);
-  return [{ cause: 'no-successor', why, nodes: successorsOnQuorumSide, count: 1, onlyIfLost: [leader] }];
+  return [{ cause: 'no-successor', why, nodes: successorsOnQuorumSide, minSurvivors: 1, appliesOnlyIfLost: [leader] }];
 }
 
 /**
@@ -201,7 +201,7 @@ function listComponentRequirements({
     const only = plural(nodes.length, 'only ', '');
     const whereItWorks =
       nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
-    return { cause: 'part', why: nodes.length === 0 ? (why ?? whereItWorks) : whereItWorks, nodes, count: 1 };
+    return { cause: 'part', why: nodes.length === 0 ? (why ?? whereItWorks) : whereItWorks, nodes, minSurvivors: 1 };
   });
 }
 
@@ -216,7 +216,7 @@ function listEntryRequirements({ nodes, state }: VerdictInput): readonly WriteRe
     .map((node): WriteRequirement => {
       const condition = describeUnavailability(node, state === 'forming');
       if (condition !== null) return { cause: 'entry', why: `${node.name} ${condition}`, ...unsatisfiable };
-      return { cause: 'entry', why: `All clients connect through ${node.name}`, nodes: [node.name], count: 1 };
+      return { cause: 'entry', why: `All clients connect through ${node.name}`, nodes: [node.name], minSurvivors: 1 };
     });
 }
 

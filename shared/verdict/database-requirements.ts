@@ -1,6 +1,6 @@
 import {
   listFailoverReadyNodes,
-  listReplicatingBackups,
+  listReplicatingStandbys,
   listPromotableReplicas,
   explainUnfitCandidate,
 } from './activity.ts';
@@ -34,12 +34,12 @@ export function listDatabaseRequirements(database: DatabaseView, tally: Tally): 
 }
 
 /** Builds the requirement that enough voters for a quorum survive. */
-export function quorumRequirement(
+export function buildQuorumRequirement(
   databaseName: string,
   { voting: workingVoters, needed: quorumSize, voters: voterCount }: Pick<Tally, 'voting' | 'needed' | 'voters'>,
 ): WriteRequirement {
   const why = `${databaseName} needs ${quorumSize} of ${voterCount} ${plural(voterCount, 'vote', 'votes')}`;
-  return { cause: 'no-quorum', why, nodes: workingVoters, count: quorumSize };
+  return { cause: 'no-quorum', why, nodes: workingVoters, minSurvivors: quorumSize };
 }
 
 /** Returns the requirements for a quorum, which take link faults into account if any of them matter. */
@@ -52,8 +52,8 @@ function quorumRequirements(database: DatabaseView, tally: Tally): readonly Writ
  * The quorum requirement if no links are cut. Its failure is uncertain if the remaining voters may form a new quorum.
  */
 const plainQuorumRequirement = (database: DatabaseView, tally: Tally): WriteRequirement => ({
-  ...quorumRequirement(database.short, tally),
-  ...(mayRegroup(database, tally) ? { maybe: true } : {}),
+  ...buildQuorumRequirement(database.short, tally),
+  ...(mayRegroup(database, tally) ? { isUncertain: true } : {}),
 });
 
 /**
@@ -76,17 +76,22 @@ function refusingVoterRequirements(
     if (outage !== undefined) return [];
     const acceptingVoters = workingVoters.filter((node) => !refusingVoters.some((one) => one.node === node));
     return [
-      { cause: 'outage', why: refusingVoters.map(({ why }) => why).join('; '), nodes: acceptingVoters, count: 1 },
+      {
+        cause: 'outage',
+        why: refusingVoters.map(({ why }) => why).join('; '),
+        nodes: acceptingVoters,
+        minSurvivors: 1,
+      },
     ];
   }
   if (leader === null) return [];
   return refusingVoters.map(({ node, why }) => ({
     cause: 'bad-successor',
     why: `${node} could become the ${traits.words.leader} of ${databaseName}, but ${why}`,
-    maybe: true,
+    isUncertain: true,
     ...unsatisfiable,
-    onlyIfLost: [leader],
-    unlessLost: node,
+    appliesOnlyIfLost: [leader],
+    appliesUnlessLost: node,
   }));
 }
 
@@ -103,7 +108,7 @@ function electableVoterRequirements(
       cause: 'no-successor',
       why: `No voter of ${databaseName} can become its ${traits.words.leader}`,
       nodes: electableVoters,
-      count: 1,
+      minSurvivors: 1,
     },
   ];
 }
@@ -126,20 +131,20 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
   const primary = database.replicas.find(({ node }) => node === leader);
   const confirmationRequirement = (count: number): WriteRequirement => ({
     cause: 'unconfirmed',
-    why: `Commits wait for ${phrases.backups(confirmationsNeeded)}`,
+    why: `Commits wait for ${phrases.formatBackupCount(confirmationsNeeded)}`,
     nodes:
       confirmingNodes?.filter((node) => !isCutFrom(primary, node)) ??
-      listReplicatingBackups(database).map(({ node }) => node),
-    count,
+      listReplicatingStandbys(database).map(({ node }) => node),
+    minSurvivors: count,
   });
   const commitRequirements = confirmationsNeeded === 0 ? [] : [confirmationRequirement(confirmationsNeeded)];
   if (failoverManager === undefined)
     return [
       {
         cause: 'by-hand',
-        why: `${phrases.areActive(primaryNodes)} · promotion by hand`,
+        why: `${phrases.formatActiveNodes(primaryNodes)} · promotion by hand`,
         ...unsatisfiable,
-        onlyIfLost: primaryNodes,
+        appliesOnlyIfLost: primaryNodes,
       },
       ...commitRequirements,
     ];
@@ -148,24 +153,27 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
       cause: 'no-successor',
       why:
         successorsNeeded > 1
-          ? `${failoverManager} needs ${phrases.backups(successorsNeeded)} of ${databaseName} to promote one`
-          : `No ${phrases.backup} of ${databaseName} can take over`,
+          ? `${failoverManager} needs ${phrases.formatBackupCount(successorsNeeded)} of ${databaseName} to promote one`
+          : `No ${phrases.backupNoun} of ${databaseName} can take over`,
       nodes: listFailoverReadyNodes(database),
-      count: successorsNeeded,
-      onlyIfLost: primaryNodes,
+      minSurvivors: successorsNeeded,
+      appliesOnlyIfLost: primaryNodes,
     },
     ...unfitSuccessorRequirements(database, leader),
     // After a failover, the promoted standby no longer confirms commits, so one more is needed.
     ...(confirmationsNeeded === 0
       ? []
-      : [...commitRequirements, { ...confirmationRequirement(confirmationsNeeded + 1), onlyIfLost: primaryNodes }]),
+      : [
+          ...commitRequirements,
+          { ...confirmationRequirement(confirmationsNeeded + 1), appliesOnlyIfLost: primaryNodes },
+        ]),
   ];
 }
 
 /**
  * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager predicts
  * a chain of successors: one for the loss of the leader, the next for the loss of both, and so on. Its choice is only
- * unknown once the leader and the whole chain are lost, so `onlyIfLost` lists all of them.
+ * unknown once the leader and the whole chain are lost, so `appliesOnlyIfLost` lists all of them.
  */
 function unfitSuccessorRequirements(database: DatabaseView, leader: string): readonly WriteRequirement[] {
   const leaderAndSuccessors = [leader];
@@ -178,17 +186,17 @@ function unfitSuccessorRequirements(database: DatabaseView, leader: string): rea
     const why = leaderAndSuccessors.includes(replica.node) ? null : explainUnfitCandidate(replica, database);
     // A manager that only promotes in-sync replicas skips the others. It can still promote an in-sync replica that is
     // unfit because it refuses clients.
-    const isSkippedByManager = database.promotesInSync === true && !listReplicatingBackups(database).includes(replica);
+    const isSkippedByManager = database.promotesInSync === true && !listReplicatingStandbys(database).includes(replica);
     if (why === null || isSkippedByManager) return [];
     const sentence = `${database.promotedBy} could promote ${replica.node}, but ${why}`;
     return [
       {
         cause: 'bad-successor',
         why: sentence,
-        maybe: true,
+        isUncertain: true,
         ...unsatisfiable,
-        onlyIfLost: leaderAndSuccessors,
-        unlessLost: replica.node,
+        appliesOnlyIfLost: leaderAndSuccessors,
+        appliesUnlessLost: replica.node,
       },
     ];
   });
@@ -212,14 +220,22 @@ function predictionRequirements(database: DatabaseView, { leader }: Tally): read
   return (database.predictions ?? []).flatMap((prediction): readonly WriteRequirement[] => {
     const { without: lostNodes, fails: failureReason, active: successor } = prediction;
     if (failureReason !== undefined)
-      return [{ cause: 'predicted', why: failureReason, ...unsatisfiable, onlyIfLost: lostNodes }];
+      return [{ cause: 'predicted', why: failureReason, ...unsatisfiable, appliesOnlyIfLost: lostNodes }];
     if (successor === undefined || successor === leader || lostNodes.includes(successor)) return [];
     const successorReplica = database.replicas.find(({ node }) => node === successor);
-    const isInSync = successorReplica !== undefined && listReplicatingBackups(database).includes(successorReplica);
+    const isInSync = successorReplica !== undefined && listReplicatingStandbys(database).includes(successorReplica);
     const unfitReason = successorReplica === undefined ? null : explainUnfitCandidate(successorReplica, database);
     const why = unfitReason ?? (isInSync ? null : `${successor} is not known to be in sync`);
     if (why === null) return [];
     const sentence = `${database.promotedBy ?? 'The manager'} would promote ${successor}, but ${why}`;
-    return [{ cause: 'bad-successor', why: sentence, ...unsatisfiable, onlyIfLost: lostNodes, unlessLost: successor }];
+    return [
+      {
+        cause: 'bad-successor',
+        why: sentence,
+        ...unsatisfiable,
+        appliesOnlyIfLost: lostNodes,
+        appliesUnlessLost: successor,
+      },
+    ];
   });
 }

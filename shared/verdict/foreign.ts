@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../model/database.ts';
 
 /**
  * Lists the *foreign* replicas: those that respond, but belong to another cluster than the rest of the lab, e.g. after
@@ -6,7 +6,7 @@ import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts'
  * them.
  */
 export function listForeignReplicas(database: DatabaseView): readonly Replica[] {
-  if (!hasVotes(database)) return [];
+  if (!hasElections(database)) return [];
   const alreadyMarked = database.replicas.filter(({ foreign }) => foreign === true);
   if (alreadyMarked.length > 0) return alreadyMarked;
   // A joining replica accepts no writes, and may not know its cluster yet.

@@ -19,27 +19,30 @@ test('nodes that are not members do not count, and a cluster that the user is fo
     text: 'Single node, no redundancy',
     detail: 'node-2 and node-3 are not members yet',
     expendable: [],
-    ground: 'none',
+    background: 'none',
   });
   expect(computeVerdict(lab(2), 0)).toMatchObject({
     text: 'Cannot lose a node',
     detail: 'node-3 is not a member yet',
     mark: 'todo',
-    ground: 'none',
-    cells: [{ ground: 'none' }],
+    background: 'none',
+    databaseCells: [{ severityColour: 'none' }],
   });
   expect(computeVerdict(lab(3), 0)).toMatchObject({ text: 'Can lose any 1 node', detail: '' });
 });
 
 test('a real problem of such a cluster is still shown', () => {
   const lost = lab(2, { databases: [cluster(['up', 'silent'], false)] });
-  expect(computeVerdict(lost, 0)).toMatchObject({ text: 'OVN NB has no quorum', ground: 'danger' });
+  expect(computeVerdict(lost, 0)).toMatchObject({ text: 'OVN NB has no quorum', background: 'danger' });
 });
 
 test('a deploy that was interrupted needs attention', () => {
   const warnings = [{ code: 'node/not-a-member', message: '', remedies: [{ do: 'finish' }] }] as const;
-  expect(computeVerdict(lab(1, { state: 'incomplete', warnings }), 0)).toMatchObject({ mark: 'warn', ground: 'warn' });
-  expect(computeVerdict(lab(1, { state: 'incomplete' }), 0)).toMatchObject({ mark: 'ok', ground: 'none' });
+  expect(computeVerdict(lab(1, { state: 'incomplete', warnings }), 0)).toMatchObject({
+    mark: 'warn',
+    background: 'warn',
+  });
+  expect(computeVerdict(lab(1, { state: 'incomplete' }), 0)).toMatchObject({ mark: 'ok', background: 'none' });
 });
 
 test('a deploy only has a problem if a node is broken', () => {
@@ -56,7 +59,7 @@ test('a deploy only has a problem if a node is broken', () => {
 test('only calls a lab incomplete if something is left to finish, and nothing worse is wrong', () => {
   const warnings = [{ code: 'node/not-a-member', message: '', remedies: [{ do: 'finish' }] }] as const;
   const judged = (more: Partial<VerdictInput>) => computeVerdict(lab(3, { state: 'incomplete', warnings, ...more }), 0);
-  expect(judged({})).toMatchObject({ mark: 'warn', ground: 'warn', detail: 'The lab is incomplete' });
+  expect(judged({})).toMatchObject({ mark: 'warn', background: 'warn', detail: 'The lab is incomplete' });
   expect(judged({ warnings: [] }).mark).toBe('ok');
   expect(judged({ state: 'complete' }).mark).toBe('ok');
   expect(judged({ databases: [cluster(['up', 'silent', 'silent'])] }).mark).toBe('danger');

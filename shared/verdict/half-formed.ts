@@ -3,7 +3,7 @@ import { isCellHealthy, type StripCell } from './strip-cell.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 
 const withoutBackground = (cells: readonly StripCell[]) =>
-  cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
+  cells.map((cell): StripCell => ({ ...cell, severityColour: 'none' }));
 
 /**
  * Adjusts a verdict for a lab that is not fully formed, since counting votes does not reveal that. An interrupted
@@ -26,14 +26,22 @@ export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput,
       hasNoMembers ||
       nodes.some((node) => node.state === 'created') ||
       warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
-    if (isUnfinished) return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', ground: 'warn' };
+    if (isUnfinished)
+      return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', background: 'warn' };
   }
-  const isBeingFormedByHand = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isCellHealthy);
-  const isAtWorstAWarning = verdict.ground === 'warn' || verdict.mark === 'ok';
+  const isBeingFormedByHand =
+    state === 'complete' && nonMembers.length > 0 && verdict.databaseCells.every(isCellHealthy);
+  const isAtWorstAWarning = verdict.background === 'warn' || verdict.mark === 'ok';
   if (!isBeingFormedByHand || !isAtWorstAWarning) return { ...verdict, detail };
   // The lab is being formed by hand, so the warning icon becomes the neutral `todo` icon.
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
-  return { ...verdict, detail: `${nonMemberNote} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
+  return {
+    ...verdict,
+    detail: `${nonMemberNote} yet`,
+    mark,
+    background: 'none',
+    databaseCells: withoutBackground(verdict.databaseCells),
+  };
 }
 
 /**
@@ -48,15 +56,15 @@ export function hasFaultDuringDeploy({ nodes, databases }: VerdictInput): boolea
 }
 
 /** Builds the verdict that is shown while a deploy is forming the cluster. @param step e.g. `Step 3 of 11` */
-export function formingVerdict(text: string, step: string, cells: readonly StripCell[]): Verdict {
+export function buildFormingVerdict(text: string, step: string, cells: readonly StripCell[]): Verdict {
   return {
     text,
     detail: step,
     mark: 'run',
-    ground: 'none',
+    background: 'none',
     expendable: [],
     margin: 0,
     healthy: false,
-    cells: withoutBackground(cells),
+    databaseCells: withoutBackground(cells),
   };
 }

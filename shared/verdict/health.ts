@@ -64,7 +64,7 @@ export function explainUnhealthy(
   const degradedSummary = databaseSummaries.find((summary) => !isCellHealthy(summary));
   if (degradedSummary !== undefined) {
     const [impairmentReason] = degradedSummary.quorum.impaired;
-    const { short: shortName, words: statusText } = degradedSummary;
+    const { short: shortName, statusText } = degradedSummary;
     return impairmentReason ?? `${shortName}: ${statusText}`;
   }
   const unresponsiveMember = lab.nodes.find(({ answers: liveness, outside }) => {

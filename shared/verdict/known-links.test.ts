@@ -11,7 +11,7 @@ it.for<[Partial<LinkState>, milliseconds: number]>([
   [{ loss: 100, delayMs: 100 }, 0],
 ])('a link with %o slows a request down by %i ms', ([fault, milliseconds]) => {
   const links = new KnownLinks(buildViewWithLinkFaults([threeVoters()], linkFaultBetween(1, 2, { loss: 0, ...fault })));
-  expect([links.slowestMs, links.isSlow('node-1', 'node-2'), links.isSlow('node-1', 'node-3')]).toEqual([
+  expect([links.worstDelayMs, links.isSlow('node-1', 'node-2'), links.isSlow('node-1', 'node-3')]).toEqual([
     milliseconds,
     milliseconds > 0,
     false,

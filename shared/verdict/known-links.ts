@@ -45,19 +45,19 @@ const estimateDelayMs = ({ delayMs, jitterMs = 0, loss, rateKbit = Infinity }: L
  * slow. An index is needed because a partition of 50 nodes has more than a thousand faults.
  */
 export class KnownLinks {
-  readonly all: readonly LabLink[];
+  readonly faults: readonly LabLink[];
   /** The role of the network that databases use, e.g. `mgmt`. */
-  readonly mainNetwork: string | undefined;
+  readonly mainNetworkRole: string | undefined;
   /** About how many milliseconds the worst link that is not cut adds to a request and its response. */
-  readonly slowestMs: number;
+  readonly worstDelayMs: number;
   readonly #faultsBySenderAndReceiver = new Map<string, Map<string, LabLink[]>>();
 
   constructor(readonly lab: LinkedLab) {
-    this.all = listLabLinks(lab);
+    this.faults = listLabLinks(lab);
     const firstNetwork = lab.nodes[0]?.addresses[0]?.network;
-    this.mainNetwork = (lab.networks.find(({ name }) => name === firstNetwork) ?? lab.networks[0])?.role;
-    this.slowestMs = this.all.reduce((highest, link) => Math.max(highest, estimateDelayMs(link)), 0);
-    for (const link of this.all) {
+    this.mainNetworkRole = (lab.networks.find(({ name }) => name === firstNetwork) ?? lab.networks[0])?.role;
+    this.worstDelayMs = this.faults.reduce((highest, link) => Math.max(highest, estimateDelayMs(link)), 0);
+    for (const link of this.faults) {
       const byReceiver = this.#faultsBySenderAndReceiver.get(link.from) ?? new Map<string, LabLink[]>();
       byReceiver.set(link.to, [...(byReceiver.get(link.to) ?? []), link]);
       this.#faultsBySenderAndReceiver.set(link.from, byReceiver);
@@ -84,7 +84,7 @@ export class KnownLinks {
     return loss < 100 && (delayMs > 0 || loss > 0 || rateKbit !== null);
   }
 
-  #getOneWayQuality(from: string, to: string, { network = this.mainNetwork, port }: TrafficSelector): LinkQuality {
+  #getOneWayQuality(from: string, to: string, { network = this.mainNetworkRole, port }: TrafficSelector): LinkQuality {
     return combineLinkFaults(
       listLinkFaults(this.#faultsBySenderAndReceiver.get(from)?.get(to) ?? [], from, to, { network, port }),
     );

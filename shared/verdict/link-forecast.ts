@@ -1,12 +1,12 @@
-import { listFailoverReadyNodes, listReplicatingBackups } from './activity.ts';
+import { listFailoverReadyNodes, listReplicatingStandbys } from './activity.ts';
 import { canWrite } from './can-write.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { KnownLinks } from './known-links.ts';
 import { mayRegroup, describeClientReach } from './link-requirements.ts';
 import { viewWithLinks, applyLinkFaults, applyPartition } from '../links/change.ts';
 import { listLabLinks } from '../links/reach.ts';
-import { getClientTraffic, markLinks, getPeerTraffic } from './mark-links.ts';
-import { hasVotes, type DatabaseView, type Replica } from '../model/database.ts';
+import { getClientTraffic, withLinkFaultEffects, getPeerTraffic } from './mark-links.ts';
+import { hasElections, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import type { LabLink, LinkInput } from '../model/link.ts';
 import { getTally } from './quorum.ts';
@@ -45,7 +45,7 @@ export function forecastLinkFaults(
   const links = new KnownLinks(viewWithFaults);
   const forecastView = {
     ...viewWithFaults,
-    databases: view.databases.map((database) => markLinks(clearLinkEffects(database), links)),
+    databases: view.databases.map((database) => withLinkFaultEffects(clearLinkEffects(database), links)),
   };
   const databasesBySentence = new Map<string, string[]>();
   for (const database of forecastView.databases)
@@ -55,7 +55,7 @@ export function forecastLinkFaults(
     sentence.replace(namesPlaceholder, formatList(databaseNames)),
   );
   // The end of the headline, e.g. `can lose any 1 node`. It does not depend on the time.
-  const marginClause = canWrite(forecastView, /* lostNodes */ []).can
+  const marginClause = canWrite(forecastView, /* lostNodes */ []).canWrite
     ? computeVerdict({ ...forecastView, warnings: [] }, /* now */ 0).clause
     : undefined;
   return [
@@ -65,8 +65,8 @@ export function forecastLinkFaults(
 }
 
 /**
- * Returns a database as it would be without the present link faults. Removes the effects that `markLinks` has recorded,
- * and resets what the servers report because of the cuts.
+ * Returns a database as it would be without the present link faults. Removes the effects that `withLinkFaultEffects`
+ * has recorded, and resets what the servers report because of the cuts.
  */
 function clearLinkEffects(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((markedReplica): Replica => {
@@ -102,7 +102,7 @@ function forecastDatabase(database: DatabaseView, view: LabView, links: KnownLin
   const { state, leader } = getTally(database);
   if (state === 'unknown') return [];
   const hasCuts = database.replicas.some(isCutFromPeers);
-  const forecastCuts = () => (hasVotes(database) ? forecastQuorum(database) : forecastReplication(database, view));
+  const forecastCuts = () => (hasElections(database) ? forecastQuorum(database) : forecastReplication(database, view));
   const cutSentences = hasCuts ? forecastCuts() : [];
   const leaderReplica = database.replicas.find(({ node }) => node === leader);
   // If the leader is also cut from its peers, `cutSentences` already names the sides.
@@ -151,14 +151,14 @@ function forecastReplication(database: DatabaseView, view: LabView): readonly st
   if (state !== 'quorum' || primary === undefined) return [];
   const phrases = getRolePhrases(database);
   const cutOffStandbys = database.replicas.filter(
-    (replica) => replica.kind === 'standby' && replica.answers && !listReplicatingBackups(database).includes(replica),
+    (replica) => replica.kind === 'standby' && replica.answers && !listReplicatingStandbys(database).includes(replica),
   );
   const cutOffNodes = cutOffStandbys.map(({ node }) => node);
   const managerSentences = forecastManager(database, view, primary.node);
   if (managerSentences !== null) return managerSentences;
   // With an entry node (load balancer), even the clients on the primary's own node connect through it.
   if (isCutFromAllRemoteClients(primary) && view.nodes.some(({ entry }) => entry === true))
-    return [`Clients no longer reach ${phrases.theActive}, ${primary.node}, so writes to ${namesPlaceholder} stop`];
+    return [`Clients no longer reach ${phrases.thePrimary}, ${primary.node}, so writes to ${namesPlaceholder} stop`];
   if (cutOffStandbys.length === 0) return [`Replication of ${namesPlaceholder} goes on`];
   // With synchronous replication, some standbys must confirm each commit.
   const { count: requiredConfirmations = 0, among: eligibleNodes = listFailoverReadyNodes(database) } =
@@ -171,7 +171,7 @@ function forecastReplication(database: DatabaseView, view: LabView): readonly st
   const isPromotedByHand = database.promotedBy === undefined;
   return [
     commitsBlock
-      ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${phrases.backup}s confirm them`
+      ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${phrases.backupNoun}s confirm them`
       : `${primary.node} goes on taking writes to ${namesPlaceholder}${clientsText}`,
     `${formatNodeList(cutOffNodes)} ${cutOffNodes.length === 1 ? 'gets' : 'get'} no more writes`,
     ...(isPromotedByHand

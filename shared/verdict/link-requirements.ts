@@ -1,7 +1,7 @@
 import { listFailoverReadyNodes } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { findLargestSurvivingGroup, type VoterGroup } from './voter-groups.ts';
-import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections as hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
 import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
@@ -47,7 +47,7 @@ export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tall
   const majorityRequirement = {
     cause: 'no-quorum',
     nodes: workingVoters.map(({ node }) => node),
-    count: needed,
+    minSurvivors: needed,
   } as const;
   // Only the voters that count now are electable. Any other voter has missed the leader's writes, so the rest will not
   // elect it.
@@ -62,7 +62,7 @@ export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tall
   const uncertainRequirement: WriteRequirement = {
     ...majorityRequirement,
     why: `With these links, the voters of ${database.short} may not be able to elect a leader`,
-    maybe: true,
+    isUncertain: true,
     groups: electable.map((one) => buildVoterGroup(one, workingVoters, listSlowPeers(one))),
   };
   return [certainRequirement, uncertainRequirement];
@@ -105,7 +105,7 @@ export function mayRegroup({ traits, replicas }: DatabaseView, { state, members,
 
 /** Describes which clients still reach a server, e.g. `No other node reaches the primary, node-1`. */
 export function describeClientReach(database: DatabaseView, { node, reachedBy = [] }: Replica): string {
-  const role = hasVotes(database) ? `the ${database.traits.words.leader}` : getRolePhrases(database).theActive;
+  const role = hasVotes(database) ? `the ${database.traits.words.leader}` : getRolePhrases(database).thePrimary;
   return `${describeReachingNodes(reachedBy)} ${role}, ${node}`;
 }
 
@@ -134,7 +134,7 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     const why = `No other node reaches a server of ${short}`;
     return reachableVoters.length === voting.length
       ? []
-      : [{ cause: 'outage', why, nodes: reachableVoters.map(({ node }) => node), count: 1 }];
+      : [{ cause: 'outage', why, nodes: reachableVoters.map(({ node }) => node), minSurvivors: 1 }];
   }
   const leaderReplica = replicas.find(({ node }) => node === leader);
   if (leaderReplica === undefined) return [];
@@ -157,7 +157,7 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
   const buildBadSuccessorObstacle = ({ node, reachedBy = [] }: Replica): WriteObstacle => ({
     cause: 'bad-successor',
     why: `${describeReachingNodes(reachedBy)} ${node}, which could take over ${short}`,
-    maybe: true,
+    isUncertain: true,
   });
   const requirements: WriteRequirement[] = [];
   // While the leader runs, some node whose client reaches the leader must survive.
@@ -166,8 +166,8 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
       cause: 'outage',
       why: describeClientReach(database, leaderReplica),
       nodes: leaderReplica.reachedBy,
-      count: 1,
-      unlessLost: leaderReplica.node,
+      minSurvivors: 1,
+      appliesUnlessLost: leaderReplica.node,
     });
   }
   // Once the leader is lost, some node must survive whose client reaches the successor.
@@ -175,9 +175,9 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     requirements.push({
       ...buildBadSuccessorObstacle(candidate),
       nodes: candidate.reachedBy ?? [],
-      count: 1,
-      onlyIfLost: [leaderReplica.node],
-      unlessLost: candidate.node,
+      minSurvivors: 1,
+      appliesOnlyIfLost: [leaderReplica.node],
+      appliesUnlessLost: candidate.node,
     });
   }
   // If voters are already missing, the leader could lose its majority, and an unreachable candidate could replace it
@@ -187,8 +187,8 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     requirements.push({
       ...buildBadSuccessorObstacle(exampleCandidate),
       nodes: voting.filter((node) => node !== leaderReplica.node),
-      count: Math.max(1, tally.needed - 1),
-      unlessLost: leaderReplica.node,
+      minSurvivors: Math.max(1, tally.needed - 1),
+      appliesUnlessLost: leaderReplica.node,
     });
   }
   return requirements;

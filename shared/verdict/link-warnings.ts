@@ -13,7 +13,7 @@ import { formatList } from '../text/sentences.ts';
 type WarnedLab = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
 
 /** The description of one group of link faults. */
-type LinkFaultText = Pick<Warning, 'code' | 'message'> & { readonly isTimed: boolean };
+type LinkFaultText = Pick<Warning, 'code' | 'message'> & { readonly endsByItself: boolean };
 
 /** A cache: a lab has many views with the same links, and a large partition takes milliseconds to describe. */
 const descriptionCache = new WeakMap<KnownLinks, readonly LinkFaultText[]>();
@@ -41,11 +41,11 @@ export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptomCodes
  * - A warning that a cut explains is dropped.
  * - A warning that a fault may have caused is changed to advise healing the links.
  * - Lost quorum and split brain get their own advice if the database's links are cut.
- * @param lab its databases must have been marked by `markLinks`
+ * @param lab its databases must have been marked by `withLinkFaultEffects`
  */
 export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Warning[] {
-  if (links.all.length === 0) return lab.warnings;
-  const faultTexts = descriptionCache.get(links) ?? describeFaults(lab, links.all);
+  if (links.faults.length === 0) return lab.warnings;
+  const faultTexts = descriptionCache.get(links) ?? describeFaults(lab, links.faults);
   descriptionCache.set(links, faultTexts);
   const cutDatabases = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   const explainedWarnings = lab.warnings.filter(
@@ -66,9 +66,9 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
     return mayBeCausedByLinks ? [blameLinks(lab, warning)] : [warning];
   });
   return [
-    ...faultTexts.map(({ isTimed, ...fault }, index) => ({
+    ...faultTexts.map(({ endsByItself, ...fault }, index) => ({
       ...fault,
-      ...healAdvice(lab, isTimed),
+      ...healAdvice(lab, endsByItself),
       ...(index === 0 && quote && { quote }),
     })),
     ...cutDatabases.flatMap((one) => buildNoQuorumWarning(lab, one)),
@@ -100,7 +100,7 @@ function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readon
     return {
       code: areCuts ? 'link/cut' : 'link/slow',
       message: `${areCuts ? describeCuts(links) : describeSlowLinks(links)}${locationPhrases.join('')}.`,
-      isTimed: links.every(({ until }) => until !== undefined),
+      endsByItself: links.every(({ until }) => until !== undefined),
     };
   });
 }
@@ -193,8 +193,8 @@ function isExplainedByCut(
 }
 
 /** Whether a link of the warning's node has a fault. True for a warning without a node. */
-const hasFaultyLink = ({ node }: Warning, { all }: KnownLinks): boolean =>
-  node === undefined || all.some(({ from, to }) => from === node || to === node);
+const hasFaultyLink = ({ node }: Warning, { faults }: KnownLinks): boolean =>
+  node === undefined || faults.some(({ from, to }) => from === node || to === node);
 
 /** Replaces a warning's advice with healing the links, which should come before any other repair. */
 const blameLinks = ({ name }: WarnedLab, warning: Warning): Warning => ({

@@ -70,7 +70,7 @@ function raftSurvives(given: Case, lost: readonly number[]): boolean {
 /** @param isExact otherwise the verdict only must not promise too much */
 function compare(lab: LabView, size: number, survives: (lost: readonly number[]) => boolean, isExact = true): number {
   const needs = listWriteRequirements(lab);
-  const refused = subsets(size).filter((lost) => !evaluateRequirements(needs, lost.map(nameOf)).can);
+  const refused = subsets(size).filter((lost) => !evaluateRequirements(needs, lost.map(nameOf)).canWrite);
   const fatal = subsets(size).filter((lost) => !survives(lost));
   const [said, real] = [new Set(refused.map(String)), new Set(fatal.map(String))];
   expect(

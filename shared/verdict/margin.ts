@@ -1,5 +1,5 @@
-import { hasStaleBackup } from './activity.ts';
-import { manualPromotionNote } from './activity-text.ts';
+import { hasStaleStandby } from './activity.ts';
+import { describeManualPromotion } from './activity-text.ts';
 import { evaluateRequirements } from './can-write.ts';
 import { describeFirstFault, describeLinkFault } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
@@ -16,8 +16,8 @@ import { describeImpairedServers, isCellHealthy, hasAllMembers, type StripCell }
 import { describeUnavailableNodes } from './unavailable-nodes.ts';
 
 // The status icon and the background colour of a headline.
-const green = { mark: 'ok', ground: 'none' } as const;
-const amber = { mark: 'warn', ground: 'warn' } as const;
+const green = { mark: 'ok', background: 'none' } as const;
+const amber = { mark: 'warn', background: 'warn' } as const;
 
 /**
  * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The *margin* is
@@ -31,7 +31,7 @@ export function buildMarginVerdict(
   lab: VerdictInput,
   cells: readonly StripCell[],
   requirements: readonly WriteRequirement[],
-): Omit<Verdict, 'cells' | 'healthy'> {
+): Omit<Verdict, 'databaseCells' | 'healthy'> {
   // A node is `outside` if it has not joined the cluster yet, or was removed from it.
   const members = lab.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const runningMembers = members.filter(({ state }) => state === 'running').map(({ name }) => name);
@@ -47,7 +47,7 @@ export function buildMarginVerdict(
   if (hasOneReplicaEach) {
     // During a run, the other nodes may be about to get their replicas.
     if (lab.state === 'forming' && lab.nodes.length - auxiliaryNodes.length > 1)
-      return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...marginFields };
+      return { text: 'One copy, no redundancy', detail: '', mark: 'run', background: 'none', ...marginFields };
     const isSingleNode = lab.nodes.filter(({ outside }) => outside !== true).length === 1;
     if (isSingleNode)
       return { text: 'Single node, no redundancy', detail: faultText ?? '', ...baseColour, ...marginFields };
@@ -58,7 +58,7 @@ export function buildMarginVerdict(
     return {
       ...buildHeadlineFields(clause),
       detail,
-      ...(lab.databases.some(hasStaleBackup) ? amber : baseColour),
+      ...(lab.databases.some(hasStaleStandby) ? amber : baseColour),
       ...marginFields,
     };
   }
@@ -78,7 +78,7 @@ export function buildMarginVerdict(
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
   const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? baseColour : amber;
-  const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ words }) => words);
+  const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
   const fullDetail = [...unavailableNodeNotes, detail].filter((part) => part !== '').join(' · ');
   return {
     ...buildHeadlineFields(`can lose only ${formatList(shownNames, 'or')}`),
@@ -136,7 +136,7 @@ function isLimitedByDesign(
     const isPredictedByManager = cause === 'predicted';
     return lacksConfirmingStandbys || needsManualPromotion || (!isPredictedByManager && hasOneReplica(database));
   };
-  return cells.every((cell) => isCellHealthy(cell) && cell.ground === 'none') && obstacles.every(isByDesign);
+  return cells.every((cell) => isCellHealthy(cell) && cell.severityColour === 'none') && obstacles.every(isByDesign);
 }
 
 /** Says which hosts the lab can lose, as a suffix such as `, or host m2`. Empty if all nodes are on one machine. */
@@ -144,7 +144,7 @@ function describeHostMargin({ nodes }: VerdictInput, requirements: readonly Writ
   const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))].toSorted();
   if (hosts.length < 2) return '';
   const listHostNodes = (host: string) => nodes.filter((node) => node.host === host).map(({ name }) => name);
-  const expendableHosts = hosts.filter((host) => evaluateRequirements(requirements, listHostNodes(host)).can);
+  const expendableHosts = hosts.filter((host) => evaluateRequirements(requirements, listHostNodes(host)).canWrite);
   if (expendableHosts.length === 0) return ', but no host';
   return expendableHosts.length === hosts.length ? ' or any 1 host' : `, or host ${formatList(expendableHosts, 'or')}`;
 }
@@ -175,7 +175,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     describeFirstFault(lab) ||
     describeStandbyVoters(lab, cells) ||
     describeEntryNodes(lab) ||
-    manualPromotionNote(
+    describeManualPromotion(
       cells.filter(({ id }) => obstacles.some((one) => one.cause === 'by-hand' && one.database === id)),
     ) ||
     // The failover manager would have no quorum, or too few standbys would confirm commits.

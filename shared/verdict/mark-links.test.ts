@@ -47,8 +47,8 @@ describe('a database with votes', () => {
       [withReplicaOverrides(raft, { 'node-2': { impaired }, 'node-3': { impaired } })],
       partitionFaults([1], [2, 3]),
     );
-    const { text, cells } = computeVerdict(lab, 0);
-    expect([text, cells[0]?.words]).toEqual(['Electing a leader', '2 of 3 voting · can lose 0']);
+    const { text, databaseCells } = computeVerdict(lab, 0);
+    expect([text, databaseCells[0]?.statusText]).toEqual(['Electing a leader', '2 of 3 voting · can lose 0']);
   });
 
   it('counts on the far end of a bridge for the next election, unless something else is wrong with it', () => {
@@ -98,11 +98,11 @@ describe('a database with votes', () => {
   });
 
   it('does not say that servers which respond on other sides are silent', () => {
-    const { cells } = computeVerdict(
+    const { databaseCells } = computeVerdict(
       buildViewWithLinkFaults([raft], [...partitionFaults([1], [2, 3]), ...linkFaultBetween(2, 3)]),
       0,
     );
-    expect(cells[0]?.words).toBe('1 of 3 voting · needs 1 more');
+    expect(databaseCells[0]?.statusText).toBe('1 of 3 voting · needs 1 more');
   });
 
   it('takes no writes if the port of the clients is cut at the leader', () => {
@@ -122,8 +122,8 @@ describe('a database with votes', () => {
       'Can lose any 1 node',
       'Links between node-1, node-2 and node-3 are delayed by 700 ms',
     ]);
-    expect(canWrite(slow(1500), ['node-1'])).toMatchObject({ can: false, maybe: true });
-    expect(canWrite(slow(1500), ['node-2'])).toEqual({ can: true });
+    expect(canWrite(slow(1500), ['node-1'])).toMatchObject({ canWrite: false, isUncertain: true });
+    expect(canWrite(slow(1500), ['node-2'])).toEqual({ canWrite: true });
   });
 
   it('only needs its part where that reaches the leader', () => {
@@ -142,13 +142,16 @@ describe('a database with votes', () => {
 
 function needsWhy(lab: LabView, node: string): string | null {
   const result = canWrite(lab, [node]);
-  return result.can ? null : result.why;
+  return result.canWrite ? null : result.why;
 }
 
 describe('a database with a primary', () => {
   it('shows an isolated one at once, although nothing was written', () => {
-    const { text, cells } = computeVerdict(buildViewWithLinkFaults([copies()], partitionFaults([1], [2, 3])), 0);
-    expect([text, cells[0]?.words]).toEqual([
+    const { text, databaseCells } = computeVerdict(
+      buildViewWithLinkFaults([copies()], partitionFaults([1], [2, 3])),
+      0,
+    );
+    expect([text, databaseCells[0]?.statusText]).toEqual([
       'Clients cannot write to OVN NB',
       '1 active, 0 of 2 backups in sync · promotion by hand',
     ]);
@@ -174,8 +177,8 @@ describe('a database with a primary', () => {
 
 describe('a cluster manager', () => {
   it('only counts members that all reach each other', () => {
-    const { text, cells } = computeVerdict(buildViewWithLinkFaults(managed, linkFaultBetween(2, 3)), 0);
-    expect([text, cells[0]?.words]).toEqual(['Cannot lose another node', '2 of 3 voting · can lose 0']);
+    const { text, databaseCells } = computeVerdict(buildViewWithLinkFaults(managed, linkFaultBetween(2, 3)), 0);
+    expect([text, databaseCells[0]?.statusText]).toEqual(['Cannot lose another node', '2 of 3 voting · can lose 0']);
   });
 
   it('gives up an active server that only its own port is cut for', () => {
@@ -206,7 +209,7 @@ it.for([
   [80, false],
 ] as const)('promises an election over a link that loses %i percent: %s', ([loss, can]) => {
   const lab = buildViewWithLinkFaults([raft], linkFaultBetween(2, 3, { loss }));
-  expect([canWrite(lab, []).can, canWrite(lab, ['node-1']).can]).toEqual([true, can]);
+  expect([canWrite(lab, []).canWrite, canWrite(lab, ['node-1']).canWrite]).toEqual([true, can]);
 });
 
 it('reports no outage of a leader that has no quorum anyway, or to which the others forward writes', () => {

@@ -1,7 +1,7 @@
 import type { KnownLinks } from './known-links.ts';
 import { describeClientReach } from './link-requirements.ts';
 import type { TrafficSelector } from '../links/reach.ts';
-import { hasVotes, type DatabaseView, type Impairment, type Replica } from '../model/database.ts';
+import { hasElections, type DatabaseView, type Impairment, type Replica } from '../model/database.ts';
 import { getTally } from './quorum.ts';
 
 /** From this packet loss upwards, TCP needs many seconds for one exchange. */
@@ -15,8 +15,8 @@ const symptomsOfCutLink: readonly Impairment['cause'][] = ['unreachable', 'offli
  * need seconds or minutes to notice a cut, and never notice one on a link that only the next election would use. The
  * function is idempotent.
  */
-export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseView {
-  if (links.all.length === 0) return database;
+export function withLinkFaultEffects(database: DatabaseView, links: KnownLinks): DatabaseView {
+  if (links.faults.length === 0) return database;
   const hasServer = ({ kind }: Replica) => kind !== 'none';
   const servers = database.replicas.filter(hasServer);
   const replicas = database.replicas.map((replica): Replica => {
@@ -29,7 +29,7 @@ export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseVi
     const { impaired, ...unimpaired } = replica;
     // A voter that only seems impaired because it is cut from the leader is healthy: it can vote in the next election.
     const isImpairedOnlyByCut =
-      hasVotes(database) &&
+      hasElections(database) &&
       database.traits.needsAllLinks !== true &&
       symptomsOfCutLink.some((cause) => cause === impaired?.cause) &&
       cutPeers.some(({ answers, leads }) => answers && leads === true);
@@ -60,7 +60,7 @@ function withOutage(database: DatabaseView): DatabaseView {
 /** Returns the port on which a server receives traffic from the other servers of its database. */
 export function getPeerTraffic(database: DatabaseView, { address }: Pick<Replica, 'address'>): TrafficSelector {
   // In a database with elections, an address includes the peer port, e.g. `ssl:172.28.31.12:6643`.
-  const addressPort = hasVotes(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
+  const addressPort = hasElections(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
   return { port: addressPort === undefined ? database.ports?.peers : Number(addressPort) };
 }
 
@@ -87,7 +87,7 @@ function isRouteCut(
  * the load balancer, if the lab has one.
  */
 function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
-  const viaNode = hasVotes(database) ? undefined : findLoadBalancer(links);
+  const viaNode = hasElections(database) ? undefined : findLoadBalancer(links);
   // Either replica can be the one that is connected to, so test the port of each.
   return [a, b].some((one) => isRouteCut(links, [a.node, b.node], getPeerTraffic(database, one), viaNode));
 }

@@ -107,7 +107,7 @@ it.for<[text: string, detail: string, StatusMark, VerdictInput]>([
     text,
     detail,
     mark,
-    ground,
+    background: ground,
     margin: 0,
     expendable: [],
     healthy: false,

@@ -9,7 +9,7 @@ import { hasNoReplicas, describeImpairedServers, findQuorumWaitReason, type Stri
 /**
  * The part of a verdict that users see: two lines of text, a status icon (`mark`) and a background colour (`ground`).
  */
-export type HeadlineWording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'ground'>;
+export type HeadlineWording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'background'>;
 
 type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
 
@@ -46,18 +46,18 @@ export function buildOutageHeadline(
       describeNoWrites(lab, cellsWithCause(...failingWriteCauses)),
       obstaclesWithCause(...failingWriteCauses),
     );
-  if (outage !== null) return { ...outage, mark: 'danger', ground: 'danger' };
+  if (outage !== null) return { ...outage, mark: 'danger', background: 'danger' };
   if (formingDatabases.length > 0) {
     const detail = `${formatNames(formingDatabases)} ${plural(formingDatabases.length, 'has', 'have')} not formed yet`;
-    return { text: 'Starting…', detail, mark: 'run', ground: 'none' };
+    return { text: 'Starting…', detail, mark: 'run', background: 'none' };
   }
   if (cells.length === 0 || obstaclesWithCause('unknown').length > 0)
-    return { ...describeUnknown(lab, cellsWithCause('unknown')), ground: 'none' };
+    return { ...describeUnknown(lab, cellsWithCause('unknown')), background: 'none' };
   const electingCells = cellsWithCause('electing');
   if (electingCells.length > 0) {
     const term = electingCells.length === 1 ? (electingCells[0]?.quorum.term ?? null) : null;
     const detail = `${formatNames(electingCells)}${term === null ? '' : `, term ${term}`}`;
-    return { text: 'Electing a leader', detail, mark: 'warn', ground: 'none' };
+    return { text: 'Electing a leader', detail, mark: 'warn', background: 'none' };
   }
   // Components are further services that writes depend on, e.g. northd.
   const missingComponents = listComponents(lab).filter(({ nodes }) => nodes.length === 0);
@@ -66,13 +66,13 @@ export function buildOutageHeadline(
       text: 'Starting…',
       detail: `Waiting for ${formatList(missingComponents.map(({ name }) => name))}`,
       mark: 'run',
-      ground: 'none',
+      background: 'none',
     };
   return {
     text: 'Changes do not take effect',
     detail: joinReasons(relevantObstacles),
     mark: 'danger',
-    ground: 'danger',
+    background: 'danger',
   };
 }
 
@@ -130,7 +130,7 @@ function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): strin
 }
 
 /** Returns the headline for a lab whose state is unknown, with the most specific reason. */
-function describeUnknown(lab: VerdictInput, unknownCells: readonly StripCell[]): Omit<HeadlineWording, 'ground'> {
+function describeUnknown(lab: VerdictInput, unknownCells: readonly StripCell[]): Omit<HeadlineWording, 'background'> {
   if (lab.databases.length > 0 && lab.databases.every(hasNoReplicas))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
   const isAnyNodeUp = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');

@@ -21,9 +21,9 @@ describe('a lab whose clients cannot write although a copy is active', () => {
     expect(verdict({ why }, { why })).toMatchObject({
       text: 'Clients cannot write to OVN NB and OVN NB',
       detail: why,
-      ground: 'danger',
+      background: 'danger',
       expendable: [],
-      cells: [{ ground: 'danger' }, { ground: 'danger' }],
+      databaseCells: [{ severityColour: 'danger' }, { severityColour: 'danger' }],
     });
     expect(verdict({ why, partly: true }).text).toBe('Some clients cannot write to OVN NB');
     expect(getQuorum({ ...managed, outage: { why } }).canLose).toBe(0);
@@ -32,12 +32,16 @@ describe('a lab whose clients cannot write although a copy is active', () => {
   it('shows this during a run only if clients could write before', () => {
     const during = (outage: DatabaseOutage) =>
       computeVerdict({ ...lab([{ ...managed, outage }]), state: 'forming' as const }, 0);
-    expect(during({ why })).toMatchObject({ detail: why, ground: 'danger', cells: [{ ground: 'danger' }] });
+    expect(during({ why })).toMatchObject({
+      detail: why,
+      background: 'danger',
+      databaseCells: [{ severityColour: 'danger' }],
+    });
     expect(during({ why, initial: true })).toMatchObject({
       text: 'Starting…',
       mark: 'run',
-      ground: 'none',
-      cells: [{ ground: 'none' }],
+      background: 'none',
+      databaseCells: [{ severityColour: 'none' }],
     });
   });
 });
@@ -61,8 +65,8 @@ describe('a cluster whose manager does not need a quorum', () => {
     expect(verdict('continues', ['up', 'silent', 'silent'], byHand)).toMatchObject({
       text: 'Cannot lose another node',
       detail: 'Corosync has no quorum: Pacemaker continues without it',
-      ground: 'warn',
-      cells: [{ ground: 'warn' }, { ground: 'warn' }],
+      background: 'warn',
+      databaseCells: [{ severityColour: 'warn' }, { severityColour: 'warn' }],
     });
   });
 
@@ -122,6 +126,9 @@ it('the loss of the only voter is a certain outage, which its stand-by shows', (
 it('a leader is shown with its own term, and not with that of a candidate beyond a cut', () => {
   const whole = cluster(['up', 'up', 'up']);
   const candidate = { kind: 'candidate', role: 'candidate', term: 99, leader: null } as const;
-  const [cell] = computeVerdict(buildVerdictInput([withReplicaOverrides(whole, { 'node-3': candidate })]), 0).cells;
-  expect(cell?.leader).toBe(`node-1 leads · term ${whole.replicas[0]?.term}`);
+  const [cell] = computeVerdict(
+    buildVerdictInput([withReplicaOverrides(whole, { 'node-3': candidate })]),
+    0,
+  ).databaseCells;
+  expect(cell?.leaderText).toBe(`node-1 leads · term ${whole.replicas[0]?.term}`);
 });

@@ -18,7 +18,7 @@ const forecast = (database: DatabaseView, more: Partial<PromotionRequest> = {}) 
     node: 'node-2',
     promotes: { ends: ['responding', 'hung'] },
     settings: {},
-    beyondPartition: [],
+    nodesBeyondPartition: [],
     ...more,
   });
 
@@ -31,7 +31,7 @@ test('beside a working primary, says who follows, and compares with that primary
 });
 
 test('a primary beyond a partition splits the lab, and its writes are no reason to refuse', () => {
-  expect(forecast(working, { beyondPartition: ['node-1'] })).toMatchObject({
+  expect(forecast(working, { nodesBeyondPartition: ['node-1'] })).toMatchObject({
     splitBrainWarning: expect.stringMatching(
       /^node-1 is beyond the partition .* the lab will be split\. Writes that node-1 has not/,
     ),
@@ -62,7 +62,7 @@ test('a primary that is down or paused causes no split now', () => {
 
 test('announces no promotion that cannot begin', () => {
   const alone = changed({ cutFrom: ['node-2'] }, { cutFrom: ['node-1', 'node-3'] }, { cutFrom: ['node-2'] });
-  expect(forecast(alone, { beyondPartition: ['node-1', 'node-3'] })).toMatchObject({
+  expect(forecast(alone, { nodesBeyondPartition: ['node-1', 'node-3'] })).toMatchObject({
     lead: expect.stringMatching(/will be refused/),
     splitBrainWarning: null,
   });
@@ -76,7 +76,13 @@ test('has no forecast where voters or a manager choose', () => {
 test('announces no effects for a node without a server that responds', () => {
   const lead = 'node-2 has no server that responds, so it cannot be promoted.';
   for (const view of [changed({}, hanging), changed({}, noReplica), activeBackup(['active'])])
-    expect(forecast(view)).toEqual({ lead, effects: [], splitBrainWarning: null, leftBehind: [], comparedNodes: [] });
+    expect(forecast(view)).toEqual({
+      lead,
+      effects: [],
+      splitBrainWarning: null,
+      leftBehindSentences: [],
+      comparedNodes: [],
+    });
 });
 
 test('covers all databases unless one is named, and says each effect once', () => {
@@ -85,17 +91,17 @@ test('covers all databases unless one is named, and says each effect once', () =
       node: 'node-2',
       promotes: { ends: ['responding'] },
       settings,
-      beyondPartition: [],
+      nodesBeyondPartition: [],
     });
   expect(both({})).toEqual({ ...forecast(working), lead: 'node-2 becomes the active server of OVN NB and OVN SB.' });
   expect(both({ database: 'sb' })?.lead).toBe('node-2 becomes the active server of OVN SB.');
 });
 
 test('warns of the writes on a primary that hangs, even if only its backups name it', () => {
-  expect(forecast(working)?.leftBehind).toEqual([]);
+  expect(forecast(working)?.leftBehindSentences).toEqual([]);
   expect(forecast(changed({ ...hanging, leads: null }))).toMatchObject({
     effects: [expect.stringContaining('node-1 does not respond, and is killed first'), 'node-3 will follow node-2.'],
-    leftBehind: [expect.stringContaining('Writes that node-1 has not replicated')],
+    leftBehindSentences: [expect.stringContaining('Writes that node-1 has not replicated')],
     comparedNodes: ['node-3'],
   });
 });

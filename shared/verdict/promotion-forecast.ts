@@ -1,4 +1,4 @@
-import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { PromotionBehaviour } from '../model/recipe.ts';
 import type { Setting } from '../model/request.ts';
 import { formatList, plural } from '../text/sentences.ts';
@@ -15,7 +15,7 @@ export interface PromotionRequest {
    */
   readonly settings: Readonly<Record<string, Setting>>;
   /** The nodes on the other side of a partition. */
-  readonly beyondPartition: readonly string[];
+  readonly nodesBeyondPartition: readonly string[];
 }
 
 /** The predicted effect of a promotion, which is shown before the user confirms it. */
@@ -27,7 +27,7 @@ export interface PromotionForecast {
   /** Why there would be two primaries, in whole sentences. Null if there would not. */
   readonly splitBrainWarning: string | null;
   /** A sentence for each unresponsive old primary, warning that the promoted node may lack its writes. */
-  readonly leftBehind: readonly string[];
+  readonly leftBehindSentences: readonly string[];
   /**
    * The nodes whose data the guard compares with the promoted node's before the promotion. The guard can only refuse
    * the promotion because of writes on these nodes.
@@ -58,34 +58,34 @@ export function forecastPromotion(
   const { node, settings } = promotion;
   const manualDatabases = databases.filter((one) => {
     const hasFailoverManager = one.promotedBy !== undefined;
-    return !hasVotes(one) && !hasFailoverManager;
+    return !hasElections(one) && !hasFailoverManager;
   });
   const namedDatabases = manualDatabases.filter(({ id }) => id === settings['database']);
   const selectedDatabases = namedDatabases.length > 0 ? namedDatabases : manualDatabases;
   const [firstDatabase] = selectedDatabases;
   if (firstDatabase === undefined) return null;
-  const { theActive } = getRolePhrases(firstDatabase);
+  const { thePrimary } = getRolePhrases(firstDatabase);
   const withoutEffects = (lead: string) => ({
     lead,
     effects: [],
     splitBrainWarning: null,
-    leftBehind: [],
+    leftBehindSentences: [],
     comparedNodes: [],
   });
   const candidateReplicas = selectedDatabases.map(({ replicas }) => replicas.find((one) => one.node === node));
   if (candidateReplicas.some((one) => one === undefined || !respondsWithRole(one)))
     return withoutEffects(`${node} has no server that responds, so it cannot be promoted.`);
   const databasesToPromote = selectedDatabases.filter((_, index) => candidateReplicas[index]?.leads !== true);
-  if (databasesToPromote.length === 0) return withoutEffects(`${node} is already ${theActive}.`);
+  if (databasesToPromote.length === 0) return withoutEffects(`${node} is already ${thePrimary}.`);
   if (reconfiguresOthers(promotion) && databasesToPromote.some((database) => isCutOffAlone(database, node)))
     return withoutEffects(`${node} is cut off, so no other server could follow it. The promotion will be refused.`);
   const forecasts = databasesToPromote.map((database) => forecastDatabase(database, promotion));
   const splitBrainReasons = unique(forecasts.flatMap((one) => one.splitBrainReasons));
   return {
-    lead: `${node} becomes ${theActive} of ${formatList(databasesToPromote.map(({ short }) => short))}.`,
+    lead: `${node} becomes ${thePrimary} of ${formatList(databasesToPromote.map(({ short }) => short))}.`,
     effects: unique(forecasts.flatMap((one) => one.effects)),
     splitBrainWarning: splitBrainReasons.length === 0 ? null : splitBrainReasons.join(' '),
-    leftBehind: unique(forecasts.flatMap((one) => one.leftBehind)),
+    leftBehindSentences: unique(forecasts.flatMap((one) => one.leftBehind)),
     comparedNodes: unique(forecasts.flatMap((one) => one.comparedNodes)),
   };
 }
@@ -98,14 +98,15 @@ const reconfiguresOthers = (promotion: PromotionRequest) =>
 
 /** Predicts the effect of the promotion on the other replicas of one database. */
 function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
-  const { node, beyondPartition } = promotion;
+  const { node, nodesBeyondPartition } = promotion;
   const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
   // A server whose role is unknown counts as a primary if a follower replicates from it.
   const isReplicationSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
   const oldPrimaries = others.filter((one) => willReturnAsPrimary(one) ?? isReplicationSource(one.node));
   const oldPrimaryOutcomes = oldPrimaries.map((one) => forecastOldPrimary(one, database, promotion));
   const followers = others.filter((one) => respondsWithRole(one) && !oldPrimaries.includes(one));
-  const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !beyondPartition.includes(one.node);
+  const isReconfigured = (one: Replica) =>
+    !leavesOthersUnchanged(promotion) && !nodesBeyondPartition.includes(one.node);
   const followingNodes = listNodeNames(
     followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
   );
@@ -146,18 +147,18 @@ function forecastOldPrimary(
   database: DatabaseView,
   promotion: PromotionRequest,
 ): { text: string; isSplitBrain: boolean } {
-  const { node, beyondPartition, promotes } = promotion;
-  const { theActive, backup } = getRolePhrases(database);
+  const { node, nodesBeyondPartition, promotes } = promotion;
+  const { thePrimary, backupNoun } = getRolePhrases(database);
   const missingWritesSentence = describeMissingWrites(oldPrimary.node, node);
   const outcomeWithoutSplit = (text: string) => ({ text, isSplitBrain: false });
   const outcomeWithSplit = (text: string) => ({ text: `${text} ${missingWritesSentence}`, isSplitBrain: true });
   if (oldPrimary.kind === 'gone' || oldPrimary.kind === 'stopped')
     return outcomeWithoutSplit(
-      `${oldPrimary.node}, which was ${theActive}, is down. ${missingWritesSentence} Bring it back as a ${backup} afterwards.`,
+      `${oldPrimary.node}, which was ${thePrimary}, is down. ${missingWritesSentence} Bring it back as a ${backupNoun} afterwards.`,
     );
   const runningState = respondsWithRole(oldPrimary) ? 'responding' : 'hung';
   const state = oldPrimary.kind === 'frozen' ? 'paused' : runningState;
-  const isBeyondPartition = beyondPartition.includes(oldPrimary.node);
+  const isBeyondPartition = nodesBeyondPartition.includes(oldPrimary.node);
   const isDemotedOrKilled = !isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state);
   if (isDemotedOrKilled) {
     if (state === 'paused')
@@ -170,15 +171,15 @@ function forecastOldPrimary(
   }
   if (state === 'paused')
     return outcomeWithoutSplit(
-      `${oldPrimary.node} is paused, and keeps its role. ${missingWritesSentence} Do not resume it: bring it back as a ${backup}.`,
+      `${oldPrimary.node} is paused, and keeps its role. ${missingWritesSentence} Do not resume it: bring it back as a ${backupNoun}.`,
     );
   if (isBeyondPartition)
     return outcomeWithSplit(
-      `${oldPrimary.node} is beyond the partition and stays ${theActive} there, so the lab will be split.`,
+      `${oldPrimary.node} is beyond the partition and stays ${thePrimary} there, so the lab will be split.`,
     );
   if (leavesOthersUnchanged(promotion))
-    return outcomeWithSplit(`${oldPrimary.node} stays ${theActive}, so the lab will be split.`);
+    return outcomeWithSplit(`${oldPrimary.node} stays ${thePrimary}, so the lab will be split.`);
   return outcomeWithSplit(
-    `${oldPrimary.node} is still ${theActive}. Unless the steps of the recipe demote it, the lab will be split.`,
+    `${oldPrimary.node} is still ${thePrimary}. Unless the steps of the recipe demote it, the lab will be split.`,
   );
 }

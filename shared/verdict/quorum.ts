@@ -1,6 +1,6 @@
 import { tallyActiveReplicas } from './activity.ts';
 import { listDatabaseRequirements } from './database-requirements.ts';
-import { hasVotes, type DatabaseView } from '../model/database.ts';
+import { hasElections, type DatabaseView } from '../model/database.ts';
 import type { Quorum, Tally } from '../model/quorum.ts';
 import { computeMargin } from './write-requirements.ts';
 import { countVotes } from './votes.ts';
@@ -10,7 +10,7 @@ import { countVotes } from './votes.ts';
  * votes, and any other by its active replicas.
  */
 export const getTally = memoisePerView((database): Tally =>
-  hasVotes(database) ? countVotes(database) : tallyActiveReplicas(database),
+  hasElections(database) ? countVotes(database) : tallyActiveReplicas(database),
 );
 
 /** Returns a database's tally together with `canLose`, the number of further nodes that it can lose. */

@@ -128,7 +128,7 @@ export function formatRemedyCommand(lab: string, remedy: Remedy): string {
 }
 
 /** Returns a key that identifies a remedy regardless of its caution and an action's settings. */
-export const getRepairKey = (remedy: Remedy): string =>
+export const getRemedyKey = (remedy: Remedy): string =>
   formatRemedyCommand('LAB', remedy.do === 'action' ? actionRemedy(remedy.action, remedy.node) : remedy);
 
 /** Formats a remedy for use in a sentence: its command in backticks. The app shows a button in its place. */

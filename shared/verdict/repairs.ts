@@ -1,7 +1,7 @@
-import { hasVotes } from '../model/database.ts';
+import { hasElections } from '../model/database.ts';
 import { getQuorum } from './quorum.ts';
 import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
-import { formatRemedyCommand, getRepairKey, isNodeRemoval, type Remedy } from './remedy.ts';
+import { formatRemedyCommand, getRemedyKey, isNodeRemoval, type Remedy } from './remedy.ts';
 import { forecastPromotion } from './promotion-forecast.ts';
 import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } from './second-primary.ts';
 import { computeVerdict } from './verdict.ts';
@@ -46,7 +46,7 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinctRemedies
     .filter((remedy) => !isFutile(remedy))
-    .filter((remedy) => lab.failedRepairs?.includes(getRepairKey(remedy)) !== true)
+    .filter((remedy) => lab.failedRepairs?.includes(getRemedyKey(remedy)) !== true)
     .map((remedy) => annotateRemedy(lab, remedy, actions))
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
 }
@@ -90,7 +90,7 @@ function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Re
         node,
         promotes: promotion,
         settings,
-        beyondPartition: nodesBeyondPartition,
+        nodesBeyondPartition,
       })?.splitBrainWarning;
       if (splitCaution != null) return { ...remedy, caution: splitCaution };
     }
@@ -139,7 +139,7 @@ function nodeRepairs(lab: VerdictInput): readonly Remedy[] {
  * (`gone`). A voter that only hangs or is cut off is not lost.
  */
 function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): readonly Remedy[] {
-  const database = databases.find((candidate) => hasVotes(candidate) && getQuorum(candidate).state === 'lost');
+  const database = databases.find((candidate) => hasElections(candidate) && getQuorum(candidate).state === 'lost');
   if (database === undefined || actions.every(({ id }) => id !== recoverQuorumId)) return [];
   const voters = database.replicas.filter(({ node }) => getQuorum(database).members.includes(node));
   const survivors = voters.filter(({ kind }) => kind !== 'gone');
@@ -169,7 +169,7 @@ function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Ac
   return databases
     .filter((database) => {
       const hasFailoverManager = database.promotedBy !== undefined;
-      return !hasFailoverManager && (hasVotes(database) || getQuorum(database).leader !== null);
+      return !hasFailoverManager && (hasElections(database) || getQuorum(database).leader !== null);
     })
     .flatMap((database) =>
       database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
@@ -189,7 +189,7 @@ function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Ac
         const oldPrimaryAction = leads === true ? findActionThatRepairs('old primary') : undefined;
         const action = oldPrimaryAction ?? findActionThatRepairs('server');
         // In a database without elections, the start action leaves a hung server as it is, so restart the node.
-        const needsRestart = action === undefined || (isHung && !hasVotes(database));
+        const needsRestart = action === undefined || (isHung && !hasElections(database));
         return [needsRestart ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
       }),
     );

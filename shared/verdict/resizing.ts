@@ -1,4 +1,4 @@
-import { quorumRequirement } from './database-requirements.ts';
+import { buildQuorumRequirement } from './database-requirements.ts';
 import type { Tally } from '../model/quorum.ts';
 import { computeMargin, listObstacles } from './write-requirements.ts';
 import { getMajority } from './votes.ts';
@@ -11,16 +11,16 @@ const joiningNodeName = '(new)';
 export const keepsQuorum = (
   tally: Pick<Tally, 'voting' | 'needed' | 'voters'>,
   lostNodes: readonly string[],
-): boolean => listObstacles([quorumRequirement(anyDatabaseName, tally)], lostNodes).length === 0;
+): boolean => listObstacles([buildQuorumRequirement(anyDatabaseName, tally)], lostNodes).length === 0;
 
 /** The quorum of a database after a member has joined or left. */
 export interface ResizedQuorum {
   readonly voters: number;
   readonly needed: number;
-  readonly workingVoters: number;
+  readonly workingVoterCount: number;
   readonly hasQuorum: boolean;
   /** The number of voters that can fail without losing the quorum. */
-  readonly canLose: number;
+  readonly margin: number;
 }
 
 /** Computes the quorum after one more working voter has joined. */
@@ -42,12 +42,12 @@ export function getQuorumAfterLeave(tally: Tally, node: string): ResizedQuorum {
 
 function computeResizedQuorum(voterCount: number, workingVoterNodes: readonly string[]): ResizedQuorum {
   const tally = { voters: voterCount, voting: workingVoterNodes, needed: getMajority(voterCount) };
-  const canLose = computeMargin([quorumRequirement(anyDatabaseName, tally)]);
+  const canLose = computeMargin([buildQuorumRequirement(anyDatabaseName, tally)]);
   return {
     voters: voterCount,
     needed: tally.needed,
-    workingVoters: workingVoterNodes.length,
+    workingVoterCount: workingVoterNodes.length,
     hasQuorum: keepsQuorum(tally, []),
-    canLose,
+    margin: canLose,
   };
 }

@@ -8,19 +8,19 @@ import { formatList, plural } from '../text/sentences.ts';
  */
 export interface RolePhrases {
   /** `1 active`, `2 primaries` */
-  active(count: number): string;
+  formatActiveCount(count: number): string;
   /** `2 backups`, `1 standby` */
-  backups(count: number): string;
+  formatBackupCount(count: number): string;
   /** `node-1 is active`, `node-1 and node-2 are primaries` */
-  areActive(nodes: readonly string[]): string;
+  formatActiveNodes(nodes: readonly string[]): string;
   /** `none active`, `no primary` */
-  readonly none: string;
+  readonly noActiveServer: string;
   /** The noun that names an active server, e.g. when a database lacks one: `active copy`, `primary` */
-  readonly missing: string;
+  readonly activeNoun: string;
   /** `the active server`, `the primary` */
-  readonly theActive: string;
+  readonly thePrimary: string;
   /** `backup`, `standby` */
-  readonly backup: string;
+  readonly backupNoun: string;
 }
 
 /** Builds the phrases from the product's role names. */
@@ -29,14 +29,14 @@ export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhr
   // The role is a noun (`primary`) if it has a plural, and otherwise an adjective (`active`).
   const isNoun = activeRolePlural !== undefined;
   return {
-    active: (count) => `${count} ${plural(count, activeRole, activeRolePlural ?? activeRole)}`,
-    backups: (count) => `${count} ${plural(count, backupRole, `${backupRole}s`)}`,
-    areActive: (nodes) =>
+    formatActiveCount: (count) => `${count} ${plural(count, activeRole, activeRolePlural ?? activeRole)}`,
+    formatBackupCount: (count) => `${count} ${plural(count, backupRole, `${backupRole}s`)}`,
+    formatActiveNodes: (nodes) =>
       `${formatList(nodes)} ${plural(nodes.length, `is ${isNoun ? 'the ' : ''}${activeRole}`, `are ${activeRolePlural ?? activeRole}`)}`,
-    none: isNoun ? `no ${activeRole}` : `none ${activeRole}`,
-    missing: isNoun ? activeRole : `${activeRole} copy`,
-    theActive: isNoun ? `the ${activeRole}` : `the ${activeRole} server`,
-    backup: backupRole,
+    noActiveServer: isNoun ? `no ${activeRole}` : `none ${activeRole}`,
+    activeNoun: isNoun ? activeRole : `${activeRole} copy`,
+    thePrimary: isNoun ? `the ${activeRole}` : `the ${activeRole} server`,
+    backupNoun: backupRole,
   };
 }
 

@@ -34,7 +34,7 @@ const changed = (database: DatabaseView, changes: Readonly<Record<number, Partia
 /** What the user is told. */
 function told(lab: LabWithRoles, word: string, context?: RoleContext): string | null {
   try {
-    return resolveNode(lab, word, context).says;
+    return resolveNode(lab, word, context).explanation;
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return `${error.message} ${error.fix ?? ''}`;
@@ -57,13 +57,13 @@ describe('the words', () => {
   ])('%s are %s', (words, node) => {
     const lab = labOf(withWords(copies, 'master', 'Hot spare'));
     for (const word of words.split(' '))
-      expect(resolveNode(lab, word)).toEqual({ node, says: `"${word}" is ${node}.` });
+      expect(resolveNode(lab, word)).toEqual({ node, explanation: `"${word}" is ${node}.` });
   });
 
   it('lose against the name of a node', () => {
     const lab = labOf(copies);
     const named = { ...lab, nodes: [...lab.nodes, { name: 'backup' }] };
-    expect(resolveNode(named, 'backup')).toEqual({ node: 'backup', says: null });
+    expect(resolveNode(named, 'backup')).toEqual({ node: 'backup', explanation: null });
   });
 
   it.each(['master', 'constructor', 'leader-sb', 'gateway-nb', ''])('do not include "%s"', (word) => {
@@ -93,7 +93,7 @@ describe('the leader', () => {
     expect(told(split, 'primary')).toBe(
       'OVN Northbound is split: node-1 and node-2 each take writes. Name one of them in place of "primary".',
     );
-    expect(resolveNode(split, 'leader', { inSplit: 'node-2' }).node).toBe('node-2');
+    expect(resolveNode(split, 'leader', { preferredSplitLeader: 'node-2' }).node).toBe('node-2');
   });
 
   it('is missing after a kill, and the error names the node that is down', () => {
@@ -213,7 +213,7 @@ it('blames the argument that has the word', () => {
   const lab = labOf(cluster(['up', 'up'], false));
   expect(() => resolveNode(lab, 'leader')).toThrow(failure('input/invalid', 'node'));
   expect(() => resolveNode(lab, 'boss')).toThrow(failure('input/unknown', 'node'));
-  expect(() => resolveNode({ ...lab, concealed: true }, 'leader', { field: 'to' })).toThrow(
+  expect(() => resolveNode({ ...lab, concealed: true }, 'leader', { errorField: 'to' })).toThrow(
     failure('input/invalid', 'to'),
   );
 });

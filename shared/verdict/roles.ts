@@ -1,10 +1,10 @@
 import { LabError } from '../errors.ts';
-import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { LogicalView } from '../model/logical-view.ts';
 import type { NodeView } from '../model/node.ts';
 import { parseRoleName, listRoleNames, qualifyRoleName, type DatabaseWithRoleNames } from '../model/role-words.ts';
 import { formatList } from '../text/sentences.ts';
-import { listFailoverReadyNodes, getReplicationStatus, listReplicatingBackups } from './activity.ts';
+import { listFailoverReadyNodes, getReplicationStatus, listReplicatingStandbys } from './activity.ts';
 import { getTally } from './quorum.ts';
 
 /** The parts of a `LabView` that are needed to find nodes by their roles. */
@@ -28,9 +28,9 @@ export interface RoleContext {
    */
   readonly sides?: readonly (readonly string[])[];
   /** The node that `leader` resolves to during a split brain, provided that it is one of the leaders. */
-  readonly inSplit?: string | null;
+  readonly preferredSplitLeader?: string | null;
   /** The input field that errors name. Default: `node`. */
-  readonly field?: string;
+  readonly errorField?: string;
 }
 
 /** The node that an argument resolves to. */
@@ -39,7 +39,7 @@ export interface ResolvedNode {
   /**
    * Tells the user which node a role resolved to, e.g. `"leader" is node-1.` Null if the argument was a node's name.
    */
-  readonly says: string | null;
+  readonly explanation: string | null;
 }
 
 /**
@@ -54,21 +54,21 @@ export interface ResolvedNode {
  *   challenge hides the roles
  */
 export function resolveNode(lab: LabWithRoles, nodeOrRole: string, context: RoleContext = {}): ResolvedNode {
-  if (lab.nodes.some(({ name }) => name === nodeOrRole)) return { node: nodeOrRole, says: null };
+  if (lab.nodes.some(({ name }) => name === nodeOrRole)) return { node: nodeOrRole, explanation: null };
   if (lab.concealed === true)
     throw new LabError('input/invalid', `A challenge hides the roles in ${lab.name}.`, {
-      field: context.field ?? 'node',
+      field: context.errorField ?? 'node',
       fix: `Name a node: ${formatList(
         lab.nodes.map(({ name }) => name),
         'or',
       )}.`,
     });
   const parsedRole = parseRoleName(nodeOrRole, lab.databases);
-  if (parsedRole === undefined) throw createUnknownNodeError(lab, nodeOrRole, context.field);
+  if (parsedRole === undefined) throw createUnknownNodeError(lab, nodeOrRole, context.errorField);
   const query = {
     ...context,
     lab,
-    word: nodeOrRole,
+    roleName: nodeOrRole,
     databases: listDatabasesForRole(lab, nodeOrRole, context.database),
   };
   const findNodeWithRole = { leader: findLeader, follower: findFollower, gateway: findGateway }[parsedRole.role];
@@ -77,7 +77,7 @@ export function resolveNode(lab: LabWithRoles, nodeOrRole: string, context: Role
   const databaseNames = shouldNameDatabases ? query.databases.map(({ short }) => short) : [];
   return {
     node,
-    says: `"${nodeOrRole}" is ${node}${databaseNames.length === 0 ? '' : ` (${databaseNames.join(', ')})`}${remark}.`,
+    explanation: `"${nodeOrRole}" is ${node}${databaseNames.length === 0 ? '' : ` (${databaseNames.join(', ')})`}${remark}.`,
   };
 }
 
@@ -165,7 +165,7 @@ export function listMainDatabases(databases: readonly DatabaseView[]): readonly 
  * from one command to the next.
  */
 export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): readonly string[] {
-  const candidates = hasVotes(database) ? getTally(database).voting : listFailoverReadyNodes(database);
+  const candidates = hasElections(database) ? getTally(database).voting : listFailoverReadyNodes(database);
   const replicatingByDatabase = lab.databases.map(listReplicatingNodes);
   // Being able to take over outweighs any number of databases.
   const takeoverBonus = replicatingByDatabase.length + 1;
@@ -191,7 +191,7 @@ export function findWritingNode(lab: Pick<LabWithRoles, 'nodes'>, database: Data
 /** A role to resolve, with the databases that it refers to. */
 type RoleQuery = RoleContext & {
   readonly lab: LabWithRoles;
-  readonly word: string;
+  readonly roleName: string;
   readonly databases: readonly DatabaseView[];
 };
 
@@ -222,13 +222,13 @@ function listLeaders(
 
 /** Finds the node that leads all databases of the query. Throws if there is none, or if the leader is ambiguous. */
 function findLeader(query: RoleQuery): RoleMatch {
-  const { lab, databases, inSplit = null, exceptNodes = [] } = query;
+  const { lab, databases, preferredSplitLeader = null, exceptNodes = [] } = query;
   const leaderByDatabase = databases.map((database) => {
     const leaders = listLeaders(lab, database, exceptNodes);
     if (leaders.length < 2) return leaders[0];
-    if (inSplit !== null && leaders.includes(inSplit)) return inSplit;
+    if (preferredSplitLeader !== null && leaders.includes(preferredSplitLeader)) return preferredSplitLeader;
     const splitMessage = `${database.title} is split: ${formatList(leaders)} each take writes.`;
-    throw createRoleError(query, splitMessage, `Name one of them in place of "${query.word}".`);
+    throw createRoleError(query, splitMessage, `Name one of them in place of "${query.roleName}".`);
   });
   const [node] = leaderByDatabase;
   if (leaderByDatabase.every((one) => one === undefined)) throw createNoSuchRoleError(query, 'leader');
@@ -274,7 +274,7 @@ function findFollower(query: RoleQuery): RoleMatch {
  * with votes, they are the other voters and the learners (replicas without a vote), but only while it has a quorum.
  */
 function listReplicatingNodes(database: DatabaseView): readonly string[] {
-  if (!hasVotes(database)) return listReplicatingBackups(database).map(({ node }) => node);
+  if (!hasElections(database)) return listReplicatingStandbys(database).map(({ node }) => node);
   const { state, leader, voting } = getTally(database);
   const isLearner = ({ kind }: Replica) => kind === 'standby';
   const healthyLearners = database.replicas.filter(
@@ -310,7 +310,7 @@ function listFallbackFollowers(
   const hasLeader = database.traits.leaderless === true ? state === 'quorum' : leaders.some(isFollowable);
   const isNotKnownToReplicate = (one: Replica) => {
     if (!hasLeader) return true;
-    if (hasVotes(database)) return state !== 'quorum';
+    if (hasElections(database)) return state !== 'quorum';
     return getReplicationStatus(one, database)?.state === 'unknown';
   };
   return followerReplicas
@@ -328,8 +328,8 @@ function findGateway(query: RoleQuery): RoleMatch {
   return activeGateways.length > 1 ? { node, remark: `, which has ${port}` } : { node };
 }
 
-const createRoleError = ({ field = 'node' }: RoleQuery, message: string, fix: string) =>
-  new LabError('input/invalid', message, { field, fix });
+const createRoleError = ({ errorField = 'node' }: RoleQuery, message: string, fix: string) =>
+  new LabError('input/invalid', message, { field: errorField, fix });
 
 /** Creates the error that no node has a role now. Its advice lists the nodes that are down. */
 function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
@@ -347,7 +347,7 @@ function createNoSuchRoleError(query: RoleQuery, role: string): LabError {
 }
 
 function createAmbiguousRoleError(query: RoleQuery, message: string): LabError {
-  const qualifiedRoleNames = query.databases.map((one) => `\`${qualifyRoleName(one, query.word)}\``);
+  const qualifiedRoleNames = query.databases.map((one) => `\`${qualifyRoleName(one, query.roleName)}\``);
   return createRoleError(
     query,
     message,

@@ -1,4 +1,4 @@
-import { hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { formatList } from '../text/sentences.ts';
 import { getRolePhrases } from './role-phrases.ts';
@@ -20,7 +20,7 @@ type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
 export type ReturnAction = 'start' | 'resume' | 'reconnect' | 'restart';
 
 /** Whether an action on a node is a {@link ReturnAction}. */
-export const isReturnAction = (action: string): action is ReturnAction =>
+export const bringsNodeBack = (action: string): action is ReturnAction =>
   ['start', 'resume', 'reconnect', 'restart'].includes(action);
 
 /** The risk of split brain from bringing nodes back as they are. */
@@ -113,10 +113,10 @@ export function findRejoinRemedy(lab: Lab, node: string, actions: Actions): Extr
   };
   if (action === undefined || formerlyLedDatabase === undefined || !handPromotedDatabases.every(hasReachablePrimary))
     return null;
-  return { do: 'action', action, node, backAs: getRolePhrases(formerlyLedDatabase).backup };
+  return { do: 'action', action, node, backAs: getRolePhrases(formerlyLedDatabase).backupNoun };
 }
 
-const isPromotedByHand = (database: DatabaseView) => !hasVotes(database) && database.promotedBy === undefined;
+const isPromotedByHand = (database: DatabaseView) => !hasElections(database) && database.promotedBy === undefined;
 const findNodeReplica = ({ replicas }: DatabaseView, node: string) => replicas.find((replica) => replica.node === node);
 const getNodeState = ({ nodes }: Lab, node: string) => nodes.find(({ name }) => name === node)?.state;
 
@@ -141,7 +141,7 @@ function describeSplitBrainRisk(
 ): string | null {
   const replica = findNodeReplica(database, node);
   const { promotedBy: failoverManager, short: databaseName } = database;
-  if (hasVotes(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
+  if (hasElections(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
   const state = getNodeState(lab, node);
   const startsAfresh = returnAction !== 'reconnect' && state !== 'paused';
   // Each action only affects a node in a certain state, e.g. `reconnect` a running node that is cut.
@@ -155,7 +155,7 @@ function describeSplitBrainRisk(
   if (changesNothing || (startsAfresh && failoverManager !== undefined)) return null;
   const successors = listSuccessors(replica, database);
   if (successors.length === 0) return null;
-  const { theActive: thePrimary, areActive } = getRolePhrases(database);
+  const { thePrimary, formatActiveNodes } = getRolePhrases(database);
   const formerRole =
     willReturnAsPrimary(replica) === null
       ? `If ${node} was ${thePrimary} of ${databaseName}, it`
@@ -164,7 +164,7 @@ function describeSplitBrainRisk(
     ? `${node} is disconnected, and still acts as ${thePrimary} of ${databaseName}`
     : `${formerRole} comes back in that role`;
   const replacement = getQuorum(database).leaders.some((leader) => leader !== node)
-    ? `${areActive(successors)} now`
+    ? `${formatActiveNodes(successors)} now`
     : `${formatList(successors)} has replaced it`;
   const consequence =
     failoverManager === undefined
@@ -214,7 +214,7 @@ function findRivalPrimaries(
     .filter((replica) => nodes.includes(replica.node) && !replica.answers && willReturnAsPrimary(replica) === true)
     .map(({ node }) => node);
   if (rivals.length < 2) return null;
-  const { theActive: thePrimary } = getRolePhrases(database);
+  const { thePrimary } = getRolePhrases(database);
   const followers = database.replicas.filter(
     (replica) => nodes.includes(replica.node) && replica.startsLeading === false,
   );

@@ -20,8 +20,8 @@ function said(database: DatabaseView, [a, b]: [number[], number[]] = [[1], [2, 3
   const view = buildViewWithLinkFaults([database], partitionFaults(a, b));
   return [a, b].map((side) => {
     const nodes = side.map((number) => `node-${number}`);
-    const { has, writes, reads } = forecastPartitionSide(view, view.databases[0] ?? database, nodes);
-    return `${has}: ${writes.text}. ${reads.text}`;
+    const { roleSummary, writes, reads } = forecastPartitionSide(view, view.databases[0] ?? database, nodes);
+    return `${roleSummary}: ${writes.text}. ${reads.text}`;
   });
 }
 
@@ -52,7 +52,7 @@ it('puts the writes of both sides of a split at risk', () => {
 it('names the database in a lab with several, since a side can have the quorum of another', () => {
   const nb = cluster(['up', 'up', 'up']);
   const view = buildViewWithLinkFaults([nb, { ...nb, id: 'sb', short: 'OVN SB' }], partitionFaults([1, 2], [3]));
-  expect(forecastPartitionSide(view, view.databases[0] ?? nb, ['node-3']).has).toBe('has no quorum of OVN NB');
+  expect(forecastPartitionSide(view, view.databases[0] ?? nb, ['node-3']).roleSummary).toBe('has no quorum of OVN NB');
 });
 
 const thirdAlone = partitionFaults([1, 2], [3]);
@@ -70,8 +70,8 @@ it.for<[string, DatabaseView[], readonly LinkState[]]>([
   ],
 ])('has no reservation about %s', ([, databases, links]) => {
   expect(on(buildViewWithLinkFaults(databases, links), 'node-1', 'node-2')).toMatchObject({
-    writes: { mark: 'ok', text: 'Can write', why: '' },
-    reads: { mark: 'ok', text: 'Can read', why: '' },
+    writes: { mark: 'ok', text: 'Can write', reason: '' },
+    reads: { mark: 'ok', text: 'Can read', reason: '' },
   });
 });
 
@@ -83,7 +83,7 @@ it.for<[string, DatabaseView[]]>([
 ])('expects that a backup beyond the cut could be promoted if %s', ([, databases]) => {
   expect(on(buildViewWithLinkFaults(databases, thirdAlone), 'node-1').writes).toMatchObject({
     mark: 'warn',
-    why: 'node-3 does not get them',
+    reason: 'node-3 does not get them',
   });
 });
 
@@ -103,14 +103,17 @@ it.for<[string, DatabaseView, readonly LinkState[]]>([
   expect(on(buildViewWithLinkFaults([view], links), 'node-3').writes).toEqual({
     mark: 'danger',
     text: 'Cannot write',
-    why,
+    reason: why,
   });
 });
 
 it('lets a client write through a server that forwards to the leader', () => {
   const view = buildViewWithLinkFaults([dqlite(['up', 'up', 'up'])], linkFaultBetween(1, 3));
   expect(on(view, 'node-3').writes.mark).toBe('ok');
-  expect([on(view, 'node-1').has, on(view, 'node-2').has]).toEqual(['has the leader', 'is part of the quorum']);
+  expect([on(view, 'node-1').roleSummary, on(view, 'node-2').roleSummary]).toEqual([
+    'has the leader',
+    'is part of the quorum',
+  ]);
 });
 
 it('lets clients connect only through the load balancer', () => {
@@ -125,13 +128,13 @@ it('promises nothing before the servers have responded, or have elected a leader
     withReplicaOverrides(threeVoters(), { 'node-3': { ...hanging, asking: true } }),
   ])
     expect(on(buildViewWithLinkFaults([view], []), 'node-1')).toMatchObject({
-      has: '',
+      roleSummary: '',
       writes: { mark: 'todo', text: 'Writes: not known' },
       reads: { mark: 'todo', text: 'Reads: not known' },
     });
   expect(on(buildViewWithLinkFaults([cluster(['up', 'up'], false)], []), 'node-1')).toMatchObject({
-    writes: { mark: 'warn', isLater: true },
-    reads: { mark: 'todo', why: 'Its servers can refuse reads, or return old data' },
+    writes: { mark: 'warn', isDelayed: true },
+    reads: { mark: 'todo', reason: 'Its servers can refuse reads, or return old data' },
   });
 });
 

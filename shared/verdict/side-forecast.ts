@@ -2,7 +2,7 @@ import { listWriteRequirements } from './can-write.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { KnownLinks } from './known-links.ts';
 import { describeClientReach } from './link-requirements.ts';
-import { hasVotes, type DatabaseView } from '../model/database.ts';
+import { hasElections, type DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import { listObstacles } from './write-requirements.ts';
 import { getTally } from './quorum.ts';
@@ -14,15 +14,15 @@ import { plural } from '../text/sentences.ts';
 export interface ClientAbility {
   readonly mark: 'ok' | 'warn' | 'danger' | 'todo';
   readonly text: string;
-  readonly why: string;
+  readonly reason: string;
   /** Set if it only works after something that has not happened yet, e.g. an election. */
-  readonly isLater?: true;
+  readonly isDelayed?: true;
 }
 
 /** What a client on one side of a partition can expect of one database. */
 export interface SideForecast {
   /** E.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
-  readonly has: string;
+  readonly roleSummary: string;
   readonly writes: ClientAbility;
   readonly reads: ClientAbility;
 }
@@ -34,9 +34,9 @@ export interface SideForecast {
 export const findForecastDatabase = ({ databases }: LabView, preferredId?: string): DatabaseView | undefined =>
   databases.find(({ id }) => id === preferredId) ?? listMainDatabases(databases)[0];
 
-const cannotWrite = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot write', why: reason });
-const cannotRead = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot read', why: reason });
-const canRead: ClientAbility = { mark: 'ok', text: 'Can read', why: '' };
+const cannotWrite = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot write', reason });
+const cannotRead = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot read', reason });
+const canRead: ClientAbility = { mark: 'ok', text: 'Can read', reason: '' };
 
 /**
  * Predicts whether a client on one side of a partition can read and write, from the present roles and links.
@@ -50,9 +50,9 @@ export function forecastPartitionSide(view: LabView, database: DatabaseView, sid
   if (state === 'unknown' || asking) {
     const reason = `The state of ${database.short} is not known`;
     return {
-      has: '',
-      writes: { mark: 'todo', text: 'Writes: not known', why: reason },
-      reads: { mark: 'todo', text: 'Reads: not known', why: '' },
+      roleSummary: '',
+      writes: { mark: 'todo', text: 'Writes: not known', reason },
+      reads: { mark: 'todo', text: 'Reads: not known', reason: '' },
     };
   }
   const roleText = `${describeSideRole(database, side)}${view.databases.length > 1 ? ` of ${database.short}` : ''}`;
@@ -61,14 +61,18 @@ export function forecastPartitionSide(view: LabView, database: DatabaseView, sid
     ({ node, kind, answers }) => answers && kind !== 'none' && isReachable(node),
   );
   if (reachableServers.length === 0)
-    return { has: roleText, writes: cannotWrite(`It reaches no server of ${database.short}`), reads: cannotRead('') };
-  const writes = hasVotes(database)
+    return {
+      roleSummary: roleText,
+      writes: cannotWrite(`It reaches no server of ${database.short}`),
+      reads: cannotRead(''),
+    };
+  const writes = hasElections(database)
     ? forecastQuorumWrites(view, database, isReachable)
     : forecastPrimaryWrites(view, database, isReachable);
-  const reachesPrimary = !hasVotes(database) && leaders.some(isReachable);
-  if (writes.mark === 'ok' || reachesPrimary) return { has: roleText, writes, reads: canRead };
-  const reason = `Its servers ${hasVotes(database) ? 'can refuse reads, or return' : 'may only have'} old data`;
-  return { has: roleText, writes, reads: { mark: 'todo', text: 'Reads: not known', why: reason } };
+  const reachesPrimary = !hasElections(database) && leaders.some(isReachable);
+  if (writes.mark === 'ok' || reachesPrimary) return { roleSummary: roleText, writes, reads: canRead };
+  const reason = `Its servers ${hasElections(database) ? 'can refuse reads, or return' : 'may only have'} old data`;
+  return { roleSummary: roleText, writes, reads: { mark: 'todo', text: 'Reads: not known', reason } };
 }
 
 /**
@@ -88,9 +92,9 @@ function createReachPredicate(view: LabView, side: readonly string[]): (node: st
 function describeSideRole(database: DatabaseView, side: readonly string[]): string {
   const { state, leaders, voting, needed } = getTally(database);
   const hasLeader = leaders.some((node) => side.includes(node));
-  if (!hasVotes(database)) {
-    const { theActive, missing } = getRolePhrases(database);
-    return hasLeader ? `has ${state === 'split' ? `its own ${missing}` : theActive}` : `has no ${missing}`;
+  if (!hasElections(database)) {
+    const { thePrimary, activeNoun } = getRolePhrases(database);
+    return hasLeader ? `has ${state === 'split' ? `its own ${activeNoun}` : thePrimary}` : `has no ${activeNoun}`;
   }
   const votesOnSide = voting.filter((node) => side.includes(node)).length;
   if (state === 'lost' || votesOnSide === 0) return 'has no quorum';
@@ -107,12 +111,12 @@ function forecastQuorumWrites(
   const { state, leader, voting, needed, voters } = getTally(database);
   const { short, traits } = database;
   if (state === 'lost' || !voting.some(isReachable)) return cannotWrite(`${short} needs ${needed} of ${voters} votes`);
-  if (state === 'no-leader') return { mark: 'warn', text: 'Can write after an election', why: '', isLater: true };
+  if (state === 'no-leader') return { mark: 'warn', text: 'Can write after an election', reason: '', isDelayed: true };
   const mustReachLeader = traits.forwardsWrites !== true && traits.leaderless !== true;
   if (leader !== null && !isReachable(leader) && mustReachLeader)
     return cannotWrite(`It does not reach the ${traits.words.leader}, ${leader}`);
   const obstacle = findSharedObstacle(view, database);
-  return obstacle === undefined ? { mark: 'ok', text: 'Can write', why: '' } : cannotWrite(obstacle);
+  return obstacle === undefined ? { mark: 'ok', text: 'Can write', reason: '' } : cannotWrite(obstacle);
 }
 
 /**
@@ -127,8 +131,8 @@ function forecastPrimaryWrites(
   const { state, leaders } = getTally(database);
   const phrases = getRolePhrases(database);
   const primary = database.replicas.find(({ node }) => leaders.includes(node) && isReachable(node));
-  if (primary === undefined) return cannotWrite(`It reaches no ${phrases.missing}`);
-  if (primary.commitsWait === true) return cannotWrite(`Commits wait for a ${phrases.backup}`);
+  if (primary === undefined) return cannotWrite(`It reaches no ${phrases.activeNoun}`);
+  if (primary.commitsWait === true) return cannotWrite(`Commits wait for a ${phrases.backupNoun}`);
   // A split brain is an obstacle for the lab as a whole, but each side can still write to its own primary.
   const obstacle = state === 'split' ? undefined : findSharedObstacle(view, database);
   if (obstacle !== undefined) return cannotWrite(obstacle);
@@ -139,8 +143,8 @@ function forecastPrimaryWrites(
       : `${formatNodeList(cutOffNodes)} ${plural(cutOffNodes.length, 'does', 'do')} not get them`;
   const isAtRisk = state === 'split' || (cutOffNodes.length > 0 && !isInManagerQuorum(view, database, primary.node));
   return isAtRisk
-    ? { mark: 'warn', text: 'Can write, but the writes are at risk', why: reason }
-    : { mark: 'ok', text: 'Can write', why: '' };
+    ? { mark: 'warn', text: 'Can write, but the writes are at risk', reason }
+    : { mark: 'ok', text: 'Can write', reason: '' };
 }
 
 /**
@@ -154,7 +158,9 @@ function isInManagerQuorum(
 ): boolean {
   const isNeededByManager = (other: DatabaseView) =>
     neededDatabaseIds === undefined || neededDatabaseIds.includes(other.id);
-  const managerDatabases = databases.filter((other) => other.id !== id && hasVotes(other) && isNeededByManager(other));
+  const managerDatabases = databases.filter(
+    (other) => other.id !== id && hasElections(other) && isNeededByManager(other),
+  );
   const isInQuorum = (managerDatabase: DatabaseView) => {
     const { state, voting } = getTally(managerDatabase);
     const promotesWithoutQuorum = managerDatabase.withoutQuorum === 'continues';
@@ -172,7 +178,7 @@ function findSharedObstacle(view: LabView, database: DatabaseView): string | und
   const currentObstacles = listObstacles(listWriteRequirements(view), /* lostNodes */ []);
   return currentObstacles.find((obstacle) => {
     const concernsDatabase = obstacle.database === undefined || obstacle.database === database.id;
-    const isCertain = obstacle.maybe !== true;
+    const isCertain = obstacle.isUncertain !== true;
     return concernsDatabase && isCertain && !reachMessages.includes(obstacle.why);
   })?.why;
 }

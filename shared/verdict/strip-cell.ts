@@ -1,5 +1,5 @@
 import { describeActiveNodes, describeActivity, describePromotion } from './activity-text.ts';
-import { listFailoverReadyNodes, hasStaleBackup } from './activity.ts';
+import { listFailoverReadyNodes, hasStaleStandby } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import type { DatabaseView, ReplicationTraits } from '../model/database.ts';
 import type { Millis } from '../model/observed.ts';
@@ -19,15 +19,15 @@ export interface StripCell {
   /** What happens when this database has no quorum. Missing if writes then simply stop. */
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
   /** E.g. `3 of 3 voting · can lose 1`, or without votes `1 active, 2 backups · promotion by hand`. */
-  readonly words: string;
+  readonly statusText: string;
   /** Who promotes a replica in a database without votes, e.g. `promotion by hand`. Empty for a database with votes. */
-  readonly promotion: string;
+  readonly promotionText: string;
   /**
    * The leader, e.g. `node-1 leads · term 3`, `node-1 is active`, or `no leader for 0.94 s · term 4`. Empty
    * while unknown.
    */
-  readonly leader: string;
-  readonly ground: SeverityColour;
+  readonly leaderText: string;
+  readonly severityColour: SeverityColour;
 }
 
 /** Whether every node responds and none has a replica, because the cluster was not formed. */
@@ -63,10 +63,10 @@ export function buildStripCell(database: DatabaseView, now: Millis, isForming: b
     traits,
     quorum,
     withoutQuorum,
-    words: describeDatabaseStatus(database),
-    promotion: describePromotion(database),
-    leader: describeLeader(database, quorum, now),
-    ground: isForming ? 'none' : getCellSeverity(database, quorum),
+    statusText: describeDatabaseStatus(database),
+    promotionText: describePromotion(database),
+    leaderText: describeLeader(database, quorum, now),
+    severityColour: isForming ? 'none' : getCellSeverity(database, quorum),
   };
 }
 
@@ -86,7 +86,7 @@ function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour
   const isPromotedByHand = database.promotedBy === undefined;
   const hasSuccessor = isPromotedByHand ? listFailoverReadyNodes(database).length > 0 : quorum.canLose > 0;
   const lacksSuccessor = quorum.members.length > 1 && !hasSuccessor;
-  return lacksSuccessor || hasStaleBackup(database) ? 'warn' : 'none';
+  return lacksSuccessor || hasStaleStandby(database) ? 'warn' : 'none';
 }
 
 /** Whether clients cannot write because too few voters respond. */
@@ -121,7 +121,7 @@ function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): st
   const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
   if (quorum.leader !== null) return `${quorum.leader} leads${term}`;
   const since = database.leaderlessSince;
-  const noLeader = quorum.votes ? 'no leader' : getRolePhrases(database).none;
+  const noLeader = quorum.votes ? 'no leader' : getRolePhrases(database).noActiveServer;
   const duration = since === undefined ? '' : ` for ${formatElapsed(now - since)}`;
   return `${noLeader}${duration}${term}`;
 }

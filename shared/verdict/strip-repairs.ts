@@ -9,7 +9,7 @@ import type { VerdictInput, Verdict } from './verdict-types.ts';
  */
 export function listHeadlineRepairs(
   lab: VerdictInput,
-  { mark, ground: headlineColour, healthy: isHealthy }: Verdict,
+  { mark, background: headlineColour, healthy: isHealthy }: Verdict,
   recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
 ): readonly Remedy[] {
   const isWorkInProgress = mark === 'run';

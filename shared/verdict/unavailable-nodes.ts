@@ -23,7 +23,7 @@ function describeUnavailableState({ state, cut: isCut, outside: isOutsideCluster
  */
 export function describeUnavailableNodes(
   labNodes: readonly Node[],
-): readonly { readonly nodes: readonly string[]; readonly words: string }[] {
+): readonly { readonly nodes: readonly string[]; readonly sentence: string }[] {
   const states = new Set(labNodes.flatMap((node) => describeUnavailableState(node) ?? []));
   return [...states].map((state) => {
     const nodes = labNodes.filter((node) => describeUnavailableState(node) === state).map(({ name }) => name);
@@ -31,6 +31,6 @@ export function describeUnavailableNodes(
       nodes.length <= maxNamesInFull
         ? nodes
         : [...nodes.slice(0, namesInShortList), `${nodes.length - namesInShortList} others`];
-    return { nodes, words: `${formatList(shownNames)} ${plural(nodes.length, 'is', 'are')} ${state}` };
+    return { nodes, sentence: `${formatList(shownNames)} ${plural(nodes.length, 'is', 'are')} ${state}` };
   });
 }

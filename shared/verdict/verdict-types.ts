@@ -23,9 +23,9 @@ export interface Verdict {
   readonly detail: string;
   readonly mark: StatusMark;
   /** The background colour of the strip. */
-  readonly ground: SeverityColour;
+  readonly background: SeverityColour;
   /** The strip's summary of each database. */
-  readonly cells: readonly StripCell[];
+  readonly databaseCells: readonly StripCell[];
   /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
   /** How many members can fail at once, whichever they are. */
@@ -62,6 +62,6 @@ export interface VerdictInput {
   readonly concealed?: true;
   /** Set while a snapshot pauses the nodes. */
   readonly saving?: SnapshotPause;
-  /** The keys (`getRepairKey`) of the repairs that have just failed. */
+  /** The keys (`getRemedyKey`) of the repairs that have just failed. */
   readonly failedRepairs?: readonly string[];
 }

@@ -26,14 +26,14 @@ describe('the verdict of a lab', () => {
     const verdict = computeVerdict(lab([cluster(up), cluster(up, true, { id: 'sb' })], 3), 0);
     expect(verdict).toMatchObject({
       text: 'Can lose any 1 node',
-      ground: 'none',
+      background: 'none',
       mark: 'ok',
       expendable: ['node-1', 'node-2', 'node-3'],
     });
-    expect(verdict.cells[0]).toMatchObject({
-      words: '3 of 3 voting · can lose 1',
-      leader: 'node-1 leads · term 3',
-      ground: 'none',
+    expect(verdict.databaseCells[0]).toMatchObject({
+      statusText: '3 of 3 voting · can lose 1',
+      leaderText: 'node-1 leads · term 3',
+      severityColour: 'none',
     });
     expect(computeVerdict(lab([cluster([...up, 'up', 'up'])], 5), 0).text).toBe('Can lose any 2 nodes');
   });
@@ -44,10 +44,10 @@ describe('the verdict of a lab', () => {
     expect(verdict).toMatchObject({
       text: 'Not formed yet',
       detail: 'No node is a member',
-      ground: 'none',
+      background: 'none',
       mark: 'todo',
     });
-    expect(verdict.cells[0]?.words).toBe('no members · not formed yet');
+    expect(verdict.databaseCells[0]?.statusText).toBe('no members · not formed yet');
     const silent = fresh.map((one) => ({ ...one, answers: false }));
     expect(computeVerdict(lab([database(silent, { protocol: 'dqlite' })], 2), 0).text).toBe('No response');
   });
@@ -56,8 +56,8 @@ describe('the verdict of a lab', () => {
     const cut = cluster(['silent', 'up', 'up']);
     const spares = [4, 5].map((n) => replica(n, { votes: false, kind: 'spare' }));
     const view = lab([{ ...cut, replicas: [...cut.replicas, ...spares] }], 5);
-    expect(computeVerdict(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', ground: 'warn' });
-    expect(computeVerdict(view, 0).cells[0]?.words).toBe('2 of 3 voting · can lose 0');
+    expect(computeVerdict(view, 0)).toMatchObject({ text: 'Can lose only node-4 or node-5', background: 'warn' });
+    expect(computeVerdict(view, 0).databaseCells[0]?.statusText).toBe('2 of 3 voting · can lose 0');
     expect(computeVerdict({ ...view, nodes: lab([], 9).nodes }, 0).text).toBe(
       'Can lose only node-4, node-5 or 4 others',
     );
@@ -67,11 +67,11 @@ describe('the verdict of a lab', () => {
     const verdict = computeVerdict(lab([cluster(up), cluster(['up', 'silent', 'up'])], 3), 0);
     expect(verdict).toMatchObject({
       text: 'Cannot lose another node',
-      ground: 'warn',
+      background: 'warn',
       mark: 'warn',
       expendable: ['node-2'],
     });
-    expect(verdict.cells.map((cell) => cell.words)).toEqual([
+    expect(verdict.databaseCells.map((cell) => cell.statusText)).toEqual([
       '3 of 3 voting · can lose 1',
       '2 of 3 voting · can lose 0',
     ]);
@@ -82,14 +82,21 @@ describe('the verdict of a lab', () => {
     const impaired = { cause: 'cannot-write', message: 'node-2 cannot write: disk full' } as const;
     const databases = [{ ...rest, replicas: replicas.map((one, i) => (i === 1 ? { ...one, impaired } : one)) }];
     const verdict = computeVerdict(lab(databases, 3), 0);
-    expect(verdict).toMatchObject({ expendable: ['node-2'], ground: 'warn', detail: 'node-2 cannot write: disk full' });
-    expect(verdict.cells[0]?.words).toBe('2 of 3 voting · can lose 0');
+    expect(verdict).toMatchObject({
+      expendable: ['node-2'],
+      background: 'warn',
+      detail: 'node-2 cannot write: disk full',
+    });
+    expect(verdict.databaseCells[0]?.statusText).toBe('2 of 3 voting · can lose 0');
   });
 
   test('has a majority but no leader', () => {
     const verdict = computeVerdict(lab([cluster(['silent', 'up', 'up'], false, { leaderlessSince: 1000 })], 3), 1940);
     expect(verdict).toMatchObject({ text: 'Electing a leader', detail: 'OVN NB, term 3' });
-    expect(verdict.cells[0]).toMatchObject({ leader: 'no leader for 0.94 s · term 3', ground: 'danger' });
+    expect(verdict.databaseCells[0]).toMatchObject({
+      leaderText: 'no leader for 0.94 s · term 3',
+      severityColour: 'danger',
+    });
     const leaderless = cluster(['silent', 'up', 'up'], false);
     const both = computeVerdict(lab([leaderless, { ...leaderless, short: 'OVN SB' }], 3), 0);
     expect(both.detail).toBe('OVN NB and OVN SB');
@@ -100,10 +107,13 @@ describe('the verdict of a lab', () => {
     const verdict = computeVerdict(lab([lost, cluster(up, true, { id: 'sb', short: 'OVN SB' })], 3), 0);
     expect(verdict).toMatchObject({
       text: 'OVN NB has no quorum',
-      ground: 'danger',
+      background: 'danger',
       detail: '1 of 3 responds, 2 are needed',
     });
-    expect(verdict.cells[0]).toMatchObject({ words: '1 of 3 voting · needs 1 more', ground: 'danger' });
+    expect(verdict.databaseCells[0]).toMatchObject({
+      statusText: '1 of 3 voting · needs 1 more',
+      severityColour: 'danger',
+    });
     const both = computeVerdict(lab([lost, { ...lost, short: 'OVN SB' }], 3), 0);
     expect(both.text).toBe('OVN NB and OVN SB have no quorum');
   });
@@ -115,16 +125,23 @@ describe('the verdict of a lab', () => {
       return lab([{ ...rest, replicas: replicas.map((one) => (one.answers ? { ...one, impaired } : one)) }], 3);
     };
     const verdict = computeVerdict(waiting(['up', 'up', 'gone']), 0);
-    expect(verdict).toMatchObject({ text: 'Waiting for the upgrade of node-3', ground: 'danger', expendable: [] });
-    expect(verdict.cells[0]).toMatchObject({ words: 'waiting for the upgrade of node-3', ground: 'danger' });
+    expect(verdict).toMatchObject({ text: 'Waiting for the upgrade of node-3', background: 'danger', expendable: [] });
+    expect(verdict.databaseCells[0]).toMatchObject({
+      statusText: 'waiting for the upgrade of node-3',
+      severityColour: 'danger',
+    });
     // Without a majority, no upgrade helps.
     expect(computeVerdict(waiting(['up', 'gone', 'gone']), 0).text).toBe('dqlite has no quorum');
   });
 
   test('has no response', () => {
     const verdict = computeVerdict(lab([cluster(['silent', 'silent', 'silent'], false)], 3), 0);
-    expect(verdict).toMatchObject({ text: 'No response', ground: 'none', mark: 'todo' });
-    expect(verdict.cells[0]).toMatchObject({ words: 'unknown · no response', leader: '', ground: 'none' });
+    expect(verdict).toMatchObject({ text: 'No response', background: 'none', mark: 'todo' });
+    expect(verdict.databaseCells[0]).toMatchObject({
+      statusText: 'unknown · no response',
+      leaderText: '',
+      severityColour: 'none',
+    });
     expect(computeVerdict(lab([], 3), 0)).toMatchObject({ text: 'Unknown', detail: 'Not observed yet' });
     const stopped = lab([], 1, { nodes: [{ name: 'node-1', state: 'stopped' }] });
     expect(computeVerdict(stopped, 0)).toMatchObject({
@@ -137,13 +154,16 @@ describe('the verdict of a lab', () => {
   test('waits for the first response of each server', () => {
     const asked = [1, 2, 3].map((n) => replica(n, { answers: false, observedAt: null, votes: null, asking: true }));
     const verdict = computeVerdict(lab([database(asked)], 3), 0);
-    expect(verdict).toMatchObject({ text: 'Checking…', detail: 'Waiting for OVN NB', mark: 'run', ground: 'none' });
-    expect(verdict.cells[0]?.words).toBe('unknown · checking');
+    expect(verdict).toMatchObject({ text: 'Checking…', detail: 'Waiting for OVN NB', mark: 'run', background: 'none' });
+    expect(verdict.databaseCells[0]?.statusText).toBe('unknown · checking');
     const two = cluster(['up', 'up', 'silent']);
     const third = { ...two.replicas[2], observedAt: null, kind: 'unknown', serverId: null, asking: true } as const;
     const view = lab([{ ...two, replicas: [...two.replicas.slice(0, 2), replica(3, third)] }], 3);
     expect(computeVerdict(view, 0)).toMatchObject({ text: 'Checking…', mark: 'run', expendable: [] });
-    expect(computeVerdict(view, 0).cells[0]).toMatchObject({ words: '2 of 3 voting · checking', ground: 'none' });
+    expect(computeVerdict(view, 0).databaseCells[0]).toMatchObject({
+      statusText: '2 of 3 voting · checking',
+      severityColour: 'none',
+    });
     const cut = {
       ...two,
       replicas: [...cluster(['cut', 'silent', 'silent'], false).replicas.slice(0, 2), replica(3, third)],
@@ -154,15 +174,15 @@ describe('the verdict of a lab', () => {
   test('shows no warning during a deploy until a database has formed', () => {
     const forming = { state: 'forming' } as const;
     const fresh = [1, 2].map((n) => replica(n, { kind: 'none', votes: null, servers: [] }));
-    const neutral = { text: 'Starting…', mark: 'run', ground: 'none' };
+    const neutral = { text: 'Starting…', mark: 'run', background: 'none' };
     const detail = 'OVN NB has not formed yet';
     expect(computeVerdict(lab([database(fresh)], 3, forming), 0)).toMatchObject({ ...neutral, detail });
-    expect(computeVerdict(lab([], 3, forming), 0)).toMatchObject({ text: 'Unknown', mark: 'run', ground: 'none' });
+    expect(computeVerdict(lab([], 3, forming), 0)).toMatchObject({ text: 'Unknown', mark: 'run', background: 'none' });
     const electsItself = computeVerdict(lab([cluster(['up'], false)], 3, forming), 0);
-    expect(electsItself).toMatchObject({ ...neutral, cells: [{ ground: 'none' }] });
+    expect(electsItself).toMatchObject({ ...neutral, databaseCells: [{ severityColour: 'none' }] });
     const first = computeVerdict(lab([cluster(['up'])], 3, forming), 0);
-    expect(first).toMatchObject({ text: 'One copy, no redundancy', ground: 'none', mark: 'run' });
-    expect(first.cells[0]?.words).toBe('1 of 1 voting · can lose 0');
+    expect(first).toMatchObject({ text: 'One copy, no redundancy', background: 'none', mark: 'run' });
+    expect(first.databaseCells[0]?.statusText).toBe('1 of 1 voting · can lose 0');
     expect(computeVerdict(lab([cluster(['up'])], 1), 0)).toMatchObject({
       text: 'Single node, no redundancy',
       mark: 'ok',
@@ -176,8 +196,8 @@ describe('the verdict of a lab', () => {
     expect(verdict).toMatchObject({
       text: 'Starting…',
       mark: 'run',
-      ground: 'none',
-      cells: [{ ground: 'none' }, { ground: 'none' }],
+      background: 'none',
+      databaseCells: [{ severityColour: 'none' }, { severityColour: 'none' }],
     });
   });
 
@@ -190,8 +210,8 @@ describe('the verdict of a lab', () => {
   test('keeps all warnings during a run, e.g. a drill', () => {
     const changing = { state: 'forming' } as const;
     const colours = (view: VerdictInput) => {
-      const { mark, ground, cells } = computeVerdict(view, 2000);
-      return [mark, ground, ...cells.map((cell) => cell.ground)];
+      const { mark, background, databaseCells } = computeVerdict(view, 2000);
+      return [mark, background, ...databaseCells.map((cell) => cell.severityColour)];
     };
     expect(colours(lab([cluster(['silent', 'up', 'up'])], 3, changing))).toEqual(['warn', 'warn', 'warn']);
     const electing = cluster(['silent', 'up', 'up'], false, { leaderlessSince: 1000 });
@@ -258,7 +278,7 @@ describe('the verdict with a load balancer', () => {
     expect(verdictWith(facts)).toMatchObject({
       text: 'Clients cannot reach the databases',
       detail,
-      ground: 'danger',
+      background: 'danger',
       expendable: [],
     });
   });
@@ -282,14 +302,14 @@ describe('the verdict with a load balancer', () => {
 
 describe('a lab that cannot be judged now', () => {
   const working = buildViewWithLinkFaults([threeVoters()], []);
-  const noPromise = { ground: 'none', margin: 0, expendable: [], healthy: false };
+  const noPromise = { background: 'none', margin: 0, expendable: [], healthy: false };
 
   test('gives nothing away during a challenge', () => {
     expect(computeVerdict({ ...working, concealed: true }, 0)).toMatchObject({
       ...noPromise,
       text: 'A challenge hides the status',
       mark: 'todo',
-      cells: [],
+      databaseCells: [],
     });
   });
 
@@ -306,7 +326,7 @@ describe('a lab that cannot be judged now', () => {
       text: 'Taking a snapshot',
       detail: '',
       mark: 'run',
-      cells: [],
+      databaseCells: [],
     });
   });
 

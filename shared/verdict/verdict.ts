@@ -1,6 +1,6 @@
 import { listWriteRequirements } from './can-write.ts';
 import type { DatabaseView } from '../model/database.ts';
-import { formingVerdict, adjustForLabState } from './half-formed.ts';
+import { buildFormingVerdict, adjustForLabState } from './half-formed.ts';
 import { explainUnhealthy } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 import type { SnapshotPause } from '../model/lab.ts';
@@ -12,7 +12,7 @@ import { buildStripCell, hasNoReplicas, type SeverityColour } from './strip-cell
 import { buildOutageHeadline } from './outage-headline.ts';
 
 const concealedVerdict: Verdict = {
-  ...formingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
+  ...buildFormingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
   mark: 'todo',
 };
 
@@ -39,15 +39,15 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
       : { ...buildOutageHeadline(lab, databaseCells, obstacles, unformedDatabases), expendable: [], margin: 0 };
   const verdict = {
     ...partialVerdict,
-    cells: databaseCells,
+    databaseCells,
     healthy: explainUnhealthy(lab, databaseCells, obstacles) === null,
   };
   // Do not promise a margin while checks that could lower it are still running.
   if (hasPendingChecks === true && verdict.mark === 'ok')
     return {
-      cells: databaseCells,
+      databaseCells,
       healthy: verdict.healthy,
-      ground: verdict.ground,
+      background: verdict.background,
       text: 'Checking…',
       detail: 'Some checks have not ended',
       mark: 'run',
@@ -67,14 +67,14 @@ function getSnapshotVerdict(
   const text = 'Taking a snapshot';
   if (labBeforeSnapshot !== null)
     return { ...computeVerdict({ ...labBeforeSnapshot, warnings }, now), detail: text, healthy: false };
-  return formingVerdict(text, /* step */ '', /* cells */ []);
+  return buildFormingVerdict(text, /* step */ '', /* cells */ []);
 }
 
 /**
  * Returns the colour of a lab, for every screen. It is the verdict's background colour, except that a warning mark
  * without a background also gives the warning colour. That happens during an election, when no node can be lost.
  */
-export function getVerdictSeverity({ mark, ground: background }: Pick<Verdict, 'mark' | 'ground'>): SeverityColour {
+export function getVerdictSeverity({ mark, background }: Pick<Verdict, 'mark' | 'background'>): SeverityColour {
   return background === 'none' && mark === 'warn' ? 'warn' : background;
 }
 

@@ -1,5 +1,5 @@
-import { hasVotes, type DatabaseView } from '../model/database.ts';
-import { listReplicatingBackups } from './activity.ts';
+import { hasElections, type DatabaseView } from '../model/database.ts';
+import { listReplicatingStandbys } from './activity.ts';
 import { getTally } from './quorum.ts';
 
 /**
@@ -9,8 +9,8 @@ import { getTally } from './quorum.ts';
  */
 export function listWorkingNodes(database: DatabaseView): readonly string[] {
   const { voting, leaders } = getTally(database);
-  if (hasVotes(database)) return voting;
-  const applyingStandbys = listReplicatingBackups(database).filter(
+  if (hasElections(database)) return voting;
+  const applyingStandbys = listReplicatingStandbys(database).filter(
     ({ impaired, sync }) => sync?.paused !== true && impaired?.cause !== 'behind' && impaired?.cause !== 'blocked',
   );
   return [...leaders, ...applyingStandbys.map(({ node }) => node)];

@@ -41,7 +41,7 @@ export interface WriteObstacle {
   /** Id of the database that it is about. */
   readonly database?: string;
   /** Set if the outcome depends on which replica is elected or promoted, so writes may still work. */
-  readonly maybe?: true;
+  readonly isUncertain?: true;
 }
 
 /**
@@ -52,11 +52,11 @@ export interface WriteObstacle {
 export interface WriteRequirement extends WriteObstacle {
   readonly nodes: readonly string[];
   /** At least 1. */
-  readonly count: number;
+  readonly minSurvivors: number;
   /** The requirement only applies if all of these nodes are lost. */
-  readonly onlyIfLost?: readonly string[];
+  readonly appliesOnlyIfLost?: readonly string[];
   /** The requirement does not apply if this node is lost. It is never one of `nodes` or `onlyIfLost`. */
-  readonly unlessLost?: string;
+  readonly appliesUnlessLost?: string;
   /**
    * Set if links are cut. Each group is a potential leader and the voters that it reaches. The survivors must then be
    * in one group, and include its potential leader. Such a requirement has no `onlyIfLost`.
@@ -65,7 +65,7 @@ export interface WriteRequirement extends WriteObstacle {
 }
 
 /** Spread this into a requirement that no set of nodes can meet. */
-export const unsatisfiable = { nodes: [], count: 1 } as const;
+export const unsatisfiable = { nodes: [], minSurvivors: 1 } as const;
 
 /** Lists the obstacles to writing if the `lost` nodes fail, in the order of the requirements. */
 export function listObstacles(
@@ -73,12 +73,15 @@ export function listObstacles(
   lostNodes: readonly string[],
 ): readonly WriteObstacle[] {
   const isLost = (node: string) => lostNodes.includes(node);
-  return requirements.flatMap(({ nodes, count, onlyIfLost = [], unlessLost, groups, ...obstacle }) => {
-    const applies = onlyIfLost.every(isLost) && (unlessLost === undefined || !isLost(unlessLost));
-    const survivors =
-      groups === undefined ? nodes.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lostNodes);
-    return applies && survivors.length < count ? [obstacle] : [];
-  });
+  return requirements.flatMap(
+    ({ nodes, minSurvivors, appliesOnlyIfLost = [], appliesUnlessLost, groups, ...obstacle }) => {
+      const applies =
+        appliesOnlyIfLost.every(isLost) && (appliesUnlessLost === undefined || !isLost(appliesUnlessLost));
+      const survivors =
+        groups === undefined ? nodes.filter((node) => !isLost(node)) : findLargestSurvivingGroup(groups, lostNodes);
+      return applies && survivors.length < minSurvivors ? [obstacle] : [];
+    },
+  );
 }
 
 /**
@@ -92,14 +95,14 @@ export function computeMargin(
 ): number {
   // To violate a requirement, all of its `onlyIfLost` nodes must fail, and enough of `nodes` to leave fewer than
   // `count`.
-  const failuresToViolate = requirements.map(({ nodes, count, onlyIfLost = [], groups }) => {
-    if (groups !== undefined) return countFailuresToBreakQuorum(groups, count);
-    const survivors = nodes.filter((node) => !onlyIfLost.includes(node));
+  const failuresToViolate = requirements.map(({ nodes, minSurvivors, appliesOnlyIfLost = [], groups }) => {
+    if (groups !== undefined) return countFailuresToBreakQuorum(groups, minSurvivors);
+    const survivors = nodes.filter((node) => !appliesOnlyIfLost.includes(node));
     // The requirement cannot be violated if that would need the failure of a node in `neverLost`.
     const isSafe =
-      onlyIfLost.some((node) => infallibleNodes.includes(node)) ||
-      survivors.filter((node) => infallibleNodes.includes(node)).length >= count;
-    return isSafe ? Infinity : new Set(onlyIfLost).size + Math.max(0, survivors.length - count + 1);
+      appliesOnlyIfLost.some((node) => infallibleNodes.includes(node)) ||
+      survivors.filter((node) => infallibleNodes.includes(node)).length >= minSurvivors;
+    return isSafe ? Infinity : new Set(appliesOnlyIfLost).size + Math.max(0, survivors.length - minSurvivors + 1);
   });
   const fewestFatalFailures = Math.min(...failuresToViolate);
   return Math.max(0, fewestFatalFailures - 1);

@@ -44,7 +44,7 @@ export interface SavedValue {
   /** The variable's name, e.g. `token`. */
   readonly name: string;
   /** The value for display, shortened if it is a secret, e.g. `eyJzZWNyZXQiOi…`. Null while it is not known. */
-  readonly shown: string | null;
+  readonly maskedValue: string | null;
   /** The index of the step whose command prints the value. */
   readonly step: number;
 }
@@ -75,7 +75,7 @@ export interface WalkthroughView {
   readonly at: number;
   readonly step: WalkthroughStep;
   /** The node of the step's first command that is not done; null if there is none. */
-  readonly firstNode: string | null;
+  readonly nextCommandNode: string | null;
   /** By the id of the check. */
   readonly checks: Readonly<Record<string, CheckView>>;
   /** By the id of the command. */
@@ -87,12 +87,12 @@ export interface WalkthroughView {
   /**
    * The indices of earlier steps that were skipped without running their commands. The current step may then not work.
    */
-  readonly missed: readonly number[];
+  readonly missedStepIndices: readonly number[];
   /**
    * True while the current step cannot be shown, because a node that it names by role, e.g. the leader, is not known
    * yet.
    */
-  readonly waiting: boolean;
+  readonly isResolvingNodes: boolean;
   /** The closing summary, which replaces the step once the last one is finished. Null until then. */
   readonly end: WalkthroughEnd | null;
   readonly work: WalkthroughWork | null;
@@ -118,5 +118,5 @@ export interface StepProgress {
    * Whether a snapshot of the step's start exists, so that a jump to it takes seconds. Otherwise a jump runs the
    * earlier steps first.
    */
-  readonly saved: boolean;
+  readonly hasSnapshot: boolean;
 }

@@ -228,7 +228,7 @@ export interface WalkthroughFile {
     readonly on: string;
     readonly text: string;
     /** True if a check runs the command automatically. */
-    readonly byItself: boolean;
+    readonly runsAutomatically: boolean;
   }[];
 }
 

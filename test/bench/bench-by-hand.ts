@@ -34,7 +34,7 @@ async function benchDeploy(
   const docker = new Docker();
   const subject = await openSubject();
   const resources = join(import.meta.dirname, '..', 'resources', 'images');
-  const images = new Images({ engine: await subject.workbench.engine.getByTarget(), resources });
+  const images = new Images({ engine: await subject.workbench.engine.getByTarget(), imagesFolder: resources });
   const image = await images.ensure(recipe, () => {}, new AbortController().signal);
   const lab = 'bench-sync';
   const runs: Timed[] = [];

@@ -31,7 +31,7 @@ export async function benchChallenge(): Promise<Result[]> {
       { client, signal },
       'challenge',
       { lab },
-      { what: 'its report', timeout: 180_000, accepts: fits },
+      { subject: 'its report', timeoutMs: 180_000, isWanted: fits },
     );
     if (view?.state !== 'running') throw new Error(`The challenge has not started: ${view?.error?.message}`);
   };

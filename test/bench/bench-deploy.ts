@@ -18,7 +18,7 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
   const subject = await openSubject();
   const images = new Images({
     engine: await subject.workbench.engine.getByTarget(),
-    resources: join(import.meta.dirname, '..', 'resources', 'images'),
+    imagesFolder: join(import.meta.dirname, '..', 'resources', 'images'),
   });
   const image = await images.ensure('ovn', () => {}, new AbortController().signal);
   const lab = 'bench-lab';
@@ -83,7 +83,7 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
  * timed.
  */
 function withKeys(lab: ReferenceLab): ReferenceLab {
-  const issuer = issueCertificate({ subject: [['CN', 'bench CA']], days: 1, isCa: true });
-  const { key, certificate } = issueCertificate({ subject: [['CN', 'bench']], days: 1, issuer });
+  const issuer = issueCertificate({ subject: [['CN', 'bench CA']], validityDays: 1, isCa: true });
+  const { key, certificate } = issueCertificate({ subject: [['CN', 'bench']], validityDays: 1, issuer });
   return { ...lab, keys: { key, cert: certificate, ca: issuer.certificate } };
 }

@@ -57,7 +57,7 @@ export async function benchForward(): Promise<Result[]> {
 
 async function measure({ workbench: { engine } }: Subject): Promise<Result[]> {
   const id = (await engine.list(lab)).nodes[0]?.id ?? '';
-  const sh = async (line: string) => (await engine.exec(id, ['sh', '-c', line], { timeout: 60_000 })).stdout;
+  const sh = async (line: string) => (await engine.exec(id, ['sh', '-c', line], { timeoutMs: 60_000 })).stdout;
   const serving = await engine.attach(id, ['perl', '-e', server], { tty: false });
   await new Promise(
     (resolve, reject) => (serving.onData(resolve), serving.onEnd(() => reject(new Error('no server')))),

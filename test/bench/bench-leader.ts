@@ -45,7 +45,7 @@ export async function benchLeader(): Promise<Result[]> {
       const id = nodes.find(({ node }) => node === leader)?.id ?? '';
       const before = reported.length;
       await engine.exec(id, ['ovs-appctl', '-t', control, 'cluster/failure-test', 'transfer-leadership'], {
-        timeout: 5000,
+        timeoutMs: 5000,
       });
       await until(() => reported.length > before, `${leader} still leads`);
       const push = reported[before];

@@ -48,8 +48,8 @@ async function byHand({ client, workbench }: Subject): Promise<() => Promise<voi
   const [image = ''] = /quorate\/net:\w+/.exec(lines.join(' ')) ?? [];
   const { nodes } = await workbench.engine.list(lab);
   const rules = nodes.map(({ name }, at) => {
-    const peers = (at === 0 ? nodes.slice(1) : nodes.slice(0, 1)).flatMap(({ attached }) =>
-      attached.map(({ address }) => address),
+    const peers = (at === 0 ? nodes.slice(1) : nodes.slice(0, 1)).flatMap(({ attachedNetworks }) =>
+      attachedNetworks.map(({ address }) => address),
     );
     const chain = `type filter hook prerouting priority -300; ip saddr { ${peers.join(', ')} } drop;`;
     return { name, table: `table inet bench { flags owner; chain in { ${chain} }; }` };
@@ -74,9 +74,9 @@ async function byHand({ client, workbench }: Subject): Promise<() => Promise<voi
 async function measureLinkDelay({ client, workbench: { engine } }: Subject): Promise<Result[]> {
   await client.call('links.set', { lab, links: [{ from: 'node-1', to: 'node-2', delayMs, loss: 0 }] });
   const [from, to] = (await engine.list(lab)).nodes;
-  const address = to?.attached.find(({ network }) => network === `${lab}-mgmt`)?.address ?? '';
+  const address = to?.attachedNetworks.find(({ network }) => network === `${lab}-mgmt`)?.address ?? '';
   const ping = ['ping', '-c', String(rounds * 25), '-i', '0.06', address];
-  const { stdout } = await engine.exec(from?.id ?? '', ping, { timeout: 120_000 });
+  const { stdout } = await engine.exec(from?.id ?? '', ping, { timeoutMs: 120_000 });
   const samples = [...stdout.matchAll(/time=([\d.]+) ms/g)].map(([, ms]) => Number(ms));
   const early = samples.map((ms) => Math.max(0, delayMs - ms));
   return [

@@ -17,7 +17,7 @@ export async function benchLxd(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
   const images = new Images({
     engine: await subject.workbench.engine.getByTarget(),
-    resources: join(import.meta.dirname, '..', 'resources', 'images'),
+    imagesFolder: join(import.meta.dirname, '..', 'resources', 'images'),
   });
   const image = await images.ensure('lxd', () => {}, new AbortController().signal);
   const results: Result[] = [];

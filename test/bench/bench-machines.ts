@@ -47,11 +47,16 @@ async function deployDirectly({ client, workbench }: Subject): Promise<number> {
   const { signal } = new AbortController();
   const engine = await workbench.engine.getByTarget('vm');
   const resources = new URL('../resources/images', import.meta.url).pathname;
-  const image = await new Images({ engine, resources }).ensure('ovn', () => {}, signal);
+  const image = await new Images({ engine, imagesFolder: resources }).ensure('ovn', () => {}, signal);
   const request = await client.call('lab.check', input);
-  const plan = ovnRaft.deploy({ ...emptyLab, request, image, subnets: { mgmt: '172.27.104', underlay: '172.27.105' } });
+  const plan = ovnRaft.planDeploy({
+    ...emptyLab,
+    request,
+    image,
+    subnets: { mgmt: '172.27.104', underlay: '172.27.105' },
+  });
   const commands = plan.flatMap((step): readonly NodeCommand[] =>
-    step.kind === 'commands' ? step.chains.flat() : step.kind === 'wait' ? step.script : [],
+    step.kind === 'commands' ? step.chains.flat() : step.kind === 'wait' ? step.exportedCommands : [],
   );
   const begun = performance.now();
   for (const network of plan.flatMap((step) => (step.kind === 'networks' ? step.networks : [])))
@@ -64,7 +69,7 @@ async function deployDirectly({ client, workbench }: Subject): Promise<number> {
       const lines = commands
         .filter(({ node }) => node === spec.node)
         .map(({ words }) => formatShellLine(words.map(String)));
-      const { exitCode, stderr } = await engine.exec(id, ['sh', '-ec', lines.join('\n')], { timeout: 300_000 });
+      const { exitCode, stderr } = await engine.exec(id, ['sh', '-ec', lines.join('\n')], { timeoutMs: 300_000 });
       if (exitCode !== 0) throw new Error(`${spec.node}: ${stderr}`);
     });
   await Promise.all(started);
@@ -87,7 +92,7 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
   const { nodes } = await subject.workbench.engine.list(lab);
   const withOvn = await Promise.all(nodes.map(({ id }) => measureIdleCpuPercent(id)));
   const stop = ['sh', '-c', 'sv force-stop /etc/service/*'];
-  await Promise.all(nodes.map(({ id }) => subject.workbench.engine.exec(id, stop, { timeout: 60_000 })));
+  await Promise.all(nodes.map(({ id }) => subject.workbench.engine.exec(id, stop, { timeoutMs: 60_000 })));
   const idle = await Promise.all(nodes.map(({ id }) => measureIdleCpuPercent(id)));
   const judged = 'median';
   return [
@@ -112,7 +117,7 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
 async function measureIdleCpuPercent(id: string): Promise<number> {
   const used = async () => {
     await setTimeout(idleSampleMs);
-    return (await readProcessUsage((await findMachinePid(id)) ?? 0))?.nanos ?? Number.NaN;
+    return (await readProcessUsage((await findMachinePid(id)) ?? 0))?.cpuNanos ?? Number.NaN;
   };
   const before = await used();
   return (((await used()) - before) / 1e6 / idleSampleMs) * 100;

@@ -82,7 +82,9 @@ export async function benchNetwork(): Promise<Result[]> {
 
 async function createNodeShells({ workbench: { engine } }: Subject, name: string): Promise<NetworkLabFixture['sh'][]> {
   return (await engine.list(name)).nodes.map(({ id }) => async (script, ...words) => {
-    const { exitCode, stdout, stderr } = await engine.exec(id, ['sh', '-ec', script, 'sh', ...words], { timeout });
+    const { exitCode, stdout, stderr } = await engine.exec(id, ['sh', '-ec', script, 'sh', ...words], {
+      timeoutMs: timeout,
+    });
     if (exitCode !== 0) throw new Error(`\`${script.split('\n')[0]}\` ended with exit code ${exitCode}: ${stderr}`);
     return stdout;
   });

@@ -16,7 +16,7 @@ const raw = { name: 'bench-pacemaker-raw', mgmt: '172.27.104', underlay: '172.27
 export async function benchPacemaker(): Promise<Result[]> {
   const subject = await openSubject();
   const resources = join(import.meta.dirname, '..', 'resources', 'images');
-  const images = new Images({ engine: await subject.workbench.engine.getByTarget(), resources });
+  const images = new Images({ engine: await subject.workbench.engine.getByTarget(), imagesFolder: resources });
   const image = await images.ensure('pacemaker', () => {}, new AbortController().signal);
   const runs: Timed[] = [];
   try {

@@ -19,7 +19,7 @@ Reflect.set(WebSocket.prototype, 'send', function (this: WebSocket, ...words: un
 const workbench = createWorkbench();
 const server = await startWebServer({
   handlers: workbench.handlers,
-  folder: join(import.meta.dirname, 'renderer'),
+  rendererFolder: join(import.meta.dirname, 'renderer'),
   port: 0,
   log: pino({ level: 'silent' }),
 });

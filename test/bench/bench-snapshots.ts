@@ -84,7 +84,7 @@ async function untilWritable({ workbench: { engine } }: Subject, act: () => Prom
   const id = (await engine.list(lab)).nodes[0]?.id ?? '';
   const writes =
     'until ovn-nbctl --timeout=5 --wait=hv --may-exist ls-add bench -- set NB_Global . external_ids:bench=$$ && ovn-sbctl --timeout=5 set SB_Global . external_ids:bench=1; do sleep 0.02; done';
-  const { exitCode, stderr } = await engine.exec(id, ['sh', '-c', writes], { timeout: writableTimeoutMs });
+  const { exitCode, stderr } = await engine.exec(id, ['sh', '-c', writes], { timeoutMs: writableTimeoutMs });
   if (exitCode !== 0) throw new Error(`No writes within ${writableTimeoutMs} ms: ${stderr}`);
   return performance.now() - begun;
 }

@@ -54,7 +54,7 @@ export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Resu
     const name = join(folder, 'benchmark.md');
     await writeFile(name, text);
     ({ lab } = await subject.client.call('walkthrough.start', { name, confirmed: true }));
-    await waitForView(subject, lab, ({ work, steps }) => work === null && steps[0]?.saved === true);
+    await waitForView(subject, lab, ({ work, steps }) => work === null && steps[0]?.hasSnapshot === true);
     await subject.client.call('walkthrough.jump', { lab, step: 1 });
     return [
       ...(parts.has('jump') ? [await jumps(subject, lab)] : []),

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { buildContainerBody } from '../../electron/engines/docker/nodes.ts';
 import { lxdDialect } from '../../electron/products/lxd/dialect.ts';
-import { lxdNode } from '../../electron/products/lxd/nodes.ts';
+import { buildLxdNodeKind } from '../../electron/products/lxd/nodes.ts';
 import { bootstrapTemplate, fillPlaceholders, joinTemplate } from '../../electron/products/lxd/preseed.ts';
 import { memoryLimits } from '../../shared/model/request.ts';
 
@@ -85,8 +85,8 @@ export async function removeLxdReference(docker: Docker, { name, mgmt }: Referen
 /** The same container as a lab's, without its labels and its volume. */
 async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: number): Promise<Docker.Container> {
   const request = { name: lab.name, recipe: 'lxd', nodes: 1, memoryMiB: memoryLimits.default, settings: {} };
-  const { needs, pids } = lxdNode(request, image);
-  const spec = { name: `${lab.name}-node-${k}`, lab: lab.name, node: `node-${k}`, image, needs, pids };
+  const { needs, maxProcesses } = buildLxdNodeKind(request, image);
+  const spec = { name: `${lab.name}-node-${k}`, lab: lab.name, node: `node-${k}`, image, needs, pids: maxProcesses };
   const networks = [{ name: network(lab), address: `${lab.mgmt}.${10 + k}` }];
   const limits = { memoryMiB: memoryLimits.default, environment: {}, labels: {} };
   const body = buildContainerBody({ ...spec, ...limits, networks }, 'docker') as Docker.ContainerCreateOptions;

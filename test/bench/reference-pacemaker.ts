@@ -118,7 +118,7 @@ export async function removePacemakerReference(docker: Docker, { name }: Referen
 
 /** The same container as a lab's, without its labels. */
 async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: number): Promise<Docker.Container> {
-  const { needs, pids } = pacemakerNode({ settings: {} }, image);
+  const { needs, maxProcesses } = pacemakerNode({ settings: {} }, image);
   const name = `${lab.name}-node-${k}`;
   const underlay = `${lab.underlay}.${10 + k}`;
   const body = buildContainerBody(
@@ -128,7 +128,7 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
       node: `node-${k}`,
       image,
       needs,
-      pids,
+      pids: maxProcesses,
       memoryMiB: 512,
       labels: {},
       environment: { QUORATE_MGMT: `${lab.mgmt}.${10 + k}`, QUORATE_UNDERLAY: `${underlay}/24` },

@@ -62,7 +62,7 @@ export async function openStagedServer(
       },
     },
   });
-  const server = await startWebServer({ handlers, folder, port: 0, log: pino({ level: 'silent' }) });
+  const server = await startWebServer({ handlers, rendererFolder: folder, port: 0, log: pino({ level: 'silent' }) });
   return {
     url: `${server.url}&/lab/${encodeURIComponent(view.name)}`,
     push: (next) => {

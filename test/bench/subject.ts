@@ -24,7 +24,7 @@ export interface Timed {
 
 /** Starts Quorate. Resolves when an engine responds. */
 export async function openSubject(): Promise<Subject> {
-  const workbench = createWorkbench({ keepsPast: false });
+  const workbench = createWorkbench({ retainsPastViews: false });
   const [clientTransport, serverTransport] = createMemoryTransports();
   serveClient(serverTransport, workbench.handlers);
   const client = new RpcClient(clientTransport);

@@ -10,10 +10,13 @@ import { FakeEngine } from '../fakes/engines/fake-engine.ts';
  */
 export async function imageTags(folder: string): Promise<readonly string[]> {
   const resources = join(folder, 'resources');
-  const recipes = createRecipeStore({ shipped: join(resources, 'recipes'), state: join(folder, 'no-state') });
+  const recipes = createRecipeStore({
+    shippedFolder: join(resources, 'recipes'),
+    stateFolder: join(folder, 'no-state'),
+  });
   const images = new Images({
     engine: new FakeEngine(),
-    resources: join(resources, 'images'),
+    imagesFolder: join(resources, 'images'),
     externalSources: recipes.images,
   });
   const names = [...listPrebuiltImages(recipes, true), ...recipes.images.listCurrentNames()];

@@ -28,7 +28,7 @@ const pages = new Map(
     )
     // The hash of a released recipe includes its README, whose links cannot be adapted.
     .filter((path) => !/^test\/fixtures\/released\/\w+\//.test(path))
-    .map((path) => [path, listManualElements(JSON.parse(buildManualPage(read(path)).json) as ManualPiece[])]),
+    .map((path) => [path, listManualElements(JSON.parse(buildManualPage(read(path)).contentJson) as ManualPiece[])]),
 );
 const links = [...pages].flatMap(([from, tags]) =>
   tags.flatMap(({ url, picture }) => {

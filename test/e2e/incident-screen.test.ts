@@ -108,8 +108,8 @@ test('Keep writing is switched on by keyboard, and the incident says what it has
   const server = await openView(page, broken(), { 'writing.start': () => undefined });
   const { incident, strip } = new LabPage(page);
   const counts = { acknowledged: 1284, failed: 205, atRisk: 0, lost: 0, unchecked: 0 };
-  const times = { startedAt: Date.now(), endedAt: null, pause: { from: Date.now(), to: null }, longestPause: null };
-  const rest = { waitsFor: null, risks: [], clients: [], spans: [], problem: null };
+  const times = { startedAt: Date.now(), endedAt: null, lastPause: { from: Date.now(), to: null }, longestPause: null };
+  const rest = { waitsFor: null, atRiskGroups: [], clients: [], spans: [], problem: null };
   const show = (more: Partial<WritingView>) =>
     server.send('writing', { state: 'writing', ...counts, ...times, ...rest, ...more });
   await page.getByRole('switch', { name: 'Keep writing' }).press('Space');
@@ -117,16 +117,16 @@ test('Keep writing is switched on by keyboard, and the incident says what it has
   show({});
   await expect(page.getByRole('switch')).toBeChecked();
   await expect(incident).toContainText('No acknowledged write is lost.');
-  const client = { node: 'node-1', side: ['node-1'], ...counts, writes: 'acknowledged', pace: 200 } as const;
+  const client = { node: 'node-1', side: ['node-1'], ...counts, writes: 'acknowledged', intervalMs: 200 } as const;
   const nothing = { error: null, server: null, took: null, reads: null, staleSince: null, readError: null };
   show({ clients: [{ ...client, ...nothing }] });
   await expect(strip).toContainText('One side fails');
-  show({ pause: { from: 0, to: 43_800 } });
+  show({ lastPause: { from: 0, to: 43_800 } });
   await expect(strip).toContainText('Last outage 43.8 s');
   show({ lost: null, atRisk: null });
   await expect(strip).toContainText(/lost\s*\?/);
   await expect(incident).not.toContainText('acknowledged');
-  show({ lost: 2, atRisk: 36, risks: [{ nodes: ['node-1'], count: 36 }] });
+  show({ lost: 2, atRisk: 36, atRiskGroups: [{ nodes: ['node-1'], count: 36 }] });
   await expect(incident).toContainText(/2 acknowledged writes are lost.*36 acknowledged writes are only on node-1/s);
   await expectAccessible(page, 'Keep writing');
 });

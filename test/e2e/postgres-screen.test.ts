@@ -132,7 +132,7 @@ test('hosts that share one database show what each of them owns, and that it has
     entity('disk', 'disk-1', 'node-1'),
   ];
   const entities = { source: 'openATTIC', observedAt: 1, answers: true, entities: all };
-  const empty = postgresServerFacts('node-2', {}, { answers: false, absence: 'none', report: null });
+  const empty = postgresServerFacts('node-2', {}, { answers: false, absenceReason: 'none', report: null });
   const member = {
     source: 'openATTIC',
     observedAt: 1,

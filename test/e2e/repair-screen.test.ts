@@ -7,7 +7,7 @@ import { evaluateAfterDebounce } from '../fakes/products/after-lasting.ts';
 import { buildPostgresWarnings } from '../../electron/products/postgres/observe/warnings.ts';
 import { postgres } from '../../electron/products/postgres/postgres.ts';
 import { ovnPacemaker } from '../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
-import { acceptLosses } from '../../electron/core/recipes/guard/accept.ts';
+import { requireConsentForLosses } from '../../electron/core/recipes/guard/accept.ts';
 import { toWireError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { expectAccessible } from './axe.ts';
@@ -87,7 +87,7 @@ test('a start that the guard refuses says why, and offers the way forward', asyn
     'lab.possibleActions': () => [],
     'node.act': () =>
       Promise.resolve()
-        .then(() => acceptLosses([loss], consent, null))
+        .then(() => requireConsentForLosses([loss], consent, null))
         .catch((error: unknown) => Promise.reject(toWireError(error))),
   });
   await buttons(page).first().click();

@@ -1,7 +1,7 @@
 import { expect, type Locator, type Page } from '@playwright/test';
 import { test } from './layout/test.ts';
 import { KnownLinks } from '../../shared/verdict/known-links.ts';
-import { markLinks } from '../../shared/verdict/mark-links.ts';
+import { withLinkFaultEffects } from '../../shared/verdict/mark-links.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Partition } from '../../shared/model/link.ts';
 import { expectAccessible } from './axe.ts';
@@ -12,7 +12,7 @@ import { labView } from './lab/views.ts';
 function parted(nodes: number, partition: Partition): LabView {
   const whole = labView({ ...healthy, nodes });
   const view = withFaults(whole, cutsOf(whole, partition));
-  return { ...view, databases: view.databases.map((database) => markLinks(database, new KnownLinks(view))) };
+  return { ...view, databases: view.databases.map((database) => withLinkFaultEffects(database, new KnownLinks(view))) };
 }
 
 const side = (page: Page, letter: string) => page.getByRole('main').getByRole('group', { name: `Side ${letter}` });

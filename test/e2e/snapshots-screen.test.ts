@@ -1,7 +1,7 @@
 import { expect, type Page } from '@playwright/test';
 import { test } from './shell/test.ts';
 import { LabError } from '../../shared/errors.ts';
-import { restoreSnapshotTitle, takeSnapshotTitle } from '../../shared/model/snapshot.ts';
+import { formatRestoreSnapshotTitle, formatTakeSnapshotTitle } from '../../shared/model/snapshot.ts';
 import { labView } from './lab/views.ts';
 import { snapshot, snapshots } from './shell/snapshots.ts';
 import { lab, run } from './shell/stage.ts';
@@ -10,7 +10,7 @@ const labs = [lab('a', ['running', 'running', 'running'])];
 const view = labView({ name: 'a', nodes: 3 });
 const restoring = {
   kind: 'restore-snapshot',
-  title: restoreSnapshotTitle('a', 'before-upgrade'),
+  title: formatRestoreSnapshotTitle('a', 'before-upgrade'),
   snapshot: 'before-upgrade',
 } as const;
 
@@ -42,7 +42,7 @@ test('a snapshot is taken without a question, and a toast shows its name while t
   const runs = [
     run('done', ['done'], {
       kind: 'take-snapshot',
-      title: takeSnapshotTitle('a', 'snapshot-1'),
+      title: formatTakeSnapshotTitle('a', 'snapshot-1'),
       snapshot: 'snapshot-1',
       endedAt: 4100,
     }),
@@ -215,7 +215,7 @@ test('nodes that are paused for a snapshot cannot be started or resumed', async 
   const runs = [
     run('running', ['running'], {
       kind: 'take-snapshot',
-      title: takeSnapshotTitle('a', 'snapshot-1'),
+      title: formatTakeSnapshotTitle('a', 'snapshot-1'),
       snapshot: 'snapshot-1',
     }),
   ];

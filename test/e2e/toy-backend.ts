@@ -9,10 +9,15 @@ import { toy } from '../toy/toy.ts';
 /** The real backend, as `quorate serve` runs it, but with only the toy recipe and its image folder. */
 const workbench = createWorkbench({
   recipes: new Map([[toy.info.kind, toy]]),
-  resources: join(packageRoot, 'test', 'toy'),
+  resourcesFolder: join(packageRoot, 'test', 'toy'),
 });
 const folder = join(packageRoot, 'dist', 'renderer');
-const server = await startWebServer({ handlers: workbench.handlers, folder, port: 0, log: pino(destination(2)) });
+const server = await startWebServer({
+  handlers: workbench.handlers,
+  rendererFolder: folder,
+  port: 0,
+  log: pino(destination(2)),
+});
 console.info(server.url);
 await once(process, 'SIGTERM');
 await server.close();

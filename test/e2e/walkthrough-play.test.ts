@@ -21,7 +21,7 @@ function withCommands(view: WalkthroughView, ...changes: readonly Partial<Walkth
   return { ...view, commands: Object.fromEntries(commands) };
 }
 
-const values = [{ name: 'token', shown: 'eyJzZWNyZXQiOi…', step: 2 }];
+const values = [{ name: 'token', maskedValue: 'eyJzZWNyZXQiOi…', step: 2 }];
 const tried = withCommands(
   walkthroughAt(lab, 2),
   { state: 'done', note: 'The last run failed. `$token` keeps its value from the earlier one.' },
@@ -45,7 +45,7 @@ test('only a command that succeeded is ticked, and one that failed offers a way 
   await expect.poll(() => inputsOf(server, 'walkthrough.jump')).toEqual([{ lab, step: 2 }]);
 
   server.walkthrough(
-    withCommands(walkthroughAt(lab, 2), {}, {}, { values: [{ name: 'token', shown: null, step: 0 }] }),
+    withCommands(walkthroughAt(lab, 2), {}, {}, { values: [{ name: 'token', maskedValue: null, step: 0 }] }),
   );
   await expect(button(page, /^Run on node-3: ovn-nbctl/)).toBeDisabled();
   await button(page, 'Show step 1').click();
@@ -96,7 +96,7 @@ test('Run types once after a double click, and not into a program that is open',
 
 test('the steps of an action are shown beside the pane until it is done', async ({ page }) => {
   const server = await openView(page, lxdView({ nodes: 3 }));
-  server.walkthrough(walkthroughAt('lxd-1', 2, { missed: [0, 1] }));
+  server.walkthrough(walkthroughAt('lxd-1', 2, { missedStepIndices: [0, 1] }));
   await expect(pane(page).getByRole('note')).toContainText('You skipped steps 1 and 2');
   server.run(poolRun('running'));
   server.answers['lab.action'] = () => ({ runId: poolRun('running').id });

@@ -138,8 +138,8 @@ test('a walkthrough of somebody else shows all its commands before it starts', a
       problems: [],
       shipped: false,
       commands: [
-        { on, text: 'ovn-nbctl show', byItself: false },
-        { on, text: 'ovn-nbctl ls-add own', byItself: false },
+        { on, text: 'ovn-nbctl show', runsAutomatically: false },
+        { on, text: 'ovn-nbctl ls-add own', runsAutomatically: false },
       ],
     },
   });
@@ -256,7 +256,7 @@ test('rights over the host need a confirmation of their own', async ({ page, sho
       problems: [],
       shipped: false,
       labs: [{ title: 'LXD', needs, privileges }],
-      commands: [{ on: 'node-1', text: 'lxc list', byItself: false }],
+      commands: [{ on: 'node-1', text: 'lxc list', runsAutomatically: false }],
     },
   });
   await page.getByRole('button', { name: 'Start: My own' }).last().click();

@@ -84,7 +84,9 @@ it.for(names)(
     const { seen, carelessly } = learnerIn(lab);
     for (const index of walkthrough.steps.keys()) {
       await client.call('walkthrough.show', { lab, step: index });
-      const { step } = await seen(({ at, work, waiting }) => at === index && work === null && !waiting);
+      const { step } = await seen(
+        ({ at, work, isResolvingNodes }) => at === index && work === null && !isResolvingNodes,
+      );
       for (const { commands, checks } of groupIntoTasks(step.blocks)) {
         for (const command of commands) await carelessly(command);
         await seen((view) => checks.every(({ id }) => view.checks[id]?.state === 'done'));

@@ -70,7 +70,7 @@ describe.each(sampleChoices('hunt', labs, JSON.stringify))(`%s %j, seed ${seed}`
         const { ended, moments } = await run(one);
         const report = formatTestCaseResult(ended).join('\n');
         // The first trouble can make a move of the second one fail. Each trouble alone is staged by its own case.
-        const isUnstaged = ended.result === 'skipped' || (troubles.length > 1 && moments.at(-1)?.is === 'healthy');
+        const isUnstaged = ended.result === 'skipped' || (troubles.length > 1 && moments.at(-1)?.kind === 'healthy');
         skip(isUnstaged, `it cannot be staged: ${report}`);
         const checks = ended.checks.filter(({ what }) => !what.startsWith('law 3'));
         expectNoFailure({ ...ended, checks, result: getWorstCheckResult(checks) });

@@ -26,9 +26,9 @@ it.for(['first-lab', 'active-backup', 'lxd-quorum', 'shared-database'])(
         'walkthrough',
         { lab },
         {
-          what: 'its step',
-          timeout: 300_000,
-          accepts: (view) => view?.work === null && view.steps[0]?.saved === true,
+          subject: 'its step',
+          timeoutMs: 300_000,
+          isWanted: (view) => view?.work === null && view.steps[0]?.hasSnapshot === true,
         },
       );
     try {

@@ -144,7 +144,7 @@ export class KillLab {
     );
     const { nodes: found } = await this.engine.list(this.name);
     const idOf = (name: string) => found.find(({ node }) => node === name)?.id ?? '';
-    await expectTunnels(healthy, (node, ...command) => this.engine.exec(idOf(node), command, { timeout: 60_000 }));
+    await expectTunnels(healthy, (node, ...command) => this.engine.exec(idOf(node), command, { timeoutMs: 60_000 }));
     await Promise.all(found.map(({ id }) => expectNoExternalProcesses(id)));
   }
 }

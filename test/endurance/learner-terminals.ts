@@ -32,7 +32,7 @@ function attach(client: BackendClient, terminalId: string) {
   );
   const onData = (bytes: Uint8Array) => {
     observed.text = `${observed.text}${Buffer.from(bytes).toString()}`.slice(-1500);
-    commands.output(bytes);
+    commands.handleOutput(bytes);
     stream.ack(bytes.length);
   };
   const stream = client.stream(terminalId, onData, () => undefined);

@@ -12,7 +12,7 @@ for (const name of ['docker', 'podman', 'podman-rootless'] as const) {
       // Finds out which limits it can set.
       await engine.health();
       // These engines cannot build an image for the nodes, and this one sleeps by default.
-      const image = await new Images({ engine, resources }).tag('net');
+      const image = await new Images({ engine, imagesFolder: resources }).tag('net');
       return { engine, image, close: () => Promise.resolve() };
     };
     testLinks({ name: name === 'docker' ? 'docker' : 'podman', net: '10.214', open });

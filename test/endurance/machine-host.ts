@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { thisHost } from '../../electron/lib/host.ts';
 import { packTar } from '../../electron/lib/tar.ts';
-import { getImageDiskFolder, getKitFolder, getVmFolders } from '../../electron/engines/vm/folders.ts';
+import { getImageDiskFolder, getBootKitFolder, getVmFolders } from '../../electron/engines/vm/folders.ts';
 import { ensureImageDisk } from '../../electron/engines/vm/image-disk.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
@@ -87,7 +87,12 @@ export async function openMachineHost(): Promise<MachineHost> {
   ];
   await docker(
     ...['run', '--detach', '--name', name, '--cap-drop', 'ALL', '--cap-add', 'DAC_OVERRIDE', '--network', 'host'],
-    ...['--volume', `${getKitFolder(folders)}:/kit:ro`, '--volume', `${getImageDiskFolder(folders, image)}:/image:ro`],
+    ...[
+      '--volume',
+      `${getBootKitFolder(folders)}:/kit:ro`,
+      '--volume',
+      `${getImageDiskFolder(folders, image)}:/image:ro`,
+    ],
     ...[
       image,
       'sh',
@@ -120,12 +125,12 @@ export async function openMachineHost(): Promise<MachineHost> {
 async function ensureHostImage(signal: AbortSignal): Promise<string> {
   const engine = await openEngine();
   try {
-    const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
+    const images = new Images({ engine, imagesFolder: join(packageRoot, 'resources', 'images') });
     const parent = await images.ensure('incus', () => undefined, signal);
     const tag = parent.replace('incus', 'test-host');
     const text = `FROM ${parent}\nRUN apt-get update && apt-get install -y --no-install-recommends ${packages} && apt-get clean\n`;
     const tar = Readable.from([await packTar([{ path: 'Dockerfile', content: Buffer.from(text), mode: 0o644 }])]);
-    if (!(await engine.images.has(tag))) await engine.images.build({ tag, tar }, () => undefined, signal);
+    if (!(await engine.images.exists(tag))) await engine.images.build({ tag, tar }, () => undefined, signal);
     await ensureImageDisk(engine.images, folders, tag, signal);
     return tag;
   } finally {

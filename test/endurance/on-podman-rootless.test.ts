@@ -20,7 +20,7 @@ await describeOnOtherEngine('podman-rootless', allImages, (other) => {
 
   it('refuses nodes with instances, and leaves nothing behind', async () => {
     await expectRefused(/instances/, 'deploy', 'lxd', '--set', 'instances=true');
-    expect(await other().engine.list()).toEqual({ nodes: [], networks: [], missing: [] });
+    expect(await other().engine.list()).toEqual({ nodes: [], networks: [], listingErrors: [] });
   });
 });
 

@@ -34,9 +34,9 @@ export interface ManualFailoverLab {
 export async function openManualFailoverLab(name: string, recipe: Recipe): Promise<ManualFailoverLab> {
   const open = await openLab(name, recipe.image, new Map([[recipe.info.kind, recipe]]));
   const { engine, labs } = open;
-  const inspect = () => labs.inspect(name, { timeout: 60_000 });
+  const inspect = () => labs.inspect(name, { timeoutMs: 60_000 });
   const waitFor = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
-    labs.waitFor(name, unmet, { timeout, signal: new AbortController().signal });
+    labs.waitFor(name, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
   return {
     open,
     inspect,
@@ -54,7 +54,7 @@ export async function openManualFailoverLab(name: string, recipe: Recipe): Promi
         return warnings.includes(code) ? null : `warnings: ${warnings.join(', ')}`;
       }),
     action: (id, node, settings = {}) =>
-      open.done(open.runs.action(name, { action: id, ...(node === undefined ? {} : { node }), settings })),
+      open.done(open.runs.startAction(name, { action: id, ...(node === undefined ? {} : { node }), settings })),
     roles: async (id) => {
       const { databases } = await inspect();
       const database = databases.find((one) => id === undefined || one.id === id) ?? expect.fail(`no ${id}`);

@@ -109,7 +109,7 @@ test('an election is seen from all sides, and the file has the same packets', lo
   const asked = rows.slice(0, vote).findLast((row) => row.text.includes('vote_request') && row.to === rows[vote]?.from);
   expect(asked).toMatchObject({ from: rows[vote]?.to, service: 'NB Raft' });
   expect(rows.some((row) => row.from === old && row.text.includes('retransmission'))).toBe(true);
-  expect(new PcapReader().push(await readFile(file)).map(({ micros }) => micros)).toEqual(
+  expect(new PcapReader().push(await readFile(file)).map(({ epochMicros }) => epochMicros)).toEqual(
     rows.map(({ micros }) => micros),
   );
   await rm(file);

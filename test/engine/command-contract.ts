@@ -21,7 +21,7 @@ export function testCommands(fixture: ContractLab): void {
       const pieces: string[] = [];
       const command = ['sh', '-c', 'echo out; echo err >&2; exit 3'];
       const onOutput = (text: string) => void pieces.push(text);
-      expect(await fixture.engine.exec(id, command, { timeout: 5000, onOutput })).toEqual({
+      expect(await fixture.engine.exec(id, command, { timeoutMs: 5000, onOutput })).toEqual({
         exitCode: 3,
         stdout: 'out\n',
         stderr: 'err\n',
@@ -32,7 +32,7 @@ export function testCommands(fixture: ContractLab): void {
 
     it('passes input to a command', async () => {
       const stdin = `${'x'.repeat(100_000)}\nä§漢\n`;
-      expect(await fixture.engine.exec(id, ['cat'], { timeout: 5000, stdin })).toMatchObject({
+      expect(await fixture.engine.exec(id, ['cat'], { timeoutMs: 5000, stdin })).toMatchObject({
         exitCode: 0,
         stdout: stdin,
       });
@@ -40,20 +40,20 @@ export function testCommands(fixture: ContractLab): void {
 
     it('ends a command at its time limit', async () => {
       const startedAt = Date.now();
-      const result = await fixture.engine.exec(id, ['sleep', '4241'], { timeout: 300 });
+      const result = await fixture.engine.exec(id, ['sleep', '4241'], { timeoutMs: 300 });
       expect(result).toMatchObject({ timedOut: true });
       expect(Date.now() - startedAt).toBeLessThan(3000 * fixture.timeoutFactor);
     });
 
     it('ends a command when its signal fires', async () => {
       const abort = new AbortController();
-      const result = fixture.engine.exec(id, ['sleep', '4242'], { timeout: 60_000, signal: abort.signal });
+      const result = fixture.engine.exec(id, ['sleep', '4242'], { timeoutMs: 60_000, signal: abort.signal });
       setTimeout(() => abort.abort(), 200);
       await expect(result).rejects.toMatchObject({ code: 'cancelled' });
     });
 
     it('fails if there is no such node', async () => {
-      await expect(fixture.engine.exec('0123456789ab', ['true'], { timeout: 5000 })).rejects.toMatchObject({
+      await expect(fixture.engine.exec('0123456789ab', ['true'], { timeoutMs: 5000 })).rejects.toMatchObject({
         code: 'engine/not-found',
       });
     });
@@ -95,11 +95,11 @@ export function testCommands(fixture: ContractLab): void {
       expect(Buffer.from((await fixture.engine.copyFrom(id, '/etc/quorate/deep/file')) ?? [])).toEqual(content);
       expect(Buffer.from((await fixture.engine.copyFrom(id, '/etc/quorate/text')) ?? []).toString()).toBe('ä');
       expect(await fixture.engine.copyFrom(id, '/etc/quorate/none')).toBeNull();
-      expect(await fixture.engine.copyEndFrom(id, '/etc/quorate/deep/file', 2)).toEqual({
-        size: 4,
+      expect(await fixture.engine.copyTailFrom(id, '/etc/quorate/deep/file', 2)).toEqual({
+        fileSize: 4,
         bytes: content.subarray(2),
       });
-      expect(await fixture.engine.copyEndFrom(id, '/etc/quorate/none', 2)).toBeNull();
+      expect(await fixture.engine.copyTailFrom(id, '/etc/quorate/none', 2)).toBeNull();
       expect(await fixture.engine.copyFolderFrom(id, '/etc/quorate/deep')).toEqual(new Map([['file', content]]));
       expect((await fixture.engine.copyFolderFrom(id, '/etc/quorate'))?.has('file')).toBe(false);
       expect(await fixture.engine.listFolder(id, '/etc/quorate')).toEqual(expect.arrayContaining(['deep', 'text']));

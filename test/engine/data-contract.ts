@@ -38,8 +38,11 @@ export function testData(fixture: ContractLab): void {
     });
 
     it('keeps the label of a node that was added later, and can be read before the new container runs', async () => {
-      const added = async (id: string) => (await fixture.engine.inspectNode(id))?.labels[labelKeys.added];
-      const first = await fixture.engine.nodes.create(withData({ labels: { [labelKeys.added]: 'yes' } }), signal);
+      const added = async (id: string) => (await fixture.engine.inspectNode(id))?.labels[labelKeys.isAddedLater];
+      const first = await fixture.engine.nodes.create(
+        withData({ labels: { [labelKeys.isAddedLater]: 'yes' } }),
+        signal,
+      );
       await fixture.engine.nodes.start(first);
       await fixture.engine.copyInto(first, [{ path: '/var/lib/data/a', content: 'kept', mode: 0o600 }]);
       await fixture.engine.nodes.remove(first, { keepVolumes: true });

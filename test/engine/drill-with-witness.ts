@@ -43,8 +43,8 @@ export async function startWitness(lab: OpenLab, broken: string, servers: readon
 /** Returns the addresses of all servers of the Northbound database, e.g. `172.28.31.11:6641`. */
 export async function listNorthboundServers(lab: OpenLab): Promise<readonly string[]> {
   const { nodes } = await lab.engine.list(lab.name);
-  return nodes.map(({ attached }) => {
-    const [mgmt] = attached.filter(({ network }) => network === `${lab.name}-mgmt`);
+  return nodes.map(({ attachedNetworks }) => {
+    const [mgmt] = attachedNetworks.filter(({ network }) => network === `${lab.name}-mgmt`);
     return `${mgmt?.address ?? ''}:6641`;
   });
 }
@@ -58,7 +58,7 @@ export async function runDrillWithWitness(
 ): Promise<RunView & { readonly drill: DrillView }> {
   const witness = await startWitness(lab, broken, servers);
   try {
-    const run = await lab.done(lab.trials.drill(lab.name, { target: 'leader', limit: 90, ...request }));
+    const run = await lab.done(lab.trials.startDrill(lab.name, { target: 'leader', limit: 90, ...request }));
     const { drill } = run;
     if (drill === undefined) return expect.fail('no drill in the run');
     expect(drill).toMatchObject({

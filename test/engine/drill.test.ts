@@ -128,7 +128,7 @@ test('a drill that pauses the leader agrees with a witness, and the leader refus
 
 test('a cancelled drill starts the node again and removes its rows', async () => {
   const led = await leader();
-  const { runId } = await lab.trials.drill(name, { fault: 'kill', target: 'leader', restore: false, limit: 60 });
+  const { runId } = await lab.trials.startDrill(name, { fault: 'kill', target: 'leader', restore: false, limit: 60 });
   await new Promise<void>((resolve) => {
     const undo = lab.runs.watch(runId, (run) => {
       if (run.steps.find(({ id }) => id === 'strike')?.state !== 'done') return;
@@ -172,7 +172,7 @@ test('a drill works over TLS with MicroOVN, where the killed server restarts by 
   try {
     await other.done(other.runs.deploy({ recipe: 'microovn', name: other.name, settings: { electionTimer: 1000 } }));
     const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
-    const { drill } = await other.done(other.trials.drill(other.name, asked));
+    const { drill } = await other.done(other.trials.startDrill(other.name, asked));
     expect(drill).toMatchObject({ recipe: 'microovn', outcome: 'recovered', left: null, writes: { lost: [] } });
     expect(drill?.laps.map(({ id }) => id)).toEqual(
       expect.arrayContaining(['broken', 'closed', 'leader', 'first-write']),

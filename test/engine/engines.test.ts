@@ -85,8 +85,8 @@ describeEachEngine(engines, ({ name }) => {
   /** Copies an image from Docker to this engine, to save the build. */
   async function copyImage(folder: string): Promise<void> {
     const { engine, close } = await opened();
-    const tag = await new Images({ engine, resources }).tag(folder);
-    const isThere = await engine.images.has(tag);
+    const tag = await new Images({ engine, imagesFolder: resources }).tag(folder);
+    const isThere = await engine.images.exists(tag);
     await close();
     if (isThere || name === 'docker') return;
     const save = spawn('docker', ['save', tag], { stdio: ['ignore', 'pipe', 'ignore'] });

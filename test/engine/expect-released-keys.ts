@@ -16,7 +16,7 @@ const optionalKeyPattern = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli|unsettle
  */
 export async function expectReleasedKeys({ labs, name }: OpenLab): Promise<void> {
   const missing = async () => {
-    const view = await labs.inspect(name, { timeout: 60_000 });
+    const view = await labs.inspect(name, { timeoutMs: 60_000 });
     const released = listReleasedOutputs('inspect', view.request.recipe);
     expect(released).not.toEqual([]);
     return missingKeys(released, JSON.parse(formatJsonOutput('inspect', buildLabInspection(view)))).filter(

@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { MemberView } from '../../shared/model/member-view.ts';
-import { listReplicatingBackups } from '../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../shared/verdict/activity.ts';
 import { getTally } from '../../shared/verdict/quorum.ts';
 import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { setUpFolderLab } from './folder-lab.ts';
@@ -19,7 +19,7 @@ const isInStandby = ({ status }: MemberView) => status === 'standby';
 
 const backupsInSync = () =>
   waitForInspectedView(lab.name, ({ databases }) =>
-    databases.slice(1).every((database) => listReplicatingBackups(database).length === 2),
+    databases.slice(1).every((database) => listReplicatingStandbys(database).length === 2),
   );
 
 async function northbound() {

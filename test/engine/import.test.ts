@@ -27,6 +27,6 @@ describeEachEngine(await listEnginesUnderTest(), ({ open }) => {
     expect((await engine.images.list()).map((image) => image.tag).filter((each) => each.startsWith(name))).toEqual([
       tag,
     ]);
-    expect(await engine.images.has(tag)).toBe(true);
+    expect(await engine.images.exists(tag)).toBe(true);
   });
 });

@@ -99,7 +99,7 @@ describe('postgres', () => {
     await lab.start();
     await output('partition', name, 'node-1', 'node-2,node-3');
     const cut = await lab.when(({ atRisk, clients }) => (atRisk ?? 0) > 20 && clients[1]?.writes === 'failed');
-    expect(cut).toMatchObject({ lost: 0, risks: [{ nodes: ['node-1'] }], pause: { to: null } });
+    expect(cut).toMatchObject({ lost: 0, atRiskGroups: [{ nodes: ['node-1'] }], lastPause: { to: null } });
     expect(cut.clients).toMatchObject([
       { node: 'node-1', writes: 'acknowledged', reads: 'current' },
       { side: ['node-2', 'node-3'], error: expect.stringContaining('read-only transaction'), reads: 'stale' },
@@ -109,7 +109,7 @@ describe('postgres', () => {
     await output('heal', name);
     await lab.when(({ clients }) => clients.length === 1 && clients[0]?.server === 'node-2');
     const split = await lab.writesOn();
-    const only = split.risks.find(({ nodes }) => nodes.join() === 'node-1')?.count;
+    const only = split.atRiskGroups.find(({ nodes }) => nodes.join() === 'node-1')?.count;
     expect([split.lost, only]).toEqual([0, expect.any(Number)]);
     // Rows of test clients are no reason to refuse.
     await output('do', name, 'rejoin', 'node-1');
@@ -121,7 +121,7 @@ describe('postgres', () => {
   it('lets a hand-over, a drill, a snapshot and a restore pass, and loses nothing by them', long, async () => {
     await lab.start();
     await output('do', name, 'promote', 'node-1');
-    expect((await lab.writesOn()).pause?.to).toEqual(expect.any(Number));
+    expect((await lab.writesOn()).lastPause?.to).toEqual(expect.any(Number));
     await output('drill', name, '--fault', 'kill', '--target', 'node-3', '--restore');
     const { failed } = await lab.writesOn();
     await output('snapshot', 'take', name, 'before');
@@ -175,7 +175,8 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     await lab.start();
     await output('partition', name, 'node-1', 'node-2', 'node-3');
     await lab.when(
-      ({ clients, pause }) => clients.length === 3 && pause?.to === null && Date.now() - pause.from > 30_000,
+      ({ clients, lastPause }) =>
+        clients.length === 3 && lastPause?.to === null && Date.now() - lastPause.from > 30_000,
     );
     await output('heal', name);
     await lab.when(({ clients }) => clients.length === 1);
@@ -189,11 +190,11 @@ describe.each(['ovn-raft', 'etcd'] as const)('%s', (recipe) => {
     async () => {
       await lab.start();
       await output('kill', name, leader);
-      const { pause } = await lab.when((view) => view.pause?.to != null);
-      expect((pause?.to ?? 0) - (pause?.from ?? 0)).toBeGreaterThan(200);
+      const { lastPause } = await lab.when((view) => view.lastPause?.to != null);
+      expect((lastPause?.to ?? 0) - (lastPause?.from ?? 0)).toBeGreaterThan(200);
       expect(await lab.writesOn()).toMatchObject({ lost: 0, atRisk: 0 });
       await output('kill', name, leader);
-      await lab.when((view) => view.lost === null && view.pause?.to === null);
+      await lab.when((view) => view.lost === null && view.lastPause?.to === null);
       await output('start', name);
       expect(await lab.writesOn()).toMatchObject({ lost: 0 });
       await output('destroy', name);

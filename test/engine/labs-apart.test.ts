@@ -127,7 +127,7 @@ it.each(pairs)(
   'two labs of $recipe that are deployed at the same time, next to an existing network, do not affect each other',
   { timeout: 240_000 },
   async ({ recipe, roles, list, secret, token, join, asks }) => {
-    const used = [...(await listHostSubnets()), ...(await engine.networks.subnets())];
+    const used = [...(await listHostSubnets()), ...(await engine.networks.listSubnets())];
     // Occupy the last of the subnets that would be chosen next, so that a recipe with two must skip the whole pair.
     const next = chooseSubnets(used, roles);
     await run('docker', ['network', 'create', '--subnet', `${next[roles.at(-1) ?? '']}.0/24`, foreign]);
@@ -167,7 +167,7 @@ it.each(pairs)(
     await quorateJson('destroy', one, '--yes');
     expect(await left(one)).toEqual([]);
     expect({ found: identity(await engine.list(other)), health: await health(other) }).toEqual(before);
-    expect((await engine.networks.subnets()).filter(({ name }) => name === foreign)).toHaveLength(1);
+    expect((await engine.networks.listSubnets()).filter(({ name }) => name === foreign)).toHaveLength(1);
   },
 );
 

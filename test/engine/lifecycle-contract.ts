@@ -43,7 +43,7 @@ export function testNodeLifecycle(fixture: ContractLab): void {
       await fixture.engine.nodes.create(fixture.spec('node-1'), signal);
       expect(await users()).toContain(`${lab}-node-1`);
       await expect(fixture.engine.images.remove(fixture.image)).rejects.toMatchObject({ code: 'engine/conflict' });
-      expect(await fixture.engine.images.has(fixture.image)).toBe(true);
+      expect(await fixture.engine.images.exists(fixture.image)).toBe(true);
     });
 
     it('is not created if its name is taken or its image is missing', async () => {
@@ -86,7 +86,7 @@ export function testNodeLifecycle(fixture: ContractLab): void {
       expect(await fixture.found(id)).toMatchObject({
         state: 'stopped',
         exitCode: fixture.exitCode(137),
-        attached: running.attached,
+        attachedNetworks: running.attachedNetworks,
       });
       await fixture.engine.nodes.remove(id);
       await fixture.engine.nodes.remove(id);
@@ -100,7 +100,7 @@ export function testNodeLifecycle(fixture: ContractLab): void {
       await fixture.engine.nodes.pause(id);
       await fixture.engine.nodes.pause(id);
       expect((await fixture.found(id)).state).toBe('paused');
-      await expect(fixture.engine.exec(id, ['true'], { timeout: 5000 })).rejects.toMatchObject({
+      await expect(fixture.engine.exec(id, ['true'], { timeoutMs: 5000 })).rejects.toMatchObject({
         code: 'node/not-running',
       });
       await fixture.engine.nodes.unpause(id);
@@ -118,18 +118,18 @@ export function testNodeLifecycle(fixture: ContractLab): void {
     it('gets the same address back after it was disconnected from a network, even if it is stopped', async () => {
       const id = await fixture.engine.nodes.create(fixture.spec('node-1'), signal);
       await fixture.engine.nodes.start(id);
-      const originalAttachments = (await fixture.found(id)).attached;
+      const originalAttachments = (await fixture.found(id)).attachedNetworks;
       await fixture.engine.nodes.disconnect(id, mgmt);
       await fixture.engine.nodes.disconnect(id, mgmt);
-      expect((await fixture.found(id)).attached).toEqual([{ network: underlay, address: `${net}.32.11` }]);
+      expect((await fixture.found(id)).attachedNetworks).toEqual([{ network: underlay, address: `${net}.32.11` }]);
       await fixture.engine.nodes.connect(id, mgmt, `${net}.31.11`);
       await fixture.engine.nodes.connect(id, mgmt, `${net}.31.11`);
-      expect((await fixture.found(id)).attached).toEqual(originalAttachments);
+      expect((await fixture.found(id)).attachedNetworks).toEqual(originalAttachments);
       await fixture.engine.nodes.kill(id);
       await fixture.engine.nodes.disconnect(id, underlay);
       await fixture.engine.nodes.connect(id, underlay, `${net}.32.11`);
       await fixture.engine.nodes.start(id);
-      expect((await fixture.found(id)).attached).toEqual(originalAttachments);
+      expect((await fixture.found(id)).attachedNetworks).toEqual(originalAttachments);
     });
 
     it("causes events in the right order, until the subscriber's signal fires", async () => {
@@ -178,7 +178,7 @@ export function testNodeLifecycle(fixture: ContractLab): void {
       const id = await fixture.engine.nodes.create(fixture.spec('node-1'), signal);
       expect((await fixture.engine.list(`${lab}-other`)).nodes).toEqual([]);
       const all = await fixture.engine.list();
-      expect(all.missing).toEqual([]);
+      expect(all.listingErrors).toEqual([]);
       expect(all.nodes.map((node) => node.id)).toContain(id);
     });
   });

@@ -43,7 +43,7 @@ export function testLinks(source: EngineUnderTestSource): void {
       const lines: string[] = [];
       await engine.links.change(fixture.lab, () => links, {
         signal,
-        image: lab.image,
+        ensureImage: lab.image,
         onCommand: (line) => lines.push(line),
       });
       expect(await lab.shown()).toEqual(links);

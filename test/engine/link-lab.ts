@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { listFoundLinks, type LinkEdit } from '../../electron/engines/links.ts';
+import { listLinkFaultsOfResources, type LinkEdit } from '../../electron/engines/links.ts';
 import type { NodeSpec } from '../../electron/engines/specs.ts';
-import { Images, netImage } from '../../electron/engines/images/images.ts';
+import { Images, sidecarImageName } from '../../electron/engines/images/images.ts';
 import { applyLinkFaults } from '../../shared/links/change.ts';
 import type { LabLink } from '../../shared/model/link.ts';
 import { signal, type ContractLab } from './contract-lab.ts';
@@ -101,11 +101,11 @@ export class LinkLab {
     const { engine, engineName } = this.at;
     if (engineName === 'fake') return 'quorate/net:fake';
     const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
-    return new Images({ engine, resources }).ensure(netImage, () => undefined, signal);
+    return new Images({ engine, imagesFolder: resources }).ensure(sidecarImageName, () => undefined, signal);
   };
 
   change(edit: LinkEdit): Promise<readonly LabLink[]> {
-    return this.at.engine.links.change(this.at.lab, edit, { signal, image: this.image });
+    return this.at.engine.links.change(this.at.lab, edit, { signal, ensureImage: this.image });
   }
 
   /** Adds faults to those that the lab has. */
@@ -115,7 +115,7 @@ export class LinkLab {
 
   /** Returns the faults that the engine lists. */
   async shown(): Promise<readonly LabLink[]> {
-    return listFoundLinks(await this.at.engine.list(this.at.lab));
+    return listLinkFaultsOfResources(await this.at.engine.list(this.at.lab));
   }
 
   /** Sends datagrams (one by default), and returns how many the receiver's kernel counted. */
@@ -135,7 +135,7 @@ export class LinkLab {
   /** Returns whether a round trip from a node to `target` takes less than `seconds`. */
   async answersWithin(from: number, target: string, seconds: number): Promise<boolean> {
     const command = ['perl', '-e', caller, target, String(seconds)];
-    return (await this.at.engine.exec(this.id(from), command, { timeout: 60_000 })).exitCode === 0;
+    return (await this.at.engine.exec(this.id(from), command, { timeoutMs: 60_000 })).exitCode === 0;
   }
 
   /** Runs a command in a sidecar of a node, since the nodes have no network tools. Returns its output. */
@@ -144,7 +144,7 @@ export class LinkLab {
     const sidecar = await this.at.engine.sidecars.run({ ...spec, needs: ['net-admin'] }, signal);
     let output = '';
     sidecar.onData((bytes) => (output += Buffer.from(bytes).toString()));
-    sidecar.onError((bytes) => (output += Buffer.from(bytes).toString()));
+    sidecar.onStderr((bytes) => (output += Buffer.from(bytes).toString()));
     const exitCode = await new Promise((resolve) => sidecar.onEnd(resolve));
     await sidecar.kill();
     if (exitCode !== 0) throw new Error(`${command.join(' ')} ended with ${String(exitCode)}: ${output}`);
@@ -157,7 +157,7 @@ export class LinkLab {
   }
 
   async #exec(node: number, command: readonly string[]): Promise<string> {
-    const { exitCode, stdout, stderr } = await this.at.engine.exec(this.id(node), command, { timeout: 60_000 });
+    const { exitCode, stdout, stderr } = await this.at.engine.exec(this.id(node), command, { timeoutMs: 60_000 });
     if (exitCode !== 0) throw new Error(`${command[0]} ended with ${exitCode} in node-${node}: ${stderr}`);
     return stdout;
   }

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { listFoundLinks } from '../../electron/engines/links.ts';
+import { listLinkFaultsOfResources } from '../../electron/engines/links.ts';
 import { CommandHistory } from '../../electron/core/runs/history/history.ts';
 import { listLabLinks, findPartitionSides } from '../../shared/links/reach.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
@@ -19,7 +19,7 @@ const poll = { timeout: 60_000, interval: 500 };
 let engine: Engine;
 
 const exec: NodeExec = (node, ...command) => quorate('exec', lab, node, '--', ...command);
-const shown = async () => listFoundLinks(await engine.list(lab));
+const shown = async () => listLinkFaultsOfResources(await engine.list(lab));
 
 /**
  * Pings the workload of node `to` through the tunnel, or the node itself. Returns the shortest round trip in
@@ -27,9 +27,9 @@ const shown = async () => listFoundLinks(await engine.list(lab));
  */
 async function ping(from: number, to: number, network: 'mgmt' | 'tunnel'): Promise<number | null> {
   const found = (await engine.list(lab)).nodes;
-  const address = found[to - 1]?.attached.find((one) => one.network === `${lab}-mgmt`)?.address ?? '';
+  const address = found[to - 1]?.attachedNetworks.find((one) => one.network === `${lab}-mgmt`)?.address ?? '';
   const command = ['ping', '-c', '2', '-i', '0.2', '-w', '2', network === 'tunnel' ? `10.0.0.${to}` : address];
-  const { stdout } = await engine.exec(found[from - 1]?.id ?? '', command, { timeout: 30_000 });
+  const { stdout } = await engine.exec(found[from - 1]?.id ?? '', command, { timeoutMs: 30_000 });
   const [, shortest] = / = ([\d.]+)\//.exec(stdout) ?? [];
   return shortest === undefined ? null : Number(shortest);
 }
@@ -77,7 +77,7 @@ it('delays frames of the largest MTU, which the networks of earlier labs can hav
   const end = (index: number) => ({
     node: nodes[index] ?? '',
     device: 'eth0',
-    address: found[index]?.attached.find(({ network }) => network === `${lab}-mgmt`)?.address ?? '',
+    address: found[index]?.attachedNetworks.find(({ network }) => network === `${lab}-mgmt`)?.address ?? '',
   });
   await setMtu('65535');
   try {

@@ -29,7 +29,7 @@ export class LxdActionLab {
   constructor(readonly dialect: LxdDialect) {
     this.name = `action-${dialect.kind}-${process.pid}`;
     beforeAll(async () => {
-      this.#open = await openLab(this.name, dialect.kind, recipes, dialect.log);
+      this.#open = await openLab(this.name, dialect.kind, recipes, dialect.logFile);
     }, 600_000);
     afterAll(() => this.#open?.close());
   }
@@ -40,7 +40,7 @@ export class LxdActionLab {
 
   /** Runs an action and returns its run, however it ended. */
   async run(input: ActionInput): Promise<RunView> {
-    return this.open.runs.waitUntilSettled((await this.open.runs.action(this.name, input)).runId);
+    return this.open.runs.waitUntilSettled((await this.open.runs.startAction(this.name, input)).runId);
   }
 
   /** Runs an action that must succeed. Returns the notes and the output of its steps, by their id. */
@@ -76,7 +76,7 @@ export class LxdActionLab {
   }
 
   view(): Promise<LabView> {
-    return this.open.labs.inspect(this.name, { timeout: 10_000 });
+    return this.open.labs.inspect(this.name, { timeoutMs: 10_000 });
   }
 
   async leader(): Promise<string> {
@@ -89,7 +89,7 @@ export class LxdActionLab {
 
   /** Waits until `unmet` returns null for a view. */
   seen(unmet: (view: LabView) => string | null): Promise<void> {
-    return this.open.labs.waitFor(this.name, unmet, { timeout: 90_000, signal: new AbortController().signal });
+    return this.open.labs.waitFor(this.name, unmet, { timeoutMs: 90_000, signal: new AbortController().signal });
   }
 
   /**
@@ -115,7 +115,7 @@ export class LxdActionLab {
 
   async killDaemon(node: string): Promise<void> {
     await this.ask(node, 'sv', 'once', this.dialect.service);
-    await this.ask(node, 'pkill', '-KILL', '-x', this.dialect.daemon);
+    await this.ask(node, 'pkill', '-KILL', '-x', this.dialect.daemonProcessName);
   }
 }
 

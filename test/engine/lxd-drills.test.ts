@@ -19,7 +19,12 @@ describe.each([lxdDialect, incusDialect])('drills on $title', (dialect) => {
     await lab.threeVote();
     const leader = await lab.leader();
     const ended = await lab.open.done(
-      lab.open.trials.drill(lab.name, { fault, target: 'leader', restore: true, limit: fault === 'pause' ? 30 : 90 }),
+      lab.open.trials.startDrill(lab.name, {
+        fault,
+        target: 'leader',
+        restore: true,
+        limit: fault === 'pause' ? 30 : 90,
+      }),
     );
     const drill = ended.drill ?? expect.fail('The run has no drill.');
     const laps = drill.laps.map(({ title, ms }) => `${title} ${ms}`).join(', ');

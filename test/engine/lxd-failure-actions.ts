@@ -6,7 +6,7 @@ import { clusterListArgs, getLabQuorum, type LxdActionLab } from './lxd-action-l
  * @param quick skips kills of whole nodes, which take almost a minute
  */
 export function testLxdFailureActions(lab: LxdActionLab, quick: boolean): void {
-  const { client, admin, service } = lab.dialect;
+  const { client, adminArgv, service } = lab.dialect;
 
   it('stop the leader without failed calls', async () => {
     await lab.threeVote();
@@ -60,7 +60,7 @@ export function testLxdFailureActions(lab: LxdActionLab, quick: boolean): void {
     const [gone = '', second = ''] = voters.filter((node) => node !== leader);
     await expect(lab.run({ action: 'remove-raft-node' })).rejects.toMatchObject({ code: 'input/invalid' });
     // Query the table, because `list-database` lists only voters, and a lost member soon loses its vote.
-    const raft = [...admin, 'sql', 'local', 'SELECT * FROM raft_nodes'];
+    const raft = [...adminArgv, 'sql', 'local', 'SELECT * FROM raft_nodes'];
     const number = Number(gone.replace('node-', ''));
     const ownAddress = new RegExp(`\\.${10 + number}:8443`);
     // A member updates its own list of servers with each heartbeat, so it may not contain the latest member yet.
@@ -87,7 +87,7 @@ export function testLxdFailureActions(lab: LxdActionLab, quick: boolean): void {
     expect((await lab.do('move-role', gone))['settled']).toBe(
       `${nonVoter} took over the vote of ${gone}, in another failure domain (rack-4 instead of ${domain})`,
     );
-    const raft = [...admin, 'sql', 'local', 'SELECT name, role FROM raft_nodes'];
+    const raft = [...adminArgv, 'sql', 'local', 'SELECT name, role FROM raft_nodes'];
     await lab.settles(leader, raft, (printed) => new RegExp(`${nonVoter} +\\| 0 `).test(printed));
     await lab.do('start-daemon', gone);
   });
@@ -98,7 +98,7 @@ export function testLxdFailureActions(lab: LxdActionLab, quick: boolean): void {
     const oldLeader = await lab.leader();
     const output = await lab.do('cut-leader');
     expect(Number(/answered after ([\d.]+) s/.exec(output['away'] ?? '')?.[1])).toBeGreaterThan(0.5);
-    const found = await lab.open.labs.find(lab.name);
+    const found = await lab.open.labs.requireResources(lab.name);
     expect(found.nodes.find(({ node }) => node === oldLeader)?.state).toBe('stopped');
     expect(output['leader']).not.toContain(oldLeader);
   });

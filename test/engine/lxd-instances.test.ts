@@ -50,7 +50,7 @@ describe.each([
     // Root in the instance is another user outside of it.
     expect(await say('exec c1 -- cat /proc/self/uid_map')).toMatch(/^0 +1000+ /);
     expect(await say('list -c nsL -f csv')).toBe('c1,RUNNING,node-2');
-    expect(await nodes.ok(2, `ls ${nodes.dialect.folder}/containers`)).toBe('c1');
+    expect(await nodes.ok(2, `ls ${nodes.dialect.dataFolder}/containers`)).toBe('c1');
 
     await say('stop c1 --timeout 20');
     expect(await say('file pull c1/etc/hosts -')).toContain('localhost');

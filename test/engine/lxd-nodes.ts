@@ -45,7 +45,7 @@ export class LxdNodes {
   static async open(kind: 'lxd' | 'incus', net: string, internal = true): Promise<LxdNodes> {
     const engine = await openEngine();
     const resources = join(packageRoot, 'resources', 'images');
-    const nodes = new LxdNodes(engine, new Images({ engine, resources }), dialects[kind], net);
+    const nodes = new LxdNodes(engine, new Images({ engine, imagesFolder: resources }), dialects[kind], net);
     const { lab } = nodes;
     const network = { name: `${lab}-mgmt`, lab, role: 'mgmt', subnet: `${net}.0/24`, internal };
     await engine.networks.create({ ...network, labels: { [labelKeys.lab]: lab } }, AbortSignal.timeout(30_000));
@@ -71,7 +71,7 @@ export class LxdNodes {
         needs,
         memoryMiB,
         pids,
-        volumes: [{ name: `${lab}-${node}-data`, path: this.dialect.folder }],
+        volumes: [{ name: `${lab}-${node}-data`, path: this.dialect.dataFolder }],
         takesOver,
         environment: { QUORATE_MGMT: this.address(k) },
         labels: { [labelKeys.lab]: lab, [labelKeys.node]: node },
@@ -88,7 +88,7 @@ export class LxdNodes {
 
   /** Runs a shell script on a node. */
   async run(k: number, script: string, timeout = 30_000): Promise<ExecResult> {
-    return this.engine.exec(this.id(k), ['sh', '-c', script], { timeout });
+    return this.engine.exec(this.id(k), ['sh', '-c', script], { timeoutMs: timeout });
   }
 
   /** Runs a shell script on a node and returns its output. @throws if it fails */
@@ -100,7 +100,7 @@ export class LxdNodes {
 
   /** Waits until the daemon responds. */
   ready(k: number, seconds = 30): Promise<ExecResult> {
-    return this.run(k, `${this.dialect.admin.join(' ')} waitready --timeout=${seconds}`, (seconds + 5) * 1000);
+    return this.run(k, `${this.dialect.adminArgv.join(' ')} waitready --timeout=${seconds}`, (seconds + 5) * 1000);
   }
 
   /** Bootstraps a single-member cluster on `node-<k>`, with the pool `local` as every instance's root device. */
@@ -121,7 +121,7 @@ profiles:
       pool: local
       type: disk
 `;
-    await this.ok(k, `${this.dialect.admin.join(' ')} init --preseed <<'END'\n${preseed}END`);
+    await this.ok(k, `${this.dialect.adminArgv.join(' ')} init --preseed <<'END'\n${preseed}END`);
   }
 
   /** Joins `node-<k>` to the cluster of `node-1`. */
@@ -133,7 +133,7 @@ profiles:
   server_address: ${this.address(k)}:8443
   cluster_token: ${token}
 `;
-    await this.ok(k, `timeout 25 ${this.dialect.admin.join(' ')} init --preseed <<'END'\n${preseed}END`);
+    await this.ok(k, `timeout 25 ${this.dialect.adminArgv.join(' ')} init --preseed <<'END'\n${preseed}END`);
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { NodeCapability } from '../../electron/engines/specs.ts';
-import { lxdNode } from '../../electron/products/lxd/nodes.ts';
+import { buildLxdNodeKind } from '../../electron/products/lxd/nodes.ts';
 import { LxdNodes } from './lxd-nodes.ts';
 
 const clustering: readonly NodeCapability[] = [
@@ -77,7 +77,7 @@ describe.each([
 
   it('needs all-files', async () => {
     expect((await nodes.ready(20, 2)).exitCode).toBe(1);
-    expect(await nodes.ok(20, `cat ${nodes.dialect.log}`)).toContain('cannot change ownership on local socket');
+    expect(await nodes.ok(20, `cat ${nodes.dialect.logFile}`)).toContain('cannot change ownership on local socket');
   });
 
   it('gets exactly these privileges from its recipe, and the one for containers only if instances should run', () => {
@@ -88,8 +88,8 @@ describe.each([
       memoryMiB: 256,
       settings,
     });
-    expect(lxdNode(request({}), 'i').needs.toSorted()).toEqual(clustering.toSorted());
-    expect(lxdNode(request({ instances: true }), 'i').needs.toSorted()).toEqual(
+    expect(buildLxdNodeKind(request({}), 'i').needs.toSorted()).toEqual(clustering.toSorted());
+    expect(buildLxdNodeKind(request({ instances: true }), 'i').needs.toSorted()).toEqual(
       [...clustering, 'containers'].toSorted(),
     );
   });

@@ -20,7 +20,7 @@ it('refuses to remove a stopped member that has a volume', async () => {
     name,
     ({ entities }) => (entities?.entities.some((one) => one.name === 'kept/web') ? null : 'no volume'),
     {
-      timeout: 60_000,
+      timeoutMs: 60_000,
       signal: new AbortController().signal,
     },
   );

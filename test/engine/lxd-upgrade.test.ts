@@ -35,7 +35,7 @@ const online = ['Online', 'Fully operational'];
 it('an upgrade of LXD, member by member, keeps the data', { timeout: 400_000 }, async () => {
   nodes = await LxdNodes.open('lxd', '10.218.6');
   const cluster = nodes;
-  const { client, socket, log, admin } = cluster.dialect;
+  const { client, socket, logFile, adminArgv } = cluster.dialect;
   await Promise.all([cluster.add(1, { needs }), cluster.add(2, { needs })]);
   await Promise.all([cluster.ready(1), cluster.ready(2)]);
   await cluster.bootstrap(1);
@@ -53,7 +53,7 @@ it('an upgrade of LXD, member by member, keeps the data', { timeout: 400_000 }, 
   const versions = () =>
     cluster.ok(
       1,
-      `${admin.join(' ')} sql global 'SELECT schema, api_extensions FROM nodes ORDER BY id' | tr -dc '0-9\\n' | grep .`,
+      `${adminArgv.join(' ')} sql global 'SELECT schema, api_extensions FROM nodes ORDER BY id' | tr -dc '0-9\\n' | grep .`,
     );
   const upgrade = async (k: number) => {
     await cluster.engine.nodes.stop(cluster.id(k), 20);
@@ -70,7 +70,7 @@ it('an upgrade of LXD, member by member, keeps the data', { timeout: 400_000 }, 
   let printed = '';
   await until(
     async () => {
-      printed = (await cluster.run(2, `cat ${log}`)).stdout;
+      printed = (await cluster.run(2, `cat ${logFile}`)).stdout;
       return printed.includes('Wait for other cluster nodes to upgrade their versions, cluster not started yet')
         ? true
         : null;

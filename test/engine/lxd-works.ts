@@ -8,18 +8,18 @@ import { until } from './until.ts';
  * leader.
  */
 export function lxdSuite(dialect: LxdDialect): RecipeSuite {
-  const { kind, daemon, service } = dialect;
+  const { kind, daemonProcessName, service } = dialect;
   const ok = async (lab: SuiteLab, node: string, ...command: string[]) =>
     expect(await lab.exec(node, ...command)).toMatchObject({ exitCode: 0 });
   return {
     kind,
     settings: { offlineThreshold: 11 },
-    daemons: [daemon],
+    daemons: [daemonProcessName],
     capabilities: '00000000000034e3',
     networks: ['mgmt'],
     database: 'dqlite',
     lingers: true,
-    log: dialect.log,
+    log: dialect.logFile,
     data: true,
     works: (lab) => waitUntilAllOnline(dialect, lab),
     rows: {

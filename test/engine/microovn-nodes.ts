@@ -29,7 +29,7 @@ export class MicroovnNodes {
     const engine = await openEngine();
     const resources = fileURLToPath(new URL('../../resources/images', import.meta.url));
     const signal = AbortSignal.timeout(110_000);
-    const image = await new Images({ engine, resources }).ensure('microovn', () => {}, signal);
+    const image = await new Images({ engine, imagesFolder: resources }).ensure('microovn', () => {}, signal);
     const nodes = new MicroovnNodes(engine, `mod-${randomBytes(3).toString('hex')}`, image, net);
     for (const [role, third] of [['mgmt', 1] as const, ['underlay', 2] as const]) {
       const name = `${nodes.lab}-${role}`;
@@ -73,7 +73,7 @@ export class MicroovnNodes {
   }
 
   run(k: number, ...command: readonly string[]): Promise<ExecResult> {
-    return this.engine.exec(this.id(k), command, { timeout: 60_000 });
+    return this.engine.exec(this.id(k), command, { timeoutMs: 60_000 });
   }
 
   /** Runs a command on node `k` and returns its output without the last newline. @throws if its exit code is not 0 */

@@ -15,7 +15,7 @@ export function testNetworks(fixture: ContractLab): void {
       expect((await fixture.engine.list(lab)).networks).toEqual([
         { ...made, labels: { 'io.quorate.test': 'yes', [labelKeys.lab]: lab, [labelKeys.role]: 'mgmt' } },
       ]);
-      expect(await fixture.engine.networks.subnets()).toContainEqual({ subnet: `${net}.31.0/24`, name: mgmt });
+      expect(await fixture.engine.networks.listSubnets()).toContainEqual({ subnet: `${net}.31.0/24`, name: mgmt });
       expect(await fixture.engine.networks.list()).toContainEqual(expect.objectContaining({ name: mgmt, lab }));
       await fixture.engine.networks.remove(mgmt);
       await fixture.engine.networks.remove(mgmt);

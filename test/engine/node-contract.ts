@@ -23,7 +23,7 @@ export function testNodes(current: () => RunningNode, kind: EngineUnderTestSourc
   const isContainer = kind === 'docker' || kind === 'podman';
   const run = async (script: string): Promise<string> => {
     const { engine, id } = current();
-    const result = await engine.exec(id, ['sh', '-c', script], { timeout: 10_000 });
+    const result = await engine.exec(id, ['sh', '-c', script], { timeoutMs: 10_000 });
     expect(result).toMatchObject({ exitCode: 0 });
     return result.stdout.trim();
   };
@@ -123,7 +123,7 @@ export function testNodes(current: () => RunningNode, kind: EngineUnderTestSourc
     it('ends a command with all its children at the time limit', async () => {
       const { engine, id } = current();
       const command = ['sh', '-c', 'trap "" TERM; sleep 5151 & sleep 5152; sleep 5153'];
-      const result = await engine.exec(id, command, { timeout: 300 });
+      const result = await engine.exec(id, command, { timeoutMs: 300 });
       expect(result).toMatchObject({ timedOut: true });
       for (const each of ['sleep 5151', 'sleep 5152', 'sleep 5153']) await waitForExit(each);
     });
@@ -133,7 +133,7 @@ export function testNodes(current: () => RunningNode, kind: EngineUnderTestSourc
       for (const delay of [0, 20, 300]) {
         const abort = new AbortController();
         const command = ['sh', '-c', 'sleep 5251 & sleep 5252'];
-        const result = engine.exec(id, command, { timeout: 60_000, signal: abort.signal });
+        const result = engine.exec(id, command, { timeoutMs: 60_000, signal: abort.signal });
         setTimeout(() => abort.abort(), delay);
         await expect(result).rejects.toMatchObject({ code: 'cancelled' });
         await waitForExit('sleep 525');
@@ -176,7 +176,7 @@ export function testNodes(current: () => RunningNode, kind: EngineUnderTestSourc
       const { engine, id } = current();
       const attached = await engine.attach(id, ['sh', '-c', 'echo out; echo err >&2; exit 5'], { tty: false });
       let errors = '';
-      attached.onError((bytes) => (errors += Buffer.from(bytes).toString()));
+      attached.onStderr((bytes) => (errors += Buffer.from(bytes).toString()));
       const got = collectOutput(attached);
       expect([await got.ended, got.text, errors]).toEqual([5, 'out\n', 'err\n']);
     });
@@ -210,7 +210,7 @@ export function testNodes(current: () => RunningNode, kind: EngineUnderTestSourc
 
     it('limits the collected output of a command', async () => {
       const { engine, id } = current();
-      const result = await engine.exec(id, ['yes'], { timeout: 1500 });
+      const result = await engine.exec(id, ['yes'], { timeoutMs: 1500 });
       expect(result.timedOut).toBe(true);
       expect(result.stdout.length).toBeLessThan(20 * 1024 * 1024);
     });

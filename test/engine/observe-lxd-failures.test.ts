@@ -7,7 +7,7 @@ import { setUpObservedLxd } from './observed-lxd.ts';
 import { until } from './until.ts';
 
 /** What Quorate shows while parts of an LXD cluster do not work. */
-const { service, daemon } = lxdDialect;
+const { service, daemonProcessName } = lxdDialect;
 const lab = setUpObservedLxd(lxdDialect);
 const { engine, recipes, seen, healthy, view, database, node, replica, member, currentLeader, aFollower, inNode } = lab;
 
@@ -27,13 +27,13 @@ test('shows that a paused node does not respond, and when it last did', async ()
 
 test('shows that a daemon that hangs does not respond', async () => {
   await healthy();
-  await inNode('node-3', 'pkill', '-STOP', '-x', daemon);
+  await inNode('node-3', 'pkill', '-STOP', '-x', daemonProcessName);
   const stopped = Date.now();
   await seen((now) => (replica('node-3', now).answers ? 'still responds' : null), 6000);
   console.log(`a daemon that hangs was noticed after ${Date.now() - stopped} ms`);
   expect(replica('node-3')).toMatchObject({ kind: 'unknown', answers: false, observedAt: expect.any(Number) });
   expect(node('node-3').answers.answers).toBe(false);
-  await inNode('node-3', 'pkill', '-CONT', '-x', daemon);
+  await inNode('node-3', 'pkill', '-CONT', '-x', daemonProcessName);
   await healthy();
 });
 
@@ -112,7 +112,7 @@ test('without quorum, shows no leader, the last known roles, and when LXD last r
   // A new observer gets no response from LXD, but does not wait for it forever.
   const fresh = new Labs({ engine, recipes });
   const start = Date.now();
-  const first = await fresh.inspect(lab.name, { timeout: 30_000 });
+  const first = await fresh.inspect(lab.name, { timeoutMs: 30_000 });
   console.log(`inspect without quorum took ${Date.now() - start} ms`);
   expect(Date.now() - start).toBeLessThan(8000);
   expect(replica('node-3', first)).toMatchObject({ role: 'voter', answers: true });
@@ -128,7 +128,7 @@ test('reads the roles of a node from a file if its daemon is stopped', async () 
   // The file is only read some time after the start of the node, because its daemon may still be starting.
   const first = await until(async () => {
     const fresh = new Labs({ engine, recipes });
-    const seen = await fresh.inspect(lab.name, { timeout: 30_000 });
+    const seen = await fresh.inspect(lab.name, { timeoutMs: 30_000 });
     fresh.close();
     return replica('node-2', seen).servers.length > 0 ? seen : null;
   });

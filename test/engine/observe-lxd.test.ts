@@ -11,7 +11,7 @@ import { until } from './until.ts';
 describe.each([lxdDialect, incusDialect])('A cluster of $title', observation);
 
 function observation(dialect: LxdDialect): void {
-  const { kind, client, service, daemon, admin, socket } = dialect;
+  const { kind, client, service, daemonProcessName, adminArgv, socket } = dialect;
   const lab = setUpObservedLxd(dialect);
   const { name, engine, labs, runs, events, seen, healthy } = lab;
   const { view, database, node, replica, member, currentLeader, inNode } = lab;
@@ -138,7 +138,7 @@ function observation(dialect: LxdDialect): void {
     const shown = shownLeader(leader);
     await inNode(leader, 'sv', 'once', service);
     const killed = Date.now();
-    await inNode(leader, 'pkill', '-KILL', '-x', daemon);
+    await inNode(leader, 'pkill', '-KILL', '-x', daemonProcessName);
     await seen(
       (now) => (now.nodes.find(({ name }) => name === leader)?.answers.answers === false ? null : 'answers'),
       6000,
@@ -177,9 +177,9 @@ function observation(dialect: LxdDialect): void {
     await labs.waitFor(
       fresh,
       ({ nodes }) => (nodes.every(({ answers }) => answers.answers) ? null : 'a daemon does not respond yet'),
-      { timeout: 20_000, signal },
+      { timeoutMs: 20_000, signal },
     );
-    const now = await labs.inspect(fresh, { timeout: 60_000 });
+    const now = await labs.inspect(fresh, { timeoutMs: 60_000 });
     expect(now).toMatchObject({ state: 'complete', members: [], warnings: [], entities: null });
     expect(now.nodes.map(({ answers, services }) => [answers.answers, services])).toEqual([
       [true, [service]],
@@ -197,7 +197,7 @@ function observation(dialect: LxdDialect): void {
     // A busy database sometimes refuses a statement. Then it has not changed anything.
     const sql = (statement: string) =>
       until(async () => {
-        const { exitCode, stderr } = await inNode('node-1', ...admin, 'sql', 'global', statement);
+        const { exitCode, stderr } = await inNode('node-1', ...adminArgv, 'sql', 'global', statement);
         if (exitCode !== 0) console.log(`node-1 refused: ${stderr}`);
         return exitCode === 0 ? true : null;
       });

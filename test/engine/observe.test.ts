@@ -23,15 +23,15 @@ const lab = 'obs-see';
 const targets = new EngineTargets();
 const engine = watchNodeReturns(targets.main, () => void pendingTunnelChecks.set(lab, checkTunnels));
 const labs = new Labs({ engine, recipes });
-const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
+const images = new Images({ engine, imagesFolder: join(packageRoot, 'resources', 'images') });
 const runs = new Runs({ engine: joinEngines(targets), labs, images, recipes, closeTerminals: () => 0 });
 let latest: LabView | null = null;
 let unwatch = () => {};
 const events: LabEvent[] = [];
 
 async function checkTunnels(): Promise<void> {
-  const view = await labs.inspect(lab, { timeout: 60_000 });
-  await expectTunnels(view, (name, ...command) => engine.exec(node(name).id, command, { timeout: 60_000 }));
+  const view = await labs.inspect(lab, { timeoutMs: 60_000 });
+  await expectTunnels(view, (name, ...command) => engine.exec(node(name).id, command, { timeoutMs: 60_000 }));
 }
 
 beforeAll(async () => {
@@ -67,7 +67,7 @@ afterEach(async () => {
 });
 
 const seen = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
-  labs.waitFor(lab, unmet, { timeout, signal: new AbortController().signal });
+  labs.waitFor(lab, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
 const database = (view: LabView, id: string): DatabaseView => {
   const found = view.databases.find((one) => one.id === id);
   if (found === undefined) throw new Error(`no database ${id}`);
@@ -187,14 +187,14 @@ test('a paused node does not respond, and has the time of its last answer', asyn
 
 test('a database server that hangs is unknown, while its node still responds', async () => {
   await isHealthy();
-  const pid = (await engine.exec(node('node-3').id, ['cat', '/var/run/ovn/ovnsb_db.pid'], { timeout: 5000 })).stdout;
-  await engine.exec(node('node-3').id, ['kill', '-STOP', pid.trim()], { timeout: 5000 });
+  const pid = (await engine.exec(node('node-3').id, ['cat', '/var/run/ovn/ovnsb_db.pid'], { timeoutMs: 5000 })).stdout;
+  await engine.exec(node('node-3').id, ['kill', '-STOP', pid.trim()], { timeoutMs: 5000 });
   await seen((now) =>
     database(now, 'sb').replicas.some(({ kind, answers }) => kind === 'unknown' && !answers) ? null : 'still answers',
   );
   expect(replica('sb', 'node-3')).toMatchObject({ node: 'node-3', answers: false, observedAt: expect.any(Number) });
   expect(node('node-3').answers.answers).toBe(true);
-  await engine.exec(node('node-3').id, ['kill', '-CONT', pid.trim()], { timeout: 5000 });
+  await engine.exec(node('node-3').id, ['kill', '-CONT', pid.trim()], { timeoutMs: 5000 });
   await isHealthy();
 });
 

@@ -51,13 +51,13 @@ export interface ObservedLxd {
  * Deploys and watches the lab before the first test of a `describe`, repairs it after each test and destroys it in the
  * end.
  */
-export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): ObservedLxd {
+export function setUpObservedLxd({ kind, service, daemonProcessName }: LxdDialect): ObservedLxd {
   const name = `see-${kind}-${process.pid}`;
   const targets = new EngineTargets();
   const engine = targets.main;
   const recipes = new Map([lxd, incus].map((recipe) => [recipe.info.kind, recipe]));
   const labs = new Labs({ engine, recipes });
-  const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });
+  const images = new Images({ engine, imagesFolder: join(packageRoot, 'resources', 'images') });
   const runs = new Runs({ engine: joinEngines(targets), labs, images, recipes, closeTerminals: () => 0 });
   const events: LabEvent[] = [];
   let latest: LabView | null = null;
@@ -80,7 +80,7 @@ export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): Observe
     unwatch();
     await runs.waitUntilSettled((await runs.destroy(name)).runId);
     // Lets the engine respond to the run's last requests before its connection is closed.
-    await labs.summaries();
+    await labs.listSummaries();
     labs.close();
     await targets.close();
   });
@@ -93,13 +93,13 @@ export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): Observe
         if (listDetachedAddresses(found).includes(address)) await engine.nodes.connect(id, network, address);
       if (state === 'paused') await engine.nodes.unpause(id);
       if (state === 'stopped') await engine.nodes.start(id);
-      await engine.exec(id, ['sv', 'up', service], { timeout: 5000 });
-      await engine.exec(id, ['pkill', '-CONT', '-x', daemon], { timeout: 5000 });
+      await engine.exec(id, ['sv', 'up', service], { timeoutMs: 5000 });
+      await engine.exec(id, ['pkill', '-CONT', '-x', daemonProcessName], { timeoutMs: 5000 });
     }
   });
 
   const seen = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
-    labs.waitFor(name, unmet, { timeout, signal: new AbortController().signal });
+    labs.waitFor(name, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
   const view = () => latest ?? expect.fail('no view yet');
   const database = (labView = view()) => labView.databases[0] ?? expect.fail('no database');
   const node = (nodeName: string) => view().nodes.find((one) => one.name === nodeName) ?? expect.fail(`no ${nodeName}`);
@@ -129,6 +129,6 @@ export function setUpObservedLxd({ kind, service, daemon }: LxdDialect): Observe
       database(labView).replicas.find((one) => one.node === nodeName) ?? expect.fail(`no replica on ${nodeName}`),
     member: (nodeName) => view().members.find((one) => one.name === nodeName) ?? expect.fail(`no member ${nodeName}`),
     aFollower: () => ['node-1', 'node-2', 'node-3'].find((one) => one !== currentLeader()) ?? '',
-    inNode: (nodeName, ...command) => engine.exec(node(nodeName).id, command, { timeout: 60_000 }),
+    inNode: (nodeName, ...command) => engine.exec(node(nodeName).id, command, { timeoutMs: 60_000 }),
   };
 }

@@ -3,7 +3,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { inspectWithCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
-import { hasVotes } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/database.ts';
 import { getTally } from '../../shared/verdict/quorum.ts';
 import { docker } from '../e2e/docker.ts';
 
@@ -48,7 +48,7 @@ export async function deployOperatedLab(purpose: string, recipe: string, ...args
     },
     async loseQuorum(...lost: readonly string[]): Promise<void> {
       for (const node of lost) await quorateOk('kill', name, node);
-      await seen(({ databases }) => databases.filter(hasVotes).every((one) => getTally(one).state === 'lost'));
+      await seen(({ databases }) => databases.filter(hasElections).every((one) => getTally(one).state === 'lost'));
     },
     sh,
     seen,

@@ -30,14 +30,14 @@ export function buildMembershipTests({ service, file, control, protocol }: North
     }
 
     async function getManagementAddress(name: string): Promise<string> {
-      const node = (await lab.open.labs.find(lab.open.name)).nodes.find((one) => one.node === name);
+      const node = (await lab.open.labs.requireResources(lab.open.name)).nodes.find((one) => one.node === name);
       if (node === undefined) throw new Error(`There is no ${name}.`);
       return [...getLabelledAddresses(node)].find(([network]) => network.endsWith('-mgmt'))?.[1] ?? '';
     }
 
     it('lets a node join while another is down', { timeout: 240_000 }, async () => {
       const { engine, labs, runs, name, done } = lab.open;
-      const down = (await labs.find(name)).nodes.find(({ node }) => node === 'node-5');
+      const down = (await labs.requireResources(name)).nodes.find(({ node }) => node === 'node-5');
       if (down === undefined) throw new Error('There is no node-5.');
       await engine.nodes.kill(down.id);
       await done(runs.addMember(name));

@@ -73,7 +73,7 @@ describe('the example network, with a second router', () => {
 
   it('has logical flows', async () => {
     const id = (await networks.inspect(name)).switches.find((one) => one.name === 'db')?.id ?? '';
-    const { flows } = await networks.flows(name, id, signal);
+    const { flows } = await networks.listFlows(name, id, signal);
     const acl = flows.find(({ match }) => match.includes('tcp.dst == 5432'));
     expect(acl).toMatchObject({ pipeline: 'egress', stage: 'ls_out_acl_eval', priority: 2002 });
     expect(String(flows.length)).toBe(
@@ -189,7 +189,7 @@ describe('after a node is killed', () => {
 
   it('a drill measures how long its gateway passes no packets', async () => {
     const { drill } = await lab.open.done(
-      lab.open.trials.drill(name, { fault: 'kill', target: 'gateway', restore: true, limit: 60 }),
+      lab.open.trials.startDrill(name, { fault: 'kill', target: 'gateway', restore: true, limit: 60 }),
     );
     expect(drill).toMatchObject({ target: { node: 'node-2' }, path: { to: 'outside' } });
     expect(drill?.laps.find(({ id }) => id === 'gateway')?.title).toBe('The gateway edge-public is on node-3');

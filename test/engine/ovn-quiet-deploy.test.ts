@@ -19,11 +19,11 @@ test.for([
   const warned = new Set<string>();
   const note = ({ warnings }: LabView) => warnings.forEach(({ message }) => warned.add(message));
   const { runId } = await open.runs.deploy({ recipe, name, settings });
-  await until(() => open.labs.find(name).catch(() => null), undefined, 60_000);
+  await until(() => open.labs.requireResources(name).catch(() => null), undefined, 60_000);
   onTestFinished(open.labs.watch(name, note, () => undefined));
   await open.done(Promise.resolve({ runId }));
   const unmet = (view: LabView) => (computeVerdict(view, view.at).healthy ? null : computeVerdict(view, view.at).text);
-  await open.labs.waitFor(name, unmet, { timeout: 90_000, signal: new AbortController().signal });
+  await open.labs.waitFor(name, unmet, { timeoutMs: 90_000, signal: new AbortController().signal });
   expect([...warned]).toEqual([]);
 });
 

@@ -39,7 +39,9 @@ async function expectChassisTools(sh: Shell, node: string): Promise<void> {
 /** Each image has its own version of OVN, or its own sockets. */
 async function expectTraces(sh: Shell): Promise<void> {
   const open = lab ?? expect.fail('no lab');
-  await open.done(open.runs.action(open.name, { action: 'add-workload', node: 'node-2', settings: { switch: 'ls0' } }));
+  await open.done(
+    open.runs.startAction(open.name, { action: 'add-workload', node: 'node-2', settings: { switch: 'ls0' } }),
+  );
   await sh('node-1', "ovn-nbctl --wait=hv --name=no-ssh acl-add ls0 to-lport 1000 'tcp.dst == 22' drop");
   const networks = new Networks({ ...open, recipes });
   const to = async (port: number) => {

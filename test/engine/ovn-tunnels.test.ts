@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { commandsStep, on } from '../../electron/core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../electron/core/recipes/commands.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { getNodeAddresses } from '../../electron/core/recipes/lab-objects.ts';
-import { joinedPacketStep } from '../../electron/products/ovn/packet.ts';
+import { planPacketStepAfterJoin } from '../../electron/products/ovn/packet.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import { deriveLabSubnets } from '../../electron/engines/subnets.ts';
 import type { LabView } from '../../shared/model/lab.ts';
@@ -29,7 +29,7 @@ describe.each([
   };
   const shows = (expected: string) =>
     lab.labs.waitFor(name, (view) => (summary(view) === expected ? null : summary(view)), {
-      timeout: 60_000,
+      timeoutMs: 60_000,
       signal: new AbortController().signal,
     });
 
@@ -70,7 +70,7 @@ describe.each([
   });
 
   test('raise no warning while a node is killed and comes back', async () => {
-    const id = (await lab.labs.find(name)).nodes.find(({ node }) => node === 'node-3')?.id ?? '';
+    const id = (await lab.labs.requireResources(name)).nodes.find(({ node }) => node === 'node-3')?.id ?? '';
     const warned = new Set<string>();
     const note = ({ warnings }: LabView) => warnings.forEach(({ code }) => warned.add(code));
     onTestFinished(lab.labs.watch(name, note, () => undefined));
@@ -85,8 +85,8 @@ describe.each([
 test('a deploy fails if no packet comes back', { timeout: 180_000 }, async () => {
   const name = `tunnels-dead-${process.pid}`;
   const real = recipes.get('ovn-raft') ?? expect.fail('no recipe');
-  const fault = commandsStep('fault', 'Drop Geneve', [[on('node-3', ...dropGeneve.split(' '))]]);
-  const broken: Recipe = { ...real, deploy: (lab) => real.deploy(lab).toSpliced(-1, 0, fault) };
+  const fault = commandsStep('fault', 'Drop Geneve', [[nodeCommand('node-3', ...dropGeneve.split(' '))]]);
+  const broken: Recipe = { ...real, planDeploy: (lab) => real.planDeploy(lab).toSpliced(-1, 0, fault) };
   const lab = await openLab(name, 'ovn', new Map([['ovn-raft', broken]]));
   try {
     const run = await lab.runs.waitUntilSettled((await lab.runs.deploy({ recipe: 'ovn-raft', name })).runId);
@@ -106,8 +106,8 @@ test.each([
   const real = recipes.get(recipe) ?? expect.fail('no recipe');
   const bind = '(sleep 40; ovs-vsctl set interface vm3 external_ids:iface-id=vm3) >/dev/null 2>&1 &';
   const unbind = 'ovs-vsctl remove interface vm3 external_ids iface-id; sleep 2';
-  const fault = commandsStep('fault', 'Bind a port late', [[on('node-3', 'sh', '-ec', `${unbind}; ${bind}`)]]);
-  const slow: Recipe = { ...real, deploy: (lab) => real.deploy(lab).toSpliced(-2, 0, fault) };
+  const fault = commandsStep('fault', 'Bind a port late', [[nodeCommand('node-3', 'sh', '-ec', `${unbind}; ${bind}`)]]);
+  const slow: Recipe = { ...real, planDeploy: (lab) => real.planDeploy(lab).toSpliced(-2, 0, fault) };
   const lab = await openLab(name, image, new Map([[recipe, slow]]));
   onTestFinished(() => lab.close());
   const run = await lab.runs.waitUntilSettled((await lab.runs.deploy({ recipe, name })).runId);
@@ -139,9 +139,13 @@ test('without workloads, a deploy, a new node and the commands of a script send 
   try {
     await lab.done(lab.runs.deploy({ recipe: 'ovn-raft', name, nodes: 2, settings: { demo: false } }));
     await lab.done(lab.runs.addMember(name));
-    const subnets = deriveLabSubnets(await lab.labs.find(name), ['mgmt', 'underlay']) ?? expect.fail('no networks');
-    const { script } = joinedPacketStep(getNodeAddresses('node-3', subnets), getNodeAddresses('node-1', subnets));
-    for (const { node, words } of script)
+    const subnets =
+      deriveLabSubnets(await lab.labs.requireResources(name), ['mgmt', 'underlay']) ?? expect.fail('no networks');
+    const { exportedCommands } = planPacketStepAfterJoin(
+      getNodeAddresses('node-3', subnets),
+      getNodeAddresses('node-1', subnets),
+    );
+    for (const { node, words } of exportedCommands)
       expect(await lab.exec(node, ...words.map(String))).toMatchObject({ exitCode: 0, stderr: '' });
   } finally {
     await lab.close();

@@ -46,7 +46,7 @@ export async function openPacemaker(lab: string): Promise<PacemakerLab> {
 export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
   const lab = open.name;
   const localDbOption = '--db=unix:/var/run/ovn/ovnnb_db.sock';
-  const look = () => open.labs.inspect(lab, { timeout: 60_000 });
+  const look = () => open.labs.inspect(lab, { timeoutMs: 60_000 });
   const output = async (node: string, line: string) => {
     const { exitCode, stdout, stderr } = await open.exec(node, ...line.split(' '));
     if (exitCode !== 0) throw new Error(`${node}: ${line}: ${exitCode} ${stdout}${stderr}`);
@@ -70,14 +70,14 @@ export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
     output,
     copyOn,
     waitFor: async (unmet, timeout = 60_000) => {
-      await open.labs.waitFor(lab, unmet, { timeout, signal: new AbortController().signal });
+      await open.labs.waitFor(lab, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
     },
     act: async (node, action) => {
       await actOnNode({ engine: open.engine, labs: open.labs }, lab, node, action);
     },
     action: (action, node, settings) =>
       open.done(
-        open.runs.action(lab, {
+        open.runs.startAction(lab, {
           action,
           ...(node === undefined ? {} : { node }),
           ...(settings === undefined ? {} : { settings }),

@@ -60,7 +60,7 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
         if (node !== undefined) await sh(node, command);
         else if (remedy?.do === 'action')
           await lab.open.done(
-            lab.open.runs.action(name, {
+            lab.open.runs.startAction(name, {
               action: remedy.action,
               node: remedy.node ?? '',
               settings: remedy.settings ?? {},
@@ -92,7 +92,7 @@ export async function openPostgres(name: string): Promise<PostgresLab> {
     until: (node, condition) =>
       lab.on(node, 'sh', '-c', 'until [ "$(psql -Atc "SELECT $0" app)" = t ]; do sleep 0.1; done', condition),
     refused: (action, node, settings = {}) =>
-      expectRunFailure(lab.open, lab.open.runs.action(name, { action, node, settings })),
+      expectRunFailure(lab.open, lab.open.runs.startAction(name, { action, node, settings })),
     warning: async (code, words = /./) => {
       let found: Warning | undefined;
       await lab.waitFor(({ warnings }) => {

@@ -76,7 +76,7 @@ it('waits for a standby with synchronous replication, so it cannot lose the last
 
 it('keeps its roles when all nodes are stopped and started; adds and removes a standby', async () => {
   await lab.all('stop');
-  expect((await lab.open.labs.find(name)).nodes.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
+  expect((await lab.open.labs.requireResources(name)).nodes.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
   await lab.all('start');
   await lab.healthy();
   await lab.open.done(lab.open.runs.addMember(name));
@@ -90,7 +90,7 @@ it.each(['process', 'cut'] as const)(
   'loses no acknowledged write in a drill (%s) if replication is synchronous, and the old primary follows',
   async (fault) => {
     await lab.action('synchronous');
-    const { runId } = await lab.open.trials.drill(name, { fault, target: 'leader', restore: true, limit: 60 });
+    const { runId } = await lab.open.trials.startDrill(name, { fault, target: 'leader', restore: true, limit: 60 });
     const { drill } = await lab.open.done(Promise.resolve({ runId }));
     expect(drill).toMatchObject({ outcome: 'recovered', left: null, restored: true, writes: { lost: [] } });
     await lab.healthy();

@@ -38,7 +38,7 @@ export function testRecipeBasics(lab: RecipeLab): void {
     await rows.write(lab, 'before');
     await lab.everywhere('before');
     const leader =
-      getSuiteQuorum(await lab.open.labs.inspect(name, { timeout: 60_000 }))?.leader ??
+      getSuiteQuorum(await lab.open.labs.inspect(name, { timeoutMs: 60_000 }))?.leader ??
       expect.fail(`${suite.database} has no leader.`);
     if (suite.leader === undefined) await lab.act(leader, 'kill');
     else await suite.leader.dies(lab, leader);

@@ -17,8 +17,8 @@ export function findUnmetRecipeHealth(recipe: Recipe, found: FoundResources, vie
   if (found.nodes.length === 0) return 'no nodes are there';
   let plan: readonly Step[];
   try {
-    const otherImages = new Map((recipe.otherImages ?? []).map((folder) => [folder, 'unused']));
-    plan = recipe.deploy({ request: view.request, subnets, image: 'unused', otherImages, found, view });
+    const otherImages = new Map((recipe.auxiliaryImages ?? []).map((folder) => [folder, 'unused']));
+    plan = recipe.planDeploy({ request: view.request, subnets, image: 'unused', otherImages, resources: found, view });
   } catch (error) {
     if (error instanceof LabError) return error.message;
     throw error;

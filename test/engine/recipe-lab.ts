@@ -36,7 +36,7 @@ export class RecipeLab implements SuiteLab {
   }
 
   waitFor(unmet: (view: LabView) => string | null, timeout = 60_000): Promise<void> {
-    return this.open.labs.waitFor(this.name, unmet, { timeout, signal: new AbortController().signal });
+    return this.open.labs.waitFor(this.name, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
   }
 
   /**
@@ -44,7 +44,7 @@ export class RecipeLab implements SuiteLab {
    * Pacemaker needs half a minute after a lost quorum, and twice that on a busy machine.
    */
   async repaired(): Promise<void> {
-    const found = await this.open.labs.find(this.name);
+    const found = await this.open.labs.requireResources(this.name);
     await this.waitFor((view) => findUnmetRecipeHealth(this.#recipe, found, view), 90_000);
     await this.suite.works(this);
   }

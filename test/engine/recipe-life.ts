@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { actOnLab } from '../../electron/engines/node-actions.ts';
-import { hasVotes } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/database.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 import { until } from './until.ts';
@@ -41,7 +41,7 @@ export function testRecipeFailures(lab: RecipeLab): void {
     await lab.act('node-3', 'kill');
     // A database without its own votes has a leader only while its cluster manager has a quorum.
     await lab.waitFor((view) => {
-      const states = view.databases.map((database) => [hasVotes(database), getQuorum(database).state]);
+      const states = view.databases.map((database) => [hasElections(database), getQuorum(database).state]);
       const met = states.every(([votes, state]) => state === (votes === true ? 'lost' : 'no-leader'));
       return met ? null : states.join('; ');
     });
@@ -56,7 +56,7 @@ export function testRecipeFailures(lab: RecipeLab): void {
 
   it('stops and starts as a whole', async () => {
     await actOnLab(lab.open, name, 'stop');
-    const exits = (await lab.open.labs.find(name)).nodes.map(({ exitCode }) => exitCode);
+    const exits = (await lab.open.labs.requireResources(name)).nodes.map(({ exitCode }) => exitCode);
     expect(exits.filter((code) => code !== 0 && !(suite.lingers === true && code === 137))).toEqual([]);
     await actOnLab(lab.open, name, 'start');
     await lab.repaired();

@@ -17,7 +17,7 @@ let open: OpenLab | null = null;
 afterEach(() => open?.close());
 
 async function lab(recipe: Recipe = lxd): Promise<OpenLab> {
-  open = await openLab(`rec-lxd-more-${process.pid}`, recipe.image, new Map([['lxd', recipe]]), lxdDialect.log);
+  open = await openLab(`rec-lxd-more-${process.pid}`, recipe.image, new Map([['lxd', recipe]]), lxdDialect.logFile);
   return open;
 }
 
@@ -56,7 +56,7 @@ describe('a cluster', () => {
     // A member that joined reports an old value until the next change, but its database has the new one.
     const interval = "SELECT value FROM config WHERE key = 'images.auto_update_interval'";
     expect(await printed(five, 'node-5', 'lxd', 'sql', 'global', interval)).toContain('| 31 ');
-    const addresses = (await five.labs.inspect(five.name, { timeout: 10_000 })).nodes[4]?.addresses ?? [];
+    const addresses = (await five.labs.inspect(five.name, { timeoutMs: 10_000 })).nodes[4]?.addresses ?? [];
     expect([await get('cluster.https_address'), await get('core.https_address')]).toEqual(
       addresses.map(({ address }) => `${address}:8443`),
     );
@@ -68,12 +68,12 @@ describe('a cluster', () => {
   it('can be formed by hand with the questions of `lxd init`', async () => {
     const fresh = await lab();
     await fresh.done(fresh.runs.deploy({ recipe: 'lxd', name: fresh.name, nodes: 2, settings: { form: false } }));
-    const view = await fresh.labs.inspect(fresh.name, { timeout: 10_000 });
+    const view = await fresh.labs.inspect(fresh.name, { timeoutMs: 10_000 });
     expect([view.state, view.members]).toEqual(['complete', []]);
     const [one, two] = view.nodes.map(({ addresses }) => addresses[0]?.address ?? '');
     const init = async (id: string | undefined, ...answers: string[]) => {
       const stdin = answers.map((answer) => `${answer}\n`).join('');
-      const { exitCode, stdout } = await fresh.engine.exec(id ?? '', ['lxd', 'init'], { timeout: 30_000, stdin });
+      const { exitCode, stdout } = await fresh.engine.exec(id ?? '', ['lxd', 'init'], { timeoutMs: 30_000, stdin });
       expect({ exitCode, stdout }).toMatchObject({ exitCode: 0 });
     };
     // Answers: clustering, address, joining, name, trust password, local and remote pools, an existing bridge, a new
@@ -97,7 +97,7 @@ describe('a cluster', () => {
     const token = (await printed(fresh, 'node-1', 'lxc', 'cluster', 'add', '-q', 'node-2')).split('\n').at(-1) ?? '';
     await init(view.nodes[1]?.id, 'yes', two ?? '', 'yes', 'yes', token, 'yes', '', 'no');
     expect(await roles(fresh)).toEqual(['database-leader,database', 'database-standby']);
-    await until(async () => (await fresh.labs.inspect(fresh.name, { timeout: 10_000 })).members.length === 2 || null);
+    await until(async () => (await fresh.labs.inspect(fresh.name, { timeoutMs: 10_000 })).members.length === 2 || null);
     await fresh.done(fresh.runs.addMember(fresh.name));
     expect(await roles(fresh)).toEqual(['database', 'database', 'database-leader,database']);
   });
@@ -107,8 +107,8 @@ it('a bootstrap or join that hangs is repeated after its time limit', { timeout:
   const limited = (step: Step) => (/^(bootstrap|join:.*)$/.test(step.id) ? { ...step, timeout: 20_000 } : step);
   const hanging = await lab({
     ...lxd,
-    deploy: (...asked) => lxd.deploy(...asked).map(limited),
-    addMember: (...asked) => lxd.addMember(...asked).map(limited),
+    planDeploy: (...asked) => lxd.planDeploy(...asked).map(limited),
+    planAddMember: (...asked) => lxd.planAddMember(...asked).map(limited),
   });
   const { exec, runs, name } = hanging;
   /**
@@ -117,7 +117,7 @@ it('a bootstrap or join that hangs is repeated after its time limit', { timeout:
    */
   const freeze = async (name: string) => {
     await until(async () => {
-      const { nodes } = await hanging.labs.find(hanging.name).catch(() => ({ nodes: [] }));
+      const { nodes } = await hanging.labs.requireResources(hanging.name).catch(() => ({ nodes: [] }));
       return nodes.some(({ node, state }) => node === name && state === 'running') || null;
     });
     const watch = 'until [ -e /var/lib/lxd/cluster.crt ]; do sleep 0.01; done; pkill -STOP -x lxd';

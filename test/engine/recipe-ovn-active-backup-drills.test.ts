@@ -43,13 +43,13 @@ it('loses none if the active node is paused, and restored by the drill later', a
 
 it('starts a killed server again as a backup after a drill, or as active if the drill was cancelled before the promotion', async () => {
   const asked = { fault: 'process', target: 'leader', restore: true, limit: 60 } as const;
-  const { drill } = await lab.open.done(lab.open.trials.drill(name, asked));
+  const { drill } = await lab.open.done(lab.open.trials.startDrill(name, asked));
   expect(drill).toMatchObject({ restored: true, left: null, target: { node: 'node-1' }, writes: { lost: [] } });
   const northbound = async () => getQuorum((await lab.inspect()).databases[0] ?? expect.fail('no nb')).leaders;
   await lab.healthy();
   expect(await northbound()).toEqual(['node-2']);
 
-  const { runId } = await lab.open.trials.drill(name, { ...asked, target: 'node-2' });
+  const { runId } = await lab.open.trials.startDrill(name, { ...asked, target: 'node-2' });
   await new Promise<void>((resolve) => {
     const undo = lab.open.runs.watch(runId, (run) => {
       if (run.drill?.at === null) return;

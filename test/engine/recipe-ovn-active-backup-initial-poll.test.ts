@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { bulkWriteScript } from '../../electron/products/ovn/troubles/layout.ts';
-import { fillSmallDisk } from '../../electron/core/recipes/troubles/common.ts';
+import { fillSmallDiskScript } from '../../electron/core/recipes/troubles/common.ts';
 import { kind, openActiveBackup, type ActiveBackupLab } from './active-backup-lab.ts';
 
 /** What Quorate shows when it first polls a lab that is already in trouble. */
@@ -13,7 +13,8 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => lab.open.close());
 
-const firstLook = () => lab.open.labs.inspect(name, { timeout: 60_000, warnings: true, afresh: true });
+const firstLook = () =>
+  lab.open.labs.inspect(name, { timeoutMs: 60_000, waitsForWarnings: true, usesSeparateObservers: true });
 
 it('shows a killed northd on a node that has only just started', async () => {
   await lab.on('node-1', 'pkill', '-KILL', '-F', '/var/run/ovn/ovn-northd.pid');
@@ -33,7 +34,7 @@ it('reads the rows from the active server, even if a backup with a full disk has
   onTestFinished(lab.open.labs.keepObserving(name));
   await lab.on('node-2', 'sh', '-c', `${stop} && ${move} && ${start}`);
   await lab.healthy();
-  await lab.on('node-2', 'sh', '-c', fillSmallDisk);
+  await lab.on('node-2', 'sh', '-c', fillSmallDiskScript);
   await lab.on('node-1', 'sh', '-c', bulkWriteScript);
   await lab.waitFor(({ databases }) => (databases[0]?.replicas[1]?.leads ? null : 'node-2 calls itself a backup'));
 

@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => lab.open.close());
 
 const refused = async (action: string, node: string, settings = {}) =>
-  (await expectRunFailure(lab.open, lab.open.runs.action(name, { action, node, settings }))).message;
+  (await expectRunFailure(lab.open, lab.open.runs.startAction(name, { action, node, settings }))).message;
 const arrived = (node: string, row: string) =>
   lab.on(node, 'ovn-nbctl', '--timeout=20', '--no-leader-only', 'wait-until', 'Logical_Switch', row, `name=${row}`);
 const sets = (node: string) => lab.on(node, 'ovn-nbctl', '--no-leader-only', 'list', 'Address_Set');

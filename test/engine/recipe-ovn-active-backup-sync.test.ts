@@ -71,7 +71,7 @@ it('is split after a restart with --active; the demoted server loses its rows', 
   expect(await lab.roles()).toMatchObject({ active: ['node-1', 'node-2'], state: 'split' });
   await lab.on('node-2', 'ovn-nbctl', 'ls-add', 'doomed');
   // A single look shows it too.
-  const { warnings } = await lab.open.labs.inspect(name, { timeout: 60_000, warnings: true });
+  const { warnings } = await lab.open.labs.inspect(name, { timeoutMs: 60_000, waitsForWarnings: true });
   expect(warnings.find(({ code }) => code === 'database/split')?.message).toContain('Logical_Switch doomed');
   await lab.action('demote', 'node-2', { source: 'node-1', database: 'nb' });
   await lab.healthy();
@@ -81,7 +81,7 @@ it('is split after a restart with --active; the demoted server loses its rows', 
 it('is split after a backup was restarted without --sync-from, and can be repaired', async () => {
   await lab.action('restart-alone', 'node-3');
   expect(await lab.roles('sb')).toMatchObject({ active: ['node-1', 'node-3'], state: 'split' });
-  await expect(lab.open.runs.action(name, { action: 'mend', node: 'node-2' })).rejects.toMatchObject({
+  await expect(lab.open.runs.startAction(name, { action: 'mend', node: 'node-2' })).rejects.toMatchObject({
     code: 'input/invalid',
   });
   await lab.action('mend', 'node-1');

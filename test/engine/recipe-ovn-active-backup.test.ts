@@ -57,7 +57,10 @@ it('shows that there is no active server after a kill, although the backups stil
     for (const replica of database.replicas.filter(({ answers }) => answers)) {
       // The status of the server itself has not changed.
       expect(replica.status).toMatch(/^replicating: tcp:/);
-      expect(getReplicationStatus(replica, database)).toEqual({ state: 'outOfSync', why: 'node-1 does not respond' });
+      expect(getReplicationStatus(replica, database)).toEqual({
+        state: 'outOfSync',
+        reason: 'node-1 does not respond',
+      });
     }
   }
   expect(computeVerdict(view, view.at).text).toBe('OVN NB and OVN SB have no active copy');
@@ -113,7 +116,7 @@ it('can be switched over while it is healthy, together with northd', async () =>
 
 it('refuses to remove the only active copy, or to let a server follow itself', async () => {
   const refused = (actionId: string, node: string, source: string) =>
-    expect(lab.open.runs.action(name, { action: actionId, node, settings: { source } })).rejects.toMatchObject({
+    expect(lab.open.runs.startAction(name, { action: actionId, node, settings: { source } })).rejects.toMatchObject({
       code: expect.stringMatching(/^input/) as string,
     });
   await refused('demote', 'node-3', 'node-1');
@@ -128,7 +131,7 @@ it('refuses to remove the only active copy, or to let a server follow itself', a
 
 it('keeps its roles when the whole lab is stopped and started', async () => {
   await lab.all('stop');
-  expect((await lab.open.labs.find(name)).nodes.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
+  expect((await lab.open.labs.requireResources(name)).nodes.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0]);
   await lab.all('start');
   await lab.healthy();
   expect(await lab.roles()).toEqual({ active: ['node-3'], follow: ['node-1', 'node-2'], state: 'quorum' });

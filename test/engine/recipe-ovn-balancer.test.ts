@@ -21,9 +21,9 @@ beforeAll(async () => {
 afterAll(() => open.close());
 
 const two = ['node-1', 'node-2'];
-const look = () => open.labs.inspect(lab, { timeout: 60_000 });
+const look = () => open.labs.inspect(lab, { timeoutMs: 60_000 });
 const waitFor = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
-  open.labs.waitFor(lab, unmet, { timeout, signal: new AbortController().signal });
+  open.labs.waitFor(lab, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
 const act = (node: string, action: Parameters<typeof actOnNode>[3]) =>
   actOnNode({ engine: open.engine, labs: open.labs }, lab, node, action);
 const codes = ({ warnings }: LabView) => warnings.map(({ code }) => code);
@@ -104,11 +104,11 @@ it('shows that a check that only connects sends clients to backups', async () =>
       .find(({ id }) => id === 'writes')
       ?.commands.map((command) => command.output)
       .join('\n') ?? '';
-  const plain = output(await open.done(open.runs.action(lab, { action: 'plain-check' })));
+  const plain = output(await open.done(open.runs.startAction(lab, { action: 'plain-check' })));
   expect([plain.includes('written'), plain.includes('refused')]).toEqual([true, true]);
   expect(plain).toContain('not allowed');
   expect(codes(await look())).toContain('balancer/several-servers');
-  const asked = output(await open.done(open.runs.action(lab, { action: 'transact-check' })));
+  const asked = output(await open.done(open.runs.startAction(lab, { action: 'transact-check' })));
   expect([asked.match(/written/g)?.length, asked.includes('refused')]).toEqual([6, false]);
   // The action does not wait for the backups, which are reconnecting. The next test needs them.
   await waitFor((view) => describeMissingPacemakerHealth(view, two));
@@ -123,7 +123,7 @@ it('sends clients to the other node after the promoted one was killed, without l
     /^DOWN since \d\d:\d\d:\d\d, L4/.test(serverIn(view, first)) &&
     ofBalancer(view) === null;
   const { nodes } = await open.engine.list(lab);
-  const address = nodes.find(({ node }) => node === 'balancer')?.attached[0]?.address ?? '';
+  const address = nodes.find(({ node }) => node === 'balancer')?.attachedNetworks[0]?.address ?? '';
   const [{ drill }] = await Promise.all([
     runDrillWithWitness(open, first, [`${address}:6641`], { fault: 'kill', restore: true }),
     waitFor((view) => (moved(view) ? null : `to ${trafficTo(view, 'nb').join()}; ${serverIn(view, first)}`)),
@@ -148,7 +148,7 @@ it('shows that clients cannot reach the databases without the balancer', async (
     const warning = view.warnings.find(({ code }) => code === 'balancer/away');
     return warning?.message.startsWith(`balancer ${how}`) ? null : JSON.stringify(warning ?? view.warnings);
   };
-  const drill = open.trials.drill(lab, { fault: 'kill', target: 'balancer', restore: true, limit: 5 });
+  const drill = open.trials.startDrill(lab, { fault: 'kill', target: 'balancer', restore: true, limit: 5 });
   await waitFor(away('does not run'));
   const view = await look();
   expect(computeVerdict(view, view.at).text).toBe('Clients cannot reach the databases');

@@ -55,7 +55,7 @@ function moreOfThree(shared: RecipeLab): void {
     const tokens = await Promise.all(three.map((node) => lab.output(node, 'cat /var/lib/pcsd/known-hosts')));
     for (const token of tokens) expect(token).toContain('"token"');
     const { engine } = lab.open;
-    const tag = await new Images({ engine, resources }).tag('pacemaker');
+    const tag = await new Images({ engine, imagesFolder: resources }).tag('pacemaker');
     const inImage = async (...words: readonly string[]) =>
       (await promisify(execFile)(engine.traits.cli, ['run', '--rm', '--network', 'none', tag, ...words])).stdout;
     // Locked and without a hash, as in Debian's package.

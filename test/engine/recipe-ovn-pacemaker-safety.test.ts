@@ -24,7 +24,7 @@ afterAll(() => lab.open.close());
 it.each(['move', 'standby', 'stop-cluster'])('refuses %s', async (action) => {
   const { message } = await expectRunFailure(
     lab.open,
-    lab.open.runs.action(name, { action, node: action === 'move' ? backup : active }),
+    lab.open.runs.startAction(name, { action, node: action === 'move' ? backup : active }),
   );
   expect(message).toContain(`OVN NB on ${backup} lacks writes of ${active} to 1 row: Address_Set precious.`);
   expect(await lab.promoted()).toBe(active);

@@ -50,12 +50,12 @@ export async function openLab(
   const detected = await detectEngine(thisHost());
   if (detected.engine === null) throw new Error(`No engine: ${detected.health.message}`);
   const engine = watchNodeReturns(detected.engine, () => void pendingTunnelChecks.set(name, checkTunnels));
-  const images = new Images({ engine, resources });
+  const images = new Images({ engine, imagesFolder: resources });
   const labs = new Labs({ engine, recipes });
   const getEngine = () => Promise.resolve(engine);
-  const alternatives = () => Promise.resolve({ others: [], dockerFix: null });
+  const alternatives = () => Promise.resolve({ respondingEngines: [], dockerFix: null });
   const { runs, trials } = runsWithTrials({
-    engine: { ...engine, getByTarget: getEngine, getForLab: getEngine, alternatives },
+    engine: { ...engine, getByTarget: getEngine, getForLab: getEngine, findAlternatives: alternatives },
     labs,
     images,
     recipes,
@@ -63,20 +63,20 @@ export async function openLab(
   });
   await images.ensure(image, () => undefined, new AbortController().signal);
   const exec: OpenLab['exec'] = async (node, ...command) => {
-    const id = (await labs.find(name)).nodes.find((one) => one.node === node)?.id ?? '';
-    return engine.exec(id, command, { timeout: 60_000 });
+    const id = (await labs.requireResources(name)).nodes.find((one) => one.node === node)?.id ?? '';
+    return engine.exec(id, command, { timeoutMs: 60_000 });
   };
   async function checkTunnels(): Promise<void> {
     const { nodes, networks } = await engine.list(name);
     // Inspecting can take seconds, so only labs that can have tunnels are inspected.
     if (nodes.length > 1 && networks.some((network) => network.name === `${name}-underlay`))
-      await expectTunnels(await labs.inspect(name, { timeout: 60_000 }), exec);
+      await expectTunnels(await labs.inspect(name, { timeoutMs: 60_000 }), exec);
   }
   const printLogs = async () => {
     if (log === undefined) return;
     for (const { id, node, state } of (await engine.list(name)).nodes) {
       if (state !== 'running') console.error(`${node}: ${state}`);
-      else console.error(`${node}: ${(await engine.exec(id, ['tail', '-n', '40', log], { timeout: 5000 })).stdout}`);
+      else console.error(`${node}: ${(await engine.exec(id, ['tail', '-n', '40', log], { timeoutMs: 5000 })).stdout}`);
     }
   };
   return {
@@ -93,7 +93,7 @@ export async function openLab(
       if (run.state !== 'done') throw new Error(`${run.title} ${run.state}: ${JSON.stringify(run.error)}`);
       return run;
     },
-    nodes: async () => (await labs.find(name)).nodes.map(({ node }) => node),
+    nodes: async () => (await labs.requireResources(name)).nodes.map(({ node }) => node),
     exec,
     close: async () => {
       pendingTunnelChecks.delete(name);

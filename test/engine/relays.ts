@@ -13,7 +13,7 @@ export async function waitForRelayCount(
   let counts: readonly string[] = [];
   await until(
     async () => {
-      const counted = nodes.map(({ id }) => engine.exec(id, ['pgrep', '-cx', 'quorate-relay'], { timeout: 5000 }));
+      const counted = nodes.map(({ id }) => engine.exec(id, ['pgrep', '-cx', 'quorate-relay'], { timeoutMs: 5000 }));
       counts = (await Promise.all(counted)).map(({ stdout }) => stdout.trim());
       return counts.every((one) => one === String(count)) ? true : null;
     },

@@ -53,7 +53,7 @@ describe.each(['ssh', 'tls'] as const)('an engine behind %s', (way) => {
     );
     await engine.nodes.start(id);
     const results = await Promise.all(
-      Array.from({ length: 20 }, (_, index) => engine.exec(id, ['echo', String(index)], { timeout: 30_000 })),
+      Array.from({ length: 20 }, (_, index) => engine.exec(id, ['echo', String(index)], { timeoutMs: 30_000 })),
     );
     expect(results.map(({ stdout }) => Number(stdout))).toEqual(results.map((_, index) => index));
     const terminal = await engine.attach(id, ['cat'], { tty: true });

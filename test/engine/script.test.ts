@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
-import { hasVotes } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/database.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { inspectWithCli, quorate } from './quorate.ts';
 
@@ -34,7 +34,7 @@ test.each([...recipes.keys(), 'etcd', 'patroni', 'valkey'])(
     const servers = kind === 'openattic' ? 1 : count;
     for (const database of view.databases) {
       const quorum = { state: 'quorum', answering: servers };
-      if (hasVotes(database)) expect(getQuorum(database)).toMatchObject({ ...quorum, canLose: 1 });
+      if (hasElections(database)) expect(getQuorum(database)).toMatchObject({ ...quorum, canLose: 1 });
       else expect([getQuorum(database), listFailoverReadyNodes(database).length]).toMatchObject([quorum, servers - 1]);
     }
   },

@@ -17,7 +17,7 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
   };
 
   it('the kernel can do all that they need', async () => {
-    expect(await fixture.engine.links.check?.(await lab.image())).toMatchObject([
+    expect(await fixture.engine.links.checkKernelFeatures?.(await lab.image())).toMatchObject([
       { works: true },
       { works: true },
       { works: true },
@@ -28,7 +28,7 @@ export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
     const sidecar = await run(['sh', '-c', 'cat; echo err >&2; exit 3']);
     const got = { out: '', err: '' };
     sidecar.onData((bytes) => (got.out += Buffer.from(bytes).toString()));
-    sidecar.onError((bytes) => (got.err += Buffer.from(bytes).toString()));
+    sidecar.onStderr((bytes) => (got.err += Buffer.from(bytes).toString()));
     sidecar.write(Buffer.from('in\n'));
     await expect.poll(() => got.out, poll).toBe('in\n');
     sidecar.endInput();

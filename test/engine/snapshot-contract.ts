@@ -62,8 +62,13 @@ export function testSnapshots(fixture: ContractLab): void {
       await fixture.removeNodes();
       const [found, ...more] = await fixture.engine.snapshots.list(lab);
       expect(more).toEqual([]);
-      expect(found).toMatchObject({ ...first, record: '{"a": "b c"}', underWay: null, saved: [{ node: 'node-1' }] });
-      expect(found?.saved[0]?.bytes).toBeGreaterThan(0);
+      expect(found).toMatchObject({
+        ...first,
+        record: '{"a": "b c"}',
+        operationInProgress: null,
+        savedNodes: [{ node: 'node-1' }],
+      });
+      expect(found?.savedNodes[0]?.bytes).toBeGreaterThan(0);
       expect((await fixture.engine.list(lab)).nodes).toEqual([]);
       expect(await fixture.engine.volumes.list(lab)).toEqual([]);
       expect(await fixture.engine.snapshots.list(`${lab}-other`)).toEqual([]);
@@ -131,11 +136,13 @@ export function testSnapshots(fixture: ContractLab): void {
       const second = { lab, name: 'second' };
       await fixture.engine.snapshots.begin(second, '');
       await fixture.engine.snapshots.save(restored, second, signal);
-      expect(await fixture.engine.snapshots.list(lab)).toMatchObject([{ name: 'second', saved: [{ node: 'node-1' }] }]);
+      expect(await fixture.engine.snapshots.list(lab)).toMatchObject([
+        { name: 'second', savedNodes: [{ node: 'node-1' }] },
+      ]);
     });
 
     it('records that it is being taken or restored until that ends', async () => {
-      const underWay = async () => (await fixture.engine.snapshots.list(lab)).map((one) => one.underWay);
+      const underWay = async () => (await fixture.engine.snapshots.list(lab)).map((one) => one.operationInProgress);
       await fixture.engine.snapshots.begin(first, '');
       expect(await underWay()).toEqual([null]);
       for (const work of ['take', 'restore', null] as const) {

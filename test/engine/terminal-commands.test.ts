@@ -63,7 +63,7 @@ it('leaves $? and $_ as a shell without Quorate has them', async () => {
 it('does not take what is typed while a command runs for its output', async () => {
   const { page, ended } = await shell();
   page.type('echo value-$((6 * 7)) >/tmp/v; touch /tmp/begun; sleep 2; cat /tmp/v\r');
-  const begun = () => node.engine.exec(node.id, ['test', '-e', '/tmp/begun'], { timeout: 5000 });
+  const begun = () => node.engine.exec(node.id, ['test', '-e', '/tmp/begun'], { timeoutMs: 5000 });
   await waitForValue(begun, ({ exitCode }) => exitCode === 0);
   page.type(`${buildKeystrokes('echo next', true)}echo unfin`);
   await waitForValue(
@@ -84,17 +84,17 @@ it('gives a waiting shell, and a later one, values that it never runs', async ()
   await node.terminals.shells.shareVariables(node.lab, new Map([['other', 'new']]));
   expect(await enter('echo "[$token]"')).toMatchObject([{ output: '[]' }]);
   node.terminals.closeAll(node.lab);
-  await node.engine.exec(node.id, ['sh', '-c', 'rm /dev/shm/quorate-values'], { timeout: 5000 });
+  await node.engine.exec(node.id, ['sh', '-c', 'rm /dev/shm/quorate-values'], { timeoutMs: 5000 });
   expect(await (await shell()).enter('echo $other')).toMatchObject([{ output: 'new' }]);
 });
 
 it('types a command for the learner in place of a half-typed one, and interrupts it at its limit', async () => {
   const { page, ended, typist } = await shell();
   page.type('half a li');
-  const options = { timeout: 30_000, signal };
+  const options = { timeoutMs: 30_000, signal };
   expect(await typist.type('echo a\necho b', options)).toEqual({ exitCode: 0, output: 'a\nb', timedOut: false });
   expect(await typist.type('done', options)).toMatchObject({ exitCode: 2 });
-  expect(await typist.type('sleep 100', { timeout: 500, signal })).toMatchObject({ timedOut: true });
+  expect(await typist.type('sleep 100', { timeoutMs: 500, signal })).toMatchObject({ timedOut: true });
   expect(ended).toEqual([]);
   expect(await node.terminals.shells.waitForIdleShell(node.lab, 'node-1', signal)).not.toBeNull();
 });

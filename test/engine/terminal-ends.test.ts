@@ -12,7 +12,9 @@ it('a terminal ends after its shell has exited and all output was sent', async (
   await waitForValue(one.ended, (ended) => ended);
   expect(one.text()).toContain('\r\n20000\r\n');
   expect(node.terminals.list(node.lab)).toEqual([]);
-  expect(() => node.terminals.attach(terminalId, { data: () => undefined, end: () => undefined })).toThrow('closed');
+  expect(() => node.terminals.attach(terminalId, { onOutput: () => undefined, onEnd: () => undefined })).toThrow(
+    'closed',
+  );
 });
 
 it('closing a terminal ends all its processes, even those that ignore signals', async () => {
@@ -20,7 +22,7 @@ it('closing a terminal ends all its processes, even those that ignore signals', 
   const one = node.page(terminalId);
   one.type('trap "" HUP TERM; sleep 300 & sleep 301\r');
   await waitForValue(
-    () => node.terminals.busy(terminalId),
+    () => node.terminals.getForegroundCommand(terminalId),
     ({ busy }) => busy,
   );
   await node.terminals.close(terminalId);

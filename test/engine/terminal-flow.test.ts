@@ -70,6 +70,6 @@ it('a program keeps running while no page shows its terminal', async () => {
     (bytes) => bytes > 1000,
   );
   one.source.detach();
-  const through = () => node.engine.exec(node.id, ['test', '-e', '/tmp/through'], { timeout: 5000 });
+  const through = () => node.engine.exec(node.id, ['test', '-e', '/tmp/through'], { timeoutMs: 5000 });
   await waitForValue(through, ({ exitCode }) => exitCode === 0, 60_000);
 });

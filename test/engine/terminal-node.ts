@@ -81,7 +81,7 @@ export function setUpTerminalNode() {
     page: (terminalId: string, options: { acks?: boolean } = {}) => page(terminals, terminalId, options),
     /** Returns the number of processes on the node. */
     processes: async (): Promise<number> => {
-      const { stdout } = await engine.exec(nodeId, ['sh', '-c', 'set -- /proc/[0-9]*; echo $#'], { timeout: 5000 });
+      const { stdout } = await engine.exec(nodeId, ['sh', '-c', 'set -- /proc/[0-9]*; echo $#'], { timeoutMs: 5000 });
       return Number(stdout.trim());
     },
     /**
@@ -89,7 +89,7 @@ export function setUpTerminalNode() {
      */
     shells: async (terminalId = ''): Promise<number> => {
       const script = 'grep -lsaz "QUORATE_TERMINAL=$1" /proc/[0-9]*/environ | grep -vc "/proc/$$/"; true';
-      const { stdout } = await engine.exec(nodeId, ['sh', '-c', script, 'sh', terminalId], { timeout: 5000 });
+      const { stdout } = await engine.exec(nodeId, ['sh', '-c', script, 'sh', terminalId], { timeoutMs: 5000 });
       return Number(stdout.trim());
     },
   };
@@ -109,7 +109,7 @@ function page(terminals: Terminals, terminalId: string, options: { acks?: boolea
   let ended = false;
   const text = () => Buffer.concat(kept).toString('utf8');
   const source = terminals.attach(terminalId, {
-    data: (piece) => {
+    onOutput: (piece) => {
       bytes += piece.length;
       kept.push(Buffer.from(piece));
       keptLength += piece.length;
@@ -119,7 +119,7 @@ function page(terminals: Terminals, terminalId: string, options: { acks?: boolea
       }
       if (options.acks !== false) source.ack(piece.length);
     },
-    end: () => {
+    onEnd: () => {
       ended = true;
     },
   });

@@ -41,16 +41,16 @@ it('a terminal reports the command in its foreground', async () => {
   const { terminalId } = await node.open();
   const one = node.page(terminalId);
   await one.saw('# ');
-  expect(await node.terminals.busy(terminalId)).toEqual({ busy: false, command: '' });
+  expect(await node.terminals.getForegroundCommand(terminalId)).toEqual({ busy: false, command: '' });
   one.type('sleep 300 & sleep 301\r');
   await waitForValue(
-    () => node.terminals.busy(terminalId),
+    () => node.terminals.getForegroundCommand(terminalId),
     ({ busy }) => busy,
   );
-  expect(await node.terminals.busy(terminalId)).toEqual({ busy: true, command: 'sleep 301' });
+  expect(await node.terminals.getForegroundCommand(terminalId)).toEqual({ busy: true, command: 'sleep 301' });
   one.type('\x03');
   await waitForValue(
-    () => node.terminals.busy(terminalId),
+    () => node.terminals.getForegroundCommand(terminalId),
     ({ busy }) => !busy,
   );
 });

@@ -57,7 +57,7 @@ beforeAll(async () => {
   const name = join(folder, 'tokens.md');
   await writeFile(name, text);
   ({ lab } = await client.call('walkthrough.start', { name, confirmed: true }));
-  await seen(({ work, steps }) => work === null && steps[0]?.saved === true);
+  await seen(({ work, steps }) => work === null && steps[0]?.hasSnapshot === true);
 });
 
 afterAll(async () => {
@@ -89,7 +89,7 @@ function seen(wanted: (view: WalkthroughView) => boolean): Promise<WalkthroughVi
 
 it('takes a saved output from a real terminal, and sees what is typed there', async () => {
   const { terminalId } = await client.call('terminal.open', { lab, node: 'node-1', key: 'a', cols: 80, rows: 24 });
-  const saved = seen(({ commands }) => commands['begin.command-2']?.values[0]?.shown != null);
+  const saved = seen(({ commands }) => commands['begin.command-2']?.values[0]?.maskedValue != null);
   const begun = await seen(() => true);
   expect(begun.commands['begin.command-1']?.state).toBe('todo');
   const terminal = client.stream(
@@ -99,7 +99,9 @@ it('takes a saved output from a real terminal, and sees what is typed there', as
   );
   const { text: typed } = await client.call('walkthrough.fill', { lab, command: 'begin.command-1' });
   terminal.write(Buffer.from(`${typed}\n`));
-  expect((await saved).commands['begin.command-2']?.values).toEqual([{ name: 'token', shown: '••••••', step: 0 }]);
+  expect((await saved).commands['begin.command-2']?.values).toEqual([
+    { name: 'token', maskedValue: '••••••', step: 0 },
+  ]);
   expect(await client.call('walkthrough.fill', { lab, command: 'begin.command-2' })).toEqual({
     node: 'node-2',
     text: 'ovn-nbctl ls-add a-secret-42',
@@ -139,7 +141,7 @@ it('jumps to a step by playing the one before it, then by its snapshot', async (
   await client.call('walkthrough.jump', { lab, step: 1 });
   expect(await seen(({ checks }) => Object.keys(checks).length === 2)).toMatchObject({
     at: 1,
-    steps: [{ saved: true }, { saved: true }],
+    steps: [{ hasSnapshot: true }, { hasSnapshot: true }],
   });
   await client.call('walkthrough.solve', { lab });
   await seen(({ complete }) => complete);

@@ -120,6 +120,6 @@ export class UserRecipeFixture {
 
   #open(): Workbench {
     const detect = async () => ({ health: await this.engine.health(), engine: this.engine, close: async () => {} });
-    return createWorkbench({ watch: new EngineWatch(detect) });
+    return createWorkbench({ engineWatch: new EngineWatch(detect) });
   }
 }

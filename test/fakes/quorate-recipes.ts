@@ -2,4 +2,4 @@ import { join } from 'node:path';
 import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 
 /** The built-in and shipped recipes, without those that the user of this machine has added. */
-export const quorateRecipes = createRecipeStore({ state: join(import.meta.dirname, 'no-state') });
+export const quorateRecipes = createRecipeStore({ stateFolder: join(import.meta.dirname, 'no-state') });

@@ -52,13 +52,13 @@ export async function copyImages(
   if (engine === null) throw createNotReadyError(health);
   try {
     const recipes = createRecipeStore();
-    const images = new Images({ engine, resources, externalSources: recipes.images });
+    const images = new Images({ engine, imagesFolder: resources, externalSources: recipes.images });
     for (const name of names.map((one) => recipes.get(one)?.image ?? one)) {
       if (await hasImage(to.api, await images.tag(name))) continue;
       await copyImage(machine, to.api, await images.ensure(name, () => undefined, AbortSignal.timeout(900_000)));
     }
     for (const { tag, usedBy } of await to.engine.images.list())
-      if (usedBy.length === 0 && !(await engine.images.has(tag))) await to.engine.images.remove(tag);
+      if (usedBy.length === 0 && !(await engine.images.exists(tag))) await to.engine.images.remove(tag);
   } finally {
     await close();
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { netImage } from '../../electron/engines/images/images.ts';
+import { sidecarImageName } from '../../electron/engines/images/images.ts';
 import { listPrebuiltImages } from '../../electron/core/recipes/node-images.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
@@ -11,7 +11,7 @@ import { allLifecycleScenarios, testLabLifecycle } from './lab-life.ts';
 import type { OtherEngine } from './other-engine.ts';
 
 /** The images that {@link testEveryRecipe} needs. */
-export const allImages = [...listPrebuiltImages(recipes), 'etcd', netImage];
+export const allImages = [...listPrebuiltImages(recipes), 'etcd', sidecarImageName];
 
 /** Deploy settings by recipe. With MicroOVN's default timer, each election would take 16 s. */
 const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['electionTimer=1000'] };

@@ -63,7 +63,7 @@ export function testLabLifecycle(
     await retryInNode(lab, 'node-1', write(row));
     await retryInNode(lab, victim, `${read} | grep ${row}`);
     const idOf = (node: string) => view.nodes.find(({ name }) => name === node)?.id ?? '';
-    await expectTunnels(view, (node, ...command) => other().engine.exec(idOf(node), command, { timeout: 120_000 }));
+    await expectTunnels(view, (node, ...command) => other().engine.exec(idOf(node), command, { timeoutMs: 120_000 }));
     pendingTunnelChecks.delete(lab);
   }
 
@@ -127,7 +127,7 @@ export function testLabLifecycle(
       skip(!isDeployed, 'The deploy has failed.');
       await expectQuorateSucceeds('destroy', lab, '--yes');
       const { engine } = other();
-      expect(await engine.list(lab)).toEqual({ nodes: [], networks: [], missing: [] });
+      expect(await engine.list(lab)).toEqual({ nodes: [], networks: [], listingErrors: [] });
       expect([...(await engine.volumes.list(lab)), ...(await engine.snapshots.list(lab))]).toEqual([]);
     });
   });

@@ -33,7 +33,7 @@ const formats: Readonly<Record<string, Format>> = {
     read(yaml) {
       const file = readLabFile(yaml);
       const { on: text, vm: truth, memoryMiB: amount } = file.input ?? {};
-      const asked = { input: file.input && { ...file.input, vm: false }, elsewhere: [] };
+      const asked = { input: file.input && { ...file.input, vm: false }, overriddenFields: [] };
       const problems = toSortedProblems(checkLabFile(file, { recipes, takenNames: [] }, asked));
       return { values: { text, truth, amount }, problems };
     },

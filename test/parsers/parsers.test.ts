@@ -5,7 +5,7 @@ import { PacketDecoder } from '../../electron/features/captures/decode/decoder.t
 import { TcpStream } from '../../electron/features/captures/decode/tcp-stream.ts';
 import { StreamDemultiplexer } from '../../electron/engines/commands/demux.ts';
 import { encodeFrame, FrameReader } from '../../electron/engines/commands/frames.ts';
-import { stepKinds } from '../../electron/features/trials/experiment/file/step-kinds.ts';
+import { stepShapesByKey } from '../../electron/features/trials/experiment/file/step-kinds.ts';
 import { readExperiment } from '../../electron/features/trials/experiment/file/read-experiment.ts';
 import { decodeText } from '../../electron/lib/files/decode-text.ts';
 import { buildPcapHeader, PcapReader, buildPcapRecords } from '../../electron/lib/pcap.ts';
@@ -95,7 +95,7 @@ describe('files of users', () => {
 
   it('never break the reader of experiments, whatever their steps are', () => {
     const key = fc.constantFrom(
-      ...[...stepKinds.values()].flatMap(({ section }) => Object.keys(section?.keys ?? {})),
+      ...[...stepShapesByKey.values()].flatMap(({ section }) => Object.keys(section?.keys ?? {})),
       'heal',
       'constructor',
     );
@@ -117,7 +117,7 @@ describe('files of users', () => {
         cluster: { server_name: '$NODE', enabled: true },
       };
       const text = stringify(preseed);
-      const setting = { dialect: lxdDialect, separate: false, instances: false };
+      const setting = { dialect: lxdDialect, hasSeparateNetworks: false, canRunInstances: false };
       expect(checkPreseed('bootstrapPreseed', text, setting)).toEqual([]);
       expect(checkFile({ text, note: null }, 'a.yaml', recipes).lab?.settings).toEqual({ bootstrapPreseed: text });
     };
@@ -295,7 +295,11 @@ describe('captures', () => {
   const bytes = (maxLength: number) => fc.uint8Array({ maxLength, size: 'max' }).map((array) => Buffer.from(array));
 
   it('pcap that is cut anywhere gives the frames that were written', () => {
-    const frame = fc.record({ micros: fc.integer({ min: 0, max: 2 ** 51 }), length: fc.nat(), bytes: bytes(40) });
+    const frame = fc.record({
+      epochMicros: fc.integer({ min: 0, max: 2 ** 51 }),
+      wireLength: fc.nat(),
+      bytes: bytes(40),
+    });
     const check = (frames: Parameters<typeof buildPcapRecords>[0], at: readonly number[]) => {
       const reader = new PcapReader();
       const file = Buffer.concat([buildPcapHeader(), buildPcapRecords(frames)]);
@@ -380,8 +384,8 @@ describe('captures', () => {
       fc.tuple(fc.constantFrom(0x0800, 0x0806, 0x86dd, 0x8100), bytes(80)).map((parts) => ofType(...parts)),
     );
     const check = (whole: Buffer, length: number | null) => {
-      const decoder = new PacketDecoder({ nodeAt: findTestNodeByAddress, ports: ovnRaftPorts });
-      const { row } = decoder.push(buildCapturedPacket(whole.subarray(0, length ?? whole.length)));
+      const decoder = new PacketDecoder({ findNodeByAddress: findTestNodeByAddress, ports: ovnRaftPorts });
+      const { row } = decoder.decode(buildCapturedPacket(whole.subarray(0, length ?? whole.length)));
       expect(`${row.service} ${row.text}`).toMatch(/^\w[ -~→]*$/);
     };
     fc.assert(fc.property(frame, fc.option(fc.nat(70), { freq: 2 }), check), { ...runs, numRuns: 1000 });

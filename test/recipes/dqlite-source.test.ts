@@ -9,7 +9,7 @@ import { issueCertificate } from '../../resources/images/microovn/src/daemon/x50
 import { readRecordedLxdBytes } from '../fakes/products/recorded-lxd.ts';
 
 /** A server that responds like dqlite behind LXD's `POST /internal/database`, with recorded responses. */
-const pair = issueCertificate({ subject: [['CN', 'node-1']], days: 1 });
+const pair = issueCertificate({ subject: [['CN', 'node-1']], validityDays: 1 });
 const leader = readRecordedLxdBytes('dqlite-answers.txt', 'leader');
 let server: Server;
 let connections: TLSSocket[];
@@ -47,16 +47,16 @@ beforeEach(async () => {
   };
   source = new DqliteSource({
     sockets: { stream, timeoutFactor: 1 } as unknown as NodeSockets,
-    sources: lxdSources,
+    daemonPaths: lxdSources,
     now: Date.now,
     onChange: () => statuses.push(source.status),
-    onTrouble: () => troubles++,
+    onPossibleStop: () => troubles++,
   });
-  source.follow('127.0.0.1:8443');
+  source.setPolledAddress('127.0.0.1:8443');
 });
 
 afterEach(() => {
-  source.follow(null);
+  source.setPolledAddress(null);
   for (const socket of connections) socket.destroy();
   server.close();
 });
@@ -97,5 +97,5 @@ test('a server that ends its connection is not late, and is asked again', async 
 test("asks with the cluster's certificate if that of the member is not trusted", async () => {
   refusesServer = true;
   await expect.poll(() => source.settled).toBe(true);
-  expect([statuses[0]?.leader, lastFile]).toEqual(['10.77.8.11:8443', `file:${lxdSources.clusterKey}`]);
+  expect([statuses[0]?.leader, lastFile]).toEqual(['10.77.8.11:8443', `file:${lxdSources.clusterKeyPath}`]);
 });

@@ -23,18 +23,18 @@ export function commandBlocks(program: Command): string[] {
   ];
 }
 
-function section({ command, words }: { readonly command: Command; readonly words: string }): string[] {
-  const guide = commandGuides[words] ?? {};
+function section({ command, commandPath }: { readonly command: Command; readonly commandPath: string }): string[] {
+  const guide = commandGuides[commandPath] ?? {};
   const aliases = command.aliases().map((alias) => ` ${code(`quorate ${alias}`)} does the same.`);
   const options = command.options.filter(({ long }) => long !== '--json');
   const usage = [
-    words,
+    commandPath,
     ...command.registeredArguments.map(formatArgumentName),
     ...(options.length > 0 ? ['[options]'] : []),
     ...(options.length < command.options.length ? ['[--json]'] : []),
   ];
   return [
-    `${words.includes(' ') ? '####' : '###'} quorate ${words}`,
+    `${commandPath.includes(' ') ? '####' : '###'} quorate ${commandPath}`,
     `${sentence(command.description())}${aliases.join('')}`,
     command.commands.length > 0 ? '' : fenced([`quorate ${usage.join(' ')}`]),
     table(

@@ -14,11 +14,14 @@ const sectionsOf = (section: SectionDefinition | undefined): readonly SectionDef
     : [section, ...Object.values(section.keys).flatMap(({ shape }) => sectionsOf(shape.section))];
 
 /** A key with its value and meaning. Required keys are bold. */
-export function rowOf([key, { shape, help, fallback }]: readonly [string, KeyDefinition<unknown>]): readonly string[] {
-  const value = fallback?.value;
+export function rowOf([key, { shape, help, defaultValue }]: readonly [
+  string,
+  KeyDefinition<unknown>,
+]): readonly string[] {
+  const value = defaultValue?.value;
   const isShown = typeof value === 'number' || (typeof value === 'string' && value !== '');
   return [
-    fallback === undefined ? `**${code(key)}**` : code(key),
+    defaultValue === undefined ? `**${code(key)}**` : code(key),
     shape.section === undefined
       ? shape.description
       : linkTo(headingOf(shape.section), shape.description.replaceAll('`', '')),

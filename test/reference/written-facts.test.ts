@@ -30,7 +30,7 @@ it.each([
   ['limits', `${drillTimeoutSeconds.min} to ${drillTimeoutSeconds.max} s`],
   ['limits', `last ${maxResults} `],
   ['limits', `last ${captureLimits.files} captures`],
-  ['limits', `${captureLimits.interfaces} interfaces`],
+  ['limits', `${captureLimits.maxInterfaces} interfaces`],
   ['limits', `${captureLimits.kept.bytes / 1e6} MB or ${captureLimits.kept.packets} packets`],
   ['limits', `${maxLogLines} lines`],
   ['limits', `at most ${maxConnectionsPerNode} `],

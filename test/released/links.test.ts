@@ -14,7 +14,7 @@ it('reads the faults in the labels of the sidecars of 19e4a0b2', async () => {
     id: name,
     name,
     labels,
-    lab: labels[labelKeys.sidecarOf] ?? '',
+    lab: labels[labelKeys.sidecarLab] ?? '',
     node: labels[labelKeys.node] ?? '',
   }));
   const nodes = sidecars.map(({ node }) => ({ lab: releasedLabName, node, state: 'running', since: 0 }) as FoundNode);
@@ -37,7 +37,7 @@ it('restores the faults of links in a snapshot of 19e4a0b2', async () => {
   const snapshot = readReleaseRecording<StoredSnapshot>('19e4a0b2', 'snapshots').find(
     ({ recipe }) => recipe === 'postgres',
   );
-  const record = snapshot?.volumes.at(-1)?.labels[labelKeys.record] ?? '';
+  const record = snapshot?.volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '';
   await backend.save('saved', record, await backend.load(getReleasedLab('postgres', '19e4a0b2')));
   const { runId } = await backend.client.call('snapshot.restore', { lab: releasedLabName, name: 'saved' });
   const slow = { delayMs: 20, jitterMs: 5, loss: 0, rateKbit: 10_000 };

@@ -21,7 +21,7 @@ const root = join(import.meta.dirname, '..', '..');
 /** The recipe that a recorded lab runs now, and today's version of it. */
 function filesOf(recipe: string, release = '19e4a0b2') {
   const { networks } = getReleasedLab(recipe, release);
-  const { recipeVersion } = JSON.parse(networks[0]?.labels[labelKeys.spec] ?? '') as { recipeVersion: string };
+  const { recipeVersion } = JSON.parse(networks[0]?.labels[labelKeys.request] ?? '') as { recipeVersion: string };
   const versions = new RecipeFolderVersions([], join(root, 'resources', 'recipes'), {} as ApprovalStore, {
     find: () => undefined,
   });
@@ -106,7 +106,9 @@ it.each(storedLabs.filter(({ recipe }) => ['mine', 'etcd', 'patroni', 'valkey'].
   async (stored) => {
     const { recipe } = stored;
     await backend.load(stored);
-    const { recipeVersion } = JSON.parse(stored.networks[0]?.labels[labelKeys.spec] ?? '') as { recipeVersion: string };
+    const { recipeVersion } = JSON.parse(stored.networks[0]?.labels[labelKeys.request] ?? '') as {
+      recipeVersion: string;
+    };
     const { card, problem } = await backend.client.call('lab.recipe', { lab: releasedLabName });
     expect([problem, card?.kind, card?.version?.hash]).toEqual([undefined, recipe, recipeVersion]);
   },
@@ -118,7 +120,7 @@ it('restores a snapshot of such a lab only with the approval that 19e4a0b2 has k
   );
   await backend.save(
     'saved',
-    snapshot?.volumes.at(-1)?.labels[labelKeys.record] ?? '',
+    snapshot?.volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '',
     await backend.load(getReleasedLab('mine')),
   );
   const restore = () => backend.client.call('snapshot.restore', { lab: releasedLabName, name: 'saved' });

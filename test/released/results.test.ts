@@ -26,12 +26,12 @@ it('lists the results of every kind as ea21df4a did', () => {
 
 it.each(files.filter((file) => /^results.*\.json$/.test(file)))('reads the whole report %s', async (file) => {
   const { kind, id } = resultOf(file);
-  expect(await new Results(state).report(kind, id)).toEqual(readJson(file));
+  expect(await new Results(state).readReport(kind, id)).toEqual(readJson(file));
 });
 
 it('reads the whole report of an experiment with a fault of a disk', async () => {
   const file = files.find((one) => /^experiments.*\.json$/.test(one)) ?? '';
-  expect(await new Results(state).experiment(resultOf(file).id)).toEqual(readJson(file));
+  expect(await new Results(state).readExperimentReport(resultOf(file).id)).toEqual(readJson(file));
 });
 
 it('returns the packets of a capture', async () => {
@@ -44,7 +44,7 @@ it('returns the packets of a capture', async () => {
 it('knows the result of a recipe test', () => {
   const lines = readReleaseRecording<{ hash?: string; result?: object }>(release, 'state/drills');
   const { hash = '', result } = lines.find((line) => 'hash' in line) ?? expect.fail('There is no recording.');
-  const results = new RecipeTestResults(join(state, 'drills.jsonl'), { records: () => ({ tests: [] }) as never });
+  const results = new RecipeTestResults(join(state, 'drills.jsonl'), { readRecords: () => ({ tests: [] }) as never });
   expect(results.find(hash)).toEqual(result);
 });
 

@@ -131,7 +131,7 @@ export function useCompatibilityBackend(name: string) {
   async function start(): Promise<void> {
     const { engine } = backend;
     const detected = { health: await engine.health(), engine, close: () => Promise.resolve() };
-    workbench = createWorkbench({ watch: new EngineWatch(() => Promise.resolve(detected)) });
+    workbench = createWorkbench({ engineWatch: new EngineWatch(() => Promise.resolve(detected)) });
   }
 
   beforeAll(async () => {

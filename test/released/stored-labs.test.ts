@@ -40,7 +40,7 @@ it.each(storedLabs)('opens, reconnects and destroys a lab of $recipe from $relea
     script: expect.stringContaining(`${releasedLabName}-node-2`) as string,
   });
 
-  const attached = async () => (await engine.list(releasedLabName)).nodes[0]?.attached;
+  const attached = async () => (await engine.list(releasedLabName)).nodes[0]?.attachedNetworks;
   const before = await attached();
   await fastForward(quorate('start', releasedLabName, 'node-1'));
   await quorate('cut', releasedLabName, 'node-1');
@@ -85,15 +85,18 @@ it.each(snapshots)(
   ({ release, recipe, volumes, images }) => {
     const { nodes } = getReleasedLab(recipe, release);
     expect(images).toEqual(nodes.map(({ labels }) => getSavedImageTag(saved, labels[labelKeys.node] ?? '')));
-    const own = { [labelKeys.snapshotOf]: releasedLabName, [labelKeys.snapshot]: saved.name };
+    const own = { [labelKeys.snapshotLab]: releasedLabName, [labelKeys.snapshot]: saved.name };
     expect(volumes).toEqual([
       ...nodes.flatMap((node) =>
         node.volumes.map(({ name }) => ({
           name: getSavedVolumeName(name, saved),
-          labels: { ...own, [labelKeys.copyOf]: name, [labelKeys.node]: node.labels[labelKeys.node] },
+          labels: { ...own, [labelKeys.originalVolume]: name, [labelKeys.node]: node.labels[labelKeys.node] },
         })),
       ),
-      { name: getRecordVolumeName(saved), labels: { ...own, [labelKeys.record]: expect.any(String) as string } },
+      {
+        name: getRecordVolumeName(saved),
+        labels: { ...own, [labelKeys.snapshotRecord]: expect.any(String) as string },
+      },
     ]);
   },
 );
@@ -104,7 +107,7 @@ it.each(snapshots)(
     if (recipe === 'mine') await backend.restartWithState();
     const stored = getReleasedLab(recipe, release);
     const { engine } = backend;
-    await backend.save(saved.name, volumes.at(-1)?.labels[labelKeys.record] ?? '', await load(stored));
+    await backend.save(saved.name, volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '', await load(stored));
     await quorate('destroy', releasedLabName, '--yes', '--keep-snapshots');
     expect(await quorate('snapshot', 'list')).toMatchObject([{ ...listed, bytes: 0 }]);
 

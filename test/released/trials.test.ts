@@ -90,7 +90,7 @@ it('ends the faults of an experiment of 19e4a0b2 that was killed', async () => {
 it('restores the snapshot of a proof of 19e4a0b2 that was killed', async () => {
   const [proof] = readReleaseRecording<StoredSnapshot & { lab: StoredLab }>('19e4a0b2', 'open-proof');
   const { volumes, listed, lab: stored } = proof ?? expect.fail('There is no recording.');
-  const record = (volumes.at(-1)?.labels[labelKeys.record] ?? '').replace(
+  const record = (volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '').replace(
     /"host":"laptop","pid":\d+/,
     `"host":${JSON.stringify(hostname())},"pid":${2 ** 30}`,
   );

@@ -34,7 +34,10 @@ async function saveProofSnapshot(ids: readonly string[]): Promise<void> {
     readReleaseRecording<StoredSnapshot>(release, 'open-proof')[0] ?? expect.fail('There is no recording.');
   // No process has this number.
   const owner = `"host":${JSON.stringify(hostname())},"pid":${2 ** 30}`;
-  const record = (volumes.at(-1)?.labels[labelKeys.record] ?? '').replaceAll(/"host":"laptop","pid":\d+/g, owner);
+  const record = (volumes.at(-1)?.labels[labelKeys.snapshotRecord] ?? '').replaceAll(
+    /"host":"laptop","pid":\d+/g,
+    owner,
+  );
   await backend.save(listed.name, record, ids);
 }
 
@@ -57,7 +60,7 @@ async function readRecord(path: string): Promise<unknown> {
   const find = () => engine.list(releasedLabName);
   if (path.startsWith('changes/')) return new OpenChanges(stateFolder).findApplicable(releasedLabName, find);
   const trials = path.startsWith('writing/')
-    ? createWritingCoordinator(stateFolder).open
+    ? createWritingCoordinator(stateFolder).openSessions
     : new OpenTrials(createTrialRecordFiles(stateFolder));
   return (await trials.find(releasedLabName, find))?.record;
 }

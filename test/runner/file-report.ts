@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { SerializedError } from 'vitest';
 import type { Reporter, TestCase, TestModule } from 'vitest/node';
-import { buildJournalEntry, recordJournalPass, passedEarlier } from '../../electron/setup/journal.mjs';
+import { buildJournalEntry, recordJournalPass, passedEarlierSkipReason } from '../../electron/setup/journal.mjs';
 
 /**
  * A Vitest reporter that writes the results of each test file as JSON to the file that `TEST_REPORT` names, in the
@@ -32,7 +32,7 @@ export class FileReport implements Reporter {
 
 function hasPassed(test: TestCase): boolean {
   const result = test.result();
-  return result.state === 'passed' || (result.state === 'skipped' && result.note === passedEarlier);
+  return result.state === 'passed' || (result.state === 'skipped' && result.note === passedEarlierSkipReason);
 }
 
 function summariseFile(module: TestModule) {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { buildJournalEntry, hasPassed, sourcesHash } from '../../electron/setup/journal.mjs';
+import { buildJournalEntry, hasPassed, hashSources } from '../../electron/setup/journal.mjs';
 
 function folderIn(parent: string) {
   mkdirSync(parent, { recursive: true });
@@ -42,7 +42,7 @@ test('a pass outlasts a change of the docs, but not of the code', () => {
   execFileSync('git', ['init', '-q', path()]);
   const hashWith = (name: string, text: string) => {
     writeFileSync(path(name), text);
-    return sourcesHash(path());
+    return hashSources(path());
   };
   const first = hashWith('code.ts', '1');
   expect(hashWith('README.md', 'new')).toBe(first);

@@ -19,13 +19,13 @@ export const toyDatabase: DatabaseInfo = {
 export const observeToy = observeNodes({
   service: 'toyd',
   intervalMs: 250,
-  probe: ({ node, sockets }) =>
-    querySocket(sockets, { node, socket: 'tcp:127.0.0.1:7000', line: 'leader', timeout: 2000 }),
-  view: (nodes) => ({ databases: [{ ...toyDatabase, electionTimer: null, replicas: nodes.map(buildReplica) }] }),
+  query: ({ node, sockets }) =>
+    querySocket(sockets, { node, socketPath: 'tcp:127.0.0.1:7000', line: 'leader', timeoutMs: 2000 }),
+  buildView: (nodes) => ({ databases: [{ ...toyDatabase, electionTimer: null, replicas: nodes.map(buildReplica) }] }),
 });
 
 function buildReplica(observation: NodePollResult<string>): Replica {
-  const { name, state, answers, report, detached } = observation;
+  const { name, state, answers, report, disconnectedAddresses } = observation;
   const leads = report === name;
   const unresponsiveKind = state === 'paused' ? 'frozen' : state === 'running' ? 'unknown' : 'gone';
   return createReplica({
@@ -35,6 +35,6 @@ function buildReplica(observation: NodePollResult<string>): Replica {
     votes: true,
     ...(report === null ? {} : { leads, role: leads ? 'leader' : 'follower' }),
     leader: report === 'none' ? null : report,
-    ...(detached.length > 0 ? { cut: true } : {}),
+    ...(disconnectedAddresses.length > 0 ? { cut: true } : {}),
   });
 }

@@ -12,12 +12,15 @@ import { LabError } from '../../shared/errors.ts';
  * Creates the toy product's canary client, which trials use to write and read back numbered records. It knows the
  * addresses of all servers, and stores write N of a series as the key `SERIES/N`.
  */
-export function toyClient({ node: from, nodes, subnets, sockets }: ClientNode): TestClient {
+export function toyClient({ node: from, replicaNodes, subnets, sockets }: ClientNode): TestClient {
   return {
-    remotes: nodes.map((node) => ({ node, address: `tcp:${getNodeAddresses(node, subnets).address['mgmt']}:7000` })),
+    addresses: replicaNodes.map((node) => ({
+      node,
+      address: `tcp:${getNodeAddresses(node, subnets).addressByRole['mgmt']}:7000`,
+    })),
     connect: ({ address }, events) => {
       const query = async (line: string) => {
-        const request = { node: from, socket: `peer:${address}`, line, timeout: clientTimeoutsMs.request };
+        const request = { node: from, socketPath: `peer:${address}`, line, timeoutMs: clientTimeoutsMs.request };
         const response = await querySocket(sockets, request);
         if (response === 'not the leader') throw new LabError('source/unreadable', response);
         return response;
@@ -25,10 +28,11 @@ export function toyClient({ node: from, nodes, subnets, sockets }: ClientNode): 
       const keys = async () => (await query('keys')).split(' ').slice(1);
       query('leader').then(() => events.onRole('standalone'), events.onEnded);
       return {
-        mark: async (series) => void (await query(`put ${series}/mark`)),
+        registerSeries: async (series) => void (await query(`put ${series}/mark`)),
         write: async (series, n) => (await query(`put ${series}/${n} ${series}/mark`)) === 'ok',
-        read: async (series, n) => (await keys()).includes(`${series}/${n}`),
-        list: async () => groupBySeries((await keys()).map((key) => [key.split('/')[0] ?? '', key.split('/')[1]])),
+        hasWrite: async (series, n) => (await keys()).includes(`${series}/${n}`),
+        readAllRows: async () =>
+          groupBySeries((await keys()).map((key) => [key.split('/')[0] ?? '', key.split('/')[1]])),
         cleanUp: async (seriesIds) => void (await query(`drop ${seriesIds.map((series) => `${series}/`).join(' ')}`)),
         close: () => {},
       };

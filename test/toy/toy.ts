@@ -1,4 +1,4 @@
-import { on } from '../../electron/core/recipes/commands.ts';
+import { nodeCommand } from '../../electron/core/recipes/commands.ts';
 import { checkSingleLeader } from '../../electron/core/recipes/database-health.ts';
 import {
   imageAndNetworkSteps,
@@ -15,11 +15,11 @@ import { toyClient } from './test-client.ts';
 
 const networks = [{ role: 'mgmt', title: 'Management', internal: true }];
 
-function deploy({ request, subnets, image, found }: LabContext): readonly Step[] {
-  const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
-  const servers = places.map(({ node, address }) => `${node}=${address['mgmt']}`).join(' ');
-  const environment: NodeKind['environment'] = ({ node }) => ({ TOY_NAME: node, TOY_SERVERS: servers });
-  const kind: NodeKind = { image, networks, needs: [], pids: 64, environment };
+function deploy({ request, subnets, image, resources }: LabContext): readonly Step[] {
+  const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
+  const servers = places.map(({ node, addressByRole }) => `${node}=${addressByRole['mgmt']}`).join(' ');
+  const environment: NodeKind['getEnvironment'] = ({ node }) => ({ TOY_NAME: node, TOY_SERVERS: servers });
+  const kind: NodeKind = { image, networks, needs: [], maxProcesses: 64, getEnvironment: environment };
   return [
     ...imageAndNetworkSteps(request, subnets, 'toy', kind),
     nodesStep(request, places, kind),
@@ -30,7 +30,7 @@ function deploy({ request, subnets, image, found }: LabContext): readonly Step[]
       timeout: 30_000,
       unmet: ({ databases: [databaseView] }) =>
         databaseView === undefined ? 'no response yet' : checkSingleLeader(databaseView),
-      script: [],
+      exportedCommands: [],
     },
   ];
 }
@@ -53,12 +53,12 @@ export const toy = defineRecipe({
   },
   image: 'toy',
   networks: () => networks,
-  deploy,
+  planDeploy: deploy,
   observe: observeToy,
-  logs: [{ name: 'toyd', path: '/var/log/toyd.log', format: { time: /^(\S+) / } }],
+  logs: [{ name: 'toyd', path: '/var/log/toyd.log', format: { timestampPattern: /^(\S+) / } }],
   canary: {
     database: toyDatabase.id,
-    client: toyClient,
-    killServer: (node) => on(node, 'sh', '-c', 'kill -KILL $(cat /run/toyd.pid)'),
+    createClient: toyClient,
+    buildKillServerCommand: (node) => nodeCommand(node, 'sh', '-c', 'kill -KILL $(cat /run/toyd.pid)'),
   },
 });

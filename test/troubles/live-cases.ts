@@ -35,7 +35,7 @@ export function useCaseRunner({ recipe, recipeUnderTest, file }: RecipeSubject) 
   beforeAll(async () => {
     await buildCli();
     vi.stubEnv('XDG_STATE_HOME', testStateEnvironment.XDG_STATE_HOME);
-    const workbench = createWorkbench({ scope: 'asked', keepsPast: false });
+    const workbench = createWorkbench({ observedLabs: 'asked', retainsPastViews: false });
     const backend = createRecipeTestBackend(file, {
       ...workbench,
       client: createDirectClient(() => workbench.handlers),
@@ -47,11 +47,11 @@ export function useCaseRunner({ recipe, recipeUnderTest, file }: RecipeSubject) 
       backend,
       recipe: recipeUnderTest,
       request: { recipe: recipe.info.kind },
-      nextName: () => names.next(),
+      createLabName: () => names.next(),
       signal,
     });
     return async () => {
-      await bench.discard();
+      await bench.destroyLab();
       names.release();
       await workbench.close();
     };
@@ -64,16 +64,16 @@ export function useCaseRunner({ recipe, recipeUnderTest, file }: RecipeSubject) 
     const context = {
       recipe: recipeUnderTest,
       labFixture: bench,
-      quick: false,
+      skipsUnpromisedKills: false,
       triedKills: tried,
       skipsSlowKills,
       onJudgedMoment: witness,
-      note: () => undefined,
+      reportProgress: () => undefined,
     };
-    const { ended, error } = await runCase(testCase, context, signal);
-    if (usesUpLab || ended.result === 'failed' || error !== undefined) await bench.discard();
+    const { caseResult, error } = await runCase(testCase, context, signal);
+    if (usesUpLab || caseResult.result === 'failed' || error !== undefined) await bench.destroyLab();
     if (error !== undefined) throw error;
-    return { ended, moments };
+    return { ended: caseResult, moments };
   };
 }
 

@@ -18,7 +18,7 @@ viewChannel.subscribe((message) => sources.set((message as ViewSources).view.nod
  */
 export function recordMoment({ view, ...moment }: JudgedMoment): RecordedMoment {
   const { found, observations } = sources.get(view.nodes) ?? {};
-  if (found === undefined || observations == null) throw new Error(`The view "${moment.is}" was not observed here.`);
+  if (found === undefined || observations == null) throw new Error(`The view "${moment.kind}" was not observed here.`);
   const pickLabels = (labels: Readonly<Record<string, string>>) => ({
     [labelKeys.role]: labels[labelKeys.role],
     [labelKeys.addresses]: labels[labelKeys.addresses],
@@ -41,7 +41,7 @@ export function recordMoment({ view, ...moment }: JudgedMoment): RecordedMoment 
     logical: undefined,
     entities: undefined,
   };
-  const recorded = { ...moment, ...(moment.is === 'staged' && { writes: recordWrites(moment.writes) }), observed };
+  const recorded = { ...moment, ...(moment.kind === 'staged' && { writes: recordWrites(moment.writes) }), observed };
   return JSON.parse(withNeutralNames(JSON.stringify(recorded, jsonReplacer(view.at)), view)) as RecordedMoment;
 }
 

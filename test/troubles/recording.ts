@@ -34,8 +34,8 @@ export interface RecordedWrites {
   readonly lastFailure: readonly string[];
 }
 
-type WithoutView<M> = M extends { is: 'staged' }
-  ? { readonly is: 'staged'; readonly writes: RecordedWrites }
+type WithoutView<M> = M extends { kind: 'staged' }
+  ? { readonly kind: 'staged'; readonly writes: RecordedWrites }
   : Omit<M, 'view'>;
 
 export type RecordedMoment = WithoutView<JudgedMoment> & { readonly observed: RecordedObservations };

@@ -32,7 +32,7 @@ function replay({ recipe, recipeUnderTest }: RecipeSubject, trouble: Trouble) {
     view: replayView(recipe, moment.observed),
   }));
   const [healthy, staged, initialPoll] = moments;
-  if (healthy?.is !== 'healthy' || staged?.is !== 'staged' || initialPoll?.is !== 'initial poll')
+  if (healthy?.kind !== 'healthy' || staged?.kind !== 'staged' || initialPoll?.kind !== 'initial poll')
     expect.fail(`The recording is incomplete. ${describeRecordingRenewal(recipeUnderTest.name)}`);
   const cast = new RoleAssignment(healthy.view, healthy);
   return {
@@ -41,7 +41,7 @@ function replay({ recipe, recipeUnderTest }: RecipeSubject, trouble: Trouble) {
     trouble,
     cast,
     moments,
-    about: trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about),
+    about: trouble.says?.about === undefined ? [] : cast.requireNodes(trouble.says.about),
     healthy: healthy.view,
     view: staged.view,
     initialPoll: initialPoll.view,
@@ -72,7 +72,8 @@ function expectVerdictAndWarnings(replayed: Replayed) {
   if (isWarned) expect(getIdleHeadline(view).mark, 'the colour beside the warning of the trouble').not.toBe('ok');
   // A lab that repairs itself can do so during the initial poll. The next view then shows that.
   const next = moments[3];
-  const later = trouble.mayHeal === true && (next?.is !== 'repaired' || trouble.mend === undefined) ? next : undefined;
+  const later =
+    trouble.mayHeal === true && (next?.kind !== 'repaired' || trouble.mend === undefined) ? next : undefined;
   const missed =
     describeMissedTrouble(initialPoll, view, about) && describeMissedTrouble(initialPoll, later?.view ?? view, about);
   expect(missed, 'an initial poll').toBeNull();
@@ -83,21 +84,20 @@ function expectComplete({ moments, trouble, tested, view, initialPoll }: Replaye
   const isHarmed = [view, initialPoll].every((one) => !summariseVerdict(one).healthy);
   const hasWatchedKill = trouble.sequel?.some((step) => 'kill' in step && step.survives === true) === true;
   const needed = hasWatchedKill ? 'after kill' : trouble.sequel === undefined && isHarmed ? 'repaired' : 'initial poll';
-  if (!moments.some(({ is }) => is === needed))
+  if (!moments.some(({ kind }) => kind === needed))
     expect.fail(`The recording lacks the moment "${needed}". ${describeRecordingRenewal(tested.name)}`);
 }
 
 function expectKills({ moments }: Replayed) {
   for (const moment of moments) {
     const { view } = moment;
-    if (moment.is === 'before kill') {
+    if (moment.kind === 'before kill') {
       const isExpendable = moment.nodes.every((node) => summariseVerdict(view).expendable.includes(node));
-      expect([canWrite(view, moment.nodes).can, isExpendable], `the promise about ${moment.nodes.join()}`).toEqual([
-        moment.hasSurvived,
-        moment.hasSurvived,
-      ]);
-    } else if (moment.is === 'after kill')
-      expect(canWrite(view, []).can, 'writes after the kill').toBe(moment.writes !== 'stop');
+      expect([canWrite(view, moment.nodes).canWrite, isExpendable], `the promise about ${moment.nodes.join()}`).toEqual(
+        [moment.hasSurvived, moment.hasSurvived],
+      );
+    } else if (moment.kind === 'after kill')
+      expect(canWrite(view, []).canWrite, 'writes after the kill').toBe(moment.writes !== 'stop');
   }
 }
 
@@ -106,21 +106,21 @@ function expectRepairs({ moments, healthy, info }: Replayed) {
   const followed: string[] = [];
   for (const moment of moments) {
     const { view } = moment;
-    if (moment.is === 'before repair') {
+    if (moment.kind === 'before repair') {
       const offered = listOfferedRepairs(view, info).map((remedy) => formatRemedyCommand(view.name, remedy));
       expect(
         offered.find((command) => !followed.includes(command)),
         'the next repair',
       ).toBe(moment.command);
       followed.push(moment.command);
-    } else if (moment.is === 'repaired') {
+    } else if (moment.kind === 'repaired') {
       expect(summariseVerdict(view), 'after the repair').toMatchObject({
         healthy: true,
         margin: summariseVerdict(healthy).margin,
       });
       expect(
         analyseFaults(view, []).faults.filter(
-          ({ kind, causes }) => kind !== 'warning' || !causes.every(isInformationalWarning),
+          ({ kind, warnings }) => kind !== 'warning' || !warnings.every(isInformationalWarning),
         ),
       ).toEqual([]);
     }
@@ -140,23 +140,24 @@ function expectIncidentCard({ view, writes: { history, since, now }, trouble, ca
   const [only, ...others] = trouble.stage;
   if (only !== undefined && 'act' in only && others.length === 0 && effect !== 'split')
     expect(
-      faults.map(({ kind, happened }) => (kind === 'node' ? kind : happened)),
+      faults.map(({ kind, eventText }) => (kind === 'node' ? kind : eventText)),
       'a lost node is the only cause, and all warnings are its effects',
-    ).toEqual(cast.nodes(only.on).map(() => 'node'));
+    ).toEqual(cast.requireNodes(only.on).map(() => 'node'));
   const said = findMatchingWarnings(view, trouble.says, about);
-  const broken = about.length > 0 ? about : trouble.stage.flatMap(({ on }) => cast.nodes(on));
+  const broken = about.length > 0 ? about : trouble.stage.flatMap(({ on }) => cast.requireNodes(on));
   const hasLinks = trouble.stage.some((move) => 'linkTo' in move || 'partition' in move);
   const hasLostNodes = view.nodes.some(({ state, cut }) => state !== 'running' || cut);
   const isStaged = faults.some(
-    ({ kind, nodes, causes }) =>
+    ({ kind, nodes, warnings }) =>
       nodes.some((node) => broken.includes(node)) ||
-      causes.some((cause) => said.includes(cause)) ||
+      warnings.some((cause) => said.includes(cause)) ||
       (kind === 'links' && hasLinks) ||
       (kind === 'node' && hasLostNodes),
   );
-  expect(isStaged, `the card names the trouble as a cause: ${faults.map(({ happened }) => happened).join('; ')}`).toBe(
-    true,
-  );
+  expect(
+    isStaged,
+    `the card names the trouble as a cause: ${faults.map(({ eventText }) => eventText).join('; ')}`,
+  ).toBe(true);
 }
 
 function expectHints({ view, moments, trouble, cast, info: { actions } }: Replayed) {
@@ -166,7 +167,7 @@ function expectHints({ view, moments, trouble, cast, info: { actions } }: Replay
   expect(where).not.toMatch(/\$(leader|follower|other)/);
   expect(line).not.toBe(known.line);
   expect(line).toContain(trouble.says?.quote?.split('*')[0] ?? '');
-  const first = moments.find((moment) => moment.is === 'before repair');
+  const first = moments.find((moment) => moment.kind === 'before repair');
   expect(repair.join('\n'), 'the last hint').toContain(trouble.mend === undefined ? first?.command : known.mend[0]);
 }
 
@@ -183,7 +184,7 @@ describe.each([...quorateRecipes.keys()])('%s', (name) => {
       expectKills(replayed);
       expectRepairs(replayed);
       expectIncidentCard(replayed);
-      if (trouble.challenge !== undefined && replayed.moments.some(({ is }) => is === 'repaired'))
+      if (trouble.challenge !== undefined && replayed.moments.some(({ kind }) => kind === 'repaired'))
         expectHints(replayed);
     });
   }

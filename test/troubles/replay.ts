@@ -23,13 +23,13 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
     answers: toMap(recorded.answers),
     versions: toMap(recorded.versions),
     disks: toMap(recorded.disks),
-    unfinished: new Set(recorded.unfinished),
+    unfinishedMembers: new Set(recorded.unfinishedMembers),
   };
   const ignore = () => undefined;
-  const observer: Observer = { nodes: ignore, current: () => observations, settled: () => true, close: ignore };
+  const observer: Observer = { updateNodes: ignore, current: () => observations, isSettled: () => true, close: ignore };
   // The observations already have the roles that were read from the files of stopped nodes.
   const replayed = { ...recipe, observe: () => observer };
-  delete replayed.startsActive;
+  delete replayed.listDatabasesStartingAsPrimary;
   const now = () => recordedNow;
   const watch = new LabWatch({
     lab: request.name,
@@ -39,15 +39,15 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...record
     recorder: new FlightRecorder(now, false),
     now,
     records: {},
-    onSummary: ignore,
+    onSummaryChange: ignore,
   });
   const labelled = nodes.map((node) => ({
     ...node,
-    labels: { ...node.labels, [labelKeys.spec]: JSON.stringify({ ...request, recipeVersion: recipe.version }) },
+    labels: { ...node.labels, [labelKeys.request]: JSON.stringify({ ...request, recipeVersion: recipe.version }) },
   }));
-  watch.setFound({ nodes: labelled, networks, missing: [] });
-  watch.add({ onView: ignore, onEnd: ignore, usage: false });
-  const view = watch.view();
+  watch.setListing({ nodes: labelled, networks, listingErrors: [] });
+  watch.subscribe({ onView: ignore, onEnd: ignore, needsUsage: false });
+  const view = watch.buildView();
   watch.close();
   if (view?.observed !== true) throw new Error('The recording has no lab.');
   return view;
@@ -58,7 +58,7 @@ export function replayWrites({ history: lines, pace, ...rest }: RecordedWrites):
   const history = new WriteHistory(pace);
   for (const [n, line] of lines.entries()) {
     const [sentAt, endedAt, result] = line.split(' ');
-    const end = history.send(n, Number(sentAt));
+    const end = history.recordSend(n, Number(sentAt));
     if (result !== 'waiting') end(result as WriteResult, Number(endedAt));
   }
   return { ...rest, history, now: recordedNow };

@@ -1,22 +1,22 @@
 import { findChallengeRecipe, type ChallengeRecipe } from '../../electron/features/challenges/challenge-recipe.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import { planBuiltInTest, planFolderTest, type CaseSeries } from '../../electron/features/trials/recipe-test/plan.ts';
+import { planBuiltInTest, planFolderTest, type CaseSequence } from '../../electron/features/trials/recipe-test/plan.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 
 /** A built-in or shipped recipe as the subject of `quorate recipe test`, with its troubles and test cases. */
 export interface RecipeSubject extends ChallengeRecipe {
   readonly recipe: Recipe;
   /** All cases of `quorate recipe test`. */
-  readonly series: readonly CaseSeries[];
+  readonly series: readonly CaseSequence[];
 }
 
-function planAllCases(recipe: Recipe, { recipeUnderTest, file, troubles }: ChallengeRecipe): readonly CaseSeries[] {
+function planAllCases(recipe: Recipe, { recipeUnderTest, file, troubles }: ChallengeRecipe): readonly CaseSequence[] {
   const noFilter = { only: [], quick: false };
-  const { basics, series } =
+  const { basicCases, sequences } =
     file === null
       ? planBuiltInTest(recipeUnderTest, recipe, troubles, noFilter)
       : planFolderTest(file, (_, line) => line, noFilter);
-  return [{ cases: basics }, ...series];
+  return [{ cases: basicCases }, ...sequences];
 }
 
 const subjects = new Map(

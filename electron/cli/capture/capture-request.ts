@@ -15,9 +15,9 @@ export interface CaptureOptions {
 
 const { seconds: durationLimits, bytes: sizeLimits } = captureLimits;
 const optionRanges = {
-  for: { unit: 's', min: 1, max: durationLimits.most, allowsFractions: true },
+  for: { unit: 's', min: 1, max: durationLimits.max, allowsFractions: true },
   // Allows values such as `1.1MiB`, which are not a whole number of bytes.
-  'max-size': { unit: 'B', min: sizeLimits.least, max: sizeLimits.most, allowsFractions: true },
+  'max-size': { unit: 'B', min: sizeLimits.min, max: sizeLimits.max, allowsFractions: true },
   count: { unit: '', min: 1, max: Number.MAX_SAFE_INTEGER },
 } as const;
 

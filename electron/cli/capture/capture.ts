@@ -39,7 +39,7 @@ export async function runCaptureCommand(
 ): Promise<number> {
   const parsedRequest = parseCaptureRequest(nodes, filter, options);
   const { signal } = cli;
-  const { pcapTarget, shouldList } = chooseOutputs(cli, options);
+  const { pcapTarget, shouldListPackets } = chooseOutputs(cli, options);
   const request = { ...parsedRequest, nodes: [...(await resolveNodeArguments(cli, lab, parsedRequest.nodes))] };
   const stdout = createStreamOutput(cli.stdout, signal);
   const onWaitForReader = () => printNote(cli, `Waiting for a reader of ${pcapTarget}.`);
@@ -58,17 +58,17 @@ export async function runCaptureCommand(
     pcapOutput = (await openFile?.()) ?? (pcapTarget === '-' ? stdout : null);
     printLine(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
     const conversations = await writePackets(capture, {
-      file: pcapOutput,
-      list: shouldList ? stdout : null,
+      pcapOutput,
+      listOutput: shouldListPackets ? stdout : null,
       isJson: cli.json,
     });
     const ending = await capture.stop();
     const hasFailed = ending.reason === 'failed';
     const areNodesGone = ending.reason === 'gone';
     // If the nodes disappear before the first packet, the empty capture must not replace an existing file.
-    mayReplaceExistingFile = !hasFailed && (!areNodesGone || capture.packets > 0);
+    mayReplaceExistingFile = !hasFailed && (!areNodesGone || capture.packetCount > 0);
     if (!cli.json && conversations.length > 0) printLine(['', ...formatConversations(conversations), ''].join('\n'));
-    const summary = `Captured ${formatPacketCount(capture.packets)} (${formatByteSize(capture.bytes)}).`;
+    const summary = `Captured ${formatPacketCount(capture.packetCount)} (${formatByteSize(capture.pcapFileBytes)}).`;
     printLine([ending.text, summary, describeDroppedPackets(ending) ?? 'None were dropped.'].join(' '));
     return hasFailed || areNodesGone ? 1 : 0;
   } finally {
@@ -90,7 +90,7 @@ function chooseOutputs(
 ): {
   /** A path, `-` for stdout, or null for no pcap. */
   pcapTarget: string | null;
-  shouldList: boolean;
+  shouldListPackets: boolean;
 } {
   const isListRequested = hasListOption === true || cli.json;
   const canStdoutTakePcap = !isListRequested && !cli.stdout.isTTY;
@@ -102,7 +102,7 @@ function chooseOutputs(
       : 'pcap is binary, and stdout is a terminal.';
     throw new LabError('input/invalid', message, { field: 'write', fix: 'Use `-w FILE`, or a pipe.' });
   }
-  return { pcapTarget, shouldList: isListRequested || pcapTarget === null };
+  return { pcapTarget, shouldListPackets: isListRequested || pcapTarget === null };
 }
 
 /**
@@ -113,18 +113,18 @@ function chooseOutputs(
 async function writePackets(
   capture: Capture,
   {
-    file: pcapOutput,
-    list: listOutput,
+    pcapOutput,
+    listOutput,
     isJson,
-  }: { readonly file: ByteOutput | null; readonly list: ByteOutput | null; readonly isJson: boolean },
+  }: { readonly pcapOutput: ByteOutput | null; readonly listOutput: ByteOutput | null; readonly isJson: boolean },
 ): Promise<readonly CaptureConversation[]> {
-  const decoder = new PacketDecoder(capture.facts);
+  const decoder = new PacketDecoder(capture.labFacts);
   if ((await pcapOutput?.write(buildPcapHeader())) === false) return [];
   for await (const batch of capture.batches()) {
     if ((await pcapOutput?.write(buildPcapRecords(batch))) === false) break;
     if (listOutput === null) continue;
     const lines = batch
-      .map((packet) => decoder.push(packet).row)
+      .map((packet) => decoder.decode(packet).row)
       .map((row) => (isJson ? formatJsonOutput('packet', row) : formatPacket(row)));
     if (!(await listOutput.write(Buffer.from(escapeControlCharacters(`${lines.join('\n')}\n`))))) break;
   }

@@ -23,7 +23,7 @@ export const formatChallengeTask = ({
   '',
   ...indent([problemReport]),
   '',
-  `${words.goals}:`,
+  `${words.goalsHeading}:`,
   ...indent(goals.map(({ text }) => `- ${text}`)),
 ];
 
@@ -39,7 +39,7 @@ export const formatChallengeGoals = (goals: readonly ChallengeGoalView[]): strin
 
 /** Formats one hint under a numbered heading. */
 export const formatChallengeHint = ({ kind, lines }: ChallengeHintView): string[] => [
-  `Hint ${hintKinds.indexOf(kind) + 1} of ${hintKinds.length}. ${words.hints[kind]}:`,
+  `Hint ${hintKinds.indexOf(kind) + 1} of ${hintKinds.length}. ${words.hintTitles[kind]}:`,
   ...indent(lines),
 ];
 
@@ -56,16 +56,20 @@ export function formatChallengeEnding({ ending, state }: ChallengeView): string[
   const repairSection =
     state === 'given-up'
       ? []
-      : ['', `${words.repair}:`, ...indent(repairCommands.length === 0 ? [words.noRepair] : repairCommands)];
+      : [
+          '',
+          `${words.repairHeading}:`,
+          ...indent(repairCommands.length === 0 ? [words.repairUnknown] : repairCommands),
+        ];
   return [
     '',
-    `${words.cause}:`,
+    `${words.causeHeading}:`,
     ...indent(
       ending.causes.flatMap(({ title, warning }) => [`${title}.`, ...(warning === '' ? [] : [`  ${warning}`])]),
     ),
     ...repairSection,
     '',
-    `${words.typed}:`,
-    ...indent(typedCommands.length === 0 ? [words.nothingTyped] : typedCommands),
+    `${words.typedCommandsHeading}:`,
+    ...indent(typedCommands.length === 0 ? [words.noTypedCommands] : typedCommands),
   ];
 }

@@ -1,4 +1,4 @@
-import { hasErased } from '../../../shared/model/challenge.ts';
+import { hasErasedData } from '../../../shared/model/challenge.ts';
 import { requireEngine, printResult, type CliContext } from '../cli.ts';
 import { formatChallengeEnding, formatChallengeGoals, formatChallengeHint } from './lines.ts';
 
@@ -14,7 +14,7 @@ export async function checkChallenge(cli: CliContext, lab: string): Promise<numb
   printResult(cli, 'challenge', challenge, () => [
     areAllGoalsMet ? successMessage : 'Not solved yet.',
     ...formatChallengeGoals(challenge.goals).map((line) => `  ${line}`),
-    ...(hasErased(challenge.goals)
+    ...(hasErasedData(challenge.goals)
       ? [`Restore it, or try again from the start: \`quorate challenge --again ${lab}\``]
       : []),
     ...(areAllGoalsMet && challenge.state === 'solved' ? formatChallengeEnding(challenge) : []),

@@ -45,7 +45,7 @@ export async function runChallengeCommand(
       cli,
       'challenge',
       { lab: recipeArgument },
-      { what: 'the challenge' },
+      { subject: 'the challenge' },
     );
     if (existingChallenge !== null)
       throw new LabError('input/invalid', `${recipeArgument} is the lab of a challenge, not a recipe.`, {
@@ -54,12 +54,15 @@ export async function runChallengeCommand(
       });
   }
   const { lab, runId } = await requestChallenge(cli, recipeArgument, options);
-  await followRun(cli, runId, { keep: false, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false });
   printNote(cli, 'Writing data, and breaking something.');
   const view = await waitForSetUp(cli, lab).catch(async (error: unknown) => {
     const destroyRun = await cli.client.call('lab.destroy', { lab });
     // A fresh signal lets the removal finish even after Ctrl-C.
-    await followRun({ ...cli, signal: new AbortController().signal }, destroyRun.runId, { keep: true, lines: false });
+    await followRun({ ...cli, signal: new AbortController().signal }, destroyRun.runId, {
+      keepsFailedRun: true,
+      printsJsonLines: false,
+    });
     throw error;
   });
   printResult(cli, 'challenge', view, () => formatChallengeTask(view));
@@ -111,7 +114,7 @@ async function waitForSetUp(cli: CliContext, lab: string): Promise<ChallengeView
     cli,
     'challenge',
     { lab },
-    { what: 'the trouble', timeout: setUpTimeoutMs, accepts: isSetUpOver },
+    { subject: 'the trouble', timeoutMs: setUpTimeoutMs, isWanted: isSetUpOver },
   );
   if (view !== null && view.error === null) return view;
   throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {

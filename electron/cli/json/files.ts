@@ -67,7 +67,7 @@ export const walkthroughCardKeys: JsonKeys<WalkthroughCard, Json.WalkthroughCard
 };
 
 /** The keys that `quorate validate --json` prints. */
-export const checkedFileKeys: JsonKeys<ValidatedFile, Json.CheckedFile> = {
+export const validatedFileKeys: JsonKeys<ValidatedFile, Json.CheckedFile> = {
   file: 'text',
   kind: 'text',
   problems: [fileProblemKeys],
@@ -76,7 +76,7 @@ export const checkedFileKeys: JsonKeys<ValidatedFile, Json.CheckedFile> = {
 };
 
 /** The keys that `quorate apply --json` prints. */
-export const labChangesKeys: JsonKeys<AppliedFile, Json.LabChanges> = {
+export const appliedFileKeys: JsonKeys<AppliedFile, Json.LabChanges> = {
   lab: 'text',
   needsReplace: [{ key: 'text', lab: 'value', file: 'value' }],
   add: 'number',

@@ -1,6 +1,6 @@
 import type { NetworkGraph } from '../../../shared/network/graph-text.ts';
 import type {
-  ChassisPlace,
+  ChassisLocation,
   LogicalNetwork,
   LogicalRouter,
   LogicalSwitch,
@@ -46,7 +46,11 @@ export const traceKeys: JsonKeys<PacketTrace, Json.Trace> = {
   sent: { arrived: 'boolean', agrees: 'boolean', text: 'text' },
 };
 
-const chassisPlaceKeys: JsonKeys<ChassisPlace, Json.ChassisPlace> = { chassis: 'text', node: 'text', runs: 'boolean' };
+const chassisPlaceKeys: JsonKeys<ChassisLocation, Json.ChassisPlace> = {
+  chassis: 'text',
+  node: 'text',
+  runs: 'boolean',
+};
 
 const networkSourceKeys: JsonKeys<NetworkSource, Json.NetworkSource> = {
   answers: 'boolean',

@@ -26,9 +26,9 @@ import { toPublicJson, type JsonKeys } from '../../core/public-json/keys.ts';
 import { labLinkKeys, verdictKeys } from '../../core/public-json/lab.ts';
 import type { LabInspection } from '../labs/inspection.ts';
 import {
-  checkedFileKeys,
+  validatedFileKeys,
   fileProblemKeys,
-  labChangesKeys,
+  appliedFileKeys,
   labFileKeys,
   walkthroughCardKeys,
   type AppliedFile,
@@ -186,9 +186,9 @@ export const outputKeys: { readonly [Name in OutputName]: JsonKeys<OutputSource<
     ],
   },
   'walkthrough-mistakes': { file: 'text', problems: [fileProblemKeys], warnings: [fileProblemKeys] },
-  validate: checkedFileKeys,
+  validate: validatedFileKeys,
   export: labFileKeys,
-  apply: labChangesKeys,
+  apply: appliedFileKeys,
   script: { script: 'text' },
   files: [{ name: 'text', node: 'text', text: 'text', note: 'text', setting: 'text' }],
   doctor: diagnosisKeys,

@@ -17,7 +17,7 @@ import { writeAppliedActions, type AppliedActions } from '../../core/runs/recove
 import { printNote, printResult, requireConsent, type CliContext } from '../cli.ts';
 import { readDeployInput } from './deploy-input.ts';
 import { followRun } from './follow-run.ts';
-import { readPresentLab, type DeployedLabState } from './present-lab.ts';
+import { readDeployedLabState, type DeployedLabState } from './deployed-lab-state.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 import { resolveNodeArgument } from '../nodes/find-node.ts';
 import { ErrorCollector } from '../../lib/error-collector.ts';
@@ -60,7 +60,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
       fix: '`--name LAB`',
     });
   const lab = input.name;
-  const currentLab = await readPresentLab(cli, lab);
+  const currentLab = await readDeployedLabState(cli, lab);
   if (currentLab === null)
     throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
   // If the file gives no node count, use the lab's count, without the nodes that its actions have added. The recipe's
@@ -72,7 +72,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
   const engineTarget =
     currentLab.request.on ??
-    currentLab.found.nodes[0]?.place?.name ??
+    currentLab.resources.nodes[0]?.place?.name ??
     (await cli.client.call('engine.look', {})).engine ??
     '';
   const changes = diffLabAgainstFile(
@@ -96,7 +96,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   if (options.dryRun || changeCount === 0) return;
   await assertDeployFinished(cli, lab);
   const [firstAction] = changes.actions;
-  const wasLastApplyInterrupted = currentLab.applied.interrupted;
+  const wasLastApplyInterrupted = currentLab.appliedActions.interrupted;
   const hasChosenRepeatOrSkip = options.interrupted !== undefined;
   if (wasLastApplyInterrupted && firstAction !== undefined && !hasChosenRepeatOrSkip)
     throw new LabError(
@@ -155,7 +155,7 @@ async function assertDeployFinished(cli: CliContext, lab: string): Promise<void>
  */
 async function applyChanges(
   cli: CliContext,
-  { request, applied: storedProgress }: DeployedLabState,
+  { request, appliedActions: storedProgress }: DeployedLabState,
   changes: LabFileDiff,
   options: ApplyOptions,
 ): Promise<void> {
@@ -210,7 +210,8 @@ async function startAction(
  * Follows a run without printing its events as JSON lines, so that the output with `--json` stays one document. A
  * failed run is undone.
  */
-const followQuietly = (cli: CliContext, { runId }: StartedRun) => followRun(cli, runId, { keep: false, lines: false });
+const followQuietly = (cli: CliContext, { runId }: StartedRun) =>
+  followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false });
 
 /**
  * Pins the input to the recipe version that the existing lab uses, even if the recipe folder has changed or is gone.
@@ -230,14 +231,14 @@ async function pinLabRecipeVersion(
   // Only recipe folders have versions.
   const isBuiltInRecipe = fileRecipe !== null && fileRecipe.version === undefined;
   if (input.name === undefined || isBuiltInRecipe) return { input };
-  const currentLab = await readPresentLab(cli, input.name);
+  const currentLab = await readDeployedLabState(cli, input.name);
   if (currentLab?.request.recipeVersion === undefined) return { input };
   const { recipe, recipeVersion } = currentLab.request;
   // A folder that cannot be loaded is assumed to be the lab's recipe.
   const fileRecipeName = fileRecipe?.info.kind ?? (isRecipePath(input.recipe) ? recipe : input.recipe);
   if (fileRecipeName !== recipe) return { input };
   // Called for its side effect: it loads the lab's recipe version, so that this process can find it by its hash.
-  getLabRecipe(cli.recipes, currentLab.request, currentLab.found);
+  getLabRecipe(cli.recipes, currentLab.request, currentLab.resources);
   const pinnedInput = { ...input, recipe, recipeVersion };
   const fileVersion = fileRecipe?.version;
   if (fileVersion === undefined || fileVersion === recipeVersion) return { input: pinnedInput };

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 import { labelKeys } from '../../engines/labels.ts';
-import { unknownNode } from '../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 
 /** Runs a command line on a lab with one node. */
 function run(line: string, state: string, attached: readonly object[] = [{ network: 'a-mgmt' }]) {
   const labels = { [labelKeys.addresses]: JSON.stringify({ 'a-mgmt': '172.28.0.11' }) };
   const nodes = [{ node: 'node-1', state, attached, labels }];
   const call = (_method: string, { words: [node = 'node-1'] = [] }: { words?: string[] }) =>
-    node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(unknownNode('a', node, nodes));
+    node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(createNoSuchNodeError('a', node, nodes));
   const engine = { list: () => Promise.resolve({ nodes, networks: [] }) };
   return runCommandLineInProcess({ client: { call }, engine, recipes: new Map() }, ...line.split(' '));
 }

@@ -2,7 +2,7 @@ import { LabError, toWireError } from '../../../shared/errors.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
-import { isReturnAction, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
+import { bringsNodeBack, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { toReleasedVerb } from '../../core/public-json/advice.ts';
 import { isNodeDisconnected, readRequestOrGuess } from '../../core/labs/lab-view.ts';
@@ -100,11 +100,11 @@ function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown
 export async function addMember(
   cli: CliContext,
   lab: string,
-  options: ApprovalOptions & { readonly keep?: true },
+  options: ApprovalOptions & { readonly keepsFailedRun?: true },
 ): Promise<void> {
   await requireEngine(cli);
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
-  await followRun(cli, runId, { keep: options.keep === true, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: options.keepsFailedRun === true, printsJsonLines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
 }
 
@@ -122,7 +122,7 @@ export async function removeMember(
   const node = await resolveNodeArgument(cli, lab, nodeArg);
   await requireConsent(cli, options, `Remove ${node} from ${lab}? Its data is deleted.`, 'Nothing was removed.');
   const { runId } = await cli.client.call('member.remove', { lab, node, force: options.force === true });
-  await followRun(cli, runId, { keep: true, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: removed`]);
 }
 
@@ -141,7 +141,7 @@ export async function replaceMember(
   await requireConsent(cli, options, `Replace ${node} in ${lab}? Its data is deleted.`, 'Nothing was replaced.');
   const request = { lab, node, force: options.force === true };
   const { runId } = await withApproval(cli, options, () => cli.client.call('member.replace', request));
-  await followRun(cli, runId, { keep: true, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: replaced`]);
 }
 
@@ -158,7 +158,7 @@ export async function runFinishCommand(
   await requireEngine(cli);
   const fromField = options.from === undefined ? {} : { from: parseFromOption(options.from) };
   const { runId } = await withApproval(cli, options, () => cli.client.call('lab.finish', { lab, ...fromField }));
-  const { kind } = await followRun(cli, runId, { keep: true, lines: true });
+  const { kind } = await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: true });
   if (!cli.json)
     printNote(cli, kind === 'destroy' ? `${lab} was left by a recipe test, and is removed.` : `${lab} is complete.`);
 }
@@ -190,7 +190,7 @@ export async function warnOfSecondPrimary(
   nodeNames: readonly string[],
 ): Promise<void> {
   // Only an action that brings a node back, such as `start`, can cause a second primary.
-  if (!isReturnAction(nodeAction)) return;
+  if (!bringsNodeBack(nodeAction)) return;
   const labResources = await cli.engine.list(lab);
   const isDownOrDisconnected = labResources.nodes.some(
     (labNode) => nodeNames.includes(labNode.node) && (labNode.state !== 'running' || isNodeDisconnected(labNode)),

@@ -40,9 +40,9 @@ export async function loadData(
       if (!willBeRefused) await requireConsent(cli, options, question, 'Nothing was changed.');
       const { runId } = await cli.client.call('data.load', { id: transferId, ignoreErrors });
       const { loaded } = await followRun(cli, runId, {
-        keep: true,
-        lines: false,
-        failed: (run) => printNote(cli, describeStoppedLoad(run)),
+        keepsFailedRun: true,
+        printsJsonLines: false,
+        onFailure: (run) => printNote(cli, describeStoppedLoad(run)),
       });
       if (loaded == null) throw new LabError('internal', 'The load finished without a result.');
       for (const line of formatDataFindings(getFindingsAfterPreview(preview, loaded))) printNote(cli, line);

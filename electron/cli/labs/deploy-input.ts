@@ -7,7 +7,7 @@ import { flattenErrors } from '../../lib/error-collector.ts';
 import { checkLabFile, readLabFile } from '../../core/requests/lab-file.ts';
 import { printNote, type CliContext } from '../cli.ts';
 import { reviewRecipeFolder } from '../recipes/approve.ts';
-import { isFolder, isPathArgument, isRecipeFolder } from '../recipes/recipe-path.ts';
+import { isExistingDirectory, isPathArgument, isRecipeFolder } from '../recipes/recipe-path.ts';
 import { withBaseDirectory } from '../../core/recipes/catalogue.ts';
 import { isRecipePath } from '../../core/requests/request.ts';
 import type { RecipeReview } from '../../../shared/model/recipe-folder.ts';
@@ -55,7 +55,7 @@ export async function readDeployInput(
   const isTargetPath = isPathArgument(target);
   const labFilePath = isTargetPath && !isRecipeFolder(target) ? target : null;
   // A folder must be written as a path: `./my-recipe` rather than `my-recipe`.
-  const isBareFolderName = !isTargetPath && isFolder(target) && ![...cli.recipes.keys()].includes(target);
+  const isBareFolderName = !isTargetPath && isExistingDirectory(target) && ![...cli.recipes.keys()].includes(target);
   if (isBareFolderName)
     throw new LabError('input/unknown', `There is no recipe "${target}".`, {
       field: 'recipe',
@@ -77,7 +77,7 @@ export async function readDeployInput(
     const validationErrors = checkLabFile(
       labFile,
       { recipes: withBaseDirectory(cli.recipes, baseFolder), takenNames: [] },
-      { input: hasReadableRecipe ? mergedInput : null, elsewhere: fieldsFromOptions },
+      { input: hasReadableRecipe ? mergedInput : null, overriddenFields: fieldsFromOptions },
     );
     if (validationErrors.length > 0) throw toCombinedError(validationErrors);
   }
@@ -86,7 +86,7 @@ export async function readDeployInput(
   const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
   const addErrorLocation = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
-    return toCombinedError(labFile?.locate(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
+    return toCombinedError(labFile?.addPositions(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
   };
   return { input, review, addErrorLocation };
 }

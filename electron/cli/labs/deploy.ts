@@ -30,7 +30,7 @@ export async function runDeployCommand(cli: CliContext, target: string, options:
     ),
   );
   if (warning !== undefined) printNote(cli, `warning: ${warning}`);
-  await followRun(cli, runId, { keep: options.keep === true, lines: true });
+  await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: true });
   if (cli.json) return;
   cli.write(`${lab}\n`);
   printNote(
@@ -94,5 +94,5 @@ async function destroyExistingLab(cli: CliContext, deployInput: DeployInput, opt
   const question = `Replace ${name}? All data in it is deleted.`;
   await requireConsent(cli, options, question, 'Nothing was destroyed.');
   const { runId } = await cli.client.call('lab.destroy', { lab: name });
-  await followRun(cli, runId, { keep: true, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
 }

@@ -89,7 +89,7 @@ async function destroySingleLab(
   keepSnapshots: boolean,
 ): Promise<{ lab: string; receipt: RemovalReceipt | null }> {
   const { runId } = await cli.client.call('lab.destroy', { lab, keepSnapshots });
-  const run = await followRun(cli, runId, { keep: true, lines: false });
+  const run = await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
   return { lab, receipt: run.receipt ?? null };
 }
 

@@ -55,5 +55,5 @@ export async function cutPower(cli: CliContext, lab: string, nodeArg: string | u
 
 async function breakDisks(cli: CliContext, request: CallInput<'disk.break'>): Promise<void> {
   const { runId } = await cli.client.call('disk.break', request);
-  await followRun(cli, runId, { keep: true, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
 }

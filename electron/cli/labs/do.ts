@@ -1,5 +1,5 @@
 import { actionField, LabError } from '../../../shared/errors.ts';
-import { actionTitle } from '../../../shared/text/action-title.ts';
+import { formatActionTitleWithNode } from '../../../shared/text/action-title.ts';
 import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { didYouMean } from '../../lib/did-you-mean.ts';
@@ -49,13 +49,13 @@ export async function doAction(
     mayHaveCaution && !runsOnAllNodes ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
   if (caution !== null) printNote(cli, `warning: ${caution}`);
   const targetText = runsOnAllNodes ? 'all nodes' : (node ?? null);
-  const question = `${actionTitle(actionInfo, targetText)}? ${dataLossText ?? ''}`.trimEnd();
+  const question = `${formatActionTitleWithNode(actionInfo, targetText)}? ${dataLossText ?? ''}`.trimEnd();
   if (dataLossText !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
   // Repairing a server starts it, so it can bring back an old primary just as a restart can.
   if (actionInfo.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', request);
   if (runsOnAllNodes) return followExperiment(cli, runId);
-  const run = await followRun(cli, runId, { keep: options.keep === true, lines: false });
+  const run = await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: false });
   printResult(cli, 'do', run, () => formatTranscript(run));
   if (actionId === recoverQuorumId) printNote(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);
 }

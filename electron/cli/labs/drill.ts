@@ -1,5 +1,10 @@
 import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
-import { drillTimeoutSeconds, willReturnActive, type DrillView, type DrillFault } from '../../../shared/model/drill.ts';
+import {
+  drillTimeoutSeconds,
+  willReturnAsSecondPrimary,
+  type DrillView,
+  type DrillFault,
+} from '../../../shared/model/drill.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { askYesOrNo, requireEngine, printNote, printResult, type CliContext } from '../cli.ts';
@@ -39,7 +44,11 @@ export async function runDrillCommand(cli: CliContext, lab: string, options: Dri
   const printIfMeasured = ({ drill: drillResult }: RunView) => {
     if (drillResult !== undefined && drillResult.outcome !== null) printDrill(drillResult);
   };
-  const { drill: drillResult } = await followRun(cli, runId, { keep: false, lines: false, failed: printIfMeasured });
+  const { drill: drillResult } = await followRun(cli, runId, {
+    keepsFailedRun: false,
+    printsJsonLines: false,
+    onFailure: printIfMeasured,
+  });
   if (drillResult === undefined) throw new LabError('internal', 'The run has no drill result.');
   printDrill(drillResult);
   await offerDrillRepair(cli, drillResult, runId);
@@ -56,14 +65,14 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
   const instructions = isUndoVerbEnough
     ? `${problem}: \`quorate ${undoVerb} ${lab} ${target.node}\` brings it back.`
     : [
-        `${problem}. Run these commands to bring it back${willReturnActive(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
+        `${problem}. Run these commands to bring it back${willReturnAsSecondPrimary(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
         ...repairCommands.map(({ on, line }) => `  ${on}$ ${line}`),
       ].join('\n');
   printNote(cli, instructions);
   const isInteractive = !cli.json && cli.stdin.isTTY && cli.stderr.isTTY;
   if (!isInteractive || !(await askYesOrNo(cli, 'Bring it back now?'))) return;
   const started = await cli.client.call('drill.repair', { runId });
-  await followRun(cli, started.runId, { keep: false, lines: false });
+  await followRun(cli, started.runId, { keepsFailedRun: false, printsJsonLines: false });
 }
 
 /** Formats the result of a drill. Times are in seconds after the fault. */

@@ -7,7 +7,7 @@ import { maxSeed, type ExperimentPreview, type ExperimentSource } from '../../..
 import type { RunView } from '../../../shared/model/run.ts';
 import { listBuiltInExperimentPaths } from '../../features/trials/experiment/file/sources.ts';
 import { readTextFile } from '../../lib/files/read-text-file.ts';
-import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { requireEngine, printNote, printResult, requireConsent, formatTable, type CliContext } from '../cli.ts';
 import { followRun } from './follow-run.ts';
 import { assertReportWritable, showExperimentReport, type ReportOptions } from './report.ts';
@@ -42,7 +42,7 @@ export async function runExperimentCommand(
   const { problems, title } = preview;
   if (problems.length > 0) {
     // The validation errors of an experiment are printed in the same format as those of a walkthrough.
-    for (const line of formatWalkthroughProblems(basename(nameOrPath ?? preview.name), problems, []))
+    for (const line of formatValidationProblems(basename(nameOrPath ?? preview.name), problems, []))
       printNote(cli, line);
     if (cli.json) printResult(cli, 'experiment-preview', preview, () => []);
     return 2;
@@ -67,7 +67,11 @@ export async function runExperimentCommand(
 export async function followExperiment(cli: CliContext, runId: string, options: ReportOptions = {}): Promise<number> {
   let finishedRun: RunView | undefined;
   try {
-    finishedRun = await followRun(cli, runId, { keep: true, lines: false, failed: (run) => (finishedRun = run) });
+    finishedRun = await followRun(cli, runId, {
+      keepsFailedRun: true,
+      printsJsonLines: false,
+      onFailure: (run) => (finishedRun = run),
+    });
   } finally {
     // This block also runs after a failure, in which case the callback above has set `finishedRun`.
     const experiment = finishedRun?.experiment;

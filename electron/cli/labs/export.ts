@@ -3,7 +3,7 @@ import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 import { readRequest } from '../../core/requests/request.ts';
 import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
 import { printNote, printResult, type CliContext } from '../cli.ts';
-import { readPresentLab } from './present-lab.ts';
+import { readDeployedLabState } from './deployed-lab-state.ts';
 import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 /**
@@ -12,10 +12,10 @@ import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
  * @throws LabError 'input/unknown' | 'engine/*'
  */
 export async function exportLab(cli: CliContext, lab: string): Promise<void> {
-  const currentLab = await readPresentLab(cli, lab);
+  const currentLab = await readDeployedLabState(cli, lab);
   if (currentLab === null) throw createUnknownLabError(lab);
   const { recipes } = cli;
-  const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.found).info);
+  const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.resources).info);
   const { card: recipeCard, changed: recipeChangeText } = await cli.client.call('lab.recipe', { lab });
   // A recipe folder that the user has not added to the list of recipes cannot be deployed by name, so export its path.
   const unlistedFolder = recipeCard?.version?.origin === 'folder' ? recipeCard.version.folder : undefined;
@@ -38,7 +38,7 @@ export async function exportLab(cli: CliContext, lab: string): Promise<void> {
 /** Returns the current version hash of a recipe folder, or undefined if the folder is gone or invalid. */
 function findFolderVersion(recipes: Catalogue, folder: string): string | undefined {
   try {
-    return recipes.folders?.inFolder(folder).version;
+    return recipes.folders?.loadFromPath(folder).version;
   } catch (error) {
     if (error instanceof LabError) return undefined;
     throw error;

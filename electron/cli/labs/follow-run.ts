@@ -28,14 +28,14 @@ export async function followRun(
   runId: string,
   options: {
     /** Whether a failed run is left as it is, rather than undone. */
-    readonly keep: boolean;
+    readonly keepsFailedRun: boolean;
     /** Whether, with `--json`, the run's events are printed to stdout as JSON lines instead of the progress. */
-    readonly lines: boolean;
+    readonly printsJsonLines: boolean;
     /** Called with a run that failed or was cancelled, before its error is thrown. */
-    readonly failed?: (run: RunView) => void;
+    readonly onFailure?: (run: RunView) => void;
   },
 ): Promise<RunView> {
-  const reporter = cli.json && options.lines ? createJsonLinesReporter(cli) : createProgressReporter(cli);
+  const reporter = cli.json && options.printsJsonLines ? createJsonLinesReporter(cli) : createProgressReporter(cli);
   // Whether this process has already told the backend to cancel, keep or undo the run.
   let hasDecided = false;
   // The error that made the run fail. It is remembered here because the view of an undone run has only the errors of
@@ -65,7 +65,7 @@ export async function followRun(
         // If the run is `failed` after the decision, e.g. because its undo has failed too, there is nothing more to
         // wait for.
         if (isOver(view) || (view.state === 'failed' && hasDecided)) stopFollowing(() => resolve(view));
-        else if (view.state === 'failed') sendDecision(options.keep ? 'run.keep' : 'run.undo', reject);
+        else if (view.state === 'failed') sendDecision(options.keepsFailedRun ? 'run.keep' : 'run.undo', reject);
       },
       (error) => stopFollowing(() => reject(fromWireError(error ?? connectionLostError))),
     );
@@ -73,7 +73,7 @@ export async function followRun(
     else cli.signal.addEventListener('abort', cancel);
   });
   if (run.state === 'done') return run;
-  options.failed?.(run);
+  options.onFailure?.(run);
   const error = run.error ?? failureCause;
   if (error) throw fromWireError(didUndoRemoveLogs(run, error) ? { fix: howToKeepLogs, ...error } : error);
   throw new LabError(

@@ -1,6 +1,6 @@
 import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
 import {
-  hasVotes,
+  hasElections,
   type DatabaseView,
   type Replica,
   type ReplicaKind,
@@ -126,7 +126,7 @@ function formatClientCheck({ clientCheck }: DatabaseView, { request }: Pick<LabV
 
 /** Formats a database and a table of its replicas. @param nonMembers the nodes that are not members of the cluster */
 function formatDatabase(database: DatabaseView, nonMembers: ReadonlySet<string>): string[] {
-  if (!hasVotes(database)) return formatNonVotingDatabase(database);
+  if (!hasElections(database)) return formatNonVotingDatabase(database);
   return [
     `${database.title}: ${describeDatabaseStatus(database)}`,
     ...formatTable([
@@ -155,7 +155,7 @@ function formatNonVotingDatabase(database: DatabaseView): string[] {
         const { answers, sync } = replica;
         const replication = getReplicationStatus(replica, database);
         const status =
-          replication?.state === 'outOfSync' ? `not in sync: ${replication.why}` : describeReplicaStatus(replica);
+          replication?.state === 'outOfSync' ? `not in sync: ${replication.reason}` : describeReplicaStatus(replica);
         const showsLag = answers && replication?.state !== 'outOfSync' && sync !== undefined;
         const excludedTables = sync?.exclude ?? [];
         const exclusionNotes = excludedTables.length === 0 ? [] : [`without ${excludedTables.join(', ')}`];

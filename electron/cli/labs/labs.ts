@@ -14,7 +14,7 @@ import { awaitFirstValue } from '../first-value.ts';
  */
 export async function fetchLabSummaries(cli: CliContext): Promise<readonly LabSummary[]> {
   await requireEngine(cli);
-  return awaitFirstValue(cli, 'labs', {}, { what: 'the list of labs' });
+  return awaitFirstValue(cli, 'labs', {}, { subject: 'the list of labs' });
 }
 
 /**

@@ -52,7 +52,11 @@ export async function runProveCommand(
     const hasChangedLab = proof.restarted.length > 0 || proof.restores.length > 0;
     if (proof.trials.length > 0 || hasChangedLab) printProof(proof);
   };
-  const { proof } = await followRun(cli, runId, { keep: true, lines: false, failed: printPartialProof });
+  const { proof } = await followRun(cli, runId, {
+    keepsFailedRun: true,
+    printsJsonLines: false,
+    onFailure: printPartialProof,
+  });
   if (proof === undefined) throw new LabError('internal', 'The run has no result of a proof.');
   printProof(proof);
   if (proof.judgement === null) printNote(cli, 'No node could be tried, so nothing is proved.');

@@ -1,4 +1,4 @@
-import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
+import { shortenHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
 import { escapeControlCharacters } from '../../../shared/text/printable.ts';
 
@@ -32,7 +32,7 @@ export function formatRecipeCaveats({
   const testCaveats =
     version === undefined || isShippedWithoutFailedTest
       ? []
-      : [`Version ${shortHash(version.hash)} of its recipe ${describeRecipeTestStatus(version)}.`];
+      : [`Version ${shortenHash(version.hash)} of its recipe ${describeRecipeTestStatus(version)}.`];
   const otherCaveats = [problem, changeNotice].filter((caveat) => caveat !== undefined);
   return [...testCaveats, ...otherCaveats.map(escapeControlCharacters)];
 }

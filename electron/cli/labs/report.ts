@@ -3,8 +3,8 @@ import { dirname } from 'node:path';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import { renderExperimentReport } from '../../../shared/experiment/report-html.ts';
 import {
-  clientTable,
-  faultTable,
+  buildClientTable,
+  buildFaultTable,
   listExperimentFindings,
   formatExperimentDuration,
   describeExperimentVerdict,
@@ -36,7 +36,7 @@ export async function runReportCommand(cli: CliContext, ids: readonly string[], 
   if (firstReport !== undefined && reports.length === 1) return showExperimentReport(cli, firstReport, options);
   const listsAllStored = ids.length === 0;
   const experiments = listsAllStored
-    ? await awaitFirstValue(cli, 'experiments', {}, { what: 'the experiments' })
+    ? await awaitFirstValue(cli, 'experiments', {}, { subject: 'the experiments' })
     : reports.flatMap((report) => toStoredExperiment(report) ?? []);
   printResult(cli, 'reports', experiments, () =>
     experiments.length === 0 ? ['No experiment has run yet.'] : formatExperimentComparison(experiments),
@@ -88,9 +88,9 @@ export function formatExperimentReport(view: ExperimentView): readonly string[] 
   const context = [recipe, ...settings, ...(seed === undefined ? [] : [`seed ${seed}`])].join(', ');
   return [
     `${title} on ${lab} (${context}), ${formatExperimentDuration(duration)}, report ${id}`,
-    ...(faults.length === 0 ? [] : ['', ...formatWithUpperCaseHeadings(faultTable(view))]),
+    ...(faults.length === 0 ? [] : ['', ...formatWithUpperCaseHeadings(buildFaultTable(view))]),
     '',
-    ...formatWithUpperCaseHeadings(clientTable(view)),
+    ...formatWithUpperCaseHeadings(buildClientTable(view)),
     '',
     ...listExperimentFindings(view),
     ...leftoverNotes,

@@ -7,7 +7,7 @@ import { requireEngine, printNote, printResult, type CliContext } from '../cli.t
 import { describeRecipeTestStatus } from './recipe-lines.ts';
 import { reviewRecipeFolder } from '../recipes/approve.ts';
 import { isPathArgument } from '../recipes/recipe-path.ts';
-import { shortHash } from '../../../shared/model/recipe-folder.ts';
+import { shortenHash } from '../../../shared/model/recipe-folder.ts';
 
 const detailsHint = '`quorate recipes NAME` explains the settings and actions of a recipe.';
 
@@ -78,7 +78,7 @@ function formatRecipeCard(card: RecipeCard): string[] {
 function formatRecipeVersion({ version }: RecipeCard): string[] {
   if (version === undefined || version.origin === 'shipped') return [];
   const originText = version.folder === undefined ? '' : ` from ${version.folder}`;
-  return [`  Added by you${originText}. Version ${shortHash(version.hash)} ${describeRecipeTestStatus(version)}.`];
+  return [`  Added by you${originText}. Version ${shortenHash(version.hash)} ${describeRecipeTestStatus(version)}.`];
 }
 
 /** Formats an action with its usage, description and settings. */

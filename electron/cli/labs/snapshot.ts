@@ -23,7 +23,7 @@ export async function takeSnapshot(
     ...(requestedName === undefined ? {} : { name: requestedName }),
     ...(options.force === true ? { force: true } : {}),
   });
-  await followRun(cli, runId, { keep: false, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false });
   const snapshot = await findSnapshot(cli, lab, name);
   if (snapshot === undefined) throw new LabError('engine/not-found', `${name} was saved, but has been removed since.`);
   printResult(cli, 'snapshot', snapshot, () => [`${lab}: saved as ${name}, ${formatDiskSize(snapshot.bytes)}`]);
@@ -78,7 +78,7 @@ export async function restoreSnapshot(
     await requireConsent(cli, options, question, 'Nothing was changed.');
   }
   const { runId } = await withApproval(cli, options, () => cli.client.call('snapshot.restore', { lab, name }));
-  await followRun(cli, runId, { keep: true, lines: false });
+  await followRun(cli, runId, { keepsFailedRun: true, printsJsonLines: false });
   printResult(cli, 'snapshot-change', { lab, snapshot: name }, () => [`${lab}: restored to ${name}`]);
 }
 

@@ -5,7 +5,7 @@ import { plural } from '../../../shared/text/sentences.ts';
 import { listBuiltInExperimentPaths } from '../../features/trials/experiment/file/sources.ts';
 import { readTextFile } from '../../lib/files/read-text-file.ts';
 import { checkFile } from '../../backend/check-file.ts';
-import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { resolveWalkthroughPath, listShippedWalkthroughs } from '../../features/walkthroughs/storage/shipped.ts';
 import { printNote, printResult, type CliContext } from '../cli.ts';
 import { resolveRecipeFolderPath, printRecipeFolderValidation } from '../recipes/validate-folder.ts';
@@ -30,7 +30,7 @@ export async function runValidateCommand(cli: CliContext, pathOrName: string): P
   const fileName = basename(path);
   if (!cli.json) for (const note of notes) printNote(cli, `${fileName}: ${note}`);
   printResult(cli, 'validate', { file: path, kind, problems: errors, warnings, notes }, () => [
-    ...formatWalkthroughProblems(fileName, errors, warnings),
+    ...formatValidationProblems(fileName, errors, warnings),
     ...(errors.length > 0 ? [] : [`${fileName}: ${describeValidFile(cli, checkResult)}`]),
   ]);
   return errors.length > 0 ? 2 : 0;

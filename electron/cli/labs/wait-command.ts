@@ -20,7 +20,7 @@ export async function retryCommandUntilSuccess(
   { node, command }: CommandGoal,
   control: WaitControl,
 ): Promise<boolean> {
-  const { signal, once: isSingleAttempt, onUnmet } = control;
+  const { signal, checksOnlyOnce: isSingleAttempt, onUnmet } = control;
   // If the node is named by a role such as `leader`, each attempt reports which node has the role. Print only changes.
   let lastRoleSentence = '';
   const onRoleResolved = (sentence: string) => {
@@ -28,11 +28,14 @@ export async function retryCommandUntilSuccess(
     lastRoleSentence = sentence;
     printNote(cli, sentence);
   };
-  const shell = new LabShell(lab, { ...cli, onRole: onRoleResolved });
+  const shell = new LabShell(lab, { ...cli, onRoleResolved });
   onUnmet('The command has not finished.');
   for (;;) {
     try {
-      const result = await shell.exec(node, shell.fill({ text: command }), { timeout: attemptTimeoutMs, signal });
+      const result = await shell.execCheckCommand(node, shell.substituteVariables({ text: command }), {
+        timeoutMs: attemptTimeoutMs,
+        signal,
+      });
       signal.throwIfAborted();
       if (result.exitCode === 0) return true;
       const lastLine = maskPasswords(`${result.stdout}\n${result.stderr}`.trim().split('\n').at(-1) ?? '');

@@ -28,7 +28,7 @@ export type ViewGoal = Exclude<WaitGoal, CommandGoal>;
 export interface WaitControl {
   readonly signal: AbortSignal;
   /** Whether to check only once, as with `--timeout 0`. */
-  readonly once: boolean;
+  readonly checksOnlyOnce: boolean;
   /** Called with sentences that say why the goal is not reached yet. */
   readonly onUnmet: (reason: string) => void;
 }
@@ -70,7 +70,7 @@ export function parseWaitGoal(
 export function checkWaitGoal(goal: WaitGoal, view: LabView, recipes: Catalogue): string | null {
   if (goal.kind === 'healthy') return null;
   // A negated goal such as `not nodes.node-3` may name a node that has already been removed.
-  const namesInNegatedPath = goal.kind === 'view' && goal.not ? goal.path.map(({ name }) => name) : [];
+  const namesInNegatedPath = goal.kind === 'view' && goal.isNegated ? goal.path.map(({ name }) => name) : [];
   const negatedNodes = namesInNegatedPath.filter((name) => /^node-\d+$/.test(name));
   const nodes = [...new Set([...view.nodes.map(({ name }) => name), ...negatedNodes])];
   const validationContext = { nodes, recipe: findLabRecipe(recipes, view.request)?.info ?? null, recipes };
@@ -99,7 +99,7 @@ export function explainUnmetGoal(goal: ViewGoal, view: LabView): string | null {
     const { state, message } = evaluateViewCondition(goal, view);
     const isConditionTrue = state === 'done';
     if (!isConditionTrue) return message;
-    const isNegationOrComparison = goal.not || goal.compare !== null;
+    const isNegationOrComparison = goal.isNegated || goal.comparison !== null;
     // Such a goal may only be true because a check is still running, and its warning has not appeared yet.
     const reliesOnAbsentWarnings = goal.path[0]?.name === 'warnings' && isNegationOrComparison;
     return view.unsettled === true && reliesOnAbsentWarnings ? 'Some checks have not finished.' : null;

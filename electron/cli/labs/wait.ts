@@ -24,7 +24,7 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
   const timeoutSeconds = parseOptionAmount('timeout', options.timeout, timeoutRange);
   await requireEngine(cli);
   const startedAt = performance.now();
-  const initialView = await awaitFirstValue(cli, 'lab', { lab }, { what: `the nodes of ${lab}` });
+  const initialView = await awaitFirstValue(cli, 'lab', { lab }, { subject: `the nodes of ${lab}` });
   if (initialView.concealed === true && goal.kind !== 'command')
     throw new LabError('input/invalid', `A challenge hides the status of ${lab}.`, {
       field: 'lab',
@@ -39,7 +39,7 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
   const timer = checksOnlyOnce ? undefined : setTimeout(() => deadline.abort(), timeoutSeconds * 1000);
   const control: WaitControl = {
     signal: AbortSignal.any([cli.signal, deadline.signal]),
-    once: checksOnlyOnce,
+    checksOnlyOnce,
     onUnmet: (reason) => (lastUnmetReason = reason),
   };
   const goalText = goal.kind === 'healthy' ? 'be healthy' : `fulfil \`${goal.text}\``;
@@ -88,7 +88,7 @@ async function watchUntilGoalReached(
   cli: CliContext,
   lab: string,
   goal: ViewGoal,
-  { signal, once, onUnmet }: WaitControl,
+  { signal, checksOnlyOnce, onUnmet }: WaitControl,
 ) {
   const reachesGoalOrReport = (view: LabView) => {
     const unmetReason = explainUnmetGoal(goal, view);
@@ -119,7 +119,7 @@ async function watchUntilGoalReached(
     for (;;) {
       const inspectedView = await Promise.race([inspectLab(), rejectionOnAbortOrEnd]);
       if (reachesGoalOrReport(inspectedView)) return inspectedView;
-      if (once) return null;
+      if (checksOnlyOnce) return null;
       // Some warnings were still undecided, so inspect again at once. The subscription would publish no new view if
       // they turn out not to apply.
       if (inspectedView.unsettled === true && dependsOnWarnings) continue;

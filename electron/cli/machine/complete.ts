@@ -10,9 +10,9 @@ export interface CompletableCommand {
   readonly name: string;
   readonly options: readonly string[];
   /** The kind of each argument. The last argument repeats if `variadic` is set. */
-  readonly arguments: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
+  readonly argumentKinds: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
   readonly variadic: boolean;
-  readonly verbs: readonly CompletableCommand[];
+  readonly subcommands: readonly CompletableCommand[];
 }
 
 /** The options whose value is a node. */
@@ -36,15 +36,17 @@ export async function listCompletions(
   const precedingArgs = argv.slice(0, -1);
   const command = commands.find((candidate) => candidate.name === precedingArgs[0]);
   if (!command) return precedingArgs.length === 0 ? commands.map(({ name }) => name) : [];
-  if (command.verbs.length > 0) return listCompletions(cli, command.verbs, argv.slice(1));
+  if (command.subcommands.length > 0) return listCompletions(cli, command.subcommands, argv.slice(1));
   if (precedingArgs.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
   if (argAtCursor.startsWith('-')) return command.options;
   // The arguments after the command's name, without options and without the values of `--set` and `--set-file`.
   const positionals = precedingArgs
     .slice(1)
     .filter((arg, index, all) => !arg.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
-  const position = command.variadic ? Math.min(positionals.length, command.arguments.length - 1) : positionals.length;
-  const declaredKind = command.arguments[position];
+  const position = command.variadic
+    ? Math.min(positionals.length, command.argumentKinds.length - 1)
+    : positionals.length;
+  const declaredKind = command.argumentKinds[position];
   // A node is expected after an option such as `--node`, and in every argument of `link` and `partition`.
   const takesNode =
     nodeOptions.includes(precedingArgs.at(-1) ?? '') ||
@@ -68,7 +70,7 @@ export async function listCompletions(
     return names.filter((name) => name.startsWith(argAtCursor));
   }
   if (kind === 'shell') return shells;
-  if (command.arguments.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
+  if (command.argumentKinds.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
     // Labs that were destroyed can have snapshots, too.
     const snapshots = await cli.client.call('snapshot.list', kind === 'lab' ? {} : { lab: positionals[0] ?? '' });
     return [...new Set(snapshots.map(({ lab, name }) => (kind === 'lab' ? lab : name)))];
@@ -78,7 +80,7 @@ export async function listCompletions(
   if (kind === 'lab') return labs.map((lab) => lab.name);
   const lab = labs.find(({ name }) => name === positionals[0]);
   if (lab === undefined) return [];
-  const actions = command.arguments.includes('action') ? await listLabActions(cli, lab.name) : [];
+  const actions = command.argumentKinds.includes('action') ? await listLabActions(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
   const isLabWideAction = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
   // What remains is a node argument, which an action on the whole lab does not take.
@@ -134,13 +136,13 @@ export function listCompletableCommands(parent: Command): CompletableCommand[] {
     .map(({ command, name }) => ({
       name,
       options: command.options.flatMap((option) => option.long ?? []),
-      arguments: command.registeredArguments.map((argument) => getArgumentKind(argument.name())),
+      argumentKinds: command.registeredArguments.map((argument) => getArgumentKind(argument.name())),
       variadic: command.registeredArguments.at(-1)?.variadic === true,
-      verbs: listCompletableCommands(command),
+      subcommands: listCompletableCommands(command),
     }));
 }
 
-function getArgumentKind(argument: string): CompletableCommand['arguments'][number] {
+function getArgumentKind(argument: string): CompletableCommand['argumentKinds'][number] {
   const kinds = ['lab', 'node', 'action', 'recipe', 'shell', 'snapshot'] as const;
   return kinds.find((kind) => kind === argument) ?? 'other';
 }

@@ -28,7 +28,7 @@ export async function copyOutOfNode(
   });
   // Ends the stream after the output that is still buffered.
   const endOutput = () => void output.push(null);
-  program.ended.then(endOutput, endOutput);
+  program.completion.then(endOutput, endOutput);
   const pendingFrames: [type: string, number: number, content: Buffer][] = [];
   // The second argument is the type of the frames that carry a file's bytes. These may be delivered in pieces.
   const reader = new FrameReader((...frame) => pendingFrames.push(frame), 'B');
@@ -46,7 +46,7 @@ export async function copyOutOfNode(
       if (nonFrameOutput !== null) throw createInvalidCopyError(JSON.stringify(nonFrameOutput.slice(0, 200)));
     }
     // The output ended without the final frame. If the program failed, this throws its error.
-    await program.ended;
+    await program.completion;
     throw createInvalidCopyError('only a part');
   } finally {
     await Promise.all([program.stop(), target.close()]);

@@ -8,9 +8,9 @@ import type { InboundCopy } from '../../engines/nodes/inbound-copy.ts';
 /** Receives the messages of `quorate cp` about individual files. */
 export interface CopyRemarks {
   /** Reports something that the user should know, but that is not a failure. */
-  note(text: string): void;
+  reportNote(text: string): void;
   /** Reports an entry that could not be copied. The rest of the copy continues. */
-  skip(text: string): void;
+  reportSkipped(text: string): void;
 }
 
 const chunkBytes = 2 ** 20;
@@ -58,11 +58,11 @@ export class LocalCopySource {
         await this.#sendFrame(encodeCopyFrame(frameTypes.symbolicLink, unusedNumber, content));
       } else if (stats.isFIFO())
         await this.#sendFrame(encodeCopyFrame(frameTypes.namedPipe, getMode(stats), relativePath));
-      else if (stats.isSocket()) this.remarks.note(`${path.toString()} is a socket, and was left out.`);
-      else this.remarks.skip(`${path.toString()} is a device.`);
+      else if (stats.isSocket()) this.remarks.reportNote(`${path.toString()} is a socket, and was left out.`);
+      else this.remarks.reportSkipped(`${path.toString()} is a device.`);
     } catch (error) {
       if (isRoot || !hasFsErrorCode(error, 'ENOENT')) throw error;
-      this.remarks.note(`${path.toString()} was removed before it was read.`);
+      this.remarks.reportNote(`${path.toString()} was removed before it was read.`);
     }
   }
 
@@ -82,7 +82,7 @@ export class LocalCopySource {
       // The start of a large file is sent by a faster method. The remaining bytes follow as frames.
       const sentBytes = isSparse
         ? 0
-        : await this.inboundCopy.sendLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
+        : await this.inboundCopy.uploadStartIfLarge(size, (start, end) => readChunks(fd, start, end, chunkBytes));
       const endOffset = size === 0 ? Infinity : size;
       const maxChunkBytes = isSparse || size === 0 ? zeros.length : chunkBytes;
       for (const bytes of readChunks(fd, sentBytes, endOffset, maxChunkBytes)) {
@@ -96,7 +96,7 @@ export class LocalCopySource {
       const statsAfter = fs.fstatSync(fd);
       if (statsAfter.size < size) throw createFsError(path, 'It became shorter while it was read', 'EIO');
       if (statsAfter.size !== size || statsAfter.mtimeMs !== statsBefore.mtimeMs)
-        this.remarks.note(`${path.toString()} changed while it was read.`);
+        this.remarks.reportNote(`${path.toString()} changed while it was read.`);
     } finally {
       fs.closeSync(fd);
     }

@@ -11,7 +11,7 @@ interface Destination {
   /** The final path. */
   readonly path: Buffer;
   /** The temporary path of a new folder, or of an entry inside one. Otherwise null. */
-  readonly draft: Buffer | null;
+  readonly draftPath: Buffer | null;
 }
 
 /**
@@ -39,12 +39,12 @@ export class LocalCopyTarget {
    */
   readonly #restrictedFolders: { readonly path: Buffer; readonly mode: number }[] = [];
   /** The regular file that is being written. */
-  #openFile: { readonly fd: number; at: number } | null = null;
+  #openFile: { readonly fd: number; writeOffset: number } | null = null;
   /** The existing pipe or device that is being written instead of a regular file. */
   #pipeOrDevice: ByteOutput | null = null;
   #hasRoot = false;
   /** The local path of the latest entry, for error messages. */
-  current: Buffer;
+  currentPath: Buffer;
 
   /** @param nameInTarget the name of the copy if the target is a folder, or `.` to copy into that folder itself */
   constructor(
@@ -53,7 +53,7 @@ export class LocalCopyTarget {
     private readonly remarks: CopyRemarks,
     private readonly openPipeOrDevice: (path: Buffer) => Promise<ByteOutput>,
   ) {
-    this.current = Buffer.from(target);
+    this.currentPath = Buffer.from(target);
   }
 
   /**
@@ -68,8 +68,8 @@ export class LocalCopyTarget {
   async receiveFrame(type: string, modeOrLength: number, content: Buffer): Promise<void> {
     if (type === 'B') return this.#addBytes(content);
     if (type === 'Z') return this.#addHole(modeOrLength);
-    if (type === 'N') return this.remarks.note(content.toString());
-    if (type === 'S') return this.remarks.skip(content.toString());
+    if (type === 'N') return this.remarks.reportNote(content.toString());
+    if (type === 'S') return this.remarks.reportSkipped(content.toString());
     // Any other frame means that the previous file is complete.
     await this.#endFile(/* succeeded */ true);
     if (type === 'E') return this.#moveIntoPlace();
@@ -78,8 +78,8 @@ export class LocalCopyTarget {
     // Latin-1 preserves every byte, even of a name that is not UTF-8.
     const relativePath = content.toString('latin1', 0, pathEnd);
     const destination = this.#resolveDestination(type, relativePath);
-    this.current = destination.path;
-    const isInNewFolder = destination.draft !== null;
+    this.currentPath = destination.path;
+    const isInNewFolder = destination.draftPath !== null;
     const existingStats = isInNewFolder ? undefined : fs.lstatSync(destination.path, { throwIfNoEntry: false });
     // The masks keep the permission bits and a folder's sticky bit, and drop setuid and setgid.
     if (type === 'D')
@@ -102,7 +102,7 @@ export class LocalCopyTarget {
   #resolveDestination(type: string, relativePath: string): Destination {
     if (!this.#hasRoot && relativePath === '' && (type === 'D' || type === 'F')) {
       this.#hasRoot = true;
-      return { path: this.#resolveRoot(type), draft: null };
+      return { path: this.#resolveRoot(type), draftPath: null };
     }
     // Splits `a/b/c` into `a/b` and `c`.
     const [, parent = '', name = ''] = /^(?:(.+)\/)?([^/]+)$/s.exec(relativePath) ?? [];
@@ -112,7 +112,7 @@ export class LocalCopyTarget {
     const nameBytes = Buffer.from(name, 'latin1');
     return {
       path: joinBytePath(folder.path, nameBytes),
-      draft: folder.draft === null ? null : joinBytePath(folder.draft, nameBytes),
+      draftPath: folder.draftPath === null ? null : joinBytePath(folder.draftPath, nameBytes),
     };
   }
 
@@ -130,36 +130,39 @@ export class LocalCopyTarget {
   }
 
   /** Creates a new folder at a temporary path, or reuses an existing folder. */
-  #addFolder({ path, draft }: Destination, existingStats: fs.Stats | undefined, mode: number): Destination {
-    if (existingStats?.isDirectory() === true) return { path, draft: null };
+  #addFolder({ path, draftPath }: Destination, existingStats: fs.Stats | undefined, mode: number): Destination {
+    if (existingStats?.isDirectory() === true) return { path, draftPath: null };
     if (existingStats !== undefined) throw createFsError(path, 'Cannot overwrite a file or a link with a folder');
-    const createdPath = draft ?? this.#drafts.createForNewFile(path);
+    const createdPath = draftPath ?? this.#drafts.createForNewFile(path);
     // The owner needs full access while the folder is being filled.
     fs.mkdirSync(createdPath, mode | 0o700);
     const deniedOwnerBits = 0o700 & ~mode;
     if (deniedOwnerBits !== 0)
       this.#restrictedFolders.unshift({ path, mode: fs.statSync(createdPath).mode & 0o7777 & ~deniedOwnerBits });
-    return { path, draft: createdPath };
+    return { path, draftPath: createdPath };
   }
 
   /** Opens the output for the bytes that follow: a draft for a regular file, or an existing pipe or device itself. */
-  async #addFile({ path, draft }: Destination, existingStats: fs.Stats | undefined, mode: number): Promise<void> {
+  async #addFile({ path, draftPath }: Destination, existingStats: fs.Stats | undefined, mode: number): Promise<void> {
     if (existingStats === undefined) {
-      this.#openFile = { fd: fs.openSync(draft ?? this.#drafts.createForNewFile(path), 'wx', mode), at: 0 };
+      this.#openFile = {
+        fd: fs.openSync(draftPath ?? this.#drafts.createForNewFile(path), 'wx', mode),
+        writeOffset: 0,
+      };
       return;
     }
     const resolvedStats = fs.statSync(path, { throwIfNoEntry: false });
     if (resolvedStats === undefined) throw createFsError(path, 'Not writing through a dangling link');
     if (resolvedStats.isDirectory()) throw createFsError(path, 'Cannot overwrite a folder with a file');
     if (resolvedStats.isFile())
-      this.#openFile = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), at: 0 };
+      this.#openFile = { fd: fs.openSync(this.#drafts.createForExistingFile(path), 'wx', 0o600), writeOffset: 0 };
     else this.#pipeOrDevice = await this.openPipeOrDevice(path);
   }
 
-  #addLink({ path, draft }: Destination, existingStats: fs.Stats | undefined, linkTarget: Buffer): void {
+  #addLink({ path, draftPath }: Destination, existingStats: fs.Stats | undefined, linkTarget: Buffer): void {
     if (existingStats !== undefined && !existingStats.isFile() && !existingStats.isSymbolicLink())
       throw createFsError(path, 'Only a file can be replaced by a link');
-    const createdPath = draft ?? this.#drafts.createForNewFile(path, { isLink: true });
+    const createdPath = draftPath ?? this.#drafts.createForNewFile(path, { isLink: true });
     try {
       fs.symlinkSync(linkTarget, createdPath);
     } catch (error) {
@@ -169,10 +172,10 @@ export class LocalCopyTarget {
     }
   }
 
-  #addPipe({ path, draft }: Destination, existingStats: fs.Stats | undefined, mode: number): void {
+  #addPipe({ path, draftPath }: Destination, existingStats: fs.Stats | undefined, mode: number): void {
     if (existingStats?.isFIFO() === true) return;
     if (existingStats !== undefined) throw createFsError(path, 'Cannot overwrite it with a pipe');
-    const createdPath = draft ?? this.#drafts.createForNewFile(path);
+    const createdPath = draftPath ?? this.#drafts.createForNewFile(path);
     // Node.js cannot create a named pipe itself, nor pass `mkfifo` an argument that is not UTF-8.
     const isValidUtf8 = Buffer.from(createdPath.toString()).equals(createdPath);
     if (
@@ -184,22 +187,23 @@ export class LocalCopyTarget {
 
   /** Reports an entry that could not be created, and forgets its draft. */
   #skipEntry(draft: Buffer, message: string): void {
-    this.#drafts.forget(draft);
-    this.remarks.skip(message);
+    this.#drafts.forgetLastDraft(draft);
+    this.remarks.reportSkipped(message);
   }
 
   async #addBytes(bytes: Buffer): Promise<void> {
     if (this.#openFile !== null) {
-      writeFully(this.#openFile.fd, bytes, this.#openFile.at);
-      this.#openFile.at += bytes.length;
+      writeFully(this.#openFile.fd, bytes, this.#openFile.writeOffset);
+      this.#openFile.writeOffset += bytes.length;
     } else if (this.#pipeOrDevice === null) throw createInvalidCopyError('bytes without a file');
-    else if (!(await this.#pipeOrDevice.write(bytes))) throw createFsError(this.current, 'Its reader is gone', 'EPIPE');
+    else if (!(await this.#pipeOrDevice.write(bytes)))
+      throw createFsError(this.currentPath, 'Its reader is gone', 'EPIPE');
   }
 
   async #addHole(length: number): Promise<void> {
     if (this.#openFile !== null) {
-      this.#openFile.at += length;
-      return fs.ftruncateSync(this.#openFile.fd, this.#openFile.at);
+      this.#openFile.writeOffset += length;
+      return fs.ftruncateSync(this.#openFile.fd, this.#openFile.writeOffset);
     }
     // A pipe or a device cannot have holes, so it gets the zeros.
     const zeros = Buffer.alloc(65_536);
@@ -217,7 +221,7 @@ export class LocalCopyTarget {
   /** Moves all drafts to their final paths, and then gives the restricted folders their final modes. */
   #moveIntoPlace(): void {
     if (!this.#hasRoot) throw createInvalidCopyError('no file');
-    this.current = Buffer.from(this.target);
+    this.currentPath = Buffer.from(this.target);
     this.#drafts.commit();
     for (const { path, mode } of this.#restrictedFolders)
       if (fs.lstatSync(path).isDirectory()) fs.chmodSync(path, mode);

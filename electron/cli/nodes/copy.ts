@@ -28,8 +28,8 @@ interface CopyRequest {
   readonly direction: 'in' | 'out';
   readonly node: string;
   /** A relative path starts at the working directory of commands in the node. */
-  readonly remote: string;
-  readonly local: string;
+  readonly nodePath: string;
+  readonly localPath: string;
 }
 
 /** Matches `NODE:PATH`. A node's name needs at least two characters, because a single letter is a Windows drive. */
@@ -54,19 +54,20 @@ export async function runCopyCommand(
   const skipMessages: string[] = [];
   const printNote = (text: string) => void cli.stderr.write(`${escapeControlCharacters(text)}\n`);
   const remarks: CopyRemarks = {
-    note: printNote,
-    skip: (text) => void skipMessages.push(escapeControlCharacters(text)),
+    reportNote: printNote,
+    reportSkipped: (text) => void skipMessages.push(escapeControlCharacters(text)),
   };
   // Opens a local target that is a named pipe or a device.
   const openSink = (path: Buffer) =>
     openSpecialFile(path, signal, () => printNote(`Waiting for a reader of ${path.toString()}.`));
-  const name = getCopyName(request.remote, posix.basename(request.remote));
+  const name = getCopyName(request.nodePath, posix.basename(request.nodePath));
   // Only a copy out of the node has a local target.
-  const localTarget = request.direction === 'out' ? new LocalCopyTarget(request.local, name, remarks, openSink) : null;
+  const localTarget =
+    request.direction === 'out' ? new LocalCopyTarget(request.localPath, name, remarks, openSink) : null;
   try {
     await (localTarget === null
       ? copyIn(endpoint, request, remarks, signal)
-      : copyOutOfNode(endpoint, request.remote, localTarget, signal));
+      : copyOutOfNode(endpoint, request.nodePath, localTarget, signal));
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     // Only errors of `node:fs` are converted.
@@ -76,7 +77,7 @@ export async function runCopyCommand(
     // The error's own message would name a temporary file, so the final path is shown instead.
     const why =
       localTarget !== null && 'syscall' in error
-        ? `${localTarget.current.toString()}: ${describeFsError(error)}`
+        ? `${localTarget.currentPath.toString()}: ${describeFsError(error)}`
         : error.message;
     throw new LabError(code, escapeControlCharacters(`${from} cannot be copied to ${to}: ${why}`), { cause: error });
   }
@@ -89,21 +90,21 @@ export async function runCopyCommand(
 /** Copies a local file or folder into a node. An error or Ctrl-C cancels the copy there. */
 async function copyIn(
   endpoint: CopyEndpoint,
-  { remote, local }: CopyRequest,
+  { nodePath, localPath }: CopyRequest,
   remarks: CopyRemarks,
   signal: AbortSignal,
 ): Promise<void> {
   // Fail on a missing source before anything is started in the node.
-  statSync(local);
+  statSync(localPath);
   const inboundCopy = await InboundCopy.start(endpoint, {
-    path: remote,
-    name: getCopyName(local, basename(resolve(local))),
+    path: nodePath,
+    name: getCopyName(localPath, basename(resolve(localPath))),
   });
   const cancel = () => void inboundCopy.cancel();
   signal.addEventListener('abort', cancel);
   try {
     signal.throwIfAborted();
-    await new LocalCopySource(inboundCopy, remarks).send(Buffer.from(local));
+    await new LocalCopySource(inboundCopy, remarks).send(Buffer.from(localPath));
     await inboundCopy.end();
   } catch (error) {
     await inboundCopy.cancel();
@@ -134,5 +135,5 @@ export function parseCopyPaths(from: string, to: string): CopyRequest {
     });
   if (remote === '' || local === '')
     throw new LabError('input/invalid', 'A path is empty.', { fix: 'Use . for the current folder.' });
-  return { direction: fromMatch === null ? 'in' : 'out', node, remote, local };
+  return { direction: fromMatch === null ? 'in' : 'out', node, nodePath: remote, localPath: local };
 }

@@ -26,7 +26,7 @@ export interface LeaderRoute {
  */
 export async function followLeader(
   cli: CliContext,
-  { lab, word: roleName, port }: { readonly lab: string; readonly word: string; readonly port: number },
+  { lab, roleName, port }: { readonly lab: string; readonly roleName: string; readonly port: number },
   pipes: NodePipes,
   onRefused: (message: string) => void,
 ): Promise<LeaderRoute> {
@@ -44,7 +44,7 @@ export async function followLeader(
   };
   const connectWaitingClients = () => {
     if (leader === null) return;
-    const isLeaderReachable = pipes.findObstacle(leader) === null;
+    const isLeaderReachable = pipes.explainUnreachable(leader) === null;
     if (!isLeaderReachable) return;
     for (const client of waitingClients.keys()) {
       stopWaiting(client);
@@ -53,7 +53,7 @@ export async function followLeader(
     }
   };
   const onClientTimeout = (client: Socket) => {
-    const reason = leader === null ? 'No node leads.' : pipes.findObstacle(leader);
+    const reason = leader === null ? 'No node leads.' : pipes.explainUnreachable(leader);
     onRefused(`A connection to port ${port} was reset after ${leaderTimeoutMs / 1000} s without a leader. ${reason}`);
     stopWaiting(client);
     resetConnection(client);

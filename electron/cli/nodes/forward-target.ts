@@ -13,14 +13,14 @@ const anyFreePort = 0;
 export interface PortMapping {
   readonly node: string;
   readonly port: number;
-  readonly local: number;
+  readonly localPort: number;
 }
 
 /** Parses `PORT[:LOCAL]`. @throws LabError 'input/invalid' */
 export function parsePortArgument(text: string): Omit<PortMapping, 'node'> {
   const [, portText, localText = portText] = /^(\d{1,5})(?::(\d{1,5}))?$/.exec(text) ?? [];
   const [port, local] = [Number(portText), Number(localText)];
-  if (port >= 1 && port <= 65_535 && local <= 65_535) return { port, local };
+  if (port >= 1 && port <= 65_535 && local <= 65_535) return { port, localPort: local };
   throw new LabError('input/invalid', `"${text}" is not a port.`, {
     field: 'port',
     fix: 'Use PORT or PORT:LOCAL, e.g. 5432 or 5432:15432. With 5432:0, any free local port is used.',
@@ -47,23 +47,25 @@ export function mapPorts(
     isNumbered(node) ? getNodeNumber(node) : highestNumber + unnumberedNodes.indexOf(node) + 1;
   const getPortOffset = (node: string) => (isAllNodes ? getPosition(node) - 1 : 0);
   const sortedNodes = nodes.toSorted((a, b) => getPortOffset(a) - getPortOffset(b));
-  const mappings = ports.flatMap(({ port, local }) =>
+  const mappings = ports.flatMap(({ port, localPort }) =>
     sortedNodes.map((node) => ({
       node,
       port,
-      local: local === anyFreePort ? anyFreePort : local + getPortOffset(node),
+      localPort: localPort === anyFreePort ? anyFreePort : localPort + getPortOffset(node),
     })),
   );
   const describe = ({ node, port }: PortMapping) => `${port} of ${node}`;
   for (const mapping of mappings) {
-    const firstOnSamePort = mappings.find(({ local }) => local === mapping.local) ?? mapping;
+    const firstOnSamePort = mappings.find(({ localPort }) => localPort === mapping.localPort) ?? mapping;
     const fix = `Choose another one with ${mapping.port}:LOCAL, or any free one with ${mapping.port}:0.`;
     const createPortError = (message: string) => new LabError('input/invalid', message, { field: 'port', fix });
-    if (mapping.local > 65_535)
-      throw createPortError(`Port ${describe(mapping)} would get the local port ${mapping.local}, which is too large.`);
-    if (mapping.local !== anyFreePort && firstOnSamePort !== mapping)
+    if (mapping.localPort > 65_535)
       throw createPortError(
-        `Ports ${describe(firstOnSamePort)} and ${describe(mapping)} would both get the local port ${mapping.local}.`,
+        `Port ${describe(mapping)} would get the local port ${mapping.localPort}, which is too large.`,
+      );
+    if (mapping.localPort !== anyFreePort && firstOnSamePort !== mapping)
+      throw createPortError(
+        `Ports ${describe(firstOnSamePort)} and ${describe(mapping)} would both get the local port ${mapping.localPort}.`,
       );
   }
   return mappings;

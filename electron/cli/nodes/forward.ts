@@ -48,28 +48,28 @@ export async function runForwardCommand(
   const onRefused = withoutRepeats((message) => printNote(cli, message));
   const pipes = new NodePipes(cli.engine, lab, ports).on('refused', onRefused);
   const leaderRoutesByPort = new Map<number, LeaderRoute>();
-  const forwards = mappings.map(({ node, port, local }): Forward => {
+  const forwards = mappings.map(({ node, port, localPort }): Forward => {
     const listener = new LocalPort(
-      local,
+      localPort,
       (client) => (followsLeader ? leaderRoutesByPort.get(port)?.connect(client) : pipes.connect(node, port, client)),
       (message) => printNote(cli, message),
     );
-    return { node, port, local, listener };
+    return { node, port, localPort, listener };
   });
   try {
     if (followsLeader)
       for (const port of ports)
-        leaderRoutesByPort.set(port, await followLeader(cli, { lab, word: nodeArg, port }, pipes, onRefused));
+        leaderRoutesByPort.set(port, await followLeader(cli, { lab, roleName: nodeArg, port }, pipes, onRefused));
     else await Promise.all(nodes.map((node) => pipes.open(node)));
     // A single node must be reachable at the start.
-    const unreachableReason = followsLeader || forwardsAllNodes ? null : pipes.findObstacle(target);
+    const unreachableReason = followsLeader || forwardsAllNodes ? null : pipes.explainUnreachable(target);
     if (unreachableReason !== null) throw new LabError('node/not-running', unreachableReason);
     for (const { listener, port } of forwards) await listener.open(port);
     if (!followsLeader) {
       // Stop listening while a node is unreachable. A client with several addresses only tries the next one if the
       // connection is refused, not if it is accepted and then closed.
       const updateListeners = () =>
-        forwards.forEach(({ node, port, listener }) => listener.setObstacle(pipes.findObstacle(node, port)));
+        forwards.forEach(({ node, port, listener }) => listener.setObstacle(pipes.explainUnreachable(node, port)));
       pipes.on('change', updateListeners);
       updateListeners();
     }

@@ -28,14 +28,14 @@ export class LocalPort {
    * @param report called with a message whenever the port starts to refuse or to accept connections
    */
   constructor(
-    private local: number,
+    private localPort: number,
     private readonly onClient: (client: Socket) => void,
     private readonly report: (message: string) => void,
   ) {}
 
   /** The local address, e.g. `127.0.0.1:15432`. */
   get address(): string {
-    return `127.0.0.1:${this.local}`;
+    return `127.0.0.1:${this.localPort}`;
   }
 
   /**
@@ -49,7 +49,7 @@ export class LocalPort {
       const fix = `Choose another one with ${nodePort}:LOCAL, or any free one with ${nodePort}:0.`;
       throw new LabError('input/taken', listenError, { field: 'port', fix });
     }
-    this.local = (this.#server.address() as AddressInfo).port;
+    this.localPort = (this.#server.address() as AddressInfo).port;
   }
 
   /**
@@ -89,13 +89,13 @@ export class LocalPort {
   async #listen(): Promise<string | null> {
     try {
       await once(
-        this.#server.listen({ port: this.local, host: '127.0.0.1', backlog: 2 * maxConnectionsPerNode }),
+        this.#server.listen({ port: this.localPort, host: '127.0.0.1', backlog: 2 * maxConnectionsPerNode }),
         'listening',
       );
       return null;
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      const subject = `Port ${this.local} of this computer`;
+      const subject = `Port ${this.localPort} of this computer`;
       if (code === 'EADDRINUSE') return `${subject} is in use.`;
       if (code === 'EACCES') return `${subject} needs root.`;
       return `${subject} cannot be used (${message}).`;

@@ -32,7 +32,7 @@ async function forwarded(serve: (socket: Socket) => void, host = '127.0.0.1') {
   });
   await pipes.open('node-1');
   await listener.open(port);
-  pipes.on('change', () => listener.setObstacle(pipes.findObstacle('node-1', port)));
+  pipes.on('change', () => listener.setObstacle(pipes.explainUnreachable('node-1', port)));
   const local = Number(listener.address.split(':')[1]);
   const dial = () => connect({ port: local, host: '127.0.0.1', allowHalfOpen: true });
   return { node, server, port, local, pipes, said, dial, ask: (words: string) => text(dial().end(words)) };

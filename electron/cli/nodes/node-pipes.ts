@@ -20,7 +20,7 @@ const startTimeoutMs = 15_000;
 type PipeState =
   | { readonly kind: 'starting' }
   | { readonly kind: 'down'; readonly reason: string }
-  | { readonly kind: 'up'; readonly pipe: PortPipe; readonly listening: ReadonlySet<number> };
+  | { readonly kind: 'up'; readonly pipe: PortPipe; readonly listeningPorts: ReadonlySet<number> };
 
 interface Events {
   /** The result of {@link NodePipes.explainUnreachable} may have changed. */
@@ -66,11 +66,11 @@ export class NodePipes extends EventEmitter<Events> {
    * Returns a sentence that says why a node, or the given port of that node, cannot be reached. Returns null if it can
    * be reached.
    */
-  findObstacle(node: string, port?: number): string | null {
+  explainUnreachable(node: string, port?: number): string | null {
     const state = this.#states.get(node);
     if (state?.kind === 'down') return state.reason;
     if (state?.kind !== 'up') return `${node} has not responded yet.`;
-    return port === undefined || state.listening.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
+    return port === undefined || state.listeningPorts.has(port) ? null : `Nothing listens on port ${port} of ${node}.`;
   }
 
   /**
@@ -127,7 +127,7 @@ export class NodePipes extends EventEmitter<Events> {
       const timeoutMessage = `${node} did not respond within ${timeoutMs / 1000} s.`;
       const timer = setTimeout(() => setStateAndResolve({ kind: 'down', reason: timeoutMessage }), timeoutMs).unref();
       const pipe: PortPipe = new PortPipe(pipeProcess, {
-        onListening: (listeningPorts) => setStateAndResolve({ kind: 'up', pipe, listening: listeningPorts }),
+        onListening: (listeningPorts) => setStateAndResolve({ kind: 'up', pipe, listeningPorts }),
         onRefused: (port, why) => this.emit('refused', `A connection to port ${port} of ${node} was reset: ${why}.`),
         onEnded: (why) => {
           this.#activePipes.delete(node);

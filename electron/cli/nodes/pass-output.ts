@@ -22,5 +22,5 @@ export function pipeCommandOutput(
     });
   };
   attached.onData(passTo(stdout));
-  if (stderr) attached.onError(passTo(stderr));
+  if (stderr) attached.onStderr(passTo(stderr));
 }

@@ -27,7 +27,7 @@ export interface PipeChannel {
   inFlightBytes: number;
   send(type: SentFrameType, id: number, content?: Uint8Array | number): void;
   /** Removes a closed connection from the channel. */
-  forget(id: number): void;
+  unregister(id: number): void;
 }
 
 /**
@@ -88,14 +88,14 @@ export class PipedConnection {
     else if (type === frameTypes.acknowledge) this.#onAcknowledged(Number(bytes.toString()));
     else if (type === frameTypes.endOfData) this.client.end();
     else if (type === frameTypes.closed) this.#unregister();
-    else this.break();
+    else this.fail();
   }
 
   /**
    * Ends a connection that has failed in the node. The client first gets the data that has already arrived. It is then
    * reset, unless the server had already ended its output.
    */
-  break(): void {
+  fail(): void {
     this.#unregister();
     if (this.client.writableEnded) this.client.destroySoon();
     else this.client.write('', () => resetConnection(this.client));
@@ -146,6 +146,6 @@ export class PipedConnection {
   #unregister(): void {
     this.#isUnregistered = true;
     this.#addInFlight(-this.#inFlightBytes);
-    this.channel.forget(this.id);
+    this.channel.unregister(this.id);
   }
 }

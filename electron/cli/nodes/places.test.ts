@@ -5,9 +5,9 @@ import { findForwardedLeader, mapPorts, parsePortArgument } from './forward-targ
 
 describe('the paths of cp', () => {
   it.each([
-    ['a.txt', 'node-1:/tmp', { direction: 'in', node: 'node-1', remote: '/tmp', local: 'a.txt' }],
-    ['node-2:a:b', './c:d', { direction: 'out', node: 'node-2', remote: 'a:b', local: './c:d' }],
-    ['c:\\a', 'node-1:.', { direction: 'in', node: 'node-1', remote: '.', local: 'c:\\a' }],
+    ['a.txt', 'node-1:/tmp', { direction: 'in', node: 'node-1', nodePath: '/tmp', localPath: 'a.txt' }],
+    ['node-2:a:b', './c:d', { direction: 'out', node: 'node-2', nodePath: 'a:b', localPath: './c:d' }],
+    ['c:\\a', 'node-1:.', { direction: 'in', node: 'node-1', nodePath: '.', localPath: 'c:\\a' }],
   ])('%s to %s', (from, to, copy) => expect(parseCopyPaths(from, to)).toEqual(copy));
 
   it.each([
@@ -19,7 +19,7 @@ describe('the paths of cp', () => {
 
 describe('forward', () => {
   it('reads a port, and another local one', () => {
-    expect(['80', '80:8080', '80:0'].map((text) => parsePortArgument(text).local)).toEqual([80, 8080, 0]);
+    expect(['80', '80:8080', '80:0'].map((text) => parsePortArgument(text).localPort)).toEqual([80, 8080, 0]);
   });
 
   it.each(['', '0', '65536', '80:65536', 'http', '80:', '1:2:3'])('refuses the port "%s"', (text) => {
@@ -28,14 +28,14 @@ describe('forward', () => {
 
   it('gives each node the local port of its number, and other nodes the next ones', () => {
     const map = (text: string) => mapPorts(['node-10', 'balancer', 'node-2'], [parsePortArgument(text)], true);
-    expect(map('80:8001').map(({ node, local }) => `${node} ${local}`)).toEqual([
+    expect(map('80:8001').map(({ node, localPort }) => `${node} ${localPort}`)).toEqual([
       'node-2 8002',
       'node-10 8010',
       'balancer 8011',
     ]);
-    expect(map('80:0').map(({ local }) => local)).toEqual([0, 0, 0]);
+    expect(map('80:0').map(({ localPort }) => localPort)).toEqual([0, 0, 0]);
     expect(mapPorts(['node-2'], [parsePortArgument('80:8001')], false)).toEqual([
-      { node: 'node-2', port: 80, local: 8001 },
+      { node: 'node-2', port: 80, localPort: 8001 },
     ]);
   });
 

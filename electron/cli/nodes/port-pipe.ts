@@ -16,12 +16,12 @@ export const maxConnectionsPerNode = 512;
  * are the ports and the node's addresses.
  */
 export const buildPipeCommand = (
-  { attached }: Pick<FoundNode, 'attached'>,
+  { attachedNetworks }: Pick<FoundNode, 'attachedNetworks'>,
   ports: readonly number[],
 ): readonly string[] => [
   ...buildNodeProgramCommand('pipe'),
   ports.join(','),
-  ...attached.map(({ address }) => address),
+  ...attachedNetworks.map(({ address }) => address),
 ];
 
 /** The callbacks through which a {@link PortPipe} reports its state. */
@@ -47,30 +47,30 @@ export class PortPipe {
   #nextId = 1;
 
   constructor(
-    private readonly attached: AttachedProcess,
+    private readonly pipeProcess: AttachedProcess,
     private readonly events: PipeEvents,
   ) {
     this.#channel = {
       inFlightBytes: 0,
       send: (type, id, content) =>
-        attached.write(encodeFrame(type, id, typeof content === 'number' ? Buffer.from(String(content)) : content)),
-      forget: (id) => void this.#connections.delete(id),
+        pipeProcess.write(encodeFrame(type, id, typeof content === 'number' ? Buffer.from(String(content)) : content)),
+      unregister: (id) => void this.#connections.delete(id),
     };
     const reader = new FrameReader((type, id, bytes) => this.#receive(type, id, bytes));
     // The last 500 characters of the program's stderr.
     let errorOutput = '';
-    attached.onError((bytes) => (errorOutput = (errorOutput + Buffer.from(bytes).toString()).slice(-500)));
-    attached.onData((bytes) => {
+    pipeProcess.onStderr((bytes) => (errorOutput = (errorOutput + Buffer.from(bytes).toString()).slice(-500)));
+    pipeProcess.onData((bytes) => {
       // An engine that cannot start the program prints the reason instead of frames.
       const nonFrameOutput = reader.feed(bytes);
       if (nonFrameOutput === null) return;
       errorOutput = nonFrameOutput;
-      attached.endInput();
+      pipeProcess.endInput();
     });
-    attached.onEnd((exitCode) => {
+    pipeProcess.onEnd((exitCode) => {
       const exitReason = exitCode === null ? null : errorOutput.trim() || `exit code ${exitCode}`;
       events.onEnded(exitReason);
-      for (const connection of this.#connections.values()) connection.break();
+      for (const connection of this.#connections.values()) connection.fail();
     });
   }
 
@@ -89,7 +89,7 @@ export class PortPipe {
 
   /** Makes the program exit by closing its input. In a paused node, it exits once the node resumes. */
   close(): void {
-    this.attached.endInput();
+    this.pipeProcess.endInput();
   }
 
   #receive(type: string, id: number, bytes: Buffer): void {

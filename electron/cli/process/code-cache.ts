@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
-import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '../../lib/cache-file.ts';
+import { getCacheFilePath, checksumCacheSource, readCacheFile, writeCacheFile } from '../../lib/cache-file.ts';
 
 /**
  * Returns the path of the V8 code cache for a command line. A code cache stores compiled code, so that the next start
@@ -38,7 +38,7 @@ export function runWithCodeCache(filename: string, cachePath: string | null): ()
   const sourceBytes = readAsModuleFunction(filename);
   // The cache stores a checksum of the source, because V8 only checks that the source has the same length.
   const sourceChecksum = cachePath === null ? 0 : checksumCacheSource(sourceBytes);
-  const cacheBytes = cachePath === null ? null : readCached(cachePath, sourceChecksum);
+  const cacheBytes = cachePath === null ? null : readCacheFile(cachePath, sourceChecksum);
   // Node.js stores a long Latin-1 string outside V8's heap, which spares a garbage collection.
   const sourceText = sourceBytes.toString(isAscii(sourceBytes) ? 'latin1' : 'utf8');
   const script = new Script(sourceText, {
@@ -67,7 +67,7 @@ const createCacheSaver =
     // A command that ran without a cache spent much of its time compiling, so its CPU time is no baseline. Storing 0
     // makes the next command rewrite the cache with its own time.
     header.writeUInt32BE(cachedCpuMs === null ? 0 : cpuMs);
-    writeCached(cachePath, sourceChecksum, Buffer.concat([header, script.createCachedData()]));
+    writeCacheFile(cachePath, sourceChecksum, Buffer.concat([header, script.createCachedData()]));
   };
 
 /**

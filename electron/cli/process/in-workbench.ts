@@ -17,7 +17,7 @@ export async function runWithWorkbench<T>(
   targets?: EngineTargets,
 ): Promise<T> {
   // A command observes only the labs that it requests, and records no timeline of them.
-  const workbench = createWorkbench({ scope: 'asked', keepsPast: false, targets });
+  const workbench = createWorkbench({ observedLabs: 'asked', retainsPastViews: false, targets });
   const [clientTransport, serverTransport] = createMemoryTransports();
   serveClient(serverTransport, workbench.handlers);
   const client = new RpcClient(clientTransport);

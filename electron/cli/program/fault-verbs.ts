@@ -1,12 +1,19 @@
 import { Option, type Command } from 'commander';
 import { drillTimeoutSeconds, drillFaults } from '../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import { isReturnAction } from '../../../shared/verdict/second-primary.ts';
+import { bringsNodeBack } from '../../../shared/verdict/second-primary.ts';
 import { proofTimeoutSeconds } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { ProveOptions } from '../labs/prove.ts';
 import { addLinkVerbs } from './link-verbs.ts';
-import { jsonOption, wantsJson, yesOption, type WithJsonOption, type CommandRunner, nodeHelp } from './verb-parts.ts';
+import {
+  jsonOption,
+  wantsJson,
+  yesOption,
+  type WithJsonOption,
+  type CommandRunner,
+  nodeArgumentHelp,
+} from './verb-parts.ts';
 import type { DiskOptions } from '../labs/disk.ts';
 
 /** The help text of each command that acts on nodes, in the order in which `--help` lists them. */
@@ -29,8 +36,8 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
       .aliases(action === 'reconnect' ? ['restore'] : [])
       .description(nodeCommandHelp[action])
       .argument('<lab>')
-      .argument('[node]', `${nodeHelp}; default: all nodes of the lab`);
-    if (isReturnAction(action))
+      .argument('[node]', `${nodeArgumentHelp}; default: all nodes of the lab`);
+    if (bringsNodeBack(action))
       command.option('--force', 'even if the other nodes would replicate its empty or stale data');
     if (action === 'stop') command.option('--force', 'even if some writes exist only in the memory of these nodes');
     if (action === 'kill')
@@ -47,7 +54,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
     .command('disk')
     .description('make the disk of a node slow, full or failing, or erase its data')
     .argument('<lab>')
-    .argument('<node...>', nodeHelp)
+    .argument('<node...>', nodeArgumentHelp)
     .option('--slow <duration>', 'each sync takes this much longer, in ms or with a unit')
     .option('--full', 'make the disk full: the servers cannot grow any file')
     .option('--errors', 'each sync fails with an I/O error')
@@ -64,7 +71,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
     .description('break a node while a client writes, and measure the failover')
     .argument('<lab>')
     .addOption(new Option('--fault <fault>', 'how to break the node').choices([...drillFaults]).default('kill'))
-    .option('--target <target>', nodeHelp, 'leader')
+    .option('--target <target>', nodeArgumentHelp, 'leader')
     .option('--restore', 'bring the node back at the end, and check the writes again')
     .option('--force', 'even if your own data would be lost, e.g. because a stale replica could be promoted')
     .option(
@@ -84,7 +91,7 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
     .option(
       '--limit <duration>',
       'time in which writes must work again after a kill, in seconds or with a unit',
-      String(proofTimeoutSeconds.usual),
+      String(proofTimeoutSeconds.default),
     )
     .option(
       '--force',

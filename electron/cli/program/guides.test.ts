@@ -4,7 +4,7 @@ import { commandGuides } from './guides.ts';
 import { listCommandTree } from './program.ts';
 
 it('has guides only for commands that exist', () => {
-  const known = listCommandTree(createNoopProgram()).map(({ words }) => words);
+  const known = listCommandTree(createNoopProgram()).map(({ commandPath }) => commandPath);
   expect(Object.keys(commandGuides).filter((words) => !known.includes(words))).toEqual([]);
 });
 

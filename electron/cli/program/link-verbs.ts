@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import { linkLimits } from '../../../shared/model/link.ts';
 import type { LinkCommandOptions, PartitionOptions } from '../labs/link.ts';
-import { jsonOption, wantsJson, type WithJsonOption, type CommandRunner, nodeHelp } from './verb-parts.ts';
+import { jsonOption, wantsJson, type WithJsonOption, type CommandRunner, nodeArgumentHelp } from './verb-parts.ts';
 
 const networkOption = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
 const forecastOption = () => new Option('--forecast', 'change nothing, and only predict the effect on the databases');
@@ -16,7 +16,7 @@ export function addLinkVerbs(program: Command, runner: CommandRunner): void {
     .command('link')
     .description('delay, drop or throttle the packets between two nodes; without options, repair their link')
     .argument('<lab>')
-    .argument('<from>', nodeHelp)
+    .argument('<from>', nodeArgumentHelp)
     .argument('<to>', 'another node')
     .option('--delay <duration>', `in each direction, up to ${linkLimits.delayMs / 1000}s; a number alone is in ms`)
     .option('--jitter <duration>', 'vary the delay by up to this much')

@@ -28,9 +28,9 @@ export function createProgram(runner: CommandRunner, version: string): Command {
   addFileVerbs(program.commandsGroup('Files and walkthroughs:'), runner);
   addMachineVerbs(program.commandsGroup('This machine:'), runner);
   program.helpCommand('help [command]', 'describe a command');
-  for (const { command, words } of listCommandTree(program)) {
-    command.addHelpText('after', () => formatGuide(command, commandGuides[words] ?? {}));
-    configureUsageErrors(command, `quorate ${words}`.trim());
+  for (const { command, commandPath } of listCommandTree(program)) {
+    command.addHelpText('after', () => formatGuide(command, commandGuides[commandPath] ?? {}));
+    configureUsageErrors(command, `quorate ${commandPath}`.trim());
   }
   return program;
 }
@@ -42,9 +42,9 @@ export function createProgram(runner: CommandRunner, version: string): Command {
 export function listCommandTree(
   command: Command,
   commandPath = '',
-): { readonly command: Command; readonly words: string }[] {
+): { readonly command: Command; readonly commandPath: string }[] {
   return [
-    { command, words: commandPath },
+    { command, commandPath },
     ...command.commands.flatMap((subcommand) =>
       listCommandTree(subcommand, `${commandPath} ${subcommand.name()}`.trim()),
     ),

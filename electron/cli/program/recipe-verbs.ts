@@ -19,7 +19,7 @@ export function addRecipeVerbs(program: Command, runner: Pick<CommandRunner, 'wi
     .argument('<name>')
     .addOption(jsonOption())
     .action((name: string, options: WithJsonOption<object>) =>
-      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.newRecipe(cli, name)),
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runRecipeNewCommand(cli, name)),
     );
   recipe
     .command('show')

@@ -31,7 +31,7 @@ export interface CommandRunner {
 export type WithJsonOption<T> = T & { readonly json?: true };
 
 /** The help text of an argument that names a node. */
-export const nodeHelp = 'the name of a node, or a role such as `leader` or `follower`';
+export const nodeArgumentHelp = 'the name of a node, or a role such as `leader` or `follower`';
 
 /** Creates the option `--json`. */
 export const jsonOption = () => new Option('--json', 'print JSON');

@@ -14,7 +14,7 @@ import {
   yesOption,
   type WithJsonOption,
   type CommandRunner,
-  nodeHelp,
+  nodeArgumentHelp,
 } from './verb-parts.ts';
 
 /**
@@ -26,7 +26,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .command('shell')
     .description('open a shell on a node')
     .argument('<lab>')
-    .argument('<node>', nodeHelp)
+    .argument('<node>', nodeArgumentHelp)
     .action((lab: string, node: string) =>
       runner.withWorkbench(/* json */ false, (cli, verbs) => verbs.runShellCommand(cli, lab, node)),
     );
@@ -34,7 +34,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .command('exec')
     .description('run a command on a node; returns its exit code')
     .argument('<lab>')
-    .argument('<node>', nodeHelp)
+    .argument('<node>', nodeArgumentHelp)
     .argument('<command...>')
     .option('-n, --no-input', 'do not read standard input, e.g. in a loop of a script; must come before the lab')
     .passThroughOptions()
@@ -69,7 +69,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .command('logs')
     .description('print the logs of all nodes or of one, merged by time')
     .argument('<lab>')
-    .argument('[node]', `${nodeHelp}; default: all nodes`)
+    .argument('[node]', `${nodeArgumentHelp}; default: all nodes`)
     .option('-f, --follow', 'also print new lines, until Ctrl-C')
     .option('--since <when>', 'only lines newer than this age or time, e.g. 10m or 2026-01-31T14:05:00Z')
     .option('--file <name>', 'only this log, e.g. ovn-northd')
@@ -108,14 +108,14 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .addOption(allowOption())
     .addOption(keepOption())
     .addOption(jsonOption())
-    .action((lab: string, options: WithJsonOption<{ keep?: true }>) =>
+    .action((lab: string, options: WithJsonOption<{ keepsFailedRun?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addMember(cli, lab, options)),
     );
   member
     .command('remove')
     .description('remove a node from the cluster and delete it')
     .argument('<lab>')
-    .argument('<node>', nodeHelp)
+    .argument('<node>', nodeArgumentHelp)
     .option('--force', 'remove the node even if it runs but does not respond, or may hold the only copy of some data')
     .addOption(yesOption())
     .addOption(jsonOption())
@@ -126,7 +126,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .command('replace')
     .description('replace a dead, wiped or foreign node with an empty one that has the same name and address')
     .argument('<lab>')
-    .argument('<node>', nodeHelp)
+    .argument('<node>', nodeArgumentHelp)
     .option('--force', 'even if the node may hold the only copy of some data')
     .addOption(yesOption())
     .addOption(allowOption())

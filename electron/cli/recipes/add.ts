@@ -1,4 +1,4 @@
-import { shortHash } from '../../../shared/model/recipe-folder.ts';
+import { shortenHash } from '../../../shared/model/recipe-folder.ts';
 import { resolve } from 'node:path';
 import { printNote, printResult, type CliContext } from '../cli.ts';
 import { approveRecipeReview, reviewRecipeFolder, type ApprovalOptions } from './approve.ts';
@@ -16,10 +16,10 @@ export async function addRecipe(cli: CliContext, folder: string, options: Approv
   const result = { added: name, hash, ...(replacedHash === undefined ? {} : { replaces: replacedHash }) };
   printResult(cli, 'recipe-add', result, () => [name]);
   if (cli.json) return;
-  if (replacedHash !== undefined) printNote(cli, `It replaces version ${shortHash(replacedHash)} for new labs.`);
+  if (replacedHash !== undefined) printNote(cli, `It replaces version ${shortenHash(replacedHash)} for new labs.`);
   // A recipe that needs rights over the host, and has not been granted them, can only run in virtual machines.
   const engineOption = privileges.some(({ level, allowed }) => level === 'host' && !allowed) ? ' --on vm' : '';
-  printNote(cli, `Version ${shortHash(hash)} is added. Next: \`quorate deploy ${name}${engineOption}\``);
+  printNote(cli, `Version ${shortenHash(hash)} is added. Next: \`quorate deploy ${name}${engineOption}\``);
 }
 
 /**

@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { RecipeReview, RecipeSource } from '../../../shared/model/recipe-folder.ts';
 import { combineValidationErrors, createValidationError } from '../../lib/files/validation-errors.ts';
 import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
-import { isFolder, isPathArgument } from './recipe-path.ts';
+import { isExistingDirectory, isPathArgument } from './recipe-path.ts';
 import { formatRecipeReview } from './review-lines.ts';
 
 /** The options with which a recipe folder is approved. */
@@ -24,7 +24,8 @@ export interface ApprovalOptions {
  */
 export async function reviewRecipeFolder(cli: CliContext, target: string): Promise<RecipeReview> {
   // A plain name counts as a path only if no recipe has that name and a folder does.
-  const isRecipeName = !isPathArgument(target) && ([...cli.recipes.keys()].includes(target) || !isFolder(target));
+  const isRecipeName =
+    !isPathArgument(target) && ([...cli.recipes.keys()].includes(target) || !isExistingDirectory(target));
   return fetchReview(cli, isRecipeName ? { name: target } : { path: resolve(target) });
 }
 

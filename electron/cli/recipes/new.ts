@@ -8,7 +8,7 @@ import { printResult, formatTable, type CliContext } from '../cli.ts';
  * @param path the folder to create
  * @throws LabError 'input/invalid'
  */
-export async function newRecipe(cli: CliContext, path: string): Promise<void> {
+export async function runRecipeNewCommand(cli: CliContext, path: string): Promise<void> {
   const recipes = await cli.client.call('recipe.list', {});
   // The new recipe may only share its name with a recipe that the user has added.
   const reservedNames = recipes.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);

@@ -7,10 +7,10 @@ export const isPathArgument = (argument: string): boolean => /[./\\]/.test(argum
 
 /** Whether an argument names a recipe folder (or its `recipe.yaml`), rather than a recipe's name or a lab file. */
 export const isRecipeFolder = (argument: string): boolean =>
-  isPathArgument(argument) && (isFolder(argument) || isRecipeYamlPath(basename(argument)));
+  isPathArgument(argument) && (isExistingDirectory(argument) || isRecipeYamlPath(basename(argument)));
 
 /** Whether the path exists and is a directory. */
-export function isFolder(path: string): boolean {
+export function isExistingDirectory(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch {

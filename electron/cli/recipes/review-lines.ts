@@ -1,4 +1,4 @@
-import { shortHash, type RecipeReview, type ReviewedFile } from '../../../shared/model/recipe-folder.ts';
+import { shortenHash, type RecipeReview, type ReviewedFile } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 
 /**
@@ -14,8 +14,8 @@ export function formatRecipeReview(review: RecipeReview, detailLevel: 'names' | 
   // version.
   const unreadableFiles = files.filter(({ text, change }) => text === null && !(isComparison && change === 'same'));
   return [
-    `${title} (${name}), version ${shortHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
-    ...(isComparison ? [`Compared with version ${shortHash(approvedVersion.hash)}, which you have approved:`] : []),
+    `${title} (${name}), version ${shortenHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
+    ...(isComparison ? [`Compared with version ${shortenHash(approvedVersion.hash)}, which you have approved:`] : []),
     ...files.flatMap((file) => formatFile(file, detailLevel, isComparison)),
     ...(isComparison ? approvedVersion.removedFiles.map((path) => `── ${path}: removed`) : []),
     '',

@@ -1,6 +1,6 @@
 import { availableParallelism, loadavg } from 'node:os';
 import { LabError } from '../../../shared/errors.ts';
-import { shortHash, type RecipeReview } from '../../../shared/model/recipe-folder.ts';
+import { shortenHash, type RecipeReview } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { readRecipeFile } from '../../core/recipe-folders/format/read-recipe-file.ts';
 import { recipeFileNames, type RecipeFile } from '../../core/recipe-folders/format/recipe-file.ts';
@@ -35,7 +35,7 @@ export interface RecipeTestOptions extends ApprovalOptions {
 /**
  * Caps on the number of labs in parallel. By default, one lab runs per core, which is enough because labs mostly wait.
  */
-const jobLimits = { usual: 4, most: 16 } as const;
+const jobLimits = { defaultMax: 4, max: 16 } as const;
 
 /**
  * Runs `quorate recipe test`: plans the selected cases, gets approval for a recipe folder, runs the cases on temporary
@@ -64,19 +64,19 @@ export async function testRecipe(
   const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm ? { vm } : {}) };
   // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
   await cli.client.call('lab.check', request);
-  const recipeLabel = isRecipeFolder ? `${name} (version ${shortHash(hash)})` : name;
+  const recipeLabel = isRecipeFolder ? `${name} (version ${shortenHash(hash)})` : name;
   printNote(cli, `Testing ${recipeLabel}. The first test also builds its image.`);
   const progress = new TestProgress(cli);
   const { report, error } = await runRecipeTest(plan, {
     backend: createRecipeTestBackend(file, cli),
     recipe: recipeUnderTest,
     request,
-    jobs,
+    parallelLabCount: jobs,
     quick,
-    keep: options.keep === true,
+    keepsFailedLab: options.keep === true,
     signal: cli.signal,
     onProgress: (id, activity) => progress.showActivity(id, activity),
-    onCase: (result) => progress.printCaseResult(result),
+    onCaseResult: (result) => progress.printCaseResult(result),
   }).finally(() => progress.close());
   printResult(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
     formatRecipeTestReport(recipeLabel, report, isRecipeFolder),
@@ -125,7 +125,7 @@ async function loadFolderTarget(
   options: ApprovalOptions,
 ): Promise<TestTarget> {
   const review = await reviewRecipeFolder(cli, recipeNameOrFolder);
-  const { file, lineOf: mapScriptLine } = parseReviewedRecipeFile(review);
+  const { file, mapScriptLine } = parseReviewedRecipeFile(review);
   const approveAndGetHash = async () => (await approveRecipeReview(cli, review, options)).hash;
   return { recipeUnderTest: file, plan: planFolderTest(file, mapScriptLine, selection), file, approveAndGetHash };
 }
@@ -145,12 +145,12 @@ function warnIfOverloaded(cli: CliContext): void {
 function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
   // Virtual machines default to one lab at a time, because they keep their cores busy and reserve their memory.
   const usesVirtualMachines = on === 'vm' || vm === true;
-  if (jobs === undefined) return usesVirtualMachines ? 1 : Math.min(availableParallelism(), jobLimits.usual);
+  if (jobs === undefined) return usesVirtualMachines ? 1 : Math.min(availableParallelism(), jobLimits.defaultMax);
   const count = Number(jobs);
-  if (Number.isInteger(count) && count >= 1 && count <= jobLimits.most) return count;
+  if (Number.isInteger(count) && count >= 1 && count <= jobLimits.max) return count;
   throw new LabError('input/invalid', `"${jobs}" is not a valid number of labs.`, {
     field: 'jobs',
-    fix: `Use a whole number from 1 to ${jobLimits.most}.`,
+    fix: `Use a whole number from 1 to ${jobLimits.max}.`,
   });
 }
 
@@ -163,11 +163,11 @@ function parseReviewedRecipeFile({ name, files }: RecipeReview) {
   const parsed = readRecipeFile(text ?? '');
   if (parsed.recipe === null) throw new LabError('internal', `The review of ${name} has no valid recipe.yaml.`);
   const mapScriptLine: ScriptLineMapper = ({ path }, line) => parsed.locateScriptLine(path, line).line;
-  return { file: parsed.recipe, lineOf: mapScriptLine };
+  return { file: parsed.recipe, mapScriptLine };
 }
 
 function printCaseList(cli: CliContext, plan: TestPlan): 0 {
-  const cases = listPlanCases(plan).map(({ id, title, quick }) => ({ id, title, quick: quick === true }));
+  const cases = listPlanCases(plan).map(({ id, title, isInQuickRun }) => ({ id, title, quick: isInQuickRun === true }));
   const rows = cases.map(({ id, title, quick }) => [id, quick ? 'yes' : '', title]);
   printResult(cli, 'recipe-cases', cases, () => formatTable([['CASE', 'QUICK', 'TITLE'], ...rows]));
   return 0;

@@ -3,7 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { FolderProblem } from '../../../shared/model/recipe-folder.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { recipeFileNames } from '../../core/recipe-folders/format/recipe-file.ts';
-import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { printResult, type CliContext } from '../cli.ts';
 
 /**
@@ -31,7 +31,7 @@ export async function printRecipeFolderValidation(cli: CliContext, folder: strin
       : `It can be used, but look at the ${plural(warnings.length, 'warning', 'warnings')}.`;
   printResult(cli, 'validate', { file: folder, kind: 'recipe', problems, warnings, notes: [] }, () => [
     ...files.flatMap((file) =>
-      formatWalkthroughProblems(join(folder, file), filterByFile(file, problems), filterByFile(file, warnings)),
+      formatValidationProblems(join(folder, file), filterByFile(file, problems), filterByFile(file, warnings)),
     ),
     ...(isUsable ? [`${folder}: recipe "${review.name}". ${summary}`] : []),
   ]);

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { LabError } from '../../../shared/errors.ts';
 import { findRecipe } from '../../core/requests/request.ts';
 import { importKillercoda } from '../../features/walkthroughs/parsing/killercoda.ts';
-import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
 import { printNote, type CliContext } from '../cli.ts';
 
@@ -30,8 +30,7 @@ export async function importWalkthrough(
       throw new LabError('input/invalid', `Cannot write ${out}: ${why}.`, { field: 'out', cause: error });
     });
   const { problems, warnings } = readWalkthrough(text, cli.recipes);
-  for (const line of [...notes, ...formatWalkthroughProblems(out ?? 'output', problems, warnings)])
-    printNote(cli, line);
+  for (const line of [...notes, ...formatValidationProblems(out ?? 'output', problems, warnings)]) printNote(cli, line);
   printNote(
     cli,
     `Its commands run on node-1 of ${recipe}, which has other programs than Killercoda. Try it with \`quorate walkthrough run\`.`,

@@ -26,7 +26,7 @@ export async function recordWalkthrough(
     else cli.signal.addEventListener('abort', () => resolve(recorder));
   });
   finishedRecorder.close();
-  const draft = await finishedRecorder.draft();
+  const draft = await finishedRecorder.buildDraft();
   if (options.out === undefined) return cli.write(draft);
   await replaceFile(options.out, draft).catch((error: Error) => {
     // Print the draft so that it is not lost, since the recording cannot be repeated.

@@ -1,7 +1,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { plural } from '../../../shared/text/sentences.ts';
 import { listRequestedLabs } from '../../../shared/walkthrough/rights.ts';
-import { formatWalkthroughProblems } from '../../features/walkthroughs/parsing/problems.ts';
+import { formatValidationProblems } from '../../features/walkthroughs/parsing/problems.ts';
 import { listAuthorHints, readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
 import { runWalkthrough, type StepReport } from '../../features/walkthroughs/run-walkthrough.ts';
 import {
@@ -39,11 +39,11 @@ export async function runWalkthroughFile(
   const { walkthrough, problems, warnings } = readWalkthrough(await readWalkthroughText(path), recipes);
   if (walkthrough === null) {
     printResult(cli, 'walkthrough-mistakes', { file: path, problems, warnings }, () =>
-      formatWalkthroughProblems(fileName, problems, warnings),
+      formatValidationProblems(fileName, problems, warnings),
     );
     return 2;
   }
-  for (const line of formatWalkthroughProblems(fileName, [], warnings)) printNote(cli, line);
+  for (const line of formatValidationProblems(fileName, [], warnings)) printNote(cli, line);
   for (const line of listAuthorHints(walkthrough)) printNote(cli, `${fileName}: ${line}`);
   const labs = listRequestedLabs(walkthrough, (needs) => findNeededRecipe(recipes, needs));
   if (isUserWalkthroughPath(nameOrPath))
@@ -59,7 +59,7 @@ export async function runWalkthroughFile(
     client: cli.client,
     engine: cli.engine,
     signal: cli.signal,
-    keep: options.keep === true,
+    keepsLab: options.keep === true,
     ...(options.name === undefined ? {} : { lab: options.name }),
     onProgress: (line) => printNote(cli, `  ${line}`),
     onStep: (report) => {

@@ -11,7 +11,7 @@ import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 export async function listWalkthroughs(cli: CliContext): Promise<void> {
   // Have the backend check the engine's health now.
   await cli.client.call('engine.look', {});
-  const cards = await awaitFirstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
+  const cards = await awaitFirstValue(cli, 'walkthroughs', {}, { subject: 'the list of walkthroughs' });
   printResult(cli, 'walkthroughs', cards, () =>
     formatTable([
       ['NAME', 'MINUTES', 'RECIPE', 'DONE', 'LAB', 'TITLE'],
@@ -46,17 +46,17 @@ export async function startWalkthrough(
     ...(options.lab === undefined ? {} : { lab: options.lab }),
   };
   const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', request));
-  if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
+  if (runId !== null) await followRun(cli, runId, { keepsFailedRun: false, printsJsonLines: false });
   // Wait until the backend has taken the snapshot of the first step. Exiting earlier would interrupt that.
   const view = await awaitFirstValue(
     cli,
     'walkthrough',
     { lab },
     {
-      what: 'the snapshot of the first step',
-      timeout: 900_000,
+      subject: 'the snapshot of the first step',
+      timeoutMs: 900_000,
       // `work` is null once the walkthrough has nothing in progress.
-      accepts: (value) => value === null || value.work === null,
+      isWanted: (value) => value === null || value.work === null,
     },
   );
   if (view?.error) throw fromWireError(view.error);
@@ -69,7 +69,7 @@ export async function startWalkthrough(
  * returns false without asking, since starting that file fails anyway.
  */
 async function askForConsent(cli: CliContext, name: string, options: ApprovalOptions & { readonly lab?: string }) {
-  const file = await awaitFirstValue(cli, 'walkthroughFile', { name }, { what: name });
+  const file = await awaitFirstValue(cli, 'walkthroughFile', { name }, { subject: name });
   if (file.walkthrough === null) return false;
   const { lab } = options;
   if (lab !== undefined) await requireEngine(cli);

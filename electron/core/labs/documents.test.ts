@@ -8,9 +8,9 @@ import { readRequest } from '../requests/request.ts';
 /** A lab with one node, described only by its labels. */
 function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay']): FoundResources {
   const request = readRequest({ recipe: kind, name: 'a', nodes: 1 }, { recipes, takenNames: [] });
-  const labels = { [labelKeys.spec]: JSON.stringify(request) };
+  const labels = { [labelKeys.request]: JSON.stringify(request) };
   return {
-    missing: [],
+    listingErrors: [],
     nodes: [
       {
         id: '1',
@@ -19,7 +19,7 @@ function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay'])
         node: 'node-1',
         state: 'stopped',
         labels,
-        attached: [],
+        attachedNetworks: [],
         since: null,
         exitCode: null,
         createdAt: 1,
@@ -35,7 +35,8 @@ function found(kind: string, networks: readonly string[] = ['mgmt', 'underlay'])
     })),
   };
 }
-const ask = (lab: FoundResources) => getLabDocuments({ labs: { find: () => Promise.resolve(lab) }, recipes }, 'a');
+const ask = (lab: FoundResources) =>
+  getLabDocuments({ labs: { requireResources: () => Promise.resolve(lab) }, recipes }, 'a');
 
 it('derives the preseeds of a lab from its labels, even if the lab is stopped', async () => {
   const { request, documents } = await ask(found('lxd'));

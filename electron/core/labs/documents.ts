@@ -12,10 +12,10 @@ import { getLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
  *   'engine/not-found' if its networks are gone
  */
 export async function getLabDocuments(
-  { labs, recipes }: { readonly labs: Pick<Labs, 'find'>; readonly recipes: Catalogue },
+  { labs, recipes }: { readonly labs: Pick<Labs, 'requireResources'>; readonly recipes: Catalogue },
   lab: string,
 ): Promise<LabDocuments> {
-  const resources = await labs.find(lab);
+  const resources = await labs.requireResources(lab);
   const request = readLabRequest(lab, resources);
   const recipe = getLabRecipe(recipes, request, resources);
   if (recipe.listDocuments === undefined) {
@@ -34,5 +34,5 @@ export async function getLabDocuments(
     throw new LabError('engine/not-found', `The networks of ${lab} are missing.`, {
       fix: `Finish or destroy ${lab}.`,
     });
-  return { request, documents: recipe.listDocuments({ request, subnets, found: resources }) };
+  return { request, documents: recipe.listDocuments({ request, subnets, resources }) };
 }

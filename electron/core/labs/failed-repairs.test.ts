@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../shared/model/history.ts';
-import { actionRemedy, advise, getRepairKey } from '../../../shared/verdict/remedy.ts';
+import { actionRemedy, advise, getRemedyKey } from '../../../shared/verdict/remedy.ts';
 import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
 import { FailedRepairs } from './failed-repairs.ts';
@@ -16,11 +16,15 @@ const done: HistoryEntry = {
   endedAt: 0,
   rows: [],
 };
-const failed: HistoryEntry = { ...done, state: 'failed', failedRepair: getRepairKey(start) };
+const failed: HistoryEntry = { ...done, state: 'failed', failedRepair: getRemedyKey(start) };
 
 function shown(entries: readonly HistoryEntry[], at: number) {
   const watch = (onHistory: (history: { entries: typeof entries }) => void) => (onHistory({ entries }), () => {});
-  const view = new FailedRepairs(watch, () => {}).mark({ ...labView({ nodes: 3 }), warnings: [warning], at });
+  const view = new FailedRepairs(watch, () => {}).withoutFailedRepairs({
+    ...labView({ nodes: 3 }),
+    warnings: [warning],
+    at,
+  });
   return [view.warnings[0]?.fix, listRepairs(view, [])];
 }
 

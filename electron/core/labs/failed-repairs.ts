@@ -1,7 +1,7 @@
 import type { HistoryEntry, LabHistory } from '../../../shared/model/history.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
-import { getRepairKey } from '../../../shared/verdict/remedy.ts';
+import { getRemedyKey } from '../../../shared/verdict/remedy.ts';
 
 /**
  * For how long a failed repair is no longer offered. That expires, because the user may have fixed the cause of the
@@ -26,7 +26,7 @@ export class FailedRepairs {
   #unwatch: (() => void) | null = null;
 
   constructor(
-    private readonly watch: WatchHistory,
+    private readonly watchHistory: WatchHistory,
     private readonly onChange: () => void,
   ) {}
 
@@ -39,9 +39,9 @@ export class FailedRepairs {
    * Returns the view with the failed repairs removed from its warnings, and listed in `failedRepairs`. The history is
    * only read once the lab has a warning.
    */
-  mark(view: LabView): LabView {
+  withoutFailedRepairs(view: LabView): LabView {
     if (view.warnings.length === 0) return view;
-    this.#unwatch ??= this.watch(({ entries }) => {
+    this.#unwatch ??= this.watchHistory(({ entries }) => {
       this.#entriesSinceLastSuccess = entries.slice(entries.findLastIndex(({ state }) => state === 'done') + 1);
       this.onChange();
     });
@@ -65,11 +65,11 @@ export class FailedRepairs {
 function dropFailedRemedies(failures: readonly HistoryEntry[], warning: Warning): Warning {
   const { remedies = [], ...warningWithoutRemedies } = warning;
   const lastFailure = failures.findLast(({ failedRepair }) =>
-    remedies.some((remedy) => getRepairKey(remedy) === failedRepair),
+    remedies.some((remedy) => getRemedyKey(remedy) === failedRepair),
   );
   if (lastFailure === undefined) return warning;
   const remainingRemedies = remedies.filter((remedy) =>
-    failures.every(({ failedRepair }) => failedRepair !== getRepairKey(remedy)),
+    failures.every(({ failedRepair }) => failedRepair !== getRemedyKey(remedy)),
   );
   const fix = `"${lastFailure.title}" has just failed.`;
   return remainingRemedies.length === 0

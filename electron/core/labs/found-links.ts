@@ -34,8 +34,8 @@ const maxTimeoutFactor = 10;
  * Returns the factor by which timeouts are multiplied for these link faults.
  * @param delayWeight multiplies the link delay, for a database whose writes need many round trips
  */
-export const getLinkTimeoutFactor = ({ slowestMs }: KnownLinks, delayWeight = 1): number =>
-  Math.min(maxTimeoutFactor, 1 + Math.round((delayWeight * slowestMs) / delayPerFactorMs));
+export const getLinkTimeoutFactor = ({ worstDelayMs }: KnownLinks, delayWeight = 1): number =>
+  Math.min(maxTimeoutFactor, 1 + Math.round((delayWeight * worstDelayMs) / delayPerFactorMs));
 
 /** Raises the nodes' timeout factor while links are slow, so that a late response is not mistaken for none. */
 export function withTimeoutFactor(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {

@@ -16,7 +16,7 @@ export class HealedLinks {
    * Records the view's link faults, and returns the view with better advice: if a warning has no known cause, and a
    * link of its node was healed a moment ago, the advice names that link as the cause.
    */
-  explain(view: LabView): LabView {
+  explainWarnings(view: LabView): LabView {
     const nodesWithLinkFaults = view.networks.flatMap(({ links = [] }) => links.flatMap(({ from, to }) => [from, to]));
     for (const node of nodesWithLinkFaults) this.#lastFaultAtByNode.set(node, view.at);
     for (const [node, lastFaultAt] of this.#lastFaultAtByNode)

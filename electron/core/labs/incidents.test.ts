@@ -18,7 +18,7 @@ function opened() {
     async (one) => void kept.set(one.at, one),
     () => now,
   );
-  let leave = incidents.follow('a');
+  let leave = incidents.track('a');
   return {
     /** Shows the lab with its last nodes killed. */
     see(seconds: number, killed: number, runId: string | null = null) {
@@ -35,7 +35,7 @@ function opened() {
     },
     reopen() {
       leave();
-      leave = incidents.follow('a');
+      leave = incidents.track('a');
     },
     kept: () => incidents.flush().then(() => [...kept.values()]),
   };

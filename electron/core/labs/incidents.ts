@@ -32,7 +32,7 @@ export class IncidentRecorder {
    * Tracks a lab's incidents for one page of the app.
    * @returns a function to call when the page no longer shows the lab
    */
-  follow(labName: string): () => void {
+  track(labName: string): () => void {
     const tracked = this.#labs.get(labName) ?? {
       tracker: new IncidentTracker(),
       openPages: 0,

@@ -13,7 +13,7 @@ it('keeps a new lab when an older listing without it arrives late', async () => 
   const list = (lab?: string) => (lab === undefined ? late.promise : FakeEngine.prototype.list.call(engine, lab));
   engine.list = list;
   const none = () => undefined;
-  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none });
   const { signal } = new AbortController();
   await vi.waitFor(() => expect(engine.calls).toContain('events'));
 
@@ -36,7 +36,7 @@ it('lists everything again before it answers if the events ended during the list
   const engine = new FakeEngine();
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
   await engine.networks.create(network, new AbortController().signal);
-  const before: FoundResources = { nodes: [], networks: [], missing: [] };
+  const before: FoundResources = { nodes: [], networks: [], listingErrors: [] };
   let listings = 0;
   engine.list = async () => {
     if (++listings > 1) return FakeEngine.prototype.list.call(engine);
@@ -45,7 +45,7 @@ it('lists everything again before it answers if the events ended during the list
     return before;
   };
   const none = () => undefined;
-  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none });
   await inventory.ensureListed();
   expect([...inventory.labs.keys()]).toEqual(['a']);
   inventory.close();
@@ -55,9 +55,9 @@ it('lists again if a listing failed while the events continue', async ({ onTestF
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const engine = new FakeEngine();
-  vi.spyOn(engine, 'list').mockResolvedValueOnce({ nodes: [], networks: [], missing: ['no response'] });
+  vi.spyOn(engine, 'list').mockResolvedValueOnce({ nodes: [], networks: [], listingErrors: ['no response'] });
   const none = () => undefined;
-  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none });
   await inventory.ensureListed();
   expect(inventory.isComplete).toBe(false);
   await vi.advanceTimersByTimeAsync(5000);
@@ -74,7 +74,7 @@ it('lists again if a node could not be read after its event', async ({ onTestFin
   const spec = { ...node, memoryMiB: 1, pids: 1, environment: {} };
   const id = await engine.nodes.create(spec, new AbortController().signal);
   const none = () => undefined;
-  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none });
   onTestFinished(() => inventory.close());
   await inventory.ensureListed();
   vi.spyOn(engine, 'inspectNode').mockRejectedValue(new LabError('engine/unreachable', 'No response within 30 s.'));
@@ -103,7 +103,7 @@ it('lists a lab with faults of links again when one ends by itself, and when a n
     return { ...found, networks: found.networks.map((network) => ({ ...network, links })) };
   };
   const none = () => undefined;
-  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none });
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none });
   const shown = () => inventory.labs.get('a')?.networks[0]?.links;
   await vi.waitFor(() => expect(shown()).toEqual([cut]), { timeout: 5000 });
   lasting = [];
@@ -117,7 +117,7 @@ it('lists an asked lab again once it follows the events, since a change may have
   const accepted = deferred<void>();
   engine.events = (...asked) => accepted.promise.then(() => FakeEngine.prototype.events.apply(engine, asked));
   const none = () => undefined;
-  const inventory = new EngineInventory(engine, { event: none, found: none, listed: none }, 'asked');
+  const inventory = new EngineInventory(engine, { onEvent: none, onLabChanged: none, onAllListed: none }, 'asked');
   await inventory.refresh('a');
   const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: true, labels: {} };
   await engine.networks.create(network, new AbortController().signal);

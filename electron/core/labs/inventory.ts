@@ -5,7 +5,7 @@ import type { EngineEvent, FoundResources, FoundNode } from '../../engines/found
 import { ResponseSequencer } from './response-sequencer.ts';
 
 /** The initial and the longest delay between two attempts to subscribe to the engine's events. */
-const resubscribeDelayMs = { first: 250, most: 5000 };
+const resubscribeDelayMs = { initial: 250, max: 5000 };
 /**
  * The shortest delay before a lab is refreshed for the expiry of a link fault. Without it, a fault that is overdue
  * would cause a busy loop.
@@ -43,7 +43,7 @@ export class EngineInventory {
   readonly #abort = new AbortController();
   #listingErrors: readonly string[] = [];
   #hasListedAllLabs = false;
-  #nextResubscribeDelayMs = resubscribeDelayMs.first;
+  #nextResubscribeDelayMs = resubscribeDelayMs.initial;
   #resubscribeTimer: NodeJS.Timeout | null = null;
   #listingRetryTimer: NodeJS.Timeout | undefined;
   #pendingSubscription: Promise<void> | null = null;
@@ -56,12 +56,12 @@ export class EngineInventory {
 
   constructor(
     private readonly engine: LabListing,
-    private readonly on: {
-      readonly event: (event: EngineEvent) => void;
+    private readonly callbacks: {
+      readonly onEvent: (event: EngineEvent) => void;
       /** Called with the current nodes and networks of a lab, which are empty if it is gone. */
-      readonly found: (lab: string, resources: FoundResources) => void;
+      readonly onLabChanged: (lab: string, resources: FoundResources) => void;
       /** Called when all labs have been listed. */
-      readonly listed: () => void;
+      readonly onAllListed: () => void;
     },
     private scope: InventoryScope = 'all',
   ) {
@@ -105,7 +105,7 @@ export class EngineInventory {
   }
 
   /** Adds a lab to the scope. */
-  include(lab: string): void {
+  addToScope(lab: string): void {
     if (this.scope === 'asked' && !this.#requestedLabs.has(lab)) void this.refresh(lab);
   }
 
@@ -164,13 +164,13 @@ export class EngineInventory {
       };
       await this.engine.events((event) => this.#handleEvent(event), onEnd, signal);
       this.#isSubscribed = !hasStreamEnded;
-      this.#nextResubscribeDelayMs = resubscribeDelayMs.first;
+      this.#nextResubscribeDelayMs = resubscribeDelayMs.initial;
       await this.#listScope();
       if (!this.#isSubscribed && restartsLeft > 0 && !signal.aborted) await this.#subscribeAndList(restartsLeft - 1);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      const failedListing = { nodes: [], networks: [], missing: [error.message] };
-      this.#listingErrors = failedListing.missing;
+      const failedListing = { nodes: [], networks: [], listingErrors: [error.message] };
+      this.#listingErrors = failedListing.listingErrors;
       for (const lab of [...this.#resourcesByLab.keys()]) this.#markUnreachable(lab, failedListing);
       this.#scheduleResubscribe();
     }
@@ -180,11 +180,11 @@ export class EngineInventory {
     if (this.#abort.signal.aborted) return;
     this.#resubscribeTimer = setTimeout(() => void this.ensureListed(), this.#nextResubscribeDelayMs);
     this.#resubscribeTimer.unref();
-    this.#nextResubscribeDelayMs = Math.min(this.#nextResubscribeDelayMs * 2, resubscribeDelayMs.most);
+    this.#nextResubscribeDelayMs = Math.min(this.#nextResubscribeDelayMs * 2, resubscribeDelayMs.max);
   }
 
   #handleEvent(event: EngineEvent): void {
-    this.on.event(event);
+    this.callbacks.onEvent(event);
     // Podman has no network events, so the first event of an unknown lab lists the whole lab, with its networks.
     if (event.kind === 'network' || !this.#resourcesByLab.has(event.lab)) void this.refresh(event.lab);
     else if (event.action === 'destroy') this.#replaceNode(event.lab, event.id, null);
@@ -222,7 +222,7 @@ export class EngineInventory {
     if (node === null) this.#sequencer.markRemoved(id);
     const { nodes, networks } = this.#resourcesByLab.get(lab) ?? { nodes: [], networks: [] };
     const others = nodes.filter((other) => other.id !== id);
-    this.#storeLab(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
+    this.#storeLab(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, listingErrors: [] });
   }
 
   async #listScope(): Promise<void> {
@@ -235,16 +235,16 @@ export class EngineInventory {
   async #listOneLab(lab: string, sequence: number): Promise<void> {
     const resources = await this.engine.list(lab);
     if (this.#abort.signal.aborted) return;
-    this.#listingErrors = resources.missing;
+    this.#listingErrors = resources.listingErrors;
     this.#storeListing(lab, resources, sequence);
-    if (resources.missing.length > 0) this.#scheduleListingRetry();
+    if (resources.listingErrors.length > 0) this.#scheduleListingRetry();
   }
 
   /** Lists all labs in one request. A cached lab that is not in the listing is stored as empty, which removes it. */
   async #listAllLabs(sequence: number): Promise<void> {
     const listing = await this.engine.list();
     if (this.#abort.signal.aborted) return;
-    this.#listingErrors = listing.missing;
+    this.#listingErrors = listing.listingErrors;
     const labs = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
     for (const lab of new Set([...labs, ...this.#resourcesByLab.keys()])) {
       const belongsToLab = (one: { readonly lab: string }) => one.lab === lab;
@@ -254,9 +254,9 @@ export class EngineInventory {
         sequence,
       );
     }
-    if (listing.missing.length > 0) return this.#scheduleListingRetry();
+    if (listing.listingErrors.length > 0) return this.#scheduleListingRetry();
     this.#hasListedAllLabs = true;
-    this.on.listed();
+    this.callbacks.onAllListed();
   }
 
   /**
@@ -266,7 +266,7 @@ export class EngineInventory {
     clearTimeout(this.#listingRetryTimer);
     this.#listingRetryTimer = setTimeout(() => {
       if (this.#isSubscribed) void this.#listScope();
-    }, resubscribeDelayMs.most).unref();
+    }, resubscribeDelayMs.max).unref();
   }
 
   /**
@@ -274,7 +274,7 @@ export class EngineInventory {
    * lab as unreachable instead.
    */
   #storeListing(lab: string, resources: FoundResources, sequence: number): void {
-    if (resources.missing.length > 0) {
+    if (resources.listingErrors.length > 0) {
       this.#markUnreachable(lab, resources);
       return;
     }
@@ -291,27 +291,30 @@ export class EngineInventory {
   #markUnreachable(lab: string, resources: FoundResources): void {
     const cached = this.#resourcesByLab.get(lab);
     const nodes = (cached?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
-    this.#storeLab(lab, cached === undefined ? resources : { ...cached, nodes, missing: resources.missing });
+    this.#storeLab(
+      lab,
+      cached === undefined ? resources : { ...cached, nodes, listingErrors: resources.listingErrors },
+    );
   }
 
   #storeLab(lab: string, resources: FoundResources): void {
     if (resources.nodes.length + resources.networks.length > 0) this.#resourcesByLab.set(lab, resources);
     else this.#resourcesByLab.delete(lab);
     this.#scheduleFaultRefresh(lab, resources);
-    this.on.found(lab, resources);
+    this.callbacks.onLabChanged(lab, resources);
   }
 
   /**
    * Schedules a refresh for when the lab's first link fault expires. The engine sends no event for that if the node
    * still has other faults.
    */
-  #scheduleFaultRefresh(lab: string, { networks, missing }: FoundResources): void {
+  #scheduleFaultRefresh(lab: string, { networks, listingErrors }: FoundResources): void {
     clearTimeout(this.#faultTimers.get(lab));
     this.#faultTimers.delete(lab);
     const faultExpiryTimes = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
     if (faultExpiryTimes.length === 0) return;
     const delayMs = Math.min(...faultExpiryTimes) - Date.now();
-    const needsTimer = delayMs !== Infinity && missing.length === 0;
+    const needsTimer = delayMs !== Infinity && listingErrors.length === 0;
     this.#faultTimers.set(
       lab,
       needsTimer

@@ -14,7 +14,7 @@ afterEach(() => {
 });
 
 test('lists labs without observing them', async () => {
-  expect(await lab.labs.summaries()).toEqual([
+  expect(await lab.labs.listSummaries()).toEqual([
     expect.objectContaining({
       name: 'a',
       recipeTitle: 'A recipe',
@@ -40,29 +40,29 @@ test('sends no list while no engine responds', async () => {
   const late = new Labs({ engine: lab.engine, recipes: new Map() });
   const lists: unknown[] = [];
   late.watchList((list) => lists.push(list));
-  expect(await late.summaries()).toEqual([]);
+  expect(await late.listSummaries()).toEqual([]);
   expect(lists).toEqual([]);
   late.close();
 });
 
 test('a lab with a node that was never started is incomplete, and forming during a run', async () => {
   await lab.createNode('node-3', '10.9.0.13');
-  await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.state).toBe('incomplete'));
+  await vi.waitFor(async () => expect((await lab.labs.listSummaries())[0]?.state).toBe('incomplete'));
   lab.labs.setRun('a', 'run-1');
-  expect((await lab.labs.summaries())[0]).toMatchObject({ state: 'forming', runId: 'run-1' });
+  expect((await lab.labs.listSummaries())[0]).toMatchObject({ state: 'forming', runId: 'run-1' });
   lab.labs.setRun('a', null);
-  expect((await lab.labs.summaries())[0]).toMatchObject({ state: 'incomplete', runId: null });
+  expect((await lab.labs.listSummaries())[0]).toMatchObject({ state: 'incomplete', runId: null });
 });
 
 test('refreshes only the node of an event, not the whole lab', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   lab.engine.calls.length = 0;
   const asked = () => lab.engine.calls.filter((call) => /^(list|inspectNode)/.test(call));
   await lab.engine.nodes.pause(lab.getNodeId('node-1'));
-  await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[0]?.state).toBe('paused'));
+  await vi.waitFor(async () => expect((await lab.labs.listSummaries())[0]?.nodes[0]?.state).toBe('paused'));
   expect(asked()).toEqual(['inspectNode a-node-1']);
   await lab.engine.nodes.remove(lab.getNodeId('node-2'));
-  await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes).toHaveLength(1));
+  await vi.waitFor(async () => expect((await lab.labs.listSummaries())[0]?.nodes).toHaveLength(1));
   expect(asked().filter((call) => call.startsWith('list'))).toEqual([]);
 });
 
@@ -100,7 +100,7 @@ test.for([
   );
   await vi.waitFor(() => expect(states).toEqual(['running', 'running']));
   lab.labs.setRun('a', 'run-1');
-  lab.labs.setRun('a', null, { removed });
+  lab.labs.setRun('a', null, { removedNodes: removed });
   await lab.engine.nodes.remove(lab.getNodeId('node-2'));
   await vi.waitFor(() => expect(states).toEqual(shown));
   unwatch();

@@ -8,7 +8,7 @@ import {
   isNodeDisconnected,
   readRequestOrGuess,
   deriveLabState,
-  outOfMemoryWarnings,
+  listOutOfMemoryWarnings,
   getEngineTarget,
 } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
@@ -47,15 +47,15 @@ export function buildLabSummary(
       cut: isNodeDisconnected(node),
       ...getAuxiliaryFields(node, recipe?.info.entryRole),
       // `outside` marks a node that is not a member of the cluster.
-      ...(lastObservation?.outside.includes(node.node) === true ? { outside: true as const } : {}),
+      ...(lastObservation?.nonMemberNodes.includes(node.node) === true ? { outside: true as const } : {}),
       ...(node.host === undefined ? {} : { host: node.host }),
     })),
     databases: lastObservation?.databases ?? [],
     state: stateWithoutObservation === 'unknown' ? (lastObservation?.state ?? 'unknown') : stateWithoutObservation,
     runId,
     ...readLabOwner(listing),
-    warnings: lastObservation?.warnings ?? outOfMemoryWarnings(listing.nodes, exitTracker),
-    ...(lastObservation?.saving === undefined ? {} : { saving: lastObservation.saving }),
+    warnings: lastObservation?.warnings ?? listOutOfMemoryWarnings(listing.nodes, exitTracker),
+    ...(lastObservation?.snapshotPause === undefined ? {} : { saving: lastObservation.snapshotPause }),
     ...(engineTarget === undefined ? {} : { place: engineTarget.name }),
   };
 }

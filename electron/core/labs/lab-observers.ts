@@ -1,5 +1,5 @@
 import type { Millis } from '../../../shared/model/observed.ts';
-import { takeSnapshotTitle } from '../../../shared/model/snapshot.ts';
+import { formatTakeSnapshotTitle } from '../../../shared/model/snapshot.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Observer } from '../observers/observer.ts';
@@ -20,9 +20,9 @@ import { UsagePoll } from './usage-poll.ts';
  */
 export interface LabRecords {
   /** Returns the warning about an *open run*: a trial or another change of the lab that has not ended. */
-  readonly openRun?: (lab: string) => Promise<Warning | null>;
+  readonly findUnfinishedRunWarning?: (lab: string) => Promise<Warning | null>;
   /** Returns the snapshot that is being taken of the lab. */
-  readonly beingTaken?: (lab: string) => Promise<SnapshotInProgress | null>;
+  readonly findSnapshotInProgress?: (lab: string) => Promise<SnapshotInProgress | null>;
   readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
 }
 
@@ -39,19 +39,19 @@ export interface LabObserverDependencies {
  * Everything that polls one lab while it is watched: the product's observer, and the sources that all recipes share.
  */
 export class LabObservers {
-  readonly product: Observer;
+  readonly productObserver: Observer;
   /** Reads in which roles stopped servers would start. Null if the recipe cannot tell. */
   readonly startRoles: StartRoles | null;
   /** Hides the outage that taking a snapshot causes. */
-  readonly snapshot: SnapshotMask | null;
+  readonly snapshotMask: SnapshotMask | null;
   /** Keeps repairs that have just failed from being offered again. */
   readonly failedRepairs: FailedRepairs | null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
-  usage: UsagePoll | null = null;
+  usagePoll: UsagePoll | null = null;
   /**
    * The poll for open runs of other processes. It is null during a run of this backend, which checks for them itself.
    */
-  openRuns: OpenRunWatch | null = null;
+  openRunWatch: OpenRunWatch | null = null;
 
   constructor(
     private readonly dependencies: LabObserverDependencies,
@@ -60,35 +60,46 @@ export class LabObservers {
     private readonly onChange: () => void,
   ) {
     const { lab, engine, recorder, records, now } = dependencies;
-    const { beingTaken, watchHistory } = records;
+    const { findSnapshotInProgress, watchHistory } = records;
     recorder.setObserving(lab, true);
-    this.product = recipe.observe({ request: resources.request, engine, now, onChange, links: () => resources.links });
+    this.productObserver = recipe.observe({
+      request: resources.request,
+      engine,
+      now,
+      onChange,
+      getLinks: () => resources.links,
+    });
     this.startRoles =
-      recipe.startsActive === undefined
+      recipe.listDatabasesStartingAsPrimary === undefined
         ? null
         : new StartRoles((id) => readDatabasesActiveOnStart(engine, recipe, id), onChange);
     const recordSnapshot = this.#recordSnapshot.bind(this);
-    this.snapshot =
-      beingTaken === undefined
+    this.snapshotMask =
+      findSnapshotInProgress === undefined
         ? null
-        : new SnapshotMask({ findSnapshot: () => beingTaken(lab), onChange, onStartOrEnd: recordSnapshot, now });
+        : new SnapshotMask({
+            findSnapshot: () => findSnapshotInProgress(lab),
+            onChange,
+            onStartOrEnd: recordSnapshot,
+            now,
+          });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
   }
 
   /** Whether every source has responded or timed out. */
   get settled(): boolean {
-    const sources = [this.openRuns, this.startRoles, this.failedRepairs];
-    return this.product.settled() && sources.every((source) => source?.settled !== false);
+    const sources = [this.openRunWatch, this.startRoles, this.failedRepairs];
+    return this.productObserver.isSettled() && sources.every((source) => source?.settled !== false);
   }
 
   /** Passes the lab's current nodes on to each source. */
   followNodes({ needsUsage }: { readonly needsUsage: boolean }): void {
-    const { found, nodes, links } = this.resources;
+    const { listing, nodes, links } = this.resources;
     const { engine, now } = this.dependencies;
-    this.snapshot?.follow(found.nodes);
-    if (needsUsage) this.usage ??= new UsagePoll({ engine, now, onChange: this.onChange });
-    this.usage?.nodes(found.nodes);
-    this.product.nodes(withTimeoutFactor(nodes, links));
+    this.snapshotMask?.updateNodes(listing.nodes);
+    if (needsUsage) this.usagePoll ??= new UsagePoll({ engine, now, onChange: this.onChange });
+    this.usagePoll?.setNodes(listing.nodes);
+    this.productObserver.updateNodes(withTimeoutFactor(nodes, links));
   }
 
   /**
@@ -98,15 +109,22 @@ export class LabObservers {
    */
   followOpenRuns(ownRunId: string | null, initialWarning?: null): void {
     const { lab, records } = this.dependencies;
-    const readWarning = records.openRun?.bind(null, lab);
+    const readWarning = records.findUnfinishedRunWarning?.bind(null, lab);
     const shouldPoll = readWarning !== undefined && ownRunId === null;
-    this.openRuns?.close();
-    this.openRuns = shouldPoll ? new OpenRunWatch(readWarning, this.onChange, initialWarning) : null;
-    this.openRuns?.poll();
+    this.openRunWatch?.close();
+    this.openRunWatch = shouldPoll ? new OpenRunWatch(readWarning, this.onChange, initialWarning) : null;
+    this.openRunWatch?.poll();
   }
 
   close(): void {
-    for (const source of [this.product, this.usage, this.snapshot, this.failedRepairs, this.openRuns]) source?.close();
+    for (const source of [
+      this.productObserver,
+      this.usagePoll,
+      this.snapshotMask,
+      this.failedRepairs,
+      this.openRunWatch,
+    ])
+      source?.close();
     this.dependencies.recorder.setObserving(this.dependencies.lab, false);
   }
 
@@ -118,7 +136,7 @@ export class LabObservers {
       type: 'run',
       action,
       actor_id: name,
-      actor_name: takeSnapshotTitle(lab, name),
+      actor_name: formatTakeSnapshotTitle(lab, name),
       attributes,
     } as const;
     if (!isOwnRun) recorder.add(lab, event, action === 'start' ? since : now());

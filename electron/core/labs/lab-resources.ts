@@ -9,7 +9,7 @@ import { readRequestOrGuess } from './lab-view.ts';
 /** The containers and networks that the engine lists for one lab, and what their labels say about it. */
 export class LabResources {
   /** The engine's latest listing. */
-  found: FoundResources = { nodes: [], networks: [], missing: [] };
+  listing: FoundResources = { nodes: [], networks: [], listingErrors: [] };
   /** The link faults that are in effect. */
   links = noLinks;
   /** The lab's recipe, or undefined if this backend does not know it. */
@@ -26,17 +26,17 @@ export class LabResources {
 
   /** Whether the lab has neither containers nor networks. */
   get isEmpty(): boolean {
-    return this.found.nodes.length + this.found.networks.length === 0;
+    return this.listing.nodes.length + this.listing.networks.length === 0;
   }
 
   /** The listed nodes, followed by the lost ones. */
   get nodes(): readonly FoundNode[] {
-    return this.#lostNodes.length === 0 ? this.found.nodes : [...this.found.nodes, ...this.#lostNodes];
+    return this.#lostNodes.length === 0 ? this.listing.nodes : [...this.listing.nodes, ...this.#lostNodes];
   }
 
   /** The request that the lab was deployed with, read from its labels. */
   get request(): LabRequest {
-    return readRequestOrGuess(this.lab, this.found);
+    return readRequestOrGuess(this.lab, this.listing);
   }
 
   /**
@@ -48,8 +48,8 @@ export class LabResources {
     const isLost = ({ node }: FoundNode) => !listedNames.has(node) && !this.#removedByRun.includes(node);
     const lostNodes = keepsLostNodes ? this.nodes.filter(isLost) : [];
     this.#removedByRun = this.#removedByRun.filter((node) => listedNames.has(node));
-    this.#lostNodes = lostNodes.map((node) => ({ ...node, state: 'gone' as const, attached: [] }));
-    this.found = listing;
+    this.#lostNodes = lostNodes.map((node) => ({ ...node, state: 'gone' as const, attachedNetworks: [] }));
+    this.listing = listing;
     this.recipe = findLabRecipe(this.recipes, this.request, listing);
     this.links = buildKnownLinks(listing, this.recipe?.info.entryRole);
   }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { labelKeys } from '../../engines/labels.ts';
-import { hostWarnings, deriveLabState, buildLabView, type LabViewInput } from './lab-view.ts';
+import { listHostWarnings, deriveLabState, buildLabView, type LabViewInput } from './lab-view.ts';
 import type { Observations } from '../observers/observer.ts';
 import { NodeExitTracker } from './node-exit-tracker.ts';
 
@@ -22,13 +22,15 @@ describe('the state of a lab', () => {
 
   it('is incomplete while a member is not completely set up', () => {
     const all = members('node-1', 'node-2');
-    expect(deriveLabState(running, { ...all, unfinished: new Set(['node-2']) }, null, true)).toBe('incomplete');
-    expect(deriveLabState(running, { ...all, unfinished: new Set() }, null, true)).toBe('complete');
+    expect(deriveLabState(running, { ...all, unfinishedMembers: new Set(['node-2']) }, null, true)).toBe('incomplete');
+    expect(deriveLabState(running, { ...all, unfinishedMembers: new Set() }, null, true)).toBe('complete');
   });
 
   it('is incomplete if a node is not set up, even if nothing says who is a member', () => {
     expect(deriveLabState(running, members(), null, true)).toBe('unknown');
-    expect(deriveLabState(running, { ...members(), unfinished: new Set(['node-1']) }, null, true)).toBe('incomplete');
+    expect(deriveLabState(running, { ...members(), unfinishedMembers: new Set(['node-1']) }, null, true)).toBe(
+      'incomplete',
+    );
   });
 
   it('is unknown while a node may or may not be a member', () => {
@@ -54,11 +56,11 @@ describe('the state of a lab', () => {
 it('warns of a host that does not respond, and names its nodes', () => {
   const on = (name: string, host: string, state: FoundNode['state']) => ({ ...node(name, state), host });
   const nodes = [on('node-1', 'm1', 'running'), on('node-2', 'm2', 'unreachable'), on('node-3', 'm2', 'unreachable')];
-  expect(hostWarnings(nodes).map(({ message }) => message)).toEqual([
+  expect(listHostWarnings(nodes).map(({ message }) => message)).toEqual([
     'm2 does not respond. node-2 and node-3 are on this host and may still run.',
   ]);
   // The whole engine does not respond.
-  expect(hostWarnings([node('node-1', 'unreachable')])).toEqual([]);
+  expect(listHostWarnings([node('node-1', 'unreachable')])).toEqual([]);
 });
 
 describe('a lab in which node-2 is not a member', () => {
@@ -69,10 +71,15 @@ describe('a lab in which node-2 is not a member', () => {
   const viewOf = (more: Partial<LabViewInput>) =>
     buildLabView({
       lab: 'a',
-      found: {
-        nodes: ['node-1', 'node-2'].map((name) => ({ ...node(name, 'running'), id: name, attached: [], since: 0 })),
+      resources: {
+        nodes: ['node-1', 'node-2'].map((name) => ({
+          ...node(name, 'running'),
+          id: name,
+          attachedNetworks: [],
+          since: 0,
+        })),
         networks: [],
-        missing: [],
+        listingErrors: [],
       },
       request: { name: 'a', recipe: 'microovn', nodes: 2, memoryMiB: 256, settings: {} },
       recipeTitle: '',
@@ -100,9 +107,13 @@ describe('a lab in which node-2 is not a member', () => {
     const lost = [{ code: 'database/no-quorum', message: '' }] as const;
     const observations = { ...members('node-1'), services: new Map(), answers: new Map(), warnings: lost };
     const run = { runId: 'run-1', observations };
-    const stopped = { nodes: [{ ...node('node-1', 'stopped'), attached: [] }], networks: [], missing: [] };
+    const stopped = {
+      nodes: [{ ...node('node-1', 'stopped'), attachedNetworks: [] }],
+      networks: [],
+      listingErrors: [],
+    };
     expect(codes({ ...run, isDeploy: true })).toEqual([]);
-    expect(codes({ ...run, isDeploy: true, found: stopped })).toEqual(['database/no-quorum']);
+    expect(codes({ ...run, isDeploy: true, resources: stopped })).toEqual(['database/no-quorum']);
     expect(codes(run)).toEqual(['database/no-quorum']);
   });
 
@@ -114,6 +125,6 @@ describe('a lab in which node-2 is not a member', () => {
   });
 
   it('does not warn about a node that the user has removed', () => {
-    expect(codes({ wereMembers: new Set(['node-2']) })).not.toContain('node/not-a-member');
+    expect(codes({ currentAndFormerMembers: new Set(['node-2']) })).not.toContain('node/not-a-member');
   });
 });

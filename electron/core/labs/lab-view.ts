@@ -10,20 +10,20 @@ import { formatList, plural } from '../../../shared/text/sentences.ts';
 import { hasFaultDuringDeploy } from '../../../shared/verdict/half-formed.ts';
 import { noLinks, type KnownLinks } from '../../../shared/verdict/known-links.ts';
 import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
-import { markLinks } from '../../../shared/verdict/mark-links.ts';
+import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
 import { suggestMoreMemory } from '../../engines/nodes/out-of-memory.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import type { FoundResources, FoundNetwork, FoundNode, TargetInUse } from '../../engines/found-resources.ts';
 import { getAuxiliaryRole, labelKeys } from '../../engines/labels.ts';
 import { listDetachedAddresses, getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
-import { findMemberNodes, nonMemberWarnings, findNonMembers } from './member-nodes.ts';
+import { findMemberNodes, listNonMemberWarnings, findNonMembers } from './member-nodes.ts';
 import { parseRequestLabel } from './read-lab-request.ts';
 
 /** Everything that {@link buildLabView} combines into a view. */
 export interface LabViewInput {
   readonly lab: string;
-  readonly found: FoundResources;
+  readonly resources: FoundResources;
   readonly request: LabRequest;
   readonly recipeTitle: string;
   /** The role of the auxiliary node through which clients connect, e.g. `balancer`. */
@@ -43,7 +43,7 @@ export interface LabViewInput {
   /** The link faults of the lab's networks. */
   readonly links?: KnownLinks;
   /** Nodes that were members at some time. */
-  readonly wereMembers?: ReadonlySet<string>;
+  readonly currentAndFormerMembers?: ReadonlySet<string>;
   readonly usage: ReadonlyMap<string, NodeUsage>;
   readonly exitTracker: NodeExitTracker;
   readonly now: Millis;
@@ -57,7 +57,7 @@ const notObserved: Observed = { source: '', observedAt: null, answers: false };
  * instructions and the warnings about link faults.
  */
 export function buildLabView(input: LabViewInput): LabView {
-  const { lab, found: resources, request, observations, runId, now, links: linkFaults = noLinks } = input;
+  const { lab, resources, request, observations, runId, now, links: linkFaults = noLinks } = input;
   const engineTarget = getEngineTarget(resources);
   const nonMembers = findNonMembers(resources.nodes, observations);
   const view: LabView = {
@@ -72,7 +72,7 @@ export function buildLabView(input: LabViewInput): LabView {
     networks: resources.networks.map((network) => buildNetworkView(network, input.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
-    databases: (observations?.databases ?? []).map((database) => markLinks(database, linkFaults)),
+    databases: (observations?.databases ?? []).map((database) => withLinkFaultEffects(database, linkFaults)),
     logical: observations?.logical ?? {
       switches: [],
       routers: [],
@@ -84,10 +84,10 @@ export function buildLabView(input: LabViewInput): LabView {
     entities: observations?.entities ?? null,
     ...(observations?.config === undefined ? {} : { config: observations.config }),
     warnings: [
-      ...outOfMemoryWarnings(resources.nodes, input.exitTracker),
+      ...listOutOfMemoryWarnings(resources.nodes, input.exitTracker),
       ...listKilledProgramWarnings(resources.nodes, input.exitTracker, now),
-      ...hostWarnings(resources.nodes),
-      ...(observations === null ? [] : nonMemberWarnings(lab, resources.nodes, observations, now)),
+      ...listHostWarnings(resources.nodes),
+      ...(observations === null ? [] : listNonMemberWarnings(lab, resources.nodes, observations, now)),
       ...(observations?.warnings ?? []),
     ].filter((warning) => !isIntended(warning, input, nonMembers)),
     at: now,
@@ -115,14 +115,14 @@ export const isAboutSetUp = ({ code, unfinished: isAboutUnfinishedStep }: Warnin
  */
 function isIntended(
   warning: Warning,
-  { runId, formsCluster, wereMembers }: LabViewInput,
+  { runId, formsCluster, currentAndFormerMembers }: LabViewInput,
   nonMembers: ReadonlySet<string>,
 ): boolean {
   const isRunInProgress = runId !== null;
   if (isRunInProgress) return isAboutSetUp(warning);
   const { code, node = '', unfinished: isAboutUnfinishedStep } = warning;
   // A former member has been removed on purpose.
-  if (code === 'node/not-a-member') return !formsCluster || wereMembers?.has(node) === true;
+  if (code === 'node/not-a-member') return !formsCluster || currentAndFormerMembers?.has(node) === true;
   // While the user is still joining nodes by hand, the number of voters is not final.
   if (code === 'database/even-voters') return !formsCluster && nonMembers.size > 0;
   return isAboutUnfinishedStep === true && !formsCluster;
@@ -160,7 +160,7 @@ export function deriveLabState(
   if (nodes.length === 0 || nodes.some((node) => node.state === 'created')) return 'incomplete';
   if (!formsCluster) return 'complete';
   const members = observations === null ? null : findMemberNodes(observations);
-  const unfinishedMembers = observations?.unfinished;
+  const unfinishedMembers = observations?.unfinishedMembers;
   if (members === null) return (unfinishedMembers?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
   const expectedMembers = nodes.filter(({ state, labels }) => state !== 'gone' && getAuxiliaryRole(labels) === null);
   const isSetUpMember = (node: string) => members.has(node) && unfinishedMembers?.has(node) !== true;
@@ -184,7 +184,7 @@ export function getAuxiliaryFields(
 /** Builds the view of one node, from the engine's listing and the observations about that node. */
 function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolean): NodeView {
   const { observations, exitTracker } = input;
-  const attachedNetworks = new Set(node.attached.map(({ network }) => network));
+  const attachedNetworks = new Set(node.attachedNetworks.map(({ network }) => network));
   const addresses = [...getLabelledAddresses(node)].map(([network, address]) => ({
     network,
     address,
@@ -198,9 +198,9 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
   return {
     name: node.node,
     ...getAuxiliaryFields(node, input.entryRole),
-    ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
+    ...(observations?.nodesWithoutServer?.includes(node.node) === true ? { client: true as const } : {}),
     ...(isNonMember ? { outside: true as const } : {}),
-    ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),
+    ...(observations?.unfinishedMembers?.has(node.node) === true ? { unfinished: true as const } : {}),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
     state: node.state,
@@ -227,7 +227,7 @@ function buildNetworkView(
 }
 
 /** Returns a warning for each node that was killed for lack of memory. */
-export function outOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: NodeExitTracker): readonly Warning[] {
+export function listOutOfMemoryWarnings(nodes: readonly FoundNode[], exitTracker: NodeExitTracker): readonly Warning[] {
   return nodes
     .filter((node) => node.state === 'stopped' && exitTracker.getExitReason(node.id) === 'out of memory')
     .map(({ node, memoryMiB }) => ({
@@ -247,7 +247,7 @@ function listKilledProgramWarnings(
   exitTracker: NodeExitTracker,
   now: Millis,
 ): readonly Warning[] {
-  const wasKilledWithinMinute = (id: string) => now - (exitTracker.outOfMemoryAt(id) ?? -Infinity) < 60_000;
+  const wasKilledWithinMinute = (id: string) => now - (exitTracker.getLastOomKillTime(id) ?? -Infinity) < 60_000;
   return nodes
     .filter(({ id, state }) => state === 'running' && wasKilledWithinMinute(id))
     .map(({ node, memoryMiB }) => ({
@@ -259,7 +259,7 @@ function listKilledProgramWarnings(
 }
 
 /** Returns a warning for each host that does not respond. Nothing is known about its nodes. */
-export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
+export function listHostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
   const unreachableNodes = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
   return [...new Set(unreachableNodes.map(({ host }) => host))].map((host) => {
     const names = unreachableNodes.filter((node) => node.host === host).map(({ node }) => node);

@@ -17,7 +17,7 @@ afterEach(() => {
 const latest = (views: readonly LabView[]) => views.at(-1) ?? expect.fail('no view');
 
 test('observes a lab while it is watched, and a few seconds longer', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const first = lab.watch();
   const second = lab.watch();
   expect(lab.script.open).toBe(1);
@@ -35,7 +35,7 @@ test('observes a lab while it is watched, and a few seconds longer', async () =>
 });
 
 test('sends the first change immediately, and combines the next ones', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   vi.useFakeTimers();
   const { views } = lab.watch();
   vi.advanceTimersByTime(40);
@@ -50,7 +50,7 @@ test('sends the first change immediately, and combines the next ones', async () 
 });
 
 test('shows how a node ended, and that a node is disconnected', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const { views } = lab.watch();
   await lab.engine.nodes.kill(lab.getNodeId('node-1'));
   await vi.waitFor(() =>
@@ -70,26 +70,26 @@ test.each([
   ['incomplete', cluster(['up'])],
   ['unknown', cluster(['silent', 'silent'], false)],
 ])('a lab is %s depending on its members', async (state, database) => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const { views } = lab.watch();
   lab.script.update({ databases: [database] });
   await vi.waitFor(() => expect(latest(views).state).toBe(state));
-  expect((await lab.labs.summaries())[0]).toMatchObject({ state, databases: { length: 1 } });
+  expect((await lab.labs.listSummaries())[0]).toMatchObject({ state, databases: { length: 1 } });
 });
 
 test('lists forget that another process changes a lab once nobody watches it', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const { views, undo } = lab.watch();
   lab.script.update({ warnings: [{ code: 'change/running', message: '' }] });
   await vi.waitFor(() => expect(latest(views).warnings).toHaveLength(1));
   vi.useFakeTimers();
   undo();
   vi.advanceTimersByTime(6000);
-  expect(await lab.labs.summaries()).toMatchObject([{ warnings: [] }]);
+  expect(await lab.labs.listSummaries()).toMatchObject([{ warnings: [] }]);
 });
 
 test('a watch ends when the lab is destroyed, and immediately if there is no such lab', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const { ends } = lab.watch();
   for (const id of lab.ids) await lab.engine.nodes.remove(id);
   await lab.engine.networks.remove('a-mgmt');
@@ -118,16 +118,16 @@ test('a lab can be watched before its run has created it', async () => {
 });
 
 test('nodes are shown as unreachable while the engine is, and the watch continues', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const { views, ends } = lab.watch();
   lab.engine.goAway();
   await vi.waitFor(() => expect(latest(views).nodes.map(({ state }) => state)).toEqual(['unreachable', 'unreachable']));
   expect(ends).toEqual([]);
-  await expect(lab.labs.find('a')).rejects.toMatchObject({ code: 'engine/unreachable' });
+  await expect(lab.labs.requireResources('a')).rejects.toMatchObject({ code: 'engine/unreachable' });
 });
 
 test('measures the usage of nodes for a viewer, but not for a run', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   vi.useFakeTimers();
   const release = lab.labs.keepObserving('a');
   expect(lab.script.open).toBe(1);
@@ -140,7 +140,7 @@ test('measures the usage of nodes for a viewer, but not for a run', async () => 
 });
 
 test('combines changes even if one view takes longer than a frame', async ({ onTestFinished }) => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   let clock = performance.now() + 1000;
   const now = vi.spyOn(performance, 'now').mockImplementation(() => clock);
   onTestFinished(() => now.mockRestore());
@@ -152,11 +152,11 @@ test('combines changes even if one view takes longer than a frame', async ({ onT
 });
 
 test('measures the usage of the nodes only for a watcher that wants it', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   const stats = vi.spyOn(lab.engine, 'stats');
   vi.useFakeTimers();
   lab.labs.watch('a', vi.fn(), vi.fn(), false);
-  await Promise.all([lab.labs.inspect('a', { timeout: 100 }), vi.advanceTimersByTimeAsync(5000)]);
+  await Promise.all([lab.labs.inspect('a', { timeoutMs: 100 }), vi.advanceTimersByTimeAsync(5000)]);
   expect(stats).not.toHaveBeenCalled();
   lab.watch();
   await vi.advanceTimersByTimeAsync(5000);
@@ -164,13 +164,13 @@ test('measures the usage of the nodes only for a watcher that wants it', async (
 });
 
 test('makes few views during an initial poll, and the awaited one without a pause', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   vi.useFakeTimers();
   lab.script.settled = false;
   let seen: LabView | undefined;
-  void lab.labs.inspect('a', { timeout: 5000, warnings: true }).then((view) => (seen = view));
+  void lab.labs.inspect('a', { timeoutMs: 5000, waitsForWarnings: true }).then((view) => (seen = view));
   await vi.waitUntil(() => lab.script.open === 1, { interval: 0 });
-  const made = vi.spyOn(LabWatch.prototype, 'view');
+  const made = vi.spyOn(LabWatch.prototype, 'buildView');
   onTestFinished(() => made.mockRestore());
   for (let i = 0; i < 100; i++) {
     lab.script.update({ services: new Map([['node-1', [`s${i}`]]]) });
@@ -192,11 +192,11 @@ test('makes few views during an initial poll, and the awaited one without a paus
 });
 
 test('does not slow down the views of a screen during an initial poll', async () => {
-  await lab.labs.summaries();
+  await lab.labs.listSummaries();
   vi.useFakeTimers();
   lab.script.settled = false;
   const { views } = lab.watch();
-  const looked = lab.labs.inspect('a', { timeout: 5000 });
+  const looked = lab.labs.inspect('a', { timeoutMs: 5000 });
   await vi.advanceTimersByTimeAsync(200);
   lab.script.update({ services: new Map([['node-1', ['central']]]) });
   expect(latest(views).nodes[0]?.services).toEqual(['central']);

@@ -6,13 +6,13 @@ import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import { isChangedByOtherProcess } from '../../../shared/verdict/other-process.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { FirstWrites } from './first-writes.ts';
+import { InitialOutageTracker } from './initial-outages.ts';
 import { HealedLinks } from './healed-links.ts';
 import { LabObservers, type LabObserverDependencies } from './lab-observers.ts';
 import { LabResources } from './lab-resources.ts';
 import { buildLabView } from './lab-view.ts';
 import { toLastSeen, dropStaleObservations, type LastSeen } from './last-seen.ts';
-import { withLostContainers } from './lost-containers.ts';
+import { addLostContainerWarnings } from './lost-containers.ts';
 import type { Observations } from '../observers/observer.ts';
 import { FormerMembers } from './former-members.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
@@ -27,9 +27,9 @@ export interface LabWatcher {
   readonly onView: (view: LabView) => void;
   readonly onEnd: (error: WireError | null) => void;
   /** Whether it needs the processor and memory usage of the nodes. */
-  readonly usage: boolean;
+  readonly needsUsage: boolean;
   /** Set if the watcher only needs one view, so that the observers close at once when it leaves. */
-  readonly once?: boolean;
+  readonly needsOneView?: boolean;
   /** For a watcher that only needs one view: whether that view can be made now. */
   readonly isReady?: () => boolean;
 }
@@ -38,14 +38,14 @@ export interface LabWatcher {
 export interface RunFacts {
   readonly isDeploy?: boolean;
   /** The nodes that the run has removed. The engine's listing may still contain them for a moment. */
-  readonly removed?: readonly string[];
+  readonly removedNodes?: readonly string[];
 }
 
 export interface LabWatchDependencies extends LabObserverDependencies {
   readonly recipes: Catalogue;
   readonly exitTracker: NodeExitTracker;
   /** Called when the lab's entry in lists may have changed. */
-  readonly onSummary: () => void;
+  readonly onSummaryChange: () => void;
 }
 
 /** A view, and what it was made from. */
@@ -81,7 +81,7 @@ export class LabWatch {
   /** The part of the last observed view that the list of labs shows. */
   #lastSeen: LastSeen | null = null;
   /** Remembers which databases have ever been writable. */
-  #firstWrites = new FirstWrites();
+  #firstWrites = new InitialOutageTracker();
   #formerMembers = new FormerMembers();
   /** Remembers recent link faults, to explain the warnings that outlast them. */
   readonly #healedLinks = new HealedLinks();
@@ -114,12 +114,12 @@ export class LabWatch {
   get lastSeen(): LastSeen | null {
     return this.#lastSeen === null || this.#observers !== null
       ? this.#lastSeen
-      : dropStaleObservations(this.#lastSeen, this.#resources.found);
+      : dropStaleObservations(this.#lastSeen, this.#resources.listing);
   }
 
   /** The lab's logical network, or null if it has none or is not observed. */
   get network(): LogicalNetwork | null {
-    return this.#observers?.product.current().network ?? null;
+    return this.#observers?.productObserver.current().network ?? null;
   }
 
   /** True once every source has responded or timed out. Also true if there is nothing to observe. */
@@ -133,16 +133,16 @@ export class LabWatch {
   }
 
   /** True while a warning that is not in the last view may still appear. */
-  get awaitsWarnings(): boolean {
-    return this.#observers?.product.awaitsWarnings?.() === true || this.#debouncer.waiting;
+  get hasPendingWarnings(): boolean {
+    return this.#observers?.productObserver.awaitsWarnings?.() === true || this.#debouncer.waiting;
   }
 
   /** Records that a run of this backend begins, or ends if `runId` is null. */
-  setRun(runId: string | null, { isDeploy = false, removed = [] }: RunFacts = {}): void {
+  setRun(runId: string | null, { isDeploy = false, removedNodes = [] }: RunFacts = {}): void {
     this.#runId = runId;
     this.#hasExisted = true;
     this.#isDeploy = isDeploy;
-    this.#resources.expectRemoval(removed);
+    this.#resources.expectRemoval(removedNodes);
     this.#resources.forgetLostNodes();
     // No other process is changing the lab, so there is no warning about that, and views need not wait for a poll to
     // say so.
@@ -151,26 +151,26 @@ export class LabWatch {
   }
 
   /** Takes the engine's latest listing of the lab's containers and networks. */
-  setFound(found: FoundResources): void {
+  setListing(found: FoundResources): void {
     // While the lab is watched and has no run, a node that vanishes from the listing stays in views, as `gone`.
     this.#resources.update(found, { keepsLostNodes: this.#runId === null && this.isWatched });
     this.#hasExisted ||= !this.#resources.isEmpty;
-    this.#observers?.openRuns?.poll();
+    this.#observers?.openRunWatch?.poll();
     if (this.isWatched || this.#observers !== null) this.#observe();
     this.#scheduleView();
   }
 
   /** Adds a watcher, and sends it the current view. Returns a function that removes the watcher. */
-  add(watcher: LabWatcher): () => void {
+  subscribe(watcher: LabWatcher): () => void {
     this.#watchers.add(watcher);
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
-    const view = this.#isSnapshotStateUnknown ? null : this.view();
+    const view = this.#isSnapshotStateUnknown ? null : this.buildView();
     if (view !== null) watcher.onView(view);
     return () => {
       if (!this.#watchers.delete(watcher) || this.isWatched) return;
-      this.#closeTimer = setTimeout(() => this.#closeObservers(), watcher.once === true ? 0 : lingerMs);
+      this.#closeTimer = setTimeout(() => this.#closeObservers(), watcher.needsOneView === true ? 0 : lingerMs);
       this.#closeTimer.unref();
     };
   }
@@ -179,14 +179,14 @@ export class LabWatch {
    * Builds the current view from the engine's listing and the observations, and then adjusts its warnings. Returns null
    * if the lab has no containers or networks.
    */
-  view(observations = this.#readObservations()): LabView | null {
+  buildView(observations = this.#readObservations()): LabView | null {
     const { lab, exitTracker, now } = this.dependencies;
     if (this.#resources.isEmpty) return null;
-    const { found, nodes, links, request, recipe } = this.#resources;
+    const { listing, nodes, links, request, recipe } = this.#resources;
     const networks = recipe?.networks(request) ?? [];
     const baseView = buildLabView({
       lab,
-      found: { ...found, nodes },
+      resources: { ...listing, nodes },
       request,
       recipeTitle: recipe?.info.title ?? request.recipe,
       entryRole: recipe?.info.entryRole,
@@ -197,19 +197,19 @@ export class LabWatch {
       isDeploy: this.#isDeploy,
       observations,
       links,
-      wereMembers: this.#formerMembers.update(observations, this.#runId !== null),
-      usage: this.#observers?.usage?.usage ?? new Map(),
+      currentAndFormerMembers: this.#formerMembers.update(observations, this.#runId !== null),
+      usage: this.#observers?.usagePoll?.usage ?? new Map(),
       exitTracker,
       now: now(),
     });
-    const view = this.#healedLinks.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
+    const view = this.#healedLinks.explainWarnings(this.#observers?.openRunWatch?.annotateView(baseView) ?? baseView);
     const networkRoles = networks.map(({ role }) => role);
     // Only recipes with `upgrade` store their data in volumes, so only they can create a missing container again. That
     // needs the lab's subnets.
     const canRecreateContainers = recipe?.upgrade !== undefined;
-    const subnets = canRecreateContainers ? deriveLabSubnets(found, networkRoles) : null;
-    const finalView = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
-    viewChannel.publish({ view: finalView, found, observations } satisfies ViewSources);
+    const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
+    const finalView = this.#postProcess(subnets === null ? view : addLostContainerWarnings(view, listing, subnets));
+    viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
     return finalView;
   }
 
@@ -218,7 +218,7 @@ export class LabWatch {
     const watchers = [...this.#watchers];
     this.#watchers.clear();
     this.#resources.forgetLostNodes();
-    this.#firstWrites = new FirstWrites();
+    this.#firstWrites = new InitialOutageTracker();
     this.#formerMembers = new FormerMembers();
     this.#closeObservers();
     for (const watcher of watchers) watcher.onEnd(error);
@@ -234,17 +234,17 @@ export class LabWatch {
    * stops offering repairs that have failed, and hides that nodes are paused for a snapshot.
    */
   #postProcess(view: LabView): LabView {
-    const isProductSettled = this.#observers?.product.settled() === true;
+    const isProductSettled = this.#observers?.productObserver.isSettled() === true;
     const actions = this.#resources.recipe?.info.actions ?? [];
-    const withWarnings = this.#debouncer.round(
+    const withWarnings = this.#debouncer.runRound(
       view.at,
       (hasPersisted) => withMissingWarnings(view, actions, hasPersisted),
       {
-        isComplete: isProductSettled,
+        hasAllData: isProductSettled,
       },
     );
-    const withoutFailedRepairs = this.#observers?.failedRepairs?.mark(withWarnings) ?? withWarnings;
-    return this.#observers?.snapshot?.mark(withoutFailedRepairs, isProductSettled) ?? withoutFailedRepairs;
+    const withoutFailedRepairs = this.#observers?.failedRepairs?.withoutFailedRepairs(withWarnings) ?? withWarnings;
+    return this.#observers?.snapshotMask?.maskView(withoutFailedRepairs, isProductSettled) ?? withoutFailedRepairs;
   }
 
   /**
@@ -253,23 +253,28 @@ export class LabWatch {
    * writable. Returns null while the lab is not observed.
    */
   #readObservations(): Observations | null {
-    const observations = this.#observers?.product.current() ?? null;
+    const observations = this.#observers?.productObserver.current() ?? null;
     if (observations === null) return null;
     const { databases, warnings } = this.#quotes.stabilise(observations, this.dependencies.now());
-    const withRoles = this.#observers?.startRoles?.mark(databases, this.#resources.found.nodes) ?? databases;
-    return { ...observations, warnings, databases: this.#firstWrites.mark(withRoles, this.#runId !== null) };
+    const withRoles =
+      this.#observers?.startRoles?.withStartRoles(databases, this.#resources.listing.nodes) ?? databases;
+    return {
+      ...observations,
+      warnings,
+      databases: this.#firstWrites.markInitialOutages(withRoles, this.#runId !== null),
+    };
   }
 
   /** Opens the observers if necessary, and passes the current nodes to them. */
   #observe(): void {
-    const { found, recipe } = this.#resources;
-    if (found.nodes.length === 0) return;
+    const { listing, recipe } = this.#resources;
+    if (listing.nodes.length === 0) return;
     if (this.#observers === null) {
       if (recipe === undefined) return;
       this.#observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#scheduleView());
       this.#observers.followOpenRuns(this.#runId);
     }
-    this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ usage }) => usage) });
+    this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ needsUsage }) => needsUsage) });
   }
 
   #closeObservers(): void {
@@ -283,12 +288,13 @@ export class LabWatch {
     this.#debouncer = new ProblemDebouncer(() => this.#scheduleView());
     // Without observers, the end of a snapshot or of another process's run would never be noticed, so forget that
     // state.
-    if (this.#lastSeen?.saving !== undefined || isChangedByOtherProcess(this.#lastSeen ?? {})) this.#lastSeen = null;
+    if (this.#lastSeen?.snapshotPause !== undefined || isChangedByOtherProcess(this.#lastSeen ?? {}))
+      this.#lastSeen = null;
   }
 
   /** True while it is unknown whether a snapshot or a fault has paused a node. No view is sent during that time. */
   get #isSnapshotStateUnknown(): boolean {
-    return this.#observers?.snapshot?.isKnown === false;
+    return this.#observers?.snapshotMask?.isPauseCauseKnown === false;
   }
 
   #scheduleView(): void {
@@ -313,12 +319,12 @@ export class LabWatch {
   #publishView(): void {
     if (this.#isSnapshotStateUnknown) return;
     const observations = this.#readObservations();
-    const view = this.view(observations);
+    const view = this.buildView(observations);
     if (view === null) return;
     if (view.observed) {
-      this.dependencies.recorder.view(view, observations?.network ?? null);
-      this.#lastSeen = toLastSeen(view, this.#resources.found);
-      this.dependencies.onSummary();
+      this.dependencies.recorder.recordView(view, observations?.network ?? null);
+      this.#lastSeen = toLastSeen(view, this.#resources.listing);
+      this.dependencies.onSummaryChange();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);
   }

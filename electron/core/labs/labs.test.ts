@@ -20,34 +20,34 @@ const never = new AbortController().signal;
 test('waitFor resolves when nothing is missing, and names what is missing while it waits and when it times out', async () => {
   const words: string[] = [];
   const unmet = (view: LabView) => (view.databases.length > 0 ? null : `${view.databases.length} databases`);
-  const waiting = lab.labs.waitFor('a', unmet, { timeout: 2000, signal: never, onUnmet: (text) => words.push(text) });
+  const waiting = lab.labs.waitFor('a', unmet, { timeoutMs: 2000, signal: never, onUnmet: (text) => words.push(text) });
   await vi.waitFor(() => expect(words).toEqual(['0 databases']));
   lab.script.update({ databases: [cluster(['up', 'up'])] });
   await waiting;
-  const late = lab.labs.waitFor('a', () => 'node-2 is not a member', { timeout: 60, signal: never });
+  const late = lab.labs.waitFor('a', () => 'node-2 is not a member', { timeoutMs: 60, signal: never });
   await expect(late).rejects.toThrow(new LabError('step/timeout', 'Timed out after 0.06 s: node-2 is not a member'));
   const abort = new AbortController();
-  const cancelled = lab.labs.waitFor('a', () => 'never', { timeout: 5000, signal: abort.signal });
+  const cancelled = lab.labs.waitFor('a', () => 'never', { timeoutMs: 5000, signal: abort.signal });
   abort.abort();
   await expect(cancelled).rejects.toMatchObject({ code: 'cancelled' });
 });
 
 test('inspect waits until all sources have answered, or for its time limit', async () => {
   lab.script.settled = false;
-  const inspecting = lab.labs.inspect('a', { timeout: 5000 });
+  const inspecting = lab.labs.inspect('a', { timeoutMs: 5000 });
   await vi.waitFor(() => expect(lab.script.open).toBe(1));
   lab.script.settled = true;
   lab.script.update({ databases: [cluster(['up', 'up'])] });
   expect((await inspecting).databases).toHaveLength(1);
   lab.script.settled = false;
-  expect(await lab.labs.inspect('a', { timeout: 30 })).toMatchObject({ name: 'a', observed: true });
-  await expect(lab.labs.inspect('b', { timeout: 30 })).rejects.toMatchObject({ code: 'input/unknown' });
+  expect(await lab.labs.inspect('a', { timeoutMs: 30 })).toMatchObject({ name: 'a', observed: true });
+  await expect(lab.labs.inspect('b', { timeoutMs: 30 })).rejects.toMatchObject({ code: 'input/unknown' });
 });
 
 test('inspect waits for warnings that need time, and a plan does not', async () => {
   lab.script.awaitsWarnings = true;
-  expect((await lab.labs.inspect('a', { timeout: 5000 })).warnings).toEqual([]);
-  const inspecting = lab.labs.inspect('a', { timeout: 5000, warnings: true });
+  expect((await lab.labs.inspect('a', { timeoutMs: 5000 })).warnings).toEqual([]);
+  const inspecting = lab.labs.inspect('a', { timeoutMs: 5000, waitsForWarnings: true });
   lab.script.update({});
   const split = { code: 'database/split', message: 'OVN NB is split.' } as const;
   setTimeout(() => {
@@ -59,7 +59,7 @@ test('inspect waits for warnings that need time, and a plan does not', async () 
 
 test('a watcher of an unknown lab gets an error, even if the listing of the inventory responds first', async () => {
   const labs = new Labs({ engine: lab.engine, recipes: lab.recipes, scope: 'asked' });
-  vi.spyOn(labs, 'find').mockReturnValue(deferred<FoundResources>().promise);
+  vi.spyOn(labs, 'requireResources').mockReturnValue(deferred<FoundResources>().promise);
   const ended = await new Promise((resolve) => labs.watch('b', vi.fn(), resolve));
   labs.close();
   expect(ended).toMatchObject({ code: 'input/unknown' });
@@ -86,7 +86,7 @@ test('sends a new listener no list while a slow engine is still being listed', a
 });
 
 test('records node events while the lab is not watched', async () => {
-  await vi.waitFor(async () => expect((await lab.labs.summaries())[0]?.nodes[1]?.state).toBe('running'));
+  await vi.waitFor(async () => expect((await lab.labs.listSummaries())[0]?.nodes[1]?.state).toBe('running'));
   await lab.engine.nodes.pause(lab.getNodeId('node-1'));
   await lab.engine.nodes.disconnect(lab.getNodeId('node-2'), 'a-mgmt');
   const lines: string[] = [];
@@ -104,9 +104,9 @@ test('with the scope `asked`, it lists other labs only when the list is needed',
   const listing = vi.spyOn(lab.engine, 'list');
   const labs = new Labs({ engine: lab.engine, recipes: new Map(), scope: 'asked' });
   onTestFinished(() => labs.close());
-  expect((await labs.inspect('a', { timeout: 5000 })).name).toBe('a');
+  expect((await labs.inspect('a', { timeoutMs: 5000 })).name).toBe('a');
   expect(new Set(listing.mock.calls.map(([name]) => name))).toEqual(new Set(['a']));
-  expect((await labs.summaries()).map(({ name }) => name)).toEqual(['a', 'b']);
+  expect((await labs.listSummaries()).map(({ name }) => name)).toEqual(['a', 'b']);
 });
 
 test.for(['watchEvents', 'keepObserving', 'setRun'] as const)(

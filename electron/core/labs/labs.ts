@@ -38,7 +38,7 @@ export interface LabsDependencies extends LabRecords {
    * Whether the flight recorder stores earlier views and logical networks, so that the app can show a lab's past.
    * Default: true.
    */
-  readonly keepsPast?: boolean | undefined;
+  readonly retainsPastViews?: boolean | undefined;
 }
 
 /**
@@ -65,23 +65,23 @@ export class Labs {
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
-    this.#recorder = new FlightRecorder(this.#now, deps.keepsPast);
+    this.#recorder = new FlightRecorder(this.#now, deps.retainsPastViews);
     this.#inventory = new EngineInventory(
       deps.engine,
       {
-        event: (event) => {
+        onEvent: (event) => {
           this.#exitTracker.record(event);
-          this.#recorder.engineEvent(event);
+          this.#recorder.recordEngineEvent(event);
         },
-        found: (lab, resources) => this.#handleListing(lab, resources),
-        listed: () => this.#scheduleListUpdate(),
+        onLabChanged: (lab, resources) => this.#handleListing(lab, resources),
+        onAllListed: () => this.#scheduleListUpdate(),
       },
       deps.scope,
     );
   }
 
   /** All labs, sorted by name. */
-  async summaries(): Promise<readonly LabSummary[]> {
+  async listSummaries(): Promise<readonly LabSummary[]> {
     await this.#inventory.ensureAllListed();
     return this.#buildSummaries();
   }
@@ -118,27 +118,27 @@ export class Labs {
     onEnd: (error: WireError | null) => void,
     needsUsage = true,
   ): () => void {
-    return this.#addWatcher(lab, { onView, onEnd, usage: needsUsage });
+    return this.#addWatcher(lab, { onView, onEnd, needsUsage });
   }
 
   /** Like `watch`, for the lab's logical network. Sends nothing while the lab has none. */
   watchNetwork(lab: string, onValue: (network: LogicalNetwork) => void, onEnd: LabWatcher['onEnd']): () => void {
     let lastNetwork: LogicalNetwork | null = null;
     const onView = () => {
-      const network = this.network(lab);
+      const network = this.getLogicalNetwork(lab);
       if (network === null || network === lastNetwork) return;
       lastNetwork = network;
       onValue(network);
     };
-    return this.#addWatcher(lab, { onView, onEnd, usage: false });
+    return this.#addWatcher(lab, { onView, onEnd, needsUsage: false });
   }
 
   /**
    * Returns the logical network of a lab that is being observed, or the one that it had at a given time. Null if there
    * is none.
    */
-  network(lab: string, at?: Millis): LogicalNetwork | null {
-    return at === undefined ? (this.#watches.get(lab)?.network ?? null) : this.#recorder.pastNetwork(lab, at);
+  getLogicalNetwork(lab: string, at?: Millis): LogicalNetwork | null {
+    return at === undefined ? (this.#watches.get(lab)?.network ?? null) : this.#recorder.getPastNetwork(lab, at);
   }
 
   /**
@@ -146,13 +146,13 @@ export class Labs {
    * that stops observing.
    */
   keepObserving(lab: string): () => void {
-    return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, usage: false });
+    return this.#addWatcher(lab, { onView: () => undefined, onEnd: () => undefined, needsUsage: false });
   }
 
   /** Sends all events so far, then new ones in batches. Returns a function that unsubscribes. */
   watchEvents(lab: string, onEvents: (events: readonly LabEvent[]) => void): () => void {
     // The recorder only notices that a node was cut if it has seen the node before, so list the lab now.
-    this.#inventory.include(lab);
+    this.#inventory.addToScope(lab);
     return this.#recorder.subscribe(lab, onEvents);
   }
 
@@ -168,19 +168,19 @@ export class Labs {
    * - `usesSeparateObservers` makes the view show what a new process would see.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
-  async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
+  async inspect(lab: string, options: SettleOptions & { readonly usesSeparateObservers?: boolean }): Promise<LabView> {
     const resources = await this.#refreshResources(lab);
     const nodes = withTimeoutFactor(resources.nodes, buildKnownLinks(resources));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
     const awaitView = (watch: LabWatch) =>
-      waitForSettledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
-    if (options.afresh !== true) return awaitView(this.#getOrCreateWatch(lab));
+      waitForSettledView(lab, watch, { ...options, timeoutMs: options.timeoutMs * timeoutFactor });
+    if (options.usesSeparateObservers !== true) return awaitView(this.#getOrCreateWatch(lab));
     const separateWatch = this.#createWatch(
       lab,
       new NodeExitTracker(),
       new FlightRecorder(this.#now, /* keepsPast */ false),
     );
-    separateWatch.setFound(resources);
+    separateWatch.setListing(resources);
     return awaitView(separateWatch).finally(() => separateWatch.close());
   }
 
@@ -188,8 +188,8 @@ export class Labs {
    * Returns the warnings of the product's observer, including those that a view leaves out during a run.
    * @throws LabError of {@link inspect}
    */
-  async productWarnings(lab: string): Promise<readonly Warning[]> {
-    await this.inspect(lab, { timeout: failureWarningsTimeoutMs, warnings: true });
+  async listProductWarnings(lab: string): Promise<readonly Warning[]> {
+    await this.inspect(lab, { timeoutMs: failureWarningsTimeoutMs, waitsForWarnings: true });
     return this.#getOrCreateWatch(lab).productWarnings;
   }
 
@@ -202,11 +202,11 @@ export class Labs {
    * Lists the containers and networks of a lab.
    * @throws LabError 'input/unknown' if there are none, or 'engine/unreachable' if the listing is incomplete
    */
-  async find(lab: string): Promise<FoundResources> {
+  async requireResources(lab: string): Promise<FoundResources> {
     const resources = await this.#engine.list(lab);
-    if (resources.missing.length > 0)
+    if (resources.listingErrors.length > 0)
       throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
-        detail: resources.missing.join('\n'),
+        detail: resources.listingErrors.join('\n'),
       });
     if (resources.nodes.length + resources.networks.length === 0) throw createUnknownLabError(lab);
     return resources;
@@ -224,12 +224,12 @@ export class Labs {
   }
 
   /** Adds an event to the lab's history, for runs and actions. */
-  record(lab: string, event: Omit<LabEvent, 'timestamp'>): void {
+  recordEvent(lab: string, event: Omit<LabEvent, 'timestamp'>): void {
     this.#recorder.add(lab, event);
   }
 
   /** To be called when the engine responds again, so that the inventory retries its listing immediately. */
-  engineReady(): void {
+  handleEngineReady(): void {
     void this.#inventory.ensureListed();
   }
 
@@ -245,7 +245,7 @@ export class Labs {
   async #refreshResources(lab: string): Promise<FoundResources> {
     await this.#inventory.refresh(lab);
     const resources = this.#inventory.labs.get(lab);
-    return resources === undefined || resources.missing.length > 0 ? this.find(lab) : resources;
+    return resources === undefined || resources.listingErrors.length > 0 ? this.requireResources(lab) : resources;
   }
 
   /**
@@ -254,14 +254,14 @@ export class Labs {
    */
   #handleListing(lab: string, resources: FoundResources): void {
     this.#recorder.recordListing(lab, resources);
-    const isGone = resources.nodes.length + resources.networks.length === 0 && resources.missing.length === 0;
+    const isGone = resources.nodes.length + resources.networks.length === 0 && resources.listingErrors.length === 0;
     const watch = this.#watches.get(lab);
-    if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setFound(resources);
+    if (!isGone) (watch ?? this.#getOrCreateWatch(lab)).setListing(resources);
     else if (watch !== undefined && watch.runId === null) {
       this.#watches.delete(lab);
       watch.end(watch.hasExisted ? null : toWireError(createUnknownLabError(lab)));
       this.#recorder.forget(lab);
-    } else watch?.setFound(resources);
+    } else watch?.setListing(resources);
     this.#scheduleListUpdate();
   }
 
@@ -271,7 +271,7 @@ export class Labs {
     const watch = this.#createWatch(lab, this.#exitTracker, this.#recorder);
     this.#watches.set(lab, watch);
     const resources = this.#inventory.labs.get(lab);
-    if (resources !== undefined) watch.setFound(resources);
+    if (resources !== undefined) watch.setListing(resources);
     return watch;
   }
 
@@ -284,14 +284,14 @@ export class Labs {
       recorder,
       now: this.#now,
       records: this.#records,
-      onSummary: () => this.#scheduleListUpdate(),
+      onSummaryChange: () => this.#scheduleListUpdate(),
     });
   }
 
   #addWatcher(lab: string, watcher: LabWatcher): () => void {
     const watch = this.#getOrCreateWatch(lab);
-    this.#inventory.include(lab);
-    const unsubscribe = watch.add(watcher);
+    this.#inventory.addToScope(lab);
+    const unsubscribe = watch.subscribe(watcher);
     if (!this.#inventory.labs.has(lab)) void this.#endIfUnknown(lab, watch);
     return unsubscribe;
   }
@@ -303,7 +303,7 @@ export class Labs {
   async #endIfUnknown(lab: string, watch: LabWatch): Promise<void> {
     if (watch.runId !== null) return;
     try {
-      await this.find(lab);
+      await this.requireResources(lab);
       await this.#inventory.refresh(lab);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

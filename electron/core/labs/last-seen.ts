@@ -11,10 +11,10 @@ export interface LastSeen {
   readonly databases?: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
   /** The nodes that the product reports as not being members. */
-  readonly outside: readonly string[];
-  readonly saving?: SnapshotPause | undefined;
+  readonly nonMemberNodes: readonly string[];
+  readonly snapshotPause?: SnapshotPause | undefined;
   /** A fingerprint of the nodes' states at the time of the observation. */
-  readonly nodeStates: string;
+  readonly nodesFingerprint: string;
 }
 
 /**
@@ -26,7 +26,14 @@ export function toLastSeen(
   resources: FoundResources,
 ): LastSeen {
   const nonMemberNodes = nodes.filter((node) => node.outside).map(({ name }) => name);
-  return { state, databases, warnings, outside: nonMemberNodes, saving, nodeStates: fingerprintNodes(resources) };
+  return {
+    state,
+    databases,
+    warnings,
+    nonMemberNodes,
+    snapshotPause: saving,
+    nodesFingerprint: fingerprintNodes(resources),
+  };
 }
 
 /**
@@ -34,8 +41,8 @@ export function toLastSeen(
  * been stopped, paused, disconnected or restarted, the databases and warnings are out of date.
  */
 export function dropStaleObservations(lastSeen: LastSeen, resources: FoundResources): LastSeen {
-  const { state, outside: nonMemberNodes, nodeStates } = lastSeen;
-  return nodeStates === fingerprintNodes(resources) ? lastSeen : { state, outside: nonMemberNodes, nodeStates };
+  const { state, nonMemberNodes, nodesFingerprint } = lastSeen;
+  return nodesFingerprint === fingerprintNodes(resources) ? lastSeen : { state, nonMemberNodes, nodesFingerprint };
 }
 
 const fingerprintNodes = ({ nodes }: FoundResources): string =>

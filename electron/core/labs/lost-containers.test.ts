@@ -2,11 +2,15 @@ import { expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
-import { withLostContainers } from './lost-containers.ts';
+import { addLostContainerWarnings } from './lost-containers.ts';
 
 const subnets = { mgmt: '172.28.0' };
 const found = (...names: string[]) =>
-  ({ nodes: names.map((node) => ({ node, labels: {} })), networks: [], missing: [] }) as unknown as FoundResources;
+  ({
+    nodes: names.map((node) => ({ node, labels: {} })),
+    networks: [],
+    listingErrors: [],
+  }) as unknown as FoundResources;
 const member = (name: string, answers = true) => ({ name, answers }) as MemberView;
 const view = (
   members: readonly MemberView[],
@@ -24,7 +28,7 @@ const view = (
   } as unknown as LabView;
 };
 const warningsOf = (of: LabView, ...names: string[]) => {
-  const { state, warnings } = withLostContainers(of, found(...names), subnets);
+  const { state, warnings } = addLostContainerWarnings(of, found(...names), subnets);
   return [state, ...warnings.map(({ code, node }) => `${code} ${node}`)];
 };
 

@@ -9,12 +9,12 @@ import { hasContainer, withNodeNames } from './members-without-container.ts';
  * interrupted between removing a container and creating the next one, or if a user removes one by hand. Call it only
  * for recipes that store the data of their nodes in volumes.
  */
-export function withLostContainers(view: LabView, resources: FoundResources, subnets: LabSubnets): LabView {
+export function addLostContainerWarnings(view: LabView, resources: FoundResources, subnets: LabSubnets): LabView {
   const isRunInProgress = view.runId !== null;
   if (isRunInProgress || resources.nodes.length === 0) return view;
   const namesWithContainer = new Set(resources.nodes.map(({ node }) => node));
   for (const member of view.members) if (hasContainer(resources, member)) namesWithContainer.add(member.name);
-  const lostNames = listCountedNodes(view, subnets).filter((name) => !namesWithContainer.has(name));
+  const lostNames = listClusterMemberNames(view, subnets).filter((name) => !namesWithContainer.has(name));
   if (lostNames.length === 0) return view;
   return {
     ...view,
@@ -27,7 +27,7 @@ export function withLostContainers(view: LabView, resources: FoundResources, sub
  * Lists the nodes that the cluster regards as members. They come from the product's member list or, if the product does
  * not respond, from the servers that the databases list. The result is empty if those do not respond either.
  */
-export function listCountedNodes(view: LabView, subnets: LabSubnets): readonly string[] {
+export function listClusterMemberNames(view: LabView, subnets: LabSubnets): readonly string[] {
   const names = view.members.some(({ answers }) => answers)
     ? view.members.map(({ name }) => name)
     : listServerNodes(view, subnets);

@@ -3,7 +3,7 @@ import { cluster, database, replica } from '../../../test/fakes/shared/replicas.
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import type { Observations } from '../observers/observer.ts';
-import { nonMemberWarnings } from './member-nodes.ts';
+import { listNonMemberWarnings } from './member-nodes.ts';
 
 const now = 100_000;
 const node = (number: number, facts: Partial<FoundNode> = {}) =>
@@ -11,7 +11,12 @@ const node = (number: number, facts: Partial<FoundNode> = {}) =>
 const member = (number: number, answers = true) => ({ name: `node-${number}`, role: 'voter', answers });
 
 const warned = (nodes: readonly FoundNode[], facts: object) =>
-  nonMemberWarnings('a', nodes, { members: [], databases: [], warnings: [], ...facts } as unknown as Observations, now);
+  listNonMemberWarnings(
+    'a',
+    nodes,
+    { members: [], databases: [], warnings: [], ...facts } as unknown as Observations,
+    now,
+  );
 
 it('warns about a running node that is not a member, with the command that lets it join', () => {
   expect(warned([node(1), node(4)], { members: [member(1)] })).toEqual([

@@ -6,7 +6,7 @@ import { getAuxiliaryRole } from '../../engines/labels.ts';
 import { getLabelledAddresses } from '../../engines/nodes/addresses.ts';
 import type { Observations } from '../observers/observer.ts';
 import { joinAdvice } from '../observers/quorum-warnings.ts';
-import { noRole } from '../../../shared/model/members.ts';
+import { pendingMemberRole } from '../../../shared/model/members.ts';
 
 /** How long after its start a node may still be joining. A join takes a few seconds. */
 const joinGraceMs = 10_000;
@@ -21,13 +21,16 @@ export function findMemberNodes(observations: Observations): ReadonlySet<string>
   const {
     members: memberList = [],
     databases,
-    clients: nodesWithoutServer = [],
+    nodesWithoutServer = [],
     otherMembers: unlistedMembers = [],
     possibleMembers = [],
   } = observations;
   const isMemberListCurrent = memberList.some((member) => member.answers);
   if (isMemberListCurrent)
-    return new Set([...memberList.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
+    return new Set([
+      ...memberList.filter(({ role }) => role !== pendingMemberRole).map(({ name }) => name),
+      ...possibleMembers,
+    ]);
   // If every server responds and none has a replica, there are no members.
   const allReplicas = databases.flatMap(({ replicas }) => replicas);
   if (allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
@@ -62,7 +65,7 @@ export function findNonMembers(nodes: readonly FoundNode[], observations: Observ
  * too, because in some products nothing listens on a node before it joins. Leaves out auxiliary nodes, nodes that have
  * just started, and nodes for which an observer already has such a warning.
  */
-export function nonMemberWarnings(
+export function listNonMemberWarnings(
   lab: string,
   nodes: readonly FoundNode[],
   observations: Observations,

@@ -7,7 +7,11 @@ import { labelKeys } from '../../engines/labels.ts';
 import { listMembersWithoutContainer, withNodeNames } from './members-without-container.ts';
 
 const found = (...names: readonly string[]): FoundResources =>
-  ({ nodes: names.map((node) => ({ node, labels: {} })), networks: [], missing: [] }) as unknown as FoundResources;
+  ({
+    nodes: names.map((node) => ({ node, labels: {} })),
+    networks: [],
+    listingErrors: [],
+  }) as unknown as FoundResources;
 const view = (members: readonly string[], databases: LabView['databases'] = []): LabView =>
   ({ members: members.map((name) => ({ name })), databases }) as unknown as LabView;
 
@@ -20,7 +24,7 @@ test('finds members and servers whose container was removed by hand', () => {
 
 test('ignores a member with a different name if its container exists', () => {
   const labels = { [labelKeys.addresses]: '{"a-mgmt":"172.28.31.12"}' };
-  const one = { nodes: [{ node: 'node-2', labels }], networks: [], missing: [] } as unknown as FoundResources;
+  const one = { nodes: [{ node: 'node-2', labels }], networks: [], listingErrors: [] } as unknown as FoundResources;
   const named = (address: string) => ({ members: [{ name: 'web', address }], databases: [] }) as unknown as LabView;
   expect(listMembersWithoutContainer(one, named('172.28.31.12:8443'))).toEqual([]);
   expect(listMembersWithoutContainer(one, named('172.28.31.13:8443'))).toEqual(['web']);

@@ -13,7 +13,7 @@ import type { LabSubnets } from '../../engines/subnets.ts';
 export function withNodeNames(view: LabView, subnets: LabSubnets): LabView {
   const nodeByAddress = new Map<string, string>();
   for (let number = nodeLimits.min; number <= nodeLimits.max; number++) {
-    const { node, address: addressByRole } = getNodeAddresses(`node-${number}`, subnets);
+    const { node, addressByRole } = getNodeAddresses(`node-${number}`, subnets);
     for (const ip of Object.values(addressByRole)) nodeByAddress.set(ip, node);
   }
   const databases = view.databases.map((database) => ({

@@ -42,7 +42,7 @@ export function withMissingWarnings(
     text,
     detail,
     healthy: isHealthy,
-    cells: databaseSummaries,
+    databaseCells: databaseSummaries,
   } = computeVerdict(viewWithWarnings, view.at);
   if (mark !== 'warn' && mark !== 'danger') return viewWithWarnings;
   // A healthy lab can be amber because it is too small. In an unhealthy lab, advice on its size repairs nothing.
@@ -75,9 +75,9 @@ export function withMissingWarnings(
  */
 function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning[] {
   const nodesWithoutWarning = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
-  return describeUnavailableNodes(nodesWithoutWarning).map(({ nodes: [firstNode = '', secondNode], words }) => {
+  return describeUnavailableNodes(nodesWithoutWarning).map(({ nodes: [firstNode = '', secondNode], sentence }) => {
     const isAboutOneNode = secondNode === undefined;
-    return { code: 'node/away', message: `${words}.`, ...(isAboutOneNode ? { node: firstNode } : {}) };
+    return { code: 'node/away', message: `${sentence}.`, ...(isAboutOneNode ? { node: firstNode } : {}) };
   });
 }
 

@@ -39,5 +39,5 @@ test('a kill is not blamed on the memory that a program ran out of long before',
   const endings = after('oom');
   for (const action of ['kill', 'die'])
     endings.record({ at: 10_000, kind: 'node', action, lab: 'a', name: 'node-1', id: 'x', exitCode: 137 });
-  expect([endings.getExitReason('x'), endings.outOfMemoryAt('x')]).toEqual(['killed', 0]);
+  expect([endings.getExitReason('x'), endings.getLastOomKillTime('x')]).toEqual(['killed', 0]);
 });

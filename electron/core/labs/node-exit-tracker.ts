@@ -35,14 +35,14 @@ export class NodeExitTracker {
   }
 
   #findKillReason(id: string, exitedAt: Millis): NodeExitReason | null {
-    const oomKillAt = this.outOfMemoryAt(id);
+    const oomKillAt = this.getLastOomKillTime(id);
     const followsOomKill = oomKillAt !== null && exitedAt - oomKillAt <= fatalOomWindowMs;
     if (followsOomKill) return 'out of memory';
     return this.#killedIds.has(id) ? 'killed' : null;
   }
 
   /** Returns when the kernel last killed a program of this node for lack of memory, since the node's start. */
-  outOfMemoryAt(id: string): Millis | null {
+  getLastOomKillTime(id: string): Millis | null {
     return this.#outOfMemoryAtById.get(id) ?? null;
   }
 

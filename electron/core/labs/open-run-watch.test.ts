@@ -2,7 +2,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
 import { lockedLabWarning } from '../runs/lab-lock.ts';
-import { buildProofWarning } from '../../features/trials/trial-rules.ts';
+import { buildProofWarning } from '../../features/trials/trial-hooks.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 
 afterEach(() => {
@@ -17,7 +17,7 @@ it('follows a proof of another process to its end, and then asks no more', async
   const watch = new OpenRunWatch(ask, () => undefined);
   const view = labView({ nodes: 3, fate: { 2: 'killed' } });
   const shown = () => {
-    const marked = watch.mark({ ...view, warnings: [] });
+    const marked = watch.annotateView({ ...view, warnings: [] });
     return [
       marked.state,
       marked.warnings.map(({ code }) => code).join(),
@@ -50,11 +50,11 @@ it('advises no repair while another process sets a lab up, but keeps its faults'
     { code: 'node/out-of-memory', message: '' },
   ] as const;
   const view = { ...labView({ nodes: 3, fate: { 2: 'killed' } }), warnings };
-  const marked = watch.mark({ ...view, state: 'incomplete' });
+  const marked = watch.annotateView({ ...view, state: 'incomplete' });
   expect([marked.state, marked.warnings.map(({ code }) => code), listRepairs(marked, [])]).toEqual([
     'incomplete',
     ['change/running', 'node/out-of-memory'],
     [],
   ]);
-  expect(watch.mark(view).warnings).toEqual(warnings);
+  expect(watch.annotateView(view).warnings).toEqual(warnings);
 });

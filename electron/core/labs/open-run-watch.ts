@@ -54,7 +54,7 @@ export class OpenRunWatch {
    * Adds the warning about the open run to a view. Before the initial poll, the state `complete` is shown as `unknown`,
    * because the poll may find an interrupted proof, which makes the lab `incomplete`.
    */
-  mark(view: LabView): LabView {
+  annotateView(view: LabView): LabView {
     const warning = this.#warning;
     if (warning === undefined) return view.state === 'complete' ? { ...view, state: 'unknown' } : view;
     if (warning === null) return view;

@@ -39,9 +39,9 @@ test('stores no view if only ages and figures changed, and no figures at all', (
 
 test('returns no view for a time without observation', () => {
   const past = new PastViews();
-  past.pause(50);
+  past.markUnobserved(50);
   past.store(view(100, 'node-1'));
-  past.pause(200);
+  past.markUnobserved(200);
   past.store(view(300, 'node-1'));
   expect([150, 250, 350].map((at) => leaderAt(past, at))).toEqual(['node-1', null, 'node-1']);
   expect(past.getViewAt(250, 1000)).toEqual({ view: null, from: 200, until: 300 });

@@ -28,7 +28,7 @@ export class PastViews {
   #storedChars = 0;
   #lastFingerprint: string | null = null;
 
-  constructor(private readonly limit = maxStoredChars) {}
+  constructor(private readonly maxChars = maxStoredChars) {}
 
   /** Stores a view. Stored views that are later than `validFrom` are dropped. */
   store(view: LabView, validFrom = view.at): void {
@@ -47,7 +47,7 @@ export class PastViews {
   }
 
   /** Marks the end of observation. */
-  pause(at: Millis): void {
+  markUnobserved(at: Millis): void {
     this.#lastFingerprint = null;
     if (this.#views.length > 0) this.#push({ at, text: null });
   }
@@ -65,7 +65,7 @@ export class PastViews {
   #push(stored: StoredView): void {
     this.#views.push(stored);
     this.#storedChars += stored.text?.length ?? 0;
-    while (this.#storedChars > this.limit && this.#views.length > 1) {
+    while (this.#storedChars > this.maxChars && this.#views.length > 1) {
       const oldest = this.#views.shift();
       this.#storedChars -= oldest?.text?.length ?? 0;
     }

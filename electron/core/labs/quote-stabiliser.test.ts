@@ -27,7 +27,7 @@ function differentViews(errorAt: (second: number) => string, seconds: number): n
 it('shows one error for many retries', () => {
   expect(differentViews((second) => `[${second}] no segment at 0/${(second + 256).toString(16)}`, 500)).toBe(1);
   expect(differentViews((second) => (second % 7 === 0 ? 'reset by peer' : 'timed out'), 500)).toBe(2);
-  expect(differentViews((second) => 'x'.repeat(second + 1), 300)).toBe(300_000 / quoteHoldMs.other);
+  expect(differentViews((second) => 'x'.repeat(second + 1), 300)).toBe(300_000 / quoteHoldMs.beforeNewWording);
 });
 
 it('shows an error at once if it has another cause, or the problem was over', () => {

@@ -9,7 +9,7 @@ import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
  * How long a quoted error is shown before a newer one may replace it. The time is longer if the newer error only
  * repeats a wording that was already shown.
  */
-export const quoteHoldMs = { other: 30_000, repeated: 600_000 } as const;
+export const quoteHoldMs = { beforeNewWording: 30_000, beforeRepeatedWording: 600_000 } as const;
 
 /** Longer errors are truncated. A logged statement can have thousands of characters. */
 const maxQuoteLength = 600;
@@ -19,9 +19,9 @@ const maxEarlierWordings = 15;
 
 interface HeldQuote {
   readonly quote: Quote;
-  readonly since: Millis;
+  readonly shownSince: Millis;
   /** The normalised wordings of the errors that were shown for this problem. */
-  readonly wordings: ReadonlySet<string>;
+  readonly shownWordings: ReadonlySet<string>;
 }
 
 interface Problems {
@@ -106,11 +106,12 @@ export class QuoteStabiliser {
 /** Returns the quote to show. That is the held quote until its hold time is over, and then the new quote. */
 function chooseQuote(held: HeldQuote | undefined, quote: Quote, now: Millis): HeldQuote {
   const wording = normaliseWording(quote.text);
-  const holdMs = held?.wordings.has(wording) === true ? quoteHoldMs.repeated : quoteHoldMs.other;
-  if (held !== undefined && now - held.since < holdMs) return held;
-  const earlierWordings = [...(held?.wordings ?? [])].slice(-maxEarlierWordings);
+  const holdMs =
+    held?.shownWordings.has(wording) === true ? quoteHoldMs.beforeRepeatedWording : quoteHoldMs.beforeNewWording;
+  if (held !== undefined && now - held.shownSince < holdMs) return held;
+  const earlierWordings = [...(held?.shownWordings ?? [])].slice(-maxEarlierWordings);
   const wordings = new Set([...earlierWordings, wording]);
-  return { quote: { ...quote, text: sanitise(quote.text) }, since: now, wordings };
+  return { quote: { ...quote, text: sanitise(quote.text) }, shownSince: now, shownWordings: wordings };
 }
 
 /**

@@ -7,7 +7,7 @@ import { tryParseJson } from '../../lib/state/state-file.ts';
 /** Reads the request that a lab was deployed with from its labels. @throws LabError 'source/unreadable' */
 export function readLabRequest(lab: string, resources: FoundResources | null): LabRequest {
   const requestJson = [...(resources?.nodes ?? []), ...(resources?.networks ?? [])]
-    .map(({ labels }) => labels[labelKeys.spec])
+    .map(({ labels }) => labels[labelKeys.request])
     .find(Boolean);
   try {
     // Without a label, parsing the empty text throws too.
@@ -22,6 +22,6 @@ export function readLabRequest(lab: string, resources: FoundResources | null): L
 
 /** Parses the request in the labels of one container or network. Null if it cannot be read. */
 export function parseRequestLabel(labels: Readonly<Record<string, string>>): LabRequest | null {
-  const value = tryParseJson(labels[labelKeys.spec] ?? '');
+  const value = tryParseJson(labels[labelKeys.request] ?? '');
   return typeof value === 'object' ? (value as LabRequest | null) : null;
 }

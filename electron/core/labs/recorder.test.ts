@@ -51,16 +51,24 @@ test('always records disconnected networks, and marks when observation starts an
     createdAt: 0,
     memoryMiB: 256,
     labels: { [labelKeys.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
-    attached: attached.map((network) => ({ network, address: '' })),
+    attachedNetworks: attached.map((network) => ({ network, address: '' })),
   });
-  const found = (attached: string[]): FoundResources => ({ nodes: [node(attached)], networks: [], missing: [] });
+  const found = (attached: string[]): FoundResources => ({ nodes: [node(attached)], networks: [], listingErrors: [] });
   recorder.recordListing('a', found(['a-mgmt', 'a-underlay']));
   recorder.recordListing('a', found(['a-mgmt']));
   recorder.setObserving('a', true);
   recorder.setObserving('a', true);
   recorder.recordListing('a', found(['a-mgmt', 'a-underlay']));
   recorder.setObserving('a', false);
-  recorder.engineEvent({ at: 2_000, kind: 'node', action: 'die', lab: 'a', name: 'node-1', id: 'x', exitCode: 137 });
+  recorder.recordEngineEvent({
+    at: 2_000,
+    kind: 'node',
+    action: 'die',
+    lab: 'a',
+    name: 'node-1',
+    id: 'x',
+    exitCode: 137,
+  });
   let record: readonly LabEvent[] = [];
   recorder.subscribe('a', (events) => (record = events));
   expect(record.map(({ type, action, timestamp }) => `${timestamp.slice(17)} ${type} ${action}`)).toEqual([
@@ -86,9 +94,9 @@ test('records no cut while the networks of a new node are connected', () => {
     createdAt: 0,
     memoryMiB: 256,
     labels: { [labelKeys.addresses]: '{"a-mgmt":"10.0.0.11","a-underlay":"10.0.1.11"}' },
-    attached: attached.map((network) => ({ network, address: '' })),
+    attachedNetworks: attached.map((network) => ({ network, address: '' })),
   });
-  const found = (one: FoundNode): FoundResources => ({ nodes: [one], networks: [], missing: [] });
+  const found = (one: FoundNode): FoundResources => ({ nodes: [one], networks: [], listingErrors: [] });
   recorder.recordListing('a', found(node(['a-mgmt'], 'created')));
   recorder.recordListing('a', found(node(['a-mgmt', 'a-underlay'], 'running')));
   const record: LabEvent[] = [];
@@ -101,7 +109,7 @@ test('returns the lab as it was at a moment, and nothing for a time without obse
   const recorder = new FlightRecorder(() => now);
   const logical = { nb: { answers: false }, ports: [] };
   const seen = (state: string) =>
-    recorder.view({
+    recorder.recordView({
       name: 'a',
       at: now,
       state,
@@ -129,11 +137,19 @@ function recordedKill(diedAt: number): FlightRecorder {
   const recorder = new FlightRecorder(() => 20_000);
   const see = (at: number, node2: 'silent' | 'killed' | null) => {
     const view = labView({ name: 'a', nodes: 3, fate: node2 === null ? {} : { 2: node2 } });
-    recorder.view({ ...view, at }, buildTestNetwork({ switches: [buildTestSwitch(node2 ?? 'running')] }));
+    recorder.recordView({ ...view, at }, buildTestNetwork({ switches: [buildTestSwitch(node2 ?? 'running')] }));
   };
   recorder.setObserving('a', true);
   see(1000, null);
-  recorder.engineEvent({ at: diedAt, kind: 'node', action: 'die', lab: 'a', name: 'node-2', id: 'x', exitCode: 137 });
+  recorder.recordEngineEvent({
+    at: diedAt,
+    kind: 'node',
+    action: 'die',
+    lab: 'a',
+    name: 'node-2',
+    id: 'x',
+    exitCode: 137,
+  });
   see(9500, 'silent');
   see(10_000, 'killed');
   return recorder;
@@ -149,7 +165,7 @@ test.each([
   (diedAt, at, state, network) => {
     const recorder = recordedKill(diedAt);
     expect(recorder.getPastView('a', at).view?.nodes[1]?.state).toBe(state);
-    expect(recorder.pastNetwork('a', at)?.switches[0]?.name).toBe(network);
+    expect(recorder.getPastNetwork('a', at)?.switches[0]?.name).toBe(network);
   },
 );
 
@@ -158,7 +174,7 @@ test('records only the logical ports that are bound', () => {
   const view = labView({ name: 'a', nodes: 3 });
   const unbound = { name: 'p', parent: 'ls0', type: '', addresses: [], node: null, up: false };
   recorder.setObserving('a', true);
-  recorder.view({ ...view, logical: { ...view.logical, ports: [...view.logical.ports, unbound] } });
+  recorder.recordView({ ...view, logical: { ...view.logical, ports: [...view.logical.ports, unbound] } });
   expect(recorder.getPastView('a', view.at).view?.logical.ports.map(({ name }) => name)).toEqual(['vm1', 'vm2', 'vm3']);
 });
 
@@ -174,7 +190,7 @@ const network = (name: string): LogicalNetwork => ({
   southbound: source,
 });
 const namesAt = (past: PastNetworks, ...moments: number[]) =>
-  moments.map((at) => past.at(at)?.switches[0]?.name ?? null);
+  moments.map((at) => past.getNetworkAt(at)?.switches[0]?.name ?? null);
 
 test('has the network of each moment, and none for a time without observation', () => {
   const past = new PastNetworks();
@@ -201,7 +217,7 @@ test.each([true, false])('records the changes of views, whether it keeps the vie
     LabView,
   ];
   recorder.setObserving(before.name, true);
-  for (const view of [before, after]) recorder.view(view);
+  for (const view of [before, after]) recorder.recordView(view);
   let record: readonly LabEvent[] = [];
   recorder.subscribe(before.name, (events) => (record = events));
   expect(actions(record)).toContain('leader');

@@ -43,7 +43,7 @@ export class PastNetworks {
   /**
    * Returns the network at a given time. Null if the lab was not observed then, or that network was already dropped.
    */
-  at(moment: Millis): LogicalNetwork | null {
+  getNetworkAt(moment: Millis): LogicalNetwork | null {
     return this.#networks.findLast(({ at }) => at <= moment)?.network ?? null;
   }
 }
@@ -51,18 +51,18 @@ export class PastNetworks {
 interface LabHistory {
   events: LabEvent[];
   readonly listeners: Set<(events: readonly LabEvent[]) => void>;
-  unsent: LabEvent[];
+  unsentEvents: LabEvent[];
   /** Turns successive views into events. Null while the lab is not observed. */
-  changes: ViewChanges | null;
-  readonly past: PastViews;
-  readonly networks: PastNetworks;
+  changeDetector: ViewChanges | null;
+  readonly pastViews: PastViews;
+  readonly pastNetworks: PastNetworks;
   /** Whether each node was cut when the engine last listed the lab's resources. */
-  cut: ReadonlyMap<string, boolean>;
+  isCutByNodeId: ReadonlyMap<string, boolean>;
   /**
    * Has an entry for each node that was running in the last view: when the node has since exited or been paused, or
    * null if it still runs.
    */
-  running: Map<string, Millis | null>;
+  haltTimeByNode: Map<string, Millis | null>;
 }
 
 /**
@@ -94,21 +94,21 @@ export class FlightRecorder {
     const event = { timestamp: new Date(at).toISOString(), ...draft };
     history.events.push(event);
     if (history.events.length > maxRecordedEvents) history.events.shift();
-    history.unsent.push(event);
-    const startsNewBatch = history.unsent.length === 1;
+    history.unsentEvents.push(event);
+    const startsNewBatch = history.unsentEvents.length === 1;
     if (startsNewBatch) setImmediate(() => this.#flush(history));
   }
 
   /** Records that the observation of a lab starts or ends. */
   setObserving(lab: string, isObserving: boolean): void {
     const history = this.#getOrCreateHistory(lab);
-    const wasObserving = history.changes !== null;
+    const wasObserving = history.changeDetector !== null;
     if (isObserving === wasObserving) return;
-    history.changes = isObserving ? new ViewChanges() : null;
+    history.changeDetector = isObserving ? new ViewChanges() : null;
     if (!isObserving) {
-      history.running.clear();
-      history.past.pause(this.now());
-      history.networks.store(null, this.now());
+      history.haltTimeByNode.clear();
+      history.pastViews.markUnobserved(this.now());
+      history.pastNetworks.store(null, this.now());
     }
     this.add(lab, {
       type: 'recorder',
@@ -120,39 +120,39 @@ export class FlightRecorder {
   }
 
   /** Stores a view of an observed lab, and records what has changed since the last one as events. */
-  view(view: LabView, network: LogicalNetwork | null = null): void {
+  recordView(view: LabView, network: LogicalNetwork | null = null): void {
     const history = this.#getOrCreateHistory(view.name);
-    if (history.changes === null) return;
-    const validFrom = getValidFrom(view, history.running);
+    if (history.changeDetector === null) return;
+    const validFrom = getValidFrom(view, history.haltTimeByNode);
     const runningNodes = view.nodes.filter(({ state }) => state === 'running');
-    history.running = new Map(runningNodes.map(({ name }) => [name, history.running.get(name) ?? null]));
+    history.haltTimeByNode = new Map(runningNodes.map(({ name }) => [name, history.haltTimeByNode.get(name) ?? null]));
     if (this.storesPastViews) {
-      history.past.store(withBoundPorts(view), validFrom);
-      history.networks.store(network, validFrom);
+      history.pastViews.store(withBoundPorts(view), validFrom);
+      history.pastNetworks.store(network, validFrom);
     }
-    for (const draft of history.changes.next(view)) this.add(view.name, draft);
+    for (const draft of history.changeDetector.deriveEvents(view)) this.add(view.name, draft);
   }
 
   /** Returns the lab as it was at a given time. */
   getPastView(lab: string, at: Millis): PastView {
     const now = this.now();
-    return this.#historyByLab.get(lab)?.past.getViewAt(at, now) ?? { view: null, from: null, until: now };
+    return this.#historyByLab.get(lab)?.pastViews.getViewAt(at, now) ?? { view: null, from: null, until: now };
   }
 
-  pastNetwork(lab: string, at: Millis): LogicalNetwork | null {
-    return this.#historyByLab.get(lab)?.networks.at(at) ?? null;
+  getPastNetwork(lab: string, at: Millis): LogicalNetwork | null {
+    return this.#historyByLab.get(lab)?.pastNetworks.getNetworkAt(at) ?? null;
   }
 
   /** Records an engine's event about a node, and notes when a running node exited or was paused. */
-  engineEvent(event: EngineEvent): void {
+  recordEngineEvent(event: EngineEvent): void {
     // Cuts and reconnects are recorded by `recordListing` instead.
     if (event.kind !== 'node' || event.action === 'connect' || event.action === 'disconnect') return;
     const attributes: Record<string, string> = event.exitCode === null ? {} : { exitCode: String(event.exitCode) };
     const { action, id, name } = event;
     this.add(event.lab, { type: 'node', action, actor_id: id, actor_name: name, attributes }, event.at);
-    const { running } = this.#getOrCreateHistory(event.lab);
+    const { haltTimeByNode } = this.#getOrCreateHistory(event.lab);
     const hasHalted = action === 'die' || action === 'pause';
-    if (hasHalted && running.has(name)) running.set(name, event.at);
+    if (hasHalted && haltTimeByNode.has(name)) haltTimeByNode.set(name, event.at);
   }
 
   /**
@@ -166,13 +166,13 @@ export class FlightRecorder {
     const startedNodes = listing.nodes.filter((node) => node.state !== 'created');
     const isCutById = new Map(startedNodes.map((node) => [node.id, isNodeDisconnected(node)]));
     for (const node of startedNodes) {
-      const wasCut = history.cut.get(node.id);
+      const wasCut = history.isCutByNodeId.get(node.id);
       const isCutNow = isCutById.get(node.id) ?? false;
       if (wasCut === undefined || wasCut === isCutNow || node.state === 'unreachable') continue;
       const action = isCutNow ? 'cut' : 'restore';
       this.add(lab, { type: 'node', action, actor_id: node.id, actor_name: node.node, attributes: {} });
     }
-    history.cut = isCutById;
+    history.isCutByNodeId = isCutById;
   }
 
   /** Deletes the history of a destroyed lab. If it still has listeners, only stops turning views into events. */
@@ -181,7 +181,7 @@ export class FlightRecorder {
     if (history === undefined) return;
     this.#flush(history);
     if (history.listeners.size === 0) this.#historyByLab.delete(lab);
-    else history.changes = null;
+    else history.changeDetector = null;
   }
 
   #getOrCreateHistory(lab: string): LabHistory {
@@ -190,22 +190,22 @@ export class FlightRecorder {
     const history: LabHistory = {
       events: [],
       listeners: new Set(),
-      unsent: [],
-      changes: null,
-      past: new PastViews(),
-      networks: new PastNetworks(),
-      cut: new Map(),
-      running: new Map(),
+      unsentEvents: [],
+      changeDetector: null,
+      pastViews: new PastViews(),
+      pastNetworks: new PastNetworks(),
+      isCutByNodeId: new Map(),
+      haltTimeByNode: new Map(),
     };
     this.#historyByLab.set(lab, history);
     return history;
   }
 
   #flush(history: LabHistory): void {
-    const { unsent } = history;
-    if (unsent.length === 0) return;
-    history.unsent = [];
-    for (const listener of history.listeners) listener(unsent);
+    const { unsentEvents } = history;
+    if (unsentEvents.length === 0) return;
+    history.unsentEvents = [];
+    for (const listener of history.listeners) listener(unsentEvents);
   }
 }
 
@@ -213,7 +213,7 @@ export class FlightRecorder {
  * Returns the time from which a view is valid. A view shows that a node has exited or was paused a little after the
  * engine's event. The view is backdated to that event, so that the past does not show the node as running in between.
  */
-function getValidFrom({ at, nodes }: LabView, haltTimeByNode: LabHistory['running']): Millis {
+function getValidFrom({ at, nodes }: LabView, haltTimeByNode: LabHistory['haltTimeByNode']): Millis {
   const haltedNodes = nodes.filter(({ state }) => state !== 'running');
   const haltTimes = haltedNodes.flatMap(({ name }) => haltTimeByNode.get(name) ?? []);
   return Math.min(at, ...haltTimes.filter((time) => at - time <= maxEventDelayMs));

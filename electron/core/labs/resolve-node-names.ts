@@ -19,19 +19,19 @@ const rolesTimeoutMs = 10_000;
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/*'
  */
 export async function resolveLabNodeNames(
-  { labs, recipes }: { readonly labs: Pick<Labs, 'find' | 'inspect'>; readonly recipes: Catalogue },
+  { labs, recipes }: { readonly labs: Pick<Labs, 'requireResources' | 'inspect'>; readonly recipes: Catalogue },
   { lab, words: args, port }: CallInput<'node.resolve'>,
 ): Promise<readonly ResolvedNode[]> {
-  const resources = await labs.find(lab);
+  const resources = await labs.requireResources(lab);
   const nodes = resources.nodes.map(({ node }) => ({ name: node }));
   const unmatchedArgs = args.filter((arg) => !nodes.some(({ name }) => name === arg));
   // Any `node-N` counts as a name, even without a container, because a member whose container is gone can still be
   // removed.
   const areAllArgsNames = unmatchedArgs.every(isNumberedNodeName);
-  if (areAllArgsNames) return args.map((node) => ({ node, says: null }));
+  if (areAllArgsNames) return args.map((node) => ({ node, explanation: null }));
   const databases = findLabRecipe(recipes, readRequestOrGuess(lab, resources), resources)?.info.databases ?? [];
   const unknownArg = unmatchedArgs.find((arg) => findRole(arg, databases) === undefined);
   if (unknownArg !== undefined) throw createUnknownNodeError({ name: lab, nodes, databases }, unknownArg);
-  const view = await labs.inspect(lab, { timeout: rolesTimeoutMs, usage: false });
+  const view = await labs.inspect(lab, { timeoutMs: rolesTimeoutMs, measuresUsage: false });
   return resolveNodes(view, args, { database: port === undefined ? undefined : findDatabaseIdByPort(view, port) });
 }

@@ -21,9 +21,9 @@ function watched(first: SnapshotInProgress | null) {
     now: Date.now,
   });
   const show = async (view: LabView, after = 0) => {
-    calm.follow(view.nodes);
+    calm.updateNodes(view.nodes);
     await vi.advanceTimersByTimeAsync(after);
-    const marked = calm.mark({ ...view, at: Date.now() }, true);
+    const marked = calm.maskView({ ...view, at: Date.now() }, true);
     const verdict = computeVerdict(marked, 0);
     return [verdict.text, verdict.detail, listHeadlineRepairs(marked, verdict, undefined).length];
   };
@@ -56,7 +56,7 @@ test('invents no headline for a lab that it has not seen before', async () => {
 test('shows nodes that somebody else has paused, as soon as that is known', async () => {
   const { calm, show } = watched(null);
   await show(healthy);
-  calm.follow(paused.nodes);
-  expect(calm.isKnown).toBe(false);
-  expect([(await show(paused))[2], calm.isKnown]).toEqual([1, true]);
+  calm.updateNodes(paused.nodes);
+  expect(calm.isPauseCauseKnown).toBe(false);
+  expect([(await show(paused))[2], calm.isPauseCauseKnown]).toEqual([1, true]);
 });

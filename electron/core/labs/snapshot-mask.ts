@@ -42,12 +42,12 @@ export class SnapshotMask {
   constructor(private readonly dependencies: SnapshotMaskDependencies) {}
 
   /** False while the first poll after a pause is pending. No view is sent then. */
-  get isKnown(): boolean {
+  get isPauseCauseKnown(): boolean {
     return !this.#isPolling || this.#snapshot !== null;
   }
 
   /** To be called with each list of nodes from the engine. Checks for a snapshot if a node was newly paused. */
-  follow(nodes: readonly { readonly id: string; readonly state: string }[]): void {
+  updateNodes(nodes: readonly { readonly id: string; readonly state: string }[]): void {
     const previouslyPausedIds = this.#pausedNodeIds;
     this.#pausedNodeIds = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
     const isAnyNewlyPaused = this.#pausedNodeIds.some((id) => !previouslyPausedIds.includes(id));
@@ -58,14 +58,14 @@ export class SnapshotMask {
    * Returns the view, masked during a snapshot and the recovery after it.
    * @param isSettled whether every source has responded or timed out
    */
-  mark(view: LabView, isSettled: boolean): LabView {
+  maskView(view: LabView, isSettled: boolean): LabView {
     const viewBeforeSnapshot = this.#viewBeforeSnapshot;
     const isRecoveryOver = () =>
       view.at - this.#endedAt > recoveryTimeoutMs || (isSettled && hasRecovered(viewBeforeSnapshot, view));
     if (this.#snapshot === null && isRecoveryOver()) {
       // The view needs no mask. Store it for the next snapshot.
       this.#endedAt = longAgo;
-      if (this.isKnown && isSettled) this.#viewBeforeSnapshot = view;
+      if (this.isPauseCauseKnown && isSettled) this.#viewBeforeSnapshot = view;
       return view;
     }
     const labBeforeSnapshot = viewBeforeSnapshot && {

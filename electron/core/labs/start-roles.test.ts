@@ -12,7 +12,8 @@ const down = activeBackup(['dead', 'active'], 2);
 function watching(read: ReadRoles) {
   const onChange = vi.fn();
   const roles = new StartRoles(read, onChange);
-  const marks = (database = down) => roles.mark([database], nodes)[0]?.replicas.map((one) => one.startsLeading);
+  const marks = (database = down) =>
+    roles.withStartRoles([database], nodes)[0]?.replicas.map((one) => one.startsLeading);
   return { roles, marks, onChange };
 }
 

@@ -6,12 +6,12 @@ export type ReadRoles = (nodeId: string) => Promise<readonly string[] | null>;
 
 interface RoleReading {
   /** Identifies the node's container and state at the time of the read. */
-  readonly nodeKey: string;
+  readonly nodeStateKey: string;
   /**
    * The ids of the databases in which the node would start as the primary. Null if its files cannot be read, and
    * undefined until they have been read.
    */
-  primaryOf?: readonly string[] | null;
+  primaryDatabaseIds?: readonly string[] | null;
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
@@ -30,14 +30,14 @@ export class StartRoles {
 
   /** False while files are being read. */
   get settled(): boolean {
-    return [...this.#readingByNode.values()].every(({ primaryOf }) => primaryOf !== undefined);
+    return [...this.#readingByNode.values()].every(({ primaryDatabaseIds }) => primaryDatabaseIds !== undefined);
   }
 
   /**
    * Returns the databases with `startsLeading` set on each replica that is down, if its role is known. Also starts to
    * read the files of the nodes that have gone down since the last call.
    */
-  mark(databases: readonly DatabaseView[], nodes: readonly FoundNode[]): readonly DatabaseView[] {
+  withStartRoles(databases: readonly DatabaseView[], nodes: readonly FoundNode[]): readonly DatabaseView[] {
     const downNames = databases.flatMap(({ replicas }) => replicas.filter(isDown).map(({ node }) => node));
     const downNodes = nodes.filter(({ node, state }) => downNames.includes(node) && state !== 'created');
     for (const name of this.#readingByNode.keys())
@@ -47,7 +47,7 @@ export class StartRoles {
     return databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((replica) => {
-        const databaseIds = isDown(replica) ? this.#readingByNode.get(replica.node)?.primaryOf : null;
+        const databaseIds = isDown(replica) ? this.#readingByNode.get(replica.node)?.primaryDatabaseIds : null;
         return databaseIds == null ? replica : { ...replica, startsLeading: databaseIds.includes(database.id) };
       }),
     }));
@@ -56,11 +56,11 @@ export class StartRoles {
   /** Starts reading a node's files, unless they were already read in the node's present state. */
   #startReading({ id, node, state, since }: FoundNode): void {
     const nodeStateKey = `${id} ${state} ${since}`;
-    if (this.#readingByNode.get(node)?.nodeKey === nodeStateKey) return;
-    const reading: RoleReading = { nodeKey: nodeStateKey };
+    if (this.#readingByNode.get(node)?.nodeStateKey === nodeStateKey) return;
+    const reading: RoleReading = { nodeStateKey };
     this.#readingByNode.set(node, reading);
     void this.readRoles(id).then((databaseIds) => {
-      reading.primaryOf = databaseIds;
+      reading.primaryDatabaseIds = databaseIds;
       this.onChange();
     });
   }

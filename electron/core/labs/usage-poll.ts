@@ -36,7 +36,7 @@ export class UsagePoll {
   }
 
   /** Sets the lab's current nodes. Only those that are running are measured. */
-  nodes(nodes: readonly FoundNode[]): void {
+  setNodes(nodes: readonly FoundNode[]): void {
     this.#runningNodeIds = nodes.filter((node) => node.state === 'running').map((node) => node.id);
   }
 

@@ -31,7 +31,7 @@ function view(facts: Partial<LabView>): LabView {
 }
 
 const changesIn = (changes: ViewChanges, facts: Partial<LabView>) =>
-  changes.next(view(facts)).map(({ action, actor_id, attributes }) => ({ action, actor_id, ...attributes }));
+  changes.deriveEvents(view(facts)).map(({ action, actor_id, attributes }) => ({ action, actor_id, ...attributes }));
 
 test('reports the leader in the first view, then a lost leader, a new one, its term and all roles', () => {
   const changes = new ViewChanges();
@@ -201,7 +201,7 @@ test('reports the bad links of the first view, each change of them, and their en
   const slow = { from: 'node-1', to: 'node-2', delayMs: 50, loss: 0 };
   const network = { name: 'a-mgmt', id: 'm', role: 'mgmt', title: 'Management', subnet: '' };
   const events = [[slow], [slow], [slow, { ...slow, to: 'node-3', loss: 100 }], [], []].flatMap((links) =>
-    changes.next(view({ networks: [{ ...network, links }] })),
+    changes.deriveEvents(view({ networks: [{ ...network, links }] })),
   );
   expect(events.map(({ type, action, actor_name, attributes }) => [type, action, actor_name, attributes])).toEqual([
     ['link', 'change', 'node-1 → node-2: 50 ms', { is: 'node-1 → node-2: 50 ms' }],
@@ -226,7 +226,7 @@ test('reports the quorum of a database without a leader', () => {
 });
 
 test('counts the sides of a partition', () => {
-  const events = new ViewChanges().next(
+  const events = new ViewChanges().deriveEvents(
     buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], partitionFaults([1], [2, 3])),
   );
   expect(events.find(({ type }) => type === 'link')?.attributes['sides']).toBe('2');

@@ -24,7 +24,7 @@ export class ViewChanges {
   #lastEntities: ReadonlyMap<string, EntityView> | null = null;
 
   /** Returns the events for what has changed since the previous view. */
-  next(view: LabView): readonly EventDraft[] {
+  deriveEvents(view: LabView): readonly EventDraft[] {
     const entityEvents = [...this.#diffEntities(view), ...this.#diffGateways(view)];
     return [
       ...this.#diffLinks(view),
@@ -38,7 +38,7 @@ export class ViewChanges {
   /** Returns at most one event for all links, since a partition changes many at once. */
   #diffLinks(view: LabView): readonly EventDraft[] {
     const overview = buildLinkOverview(view);
-    const faultsText = overview.all.map((link) => `${formatLinkEnds(link)}: ${link.short}`).join('; ');
+    const faultsText = overview.allFaults.map((link) => `${formatLinkEnds(link)}: ${link.short}`).join('; ');
     const previousFaultsText = this.#replaceLastValue('links', faultsText) ?? '';
     if (previousFaultsText === faultsText) return [];
     const action = faultsText === '' ? 'heal' : 'change';

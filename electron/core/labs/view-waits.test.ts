@@ -14,10 +14,14 @@ it.each([
     onView({ name: 'a' } as LabView);
     return () => {};
   };
-  const view = waitForSettledView('a', { settled: true, awaitsWarnings, add } as LabWatch, {
-    timeout: 1000,
-    warnings: true,
-  });
+  const view = waitForSettledView(
+    'a',
+    { settled: true, hasPendingWarnings: awaitsWarnings, subscribe: add } as LabWatch,
+    {
+      timeoutMs: 1000,
+      waitsForWarnings: true,
+    },
+  );
   await vi.advanceTimersByTimeAsync(1000);
   expect(await view).toEqual(expected);
 });

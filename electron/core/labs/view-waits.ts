@@ -4,19 +4,19 @@ import type { LabWatch, LabWatcher } from './lab-watch.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
 
 export interface WaitOptions {
-  readonly timeout: number;
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
   readonly onUnmet?: (unmetReason: string) => void;
 }
 
 export interface SettleOptions {
-  readonly timeout: number;
+  readonly timeoutMs: number;
   /** Also wait while a warning may still appear. If that times out, the view is marked as `unsettled`. */
-  readonly warnings?: boolean;
+  readonly waitsForWarnings?: boolean;
   /** Also measure the processor and memory usage of the nodes. */
-  readonly usage?: boolean | undefined;
+  readonly measuresUsage?: boolean | undefined;
   /** Set if the caller needs no further view. The observers then close at once, unless they have other watchers. */
-  readonly once?: true;
+  readonly isLastView?: true;
 }
 
 /**
@@ -26,12 +26,12 @@ export interface SettleOptions {
 export function waitForSettledView(lab: string, labWatch: LabWatch, options: SettleOptions): Promise<LabView> {
   return new Promise((resolve, reject) => {
     let latestView: LabView | null = null;
-    const isSettled = () => labWatch.settled && !(options.warnings === true && labWatch.awaitsWarnings);
+    const isSettled = () => labWatch.settled && !(options.waitsForWarnings === true && labWatch.hasPendingWarnings);
     const timer = setTimeout(() => {
-      if (latestView !== null && options.warnings === true && !isSettled())
+      if (latestView !== null && options.waitsForWarnings === true && !isSettled())
         latestView = { ...latestView, unsettled: true };
       finish();
-    }, options.timeout);
+    }, options.timeoutMs);
     const finish = () => {
       clearTimeout(timer);
       unsubscribe();
@@ -40,9 +40,9 @@ export function waitForSettledView(lab: string, labWatch: LabWatch, options: Set
     };
     // `subscribe` may send the first view before it returns.
     let unsubscribe = () => {};
-    unsubscribe = labWatch.add({
-      usage: options.usage === true,
-      once: options.once === true,
+    unsubscribe = labWatch.subscribe({
+      needsUsage: options.measuresUsage === true,
+      needsOneView: options.isLastView === true,
       isReady: isSettled,
       onView: (view) => {
         latestView = view;
@@ -67,7 +67,7 @@ export function waitForView(
   subscribe: (watcher: LabWatcher) => () => void,
   options: WaitOptions & { readonly unmet: (view: LabView) => string | null },
 ): Promise<void> {
-  const { timeout, signal, onUnmet, unmet } = options;
+  const { timeoutMs, signal, onUnmet, unmet } = options;
   return new Promise((resolve, reject) => {
     let lastUnmetReason = 'no response yet';
     let unsubscribe = () => {};
@@ -80,8 +80,8 @@ export function waitForView(
       else reject(error);
     };
     const timer = setTimeout(
-      () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${lastUnmetReason}`)),
-      timeout,
+      () => finish(new LabError('step/timeout', `Timed out after ${timeoutMs / 1000} s: ${lastUnmetReason}`)),
+      timeoutMs,
     );
     const onAbort = () => finish(new LabError('cancelled', 'Cancelled.'));
     signal.addEventListener('abort', onAbort, { once: true });
@@ -104,6 +104,6 @@ export function waitForView(
     };
     const onEnd = (error: WireError | null) =>
       finish(error === null ? createUnknownLabError(lab) : fromWireError(error));
-    unsubscribe = subscribe({ onView, onEnd, usage: false });
+    unsubscribe = subscribe({ onView, onEnd, needsUsage: false });
   });
 }

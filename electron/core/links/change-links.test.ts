@@ -38,7 +38,10 @@ beforeEach(async () => {
     );
   }
   const tag = () => Promise.resolve('quorate/net:1');
-  const labs = { find: (lab: string) => engine.list(lab), inspect: () => Promise.reject(new Error('It is observed.')) };
+  const labs = {
+    requireResources: (lab: string) => engine.list(lab),
+    inspect: () => Promise.reject(new Error('It is observed.')),
+  };
   deps = { engine, labs, images: { tag, ensure: tag } };
 });
 

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import { applyLinkFaults, makeFaultsPermanent, applyPartition } from '../../../shared/links/change.ts';
-import { planPartition, listPartitionNames } from '../../../shared/links/partition.ts';
+import { planPartition, listNodeReferences } from '../../../shared/links/partition.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 import type { LabLink, LinkInput, LinksChanged, LinksPreview } from '../../../shared/model/link.ts';
@@ -9,7 +9,7 @@ import type { Engine } from '../../engines/engine.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { getAuxiliaryRole } from '../../engines/labels.ts';
 import type { LinkEdit, LinkChangeOptions } from '../../engines/links.ts';
-import { netImage, type Images } from '../../engines/images/images.ts';
+import { sidecarImageName, type Images } from '../../engines/images/images.ts';
 import { formatLinkChangeTitle } from '../../../shared/links/titles.ts';
 import { resolveRequestedLinks } from './requested-links.ts';
 
@@ -18,8 +18,8 @@ export interface LinkDeps {
   /** The engine of the lab. */
   readonly engine: Engine;
   readonly labs: {
-    find(lab: string): Promise<FoundResources>;
-    inspect(lab: string, options: { readonly timeout: number }): Promise<LabView>;
+    requireResources(lab: string): Promise<FoundResources>;
+    inspect(lab: string, options: { readonly timeoutMs: number }): Promise<LabView>;
   };
   readonly images: Pick<Images, 'ensure' | 'tag'>;
 }
@@ -30,7 +30,7 @@ export interface LinkChangeHooks extends Partial<Pick<LinkChangeOptions, 'signal
    * Called before the change begins, with its edit: the function from the lab's current link faults to its new ones. It
    * can refuse the change by throwing.
    */
-  readonly check?: (edit: LinkEdit) => Promise<void>;
+  readonly beforeChange?: (edit: LinkEdit) => Promise<void>;
   /** Called with the change's title once the input is accepted, before the first command. */
   readonly onTitle?: (title: string) => void;
 }
@@ -67,7 +67,7 @@ export const makeLinkFaultsPermanent = (deps: LinkDeps, lab: string, hooks?: Lin
   applyChange(
     deps,
     lab,
-    { title: 'Keep the timed faults: their end would lose data', editAt: () => makeFaultsPermanent },
+    { title: 'Keep the timed faults: their end would lose data', createEdit: () => makeFaultsPermanent },
     hooks,
   );
 
@@ -77,14 +77,14 @@ export const makeLinkFaultsPermanent = (deps: LinkDeps, lab: string, hooks?: Lin
  */
 export async function previewLinks(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<LinksPreview> {
   const { engine, images } = deps;
-  const { title, editAt } = await planAnyChange(deps, input);
-  const image = await images.tag(netImage);
-  const edit = editAt(Date.now());
+  const { title, createEdit } = await planAnyChange(deps, input);
+  const image = await images.tag(sidecarImageName);
+  const edit = createEdit(Date.now());
   const commandLines = await engine.links.previewCommands(input.lab, edit, image);
   // The sidecar's image is only needed to add faults. An edit does that if it produces faults from an empty list.
   const addsFaults = () => edit([]).length > 0;
   const needsImage = engine.traits.hasSidecars === true && addsFaults();
-  return { title, lines: commandLines, buildsImage: needsImage && !(await engine.images.has(image)) };
+  return { title, lines: commandLines, buildsImage: needsImage && !(await engine.images.exists(image)) };
 }
 
 function planAnyChange(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<PlannedLinkChange> {
@@ -100,14 +100,14 @@ interface PlannedLinkChange {
    * Returns the edit: a function from the lab's current link faults to its new faults.
    * @param startedAt the time from which the duration of new timed faults counts
    */
-  readonly editAt: (startedAt: Millis) => LinkEdit;
+  readonly createEdit: (startedAt: Millis) => LinkEdit;
 }
 
 async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'links.set'>): Promise<PlannedLinkChange> {
   return buildChange(
     formatLinkChangeTitle(links),
     applyLinkFaults,
-    resolveRequestedLinks(lab, await deps.labs.find(lab), links),
+    resolveRequestedLinks(lab, await deps.labs.requireResources(lab), links),
     seconds,
   );
 }
@@ -115,16 +115,16 @@ async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'lin
 /** Plans a partition: resolves its nodes and roles, and finds the links to cut. @throws LabError 'input/*' */
 async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<PlannedLinkChange> {
   const { lab, partition, network, seconds } = input;
-  const resources = await deps.labs.find(lab);
+  const resources = await deps.labs.requireResources(lab);
   const nodes = resources.nodes.map(({ node, labels }) => {
     const auxiliary = getAuxiliaryRole(labels);
     return auxiliary === null ? { name: node } : { name: node, auxiliary };
   });
   // A partition names nodes or roles. Only a role, such as `leader`, requires the lab to be inspected.
-  const namesOnlyNodes = listPartitionNames(partition).every((word) => nodes.some(({ name }) => name === word));
+  const namesOnlyNodes = listNodeReferences(partition).every((word) => nodes.some(({ name }) => name === word));
   const view = namesOnlyNodes
     ? { name: lab, nodes, databases: [] }
-    : await deps.labs.inspect(lab, { timeout: rolesTimeoutMs });
+    : await deps.labs.inspect(lab, { timeoutMs: rolesTimeoutMs });
   const { title, links } = planPartition(view, partition);
   const limitToNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   // A pair of nodes without a link between them is skipped, instead of causing an error.
@@ -134,9 +134,9 @@ async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partitio
 }
 
 async function planHealing(deps: LinkDeps, lab: string): Promise<PlannedLinkChange> {
-  await deps.labs.find(lab); // Throws if the lab does not exist.
+  await deps.labs.requireResources(lab); // Throws if the lab does not exist.
   const removeAllFaults: LinkEdit = () => [];
-  return { title: 'Heal all links', editAt: () => removeAllFaults };
+  return { title: 'Heal all links', createEdit: () => removeAllFaults };
 }
 
 /** Builds a change that merges `links` into the current faults. With `seconds`, those links get an expiry time. */
@@ -146,12 +146,12 @@ function buildChange(
   links: readonly LabLink[],
   seconds: number | undefined,
 ): PlannedLinkChange {
-  if (seconds === undefined) return { title, editAt: () => (currentFaults) => mergeFaults(currentFaults, links) };
+  if (seconds === undefined) return { title, createEdit: () => (currentFaults) => mergeFaults(currentFaults, links) };
   const withExpiry = (startedAt: Millis) =>
     links.map((link) => ({ ...link, until: startedAt + Math.round(seconds * 1000) }));
   return {
     title: `${title}, for ${seconds} s`,
-    editAt: (startedAt) => (currentFaults) => mergeFaults(currentFaults, withExpiry(startedAt)),
+    createEdit: (startedAt) => (currentFaults) => mergeFaults(currentFaults, withExpiry(startedAt)),
   };
 }
 
@@ -164,7 +164,7 @@ export const editLinks = (
   lab: string,
   edit: LinkEdit,
   hooks?: LinkChangeHooks,
-): Promise<LinksChanged> => applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, hooks);
+): Promise<LinksChanged> => applyChange(deps, lab, { title: 'Change the links', createEdit: () => edit }, hooks);
 
 /**
  * Lets the `beforeChange` hook refuse the change, then has the engine apply it. Returns the faults that the lab has
@@ -173,20 +173,20 @@ export const editLinks = (
 async function applyChange(
   { engine, images }: LinkDeps,
   lab: string,
-  { title, editAt }: PlannedLinkChange,
-  { signal = new AbortController().signal, onCommand = () => undefined, check, onTitle }: LinkChangeHooks = {},
+  { title, createEdit }: PlannedLinkChange,
+  { signal = new AbortController().signal, onCommand = () => undefined, beforeChange, onTitle }: LinkChangeHooks = {},
 ): Promise<LinksChanged> {
-  await check?.(editAt(Date.now()));
+  await beforeChange?.(createEdit(Date.now()));
   onTitle?.(title);
   let startedAt = Date.now();
   // Start the clock only when the edit is applied, so that building the image or waiting for another change does not
   // shorten a timed fault.
   const edit: LinkEdit = (currentFaults) => {
     startedAt = Date.now();
-    return editAt(startedAt)(currentFaults);
+    return createEdit(startedAt)(currentFaults);
   };
   const discardBuildOutput = () => undefined;
-  const ensureSidecarImage = () => images.ensure(netImage, discardBuildOutput, signal, engine);
-  const links = await engine.links.change(lab, edit, { signal, onCommand, image: ensureSidecarImage });
+  const ensureSidecarImage = () => images.ensure(sidecarImageName, discardBuildOutput, signal, engine);
+  const links = await engine.links.change(lab, edit, { signal, onCommand, ensureImage: ensureSidecarImage });
   return { title, links, startedAt, endedAt: Date.now() };
 }

@@ -1,6 +1,6 @@
 import type { KernelCheck } from '../../../shared/model/link.ts';
 import type { Engine } from '../../engines/engine.ts';
-import { netImage, type Images } from '../../engines/images/images.ts';
+import { sidecarImageName, type Images } from '../../engines/images/images.ts';
 
 /**
  * Tests whether an engine's kernel has the features that link faults and packet captures need. The test runs in the
@@ -14,7 +14,7 @@ export async function checkLinkKernelSupport(
   signal: AbortSignal,
 ): Promise<readonly KernelCheck[] | null> {
   // There is nothing to check on an engine without sidecars, or on one whose hosts each have their own kernel.
-  if (engine.traits.hasSidecars !== true || engine.links.check === undefined) return [];
-  if (!mayBuildImage && !(await engine.images.has(await images.tag(netImage)))) return null;
-  return engine.links.check(await images.ensure(netImage, () => undefined, signal, engine));
+  if (engine.traits.hasSidecars !== true || engine.links.checkKernelFeatures === undefined) return [];
+  if (!mayBuildImage && !(await engine.images.exists(await images.tag(sidecarImageName)))) return null;
+  return engine.links.checkKernelFeatures(await images.ensure(sidecarImageName, () => undefined, signal, engine));
 }

@@ -1,6 +1,6 @@
 import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { linkAmounts, type LinkState, type Partition } from '../../../shared/model/link.ts';
+import { linkOptionRanges, type LinkState, type Partition } from '../../../shared/model/link.ts';
 
 interface CommonOptions {
   readonly network?: string;
@@ -39,11 +39,11 @@ export interface PartitionOptions extends CommonOptions {
 export function parseLinkFault(options: LinkCommandOptions): Omit<LinkState, 'from' | 'to'> {
   const { delay = '0', loss = '0', jitter, rate, port } = options;
   const fault = {
-    delayMs: parseOptionAmount('delay', delay, linkAmounts.delay),
-    loss: options.cut === true ? 100 : parseOptionAmount('loss', loss, linkAmounts.loss),
-    ...(jitter === undefined ? {} : { jitterMs: parseOptionAmount('jitter', jitter, linkAmounts.delay) }),
-    ...(rate === undefined ? {} : { rateKbit: parseOptionAmount('rate', rate, linkAmounts.rate) }),
-    ...(port === undefined ? {} : { port: parseOptionAmount('port', port, linkAmounts.port) }),
+    delayMs: parseOptionAmount('delay', delay, linkOptionRanges.delay),
+    loss: options.cut === true ? 100 : parseOptionAmount('loss', loss, linkOptionRanges.loss),
+    ...(jitter === undefined ? {} : { jitterMs: parseOptionAmount('jitter', jitter, linkOptionRanges.delay) }),
+    ...(rate === undefined ? {} : { rateKbit: parseOptionAmount('rate', rate, linkOptionRanges.rate) }),
+    ...(port === undefined ? {} : { port: parseOptionAmount('port', port, linkOptionRanges.port) }),
   };
   const hasNoFault = fault.delayMs + fault.loss === 0 && rate === undefined;
   if (options.for !== undefined && hasNoFault)
@@ -53,7 +53,7 @@ export function parseLinkFault(options: LinkCommandOptions): Omit<LinkState, 'fr
 
 /** Parses `--for` into the `seconds` field of an RPC call. @throws LabError 'input/invalid' */
 export const parseFaultDuration = (options: CommonOptions): { readonly seconds?: number } =>
-  options.for === undefined ? {} : { seconds: parseOptionAmount('for', options.for, linkAmounts.for) };
+  options.for === undefined ? {} : { seconds: parseOptionAmount('for', options.for, linkOptionRanges.for) };
 
 /**
  * Parses the arguments of `quorate partition`. The user either lists the sides, or selects one shape with an option.

@@ -10,16 +10,16 @@ export const pathTimesMs = {
   /** The interval for the other servers. */
   rarely: 20_000,
   /** The interval while the path fails. */
-  failing: 2000,
+  whileFailing: 2000,
   /** The delay until a second client tries too. */
-  secondClient: 1000,
+  firstClientHeadStart: 1000,
   /** A path that fails for a shorter time is not reported: a new leader or a moved address needs a moment. */
-  confirm: 2500,
+  failureConfirmation: 2500,
 } as const;
 
 /** The result of one client's attempt to connect. */
 export interface PathResult {
-  readonly from: string;
+  readonly clientNode: string;
   /** Null if the attempt succeeded. */
   readonly error: LabError | null;
 }
@@ -27,14 +27,14 @@ export interface PathResult {
 export interface PathOptions {
   readonly frequency: 'often' | 'rarely';
   /** The nodes on which clients can run now, the preferred one first. */
-  readonly clients: () => readonly string[];
+  readonly listClients: () => readonly string[];
   /**
    * The node from which the attempt is repeated if there is only one client and the server refuses it. A refusal shows
    * that the network works, so this can be the server's own node.
    */
-  readonly witness?: string | undefined;
+  readonly fallbackClient?: string | undefined;
   /** Tries to connect from a node. @throws LabError if that fails */
-  readonly attempt: (clientNode: string) => Promise<void>;
+  readonly connectFrom: (clientNode: string) => Promise<void>;
   readonly now: () => Millis;
   readonly onChange: () => void;
   /** Called when the path begins to fail, before the failure is confirmed and reported. */
@@ -90,11 +90,11 @@ export class ClientPath {
     const wasWorking = this.#failingSince === null;
     const hasFailed = latestResult !== null && latestResult.error !== null;
     this.#failingSince = hasFailed ? (this.#failingSince ?? startedAt) : null;
-    const isConfirmed = this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.confirm;
+    const isConfirmed = this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.failureConfirmation;
     if (isConfirmed) this.result = latestResult;
-    const regularIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.failing;
+    const regularIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.whileFailing;
     // While the result is pending, check again soon. The head start is reused because it is the shortest delay.
-    const delayMs = this.isPending ? pathTimesMs.secondClient : regularIntervalMs;
+    const delayMs = this.isPending ? pathTimesMs.firstClientHeadStart : regularIntervalMs;
     this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
     if (wasWorking && this.#failingSince !== null) onFirstFailure?.();
     if (this.#serialiseState() !== stateBefore) onChange();
@@ -102,7 +102,7 @@ export class ClientPath {
 
   /** Serialises the state that callers can see, to detect changes. */
   #serialiseState(): string {
-    return JSON.stringify([this.isPending, this.result?.from, this.result?.error?.message]);
+    return JSON.stringify([this.isPending, this.result?.clientNode, this.result?.error?.message]);
   }
 
   /**
@@ -110,8 +110,8 @@ export class ClientPath {
    * else the first client's failure. Null if no client can run.
    */
   async #tryClients(): Promise<PathResult | null> {
-    const clients = this.options.clients();
-    const lastWorkingClient = this.result?.error === null ? this.result.from : null;
+    const clients = this.options.listClients();
+    const lastWorkingClient = this.result?.error === null ? this.result.clientNode : null;
     const lastWorkingFirst = (a: string, b: string) =>
       Number(b === lastWorkingClient) - Number(a === lastWorkingClient);
     const [firstClient, secondClient] = clients.toSorted(lastWorkingFirst);
@@ -119,7 +119,7 @@ export class ClientPath {
     const firstAttempt = this.#tryFrom(firstClient);
     if (secondClient === undefined) return this.#retryIfRefused(await firstAttempt);
     // The first client gets a head start. `earlyResult` is null if its attempt has not finished by then.
-    const earlyResult = await withFallback(firstAttempt, pathTimesMs.secondClient, null, { ref: false });
+    const earlyResult = await withFallback(firstAttempt, pathTimesMs.firstClientHeadStart, null, { ref: false });
     const hasSucceededEarly = earlyResult?.error === null;
     if (hasSucceededEarly || this.#isClosed) return earlyResult;
     const secondAttempt = this.#tryFrom(secondClient);
@@ -134,20 +134,20 @@ export class ClientPath {
    * refuses everyone. Returns the fallback client's result if it gets through, and otherwise `result`.
    */
   async #retryIfRefused(result: PathResult): Promise<PathResult> {
-    const { witness: fallbackClient = result.from } = this.options;
+    const { fallbackClient = result.clientNode } = this.options;
     const wasRefused = result.error?.code === 'source/unreadable';
-    if (!wasRefused || fallbackClient === result.from) return result;
+    if (!wasRefused || fallbackClient === result.clientNode) return result;
     const fallbackResult = await this.#tryFrom(fallbackClient);
     return fallbackResult.error === null ? fallbackResult : result;
   }
 
   async #tryFrom(clientNode: string): Promise<PathResult> {
     try {
-      await this.options.attempt(clientNode);
-      return { from: clientNode, error: null };
+      await this.options.connectFrom(clientNode);
+      return { clientNode, error: null };
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      return { from: clientNode, error };
+      return { clientNode, error };
     }
   }
 }

@@ -44,9 +44,9 @@ function probing(
   let part!: Required<ObserverPart>;
   const tried: string[] = [];
   const lab = {
-    add: (added: Required<ObserverPart>) => (part = added),
+    addPart: (added: Required<ObserverPart>) => (part = added),
     nodes: { findByName: (id: string) => ({ id }) },
-    sockets: () => ({ timeoutFactor: 1 }),
+    getSockets: () => ({ timeoutFactor: 1 }),
     links,
     now: Date.now,
     reportChange: () => {},
@@ -54,14 +54,14 @@ function probing(
   const judge = probeClients(lab as never, {
     getAddress: ({ node }) => `tcp:${node}`,
     attempt: async (one) => {
-      tried.push(`${one.from}>${one.node}`);
+      tried.push(`${one.clientNode}>${one.node}`);
       await attempt(one);
     },
-    explain: () => ({ fix: 'Mend it.' }),
+    explainFailure: () => ({ fix: 'Mend it.' }),
     canRunOn,
     ...more,
   });
-  part.follow(names.map((name) => ({ name, id: name, state: 'running', since: 0, detached: [] })));
+  part.follow(names.map((name) => ({ name, id: name, state: 'running', startedAt: 0, disconnectedAddresses: [] })));
   const after = async (ms: number, leader = 'node-1') => {
     judge(ledBy(leader, traits) as never);
     await vi.advanceTimersByTimeAsync(ms);
@@ -108,7 +108,7 @@ test('a follower that clients cannot reach is marked, and is no outage', async (
 });
 
 test('a client that hangs is not taken for a broken server', async () => {
-  const { after } = probing(({ from }) => from === 'node-2' && new Promise(() => {}));
+  const { after } = probing(({ clientNode }) => clientNode === 'node-2' && new Promise(() => {}));
   const { database, warnings } = await after(4000);
   expect([warnings, database.clientCheck?.from]).toEqual([[], 'node-3']);
 });
@@ -131,14 +131,14 @@ test('where every server passes writes on, clients can write as long as they rea
       .database;
   const one = await reaching('node-3');
   expect([one.outage, one.clientCheck]).toEqual([undefined, { from: 'node-1', address: 'tcp:node-3', works: true }]);
-  expect(names.map((node) => canWriteTo(one, [node]).can)).toEqual([true, true, false]);
+  expect(names.map((node) => canWriteTo(one, [node]).canWrite)).toEqual([true, true, false]);
   expect((await reaching()).outage?.why).toBe('clients cannot reach node-1');
 });
 
 test('forgets a write from the node of the server as soon as another node can try', async () => {
   let able = ['node-1'];
   const { after, part } = probing(
-    ({ from }) => from === 'node-1' || Promise.reject(silent),
+    ({ clientNode }) => clientNode === 'node-1' || Promise.reject(silent),
     {},
     noLinks,
     (node) => able.includes(node),
@@ -150,8 +150,8 @@ test('forgets a write from the node of the server as soon as another node can tr
 });
 
 test('where each client has its own login, one that is refused is named, and is no outage', async () => {
-  const attempt = ({ from }: ClientAttempt) => (from === 'node-3' ? Promise.reject(refused) : null);
-  const { after } = probing(attempt, {}, noLinks, undefined, { hasOwnLogin: true });
+  const attempt = ({ clientNode }: ClientAttempt) => (clientNode === 'node-3' ? Promise.reject(refused) : null);
+  const { after } = probing(attempt, {}, noLinks, undefined, { hasLoginPerClient: true });
   const { database, warnings } = await after(5000);
   expect([database.outage, warnings.map(({ quote }) => quote?.node)]).toEqual([undefined, ['node-3']]);
 });
@@ -160,17 +160,17 @@ test.for([
   ['refused', refused, undefined],
   ['not connected', silent, 'clients cannot reach node-1'],
 ] as const)('the only other client has its own login, and is %s', async ([, error, outage]) => {
-  const attempt = ({ from }: ClientAttempt) => (from === 'node-3' ? Promise.reject(error) : null);
-  const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', { hasOwnLogin: true });
+  const attempt = ({ clientNode }: ClientAttempt) => (clientNode === 'node-3' ? Promise.reject(error) : null);
+  const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', { hasLoginPerClient: true });
   const { database, warnings } = await after(5000);
   expect([database.outage?.why, warnings.map(({ quote }) => quote?.node)]).toEqual([outage, ['node-3']]);
 });
 
 test('a refused client is no outage of a database that shares its logins either, and is not named again', async () => {
-  const attempt = ({ from }: ClientAttempt) => (from === 'node-3' ? Promise.reject(refused) : null);
+  const attempt = ({ clientNode }: ClientAttempt) => (clientNode === 'node-3' ? Promise.reject(refused) : null);
   const { after } = probing(attempt, {}, noLinks, (node) => node !== 'node-2', {
-    hasOwnLogin: true,
-    sharesLogins: true,
+    hasLoginPerClient: true,
+    areLoginsTestedElsewhere: true,
   });
   const { database, warnings } = await after(5000);
   expect([database.outage, warnings]).toEqual([undefined, []]);
@@ -200,5 +200,8 @@ test('one client with a wrong address gets a warning, and is no outage', async (
   const { database, warnings } = await probing(attempt, {}, noLinks, undefined, {
     getConfiguredAddress: configured,
   }).after(5000);
-  expect([canWriteTo(database, []), warnings.map(({ quote }) => quote?.node)]).toEqual([{ can: true }, ['node-3']]);
+  expect([canWriteTo(database, []), warnings.map(({ quote }) => quote?.node)]).toEqual([
+    { canWrite: true },
+    ['node-3'],
+  ]);
 });

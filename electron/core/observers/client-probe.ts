@@ -2,7 +2,7 @@ import type { LabError } from '../../../shared/errors.ts';
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
-import { markLinks } from '../../../shared/verdict/mark-links.ts';
+import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Advice } from '../../../shared/verdict/remedy.ts';
 import type { NodeSockets } from '../../engines/nodes/node-sockets.ts';
@@ -27,14 +27,14 @@ export interface ClientTarget {
   /** True if the server currently accepts writes. */
   readonly acceptsWrites: boolean;
   /** Set if this is not the server's usual address: the nodes whose clients are configured with it. */
-  readonly configuredOn?: readonly string[];
+  readonly clientsWithThisAddress?: readonly string[];
   /** Set if this target tests one client's own login: that client. See {@link ClientProbe.hasLoginPerClient}. */
-  readonly loginOf?: string;
+  readonly loginOwnerNode?: string;
 }
 
 /** One attempt of a client to connect to a server. */
 export interface ClientAttempt extends ClientTarget {
-  readonly from: string;
+  readonly clientNode: string;
   /** Opens connections from the client's node. */
   readonly sockets: NodeSockets;
   /** Milliseconds for the whole attempt. */
@@ -65,9 +65,9 @@ export interface ClientProbe {
   /**
    * Set if the client on each node has its own login or certificate, so one that works says nothing about the others.
    */
-  readonly hasOwnLogin?: boolean;
+  readonly hasLoginPerClient?: boolean;
   /** Set if the probe of another database already tries each of these logins. */
-  readonly sharesLogins?: boolean;
+  readonly areLoginsTestedElsewhere?: boolean;
   /**
    * Opens a new connection, since an old connection outlives a changed password, rule or certificate. If the server
    * accepts writes, also tries a write without committing it. A successful attempt must leave nothing in data, indexes
@@ -77,7 +77,7 @@ export interface ClientProbe {
    */
   attempt(attempt: ClientAttempt): Promise<void>;
   /** Returns the advice for a failure; see `explainError` in `recipes/causes.ts`. */
-  explain(failure: ClientFailure): Advice;
+  explainFailure(failure: ClientFailure): Advice;
   /** Whether a node has what a client needs, e.g. certificates. By default, all nodes with a replica do. */
   canRunOn?(node: string): boolean;
 }
@@ -94,8 +94,8 @@ export interface ProbedDatabase {
  *   database as its servers report it, and adds the clients' results
  */
 export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => ProbedDatabase {
-  const paths = lab.add(new ClientPaths(lab, probe));
-  return (database) => paths.annotate(markLinks(database, lab.links));
+  const paths = lab.addPart(new ClientPaths(lab, probe));
+  return (database) => paths.annotate(withLinkFaultEffects(database, lab.links));
 }
 
 interface ProbedPath {
@@ -182,7 +182,7 @@ class ClientPaths implements ObserverPart {
           ? {}
           : {
               clientCheck: {
-                from: writeResult.from,
+                from: writeResult.clientNode,
                 address: writePath.target.address,
                 works: writeResult.error === null,
               },
@@ -229,14 +229,14 @@ class ClientPaths implements ObserverPart {
     const configuredTargets = [...configuredAddresses].map((address): ClientTarget => ({
       ...usualTarget,
       address,
-      configuredOn: possibleClients.filter(
+      clientsWithThisAddress: possibleClients.filter(
         (clientNode) => this.#getConfiguredAddress(clientNode, usualTarget) === address,
       ),
     }));
-    const { hasOwnLogin = false, sharesLogins = false } = this.probe;
+    const { hasLoginPerClient = false, areLoginsTestedElsewhere = false } = this.probe;
     const loginTargets =
-      usualTarget.acceptsWrites && hasOwnLogin && !sharesLogins
-        ? possibleClients.map((loginOf) => ({ ...usualTarget, loginOf }))
+      usualTarget.acceptsWrites && hasLoginPerClient && !areLoginsTestedElsewhere
+        ? possibleClients.map((loginOf) => ({ ...usualTarget, loginOwnerNode: loginOf }))
         : [];
     const isUsualAddressUsed = this.#listTargetClients(usualTarget).length > 0;
     return [...(isUsualAddressUsed ? [usualTarget] : []), ...configuredTargets, ...loginTargets];
@@ -251,8 +251,8 @@ class ClientPaths implements ObserverPart {
    * address.
    */
   #listTargetClients(target: ClientTarget): readonly string[] {
-    if (target.loginOf !== undefined) return [target.loginOf];
-    if (target.configuredOn !== undefined) return target.configuredOn;
+    if (target.loginOwnerNode !== undefined) return [target.loginOwnerNode];
+    if (target.clientsWithThisAddress !== undefined) return target.clientsWithThisAddress;
     const usesUsualAddress = (clientNode: string) => this.#getConfiguredAddress(clientNode, target) === undefined;
     const preferredClients = this.#listPreferredClients(target.node).filter(usesUsualAddress);
     return preferredClients.length > 0
@@ -267,12 +267,12 @@ class ClientPaths implements ObserverPart {
    */
   #updatePaths(targets: readonly ClientTarget[]): readonly ProbedPath[] {
     const entries = targets.map((target) => {
-      const { id: containerId, since: startedAt } = this.#nodes.find(({ name }) => name === target.node) ?? {};
+      const { id: containerId, startedAt } = this.#nodes.find(({ name }) => name === target.node) ?? {};
       const hasOnlyLocalClient = this.#listPreferredClients(target.node).includes(target.node);
       // The key leaves out which clients are configured with the address: reconfiguring one of them must not reset the
       // result for the others.
-      const { configuredOn, ...targetIdentity } = target;
-      const isConfiguredTarget = configuredOn !== undefined;
+      const { clientsWithThisAddress, ...targetIdentity } = target;
+      const isConfiguredTarget = clientsWithThisAddress !== undefined;
       const reachingNodes = this.#getReachingNodes(target.node);
       const key = JSON.stringify([
         targetIdentity,
@@ -294,17 +294,17 @@ class ClientPaths implements ObserverPart {
   /** Starts the periodic check of a target. */
   #openPath(key: string, target: ClientTarget): ClientPath {
     const { lab, probe } = this;
-    const isUsualTarget = !isLoginTarget(target) && target.configuredOn === undefined;
+    const isUsualTarget = !isLoginTarget(target) && target.clientsWithThisAddress === undefined;
     return new ClientPath({
       frequency: target.acceptsWrites && !isLoginTarget(target) ? 'often' : 'rarely',
       // A refusal may be due to one client's login, so the client on the server's own node then repeats the attempt.
-      witness: probe.hasOwnLogin === true && isUsualTarget ? target.node : undefined,
-      clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
-      attempt: (clientNode) => {
-        const sockets = lab.sockets(lab.nodes.findByName(clientNode)?.id ?? '');
+      fallbackClient: probe.hasLoginPerClient === true && isUsualTarget ? target.node : undefined,
+      listClients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
+      connectFrom: (clientNode) => {
+        const sockets = lab.getSockets(lab.nodes.findByName(clientNode)?.id ?? '');
         return probe.attempt({
           ...target,
-          from: clientNode,
+          clientNode,
           sockets,
           timeout: attemptTimeoutMs * sockets.timeoutFactor,
         });
@@ -334,7 +334,7 @@ class ClientPaths implements ObserverPart {
   #listPossibleClients(server: string): readonly string[] {
     const reachingNodes = this.#getReachingNodes(server);
     return this.#nodes
-      .filter(({ state, detached }) => state === 'running' && detached.length === 0)
+      .filter(({ state, disconnectedAddresses }) => state === 'running' && disconnectedAddresses.length === 0)
       .map(({ name }) => name)
       .filter((name) => this.probe.canRunOn?.(name) ?? this.#replicaNodes.includes(name))
       .filter((name) => name === server || reachingNodes === undefined || reachingNodes.includes(name));
@@ -356,7 +356,7 @@ class ClientPaths implements ObserverPart {
       node,
       database: id,
       quote,
-      ...this.probe.explain(failure),
+      ...this.probe.explainFailure(failure),
       // An `unfinished` warning is hidden while the cluster is being formed.
       ...(this.#haveWritesEverWorked ? {} : { unfinished: true }),
     };
@@ -367,13 +367,13 @@ class ClientPaths implements ObserverPart {
 const isWorking = ({ result }: ClientPath): boolean => result?.error === null;
 const isFailing = ({ result }: ClientPath): boolean => result !== null && result.error !== null;
 
-const isLoginTarget = (target: ClientTarget): boolean => target.loginOf !== undefined;
+const isLoginTarget = (target: ClientTarget): boolean => target.loginOwnerNode !== undefined;
 
 const listFailures = (paths: readonly ProbedPath[]): readonly ClientFailure[] =>
   paths.flatMap(({ target, path: { result } }) =>
     result === null || result.error === null
       ? []
-      : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
+      : [{ ...target, error: result.error, quote: { node: result.clientNode, text: result.error.message } }],
   );
 
 const describeFailure = ({ node, error }: ClientFailure): string =>

@@ -88,7 +88,7 @@ class DiskSource extends PolledSource {
   }
 
   get faults(): DiskFaults | null {
-    return this.open ? this.#faults : null;
+    return this.isActive ? this.#faults : null;
   }
 
   protected async pollOnce(): Promise<void> {

@@ -22,7 +22,7 @@ export class LabNodes {
     return this.#all.map(({ node }) => node);
   }
 
-  get running(): readonly string[] {
+  get runningNames(): readonly string[] {
     return this.#all.filter(({ state }) => state === 'running').map(({ node }) => node);
   }
 
@@ -41,7 +41,7 @@ export class LabNodes {
   }
 
   /** Returns the name of the node with this IP or Raft address, or null if it does not belong to the lab. */
-  findByAddress(address: string): string | null {
+  findNameByAddress(address: string): string | null {
     return this.#nameByAddress.get(parseRaftHost(address)) ?? null;
   }
 

@@ -41,13 +41,13 @@ export function observeWith(openWatch: OpenWatch, { probesPeers = false } = {}):
       ...(probesPeers ? [probePeers(lifeCycle)] : []),
     ];
     return {
-      nodes: (nodes) => {
+      updateNodes: (nodes) => {
         sockets.setTimeoutFactors(nodes);
         lifeCycle.follow(nodes);
         sockets.retainOnly(nodes);
       },
       current: () => decorators.reduce((observations, decorate) => decorate(observations), lifeCycle.current()),
-      settled: () => lifeCycle.settled,
+      isSettled: () => lifeCycle.settled,
       awaitsWarnings: () => lifeCycle.waiting,
       close: () => {
         lifeCycle.close();
@@ -83,25 +83,25 @@ class LifeCycle implements ObservedLab {
     this.request = context.request;
     this.engine = context.engine;
     this.now = context.now;
-    this.#debouncer = this.add(new ProblemDebouncer(this.reportChange));
-    this.#watch = this.add(openWatch(this));
+    this.#debouncer = this.addPart(new ProblemDebouncer(this.reportChange));
+    this.#watch = this.addPart(openWatch(this));
   }
 
   get links(): KnownLinks {
-    return this.context.links?.() ?? noLinks;
+    return this.context.getLinks?.() ?? noLinks;
   }
 
   /** Returns the milliseconds since all parts had their first results, and 0 until then. */
-  readonly settledFor = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
+  readonly getSettledMs = (): number => (this.#settledAt === null ? 0 : this.now() - this.#settledAt);
 
-  readonly sockets = (id: string): NodeSockets => this.labSockets.getForNode(id);
+  readonly getSockets = (id: string): NodeSockets => this.labSockets.getForNode(id);
 
   /** Lets each part react to a change, and then requests a new view at once, in place of any delayed view. */
   readonly reportChange = (): void => {
     this.#cancelDelayedView?.();
     this.#cancelDelayedView = null;
     if (this.#isMuted || this.#isClosed) return;
-    for (const part of this.#parts) part.react?.();
+    for (const part of this.#parts) part.reactToChange?.();
     if (this.#settledAt === null && this.settled) this.#settledAt = this.now();
     this.context.onChange();
   };
@@ -111,7 +111,7 @@ class LifeCycle implements ObservedLab {
     if (!this.#isClosed) this.#cancelDelayedView ??= nodeTimers.after(unchangedViewDelayMs, this.reportChange);
   };
 
-  add<P extends ObserverPart>(part: P): P {
+  addPart<P extends ObserverPart>(part: P): P {
     this.#parts.push(part);
     return part;
   }
@@ -126,14 +126,15 @@ class LifeCycle implements ObservedLab {
   ): NodeSources<S> {
     const { now, reportChange: onChange } = this;
     const sources = new NodeSources((node) =>
-      openSource({ node: node.name, sockets: this.sockets(node.id), now, onChange }, node),
+      openSource({ node: node.name, sockets: this.getSockets(node.id), now, onChange }, node),
     );
-    this.add({
+    this.addPart({
       follow: () => {
         const nodes = toWatchedNodes(this.nodes.all.filter(nodeFilter));
-        sources.set(nodes);
+        sources.syncWithNodes(nodes);
         // While the engine does not respond, the state of its nodes is unknown, so their sources stay as they are.
-        for (const { name, state } of nodes) if (state !== 'unreachable') sources.get(name)?.freeze(state === 'paused');
+        for (const { name, state } of nodes)
+          if (state !== 'unreachable') sources.get(name)?.setPaused(state === 'paused');
       },
       get settled() {
         const runningNodes = sources.nodes.filter(({ state }) => state === 'running');
@@ -147,7 +148,7 @@ class LifeCycle implements ObservedLab {
   /** Runs another watch on some of the nodes, and returns a function that gets its observations. */
   nestWatch(openWatch: OpenWatch, nodeFilter: NodeFilter = () => true): () => Observations {
     const nested = new LifeCycle({ ...this.context, onChange: this.reportChange }, this.labSockets, openWatch);
-    this.add({
+    this.addPart({
       follow: () => nested.follow(this.nodes.all.filter(nodeFilter)),
       get settled() {
         return nested.settled;
@@ -171,7 +172,7 @@ class LifeCycle implements ObservedLab {
   }
 
   current(): Observations {
-    return this.#debouncer.round(this.now(), (hasPersisted) => this.#watch.current(hasPersisted));
+    return this.#debouncer.runRound(this.now(), (hasPersisted) => this.#watch.getObservations(hasPersisted));
   }
 
   get settled(): boolean {

@@ -9,9 +9,9 @@ export interface WatchedNode {
   readonly name: string;
   readonly state: NodeState;
   /** When the node started. If this changes, all its daemons have restarted. */
-  readonly since: Millis | null;
+  readonly startedAt: Millis | null;
   /** Its addresses on networks from which it is disconnected. */
-  readonly detached: readonly string[];
+  readonly disconnectedAddresses: readonly string[];
 }
 
 /** Converts the engine's nodes to {@link WatchedNode}s. */
@@ -20,8 +20,8 @@ export function toWatchedNodes(nodes: readonly FoundNode[]): readonly WatchedNod
     id: node.id,
     name: node.node,
     state: node.state,
-    since: node.since,
-    detached: listDetachedAddresses(node),
+    startedAt: node.since,
+    disconnectedAddresses: listDetachedAddresses(node),
   }));
 }
 
@@ -57,7 +57,7 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
    * - The source of a node that has stopped or restarted is closed, but keeps its last known values.
    * - A running or paused node without an open source gets a new source.
    */
-  set(nodes: readonly WatchedNode[]): void {
+  syncWithNodes(nodes: readonly WatchedNode[]): void {
     this.#nodes = nodes;
     this.#continuouslyRunningNodes ??= new Set(
       nodes.filter((node) => node.state === 'running').map((node) => node.name),
@@ -73,7 +73,8 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
       // The engine cannot be reached, so the state of the node is unknown, and its source may still work.
       if (node.state === 'unreachable') continue;
       const hasRestarted =
-        entry !== undefined && (entry.node.id !== node.id || (node.since !== null && entry.node.since !== node.since));
+        entry !== undefined &&
+        (entry.node.id !== node.id || (node.startedAt !== null && entry.node.startedAt !== node.startedAt));
       if (entry !== undefined && (!isUp || hasRestarted)) {
         entry.source.close();
         entry.isClosed = true;
@@ -91,7 +92,7 @@ export class NodeSources<S extends { readonly asking: boolean; close(): void }> 
    * Whether a node's first response is still outstanding, so that it is too early to call the node unresponsive. This
    * only applies to a node that has been running since observation began.
    */
-  asking(node: string): boolean {
+  isAwaitingFirstResponse(node: string): boolean {
     const state = this.#nodes.find((watchedNode) => watchedNode.name === node)?.state;
     return state === 'running' && this.#continuouslyRunningNodes?.has(node) === true && this.get(node)?.asking === true;
   }

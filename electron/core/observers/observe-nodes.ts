@@ -13,9 +13,9 @@ export interface PolledProduct<Report> extends NodePoll<Report> {
   /** The name of the daemon that is polled. It is listed as a service of each node that responds. */
   readonly service: string;
   /** Derives the observations from the latest poll of each node. */
-  view(nodes: readonly NodePollResult<Report>[], lab: ObservedLab): ProductView;
+  buildView(nodes: readonly NodePollResult<Report>[], lab: ObservedLab): ProductView;
   /** Returns the product's warnings. `hasPersisted` debounces a problem, so that a brief one causes no warning. */
-  warnings?(view: ProductView, hasPersisted: HasPersisted, lab: ObservedLab): readonly Warning[];
+  listWarnings?(view: ProductView, hasPersisted: HasPersisted, lab: ObservedLab): readonly Warning[];
 }
 
 /**
@@ -27,14 +27,14 @@ export function observeNodes<Report>(product: PolledProduct<Report>): (context: 
   return observeWith((lab) => {
     const getPollResults = pollNodes(lab, product);
     return {
-      current: (hasPersisted) => {
+      getObservations: (hasPersisted) => {
         const pollResults = getPollResults();
-        const view = product.view(pollResults, lab);
+        const view = product.buildView(pollResults, lab);
         return {
           ...view,
           services: new Map(pollResults.map(({ name, answers }) => [name, answers ? [service] : []])),
           answers: new Map(pollResults.map((node) => [node.name, toObserved(service, node)])),
-          warnings: product.warnings?.(view, hasPersisted, lab) ?? [],
+          warnings: product.listWarnings?.(view, hasPersisted, lab) ?? [],
         };
       },
     };

@@ -25,7 +25,7 @@ const found = (node: string, more: Partial<FoundNode> = {}): FoundNode => ({
   createdAt: 0,
   memoryMiB: 256,
   labels: {},
-  attached: [],
+  attachedNetworks: [],
   ...more,
 });
 const nothing: Observations = { databases: [], services: new Map(), answers: new Map(), warnings: [] };
@@ -53,18 +53,18 @@ describe('a product that polls its nodes', () => {
     const asked: string[] = [];
     const observe = observeNodes({
       service: 'toy',
-      probe: async ({ node }) => {
+      query: async ({ node }) => {
         asked.push(node);
         await new Promise((resolve) => setTimeout(resolve, 10));
         const role = roles[node];
         if (role === undefined) throw new LabError('source/silent', 'no answer');
         return role;
       },
-      view: (nodes) => ({
+      buildView: (nodes) => ({
         databases: [],
         config: Object.fromEntries(nodes.map(({ name, report }) => [name, report ?? 'unknown'])),
       }),
-      warnings: ({ config }, lasts) =>
+      listWarnings: ({ config }, lasts) =>
         config?.['n1'] === 'lost' && lasts('lost', 500) ? [{ code: 'database/no-quorum', message: 'Lost.' }] : [],
     });
     const { observer, views } = watch(observe);
@@ -74,53 +74,53 @@ describe('a product that polls its nodes', () => {
 
   it('is settled once each running node has answered or failed', async () => {
     const { observer, views } = open({ n1: 'leader' });
-    observer.nodes([found('n1'), found('n2'), found('n3', { state: 'stopped' })]);
-    expect([observer.settled(), views.map(({ answers }) => answers.get('n2')?.asking)]).toEqual([false, [true]]);
+    observer.updateNodes([found('n1'), found('n2'), found('n3', { state: 'stopped' })]);
+    expect([observer.isSettled(), views.map(({ answers }) => answers.get('n2')?.asking)]).toEqual([false, [true]]);
     await vi.advanceTimersByTimeAsync(10);
-    expect(observer.settled()).toBe(true);
+    expect(observer.isSettled()).toBe(true);
     expect(views.at(-1)?.answers.get('n2')).toEqual({ source: 'toy', observedAt: null, answers: false });
     expect([...(views.at(-1)?.services.values() ?? [])]).toEqual([['toy'], [], []]);
   });
 
   it('does not report the same answer again', async () => {
     const { observer, views, asked } = open({ n1: 'leader' });
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     await vi.advanceTimersByTimeAsync(2500);
     expect([asked.length, views.length]).toEqual([3, 2]);
   });
 
   it('does not ask a paused node, and reports its first answer afterwards', async () => {
     const { observer, asked, last } = open({ n1: 'leader' });
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     await vi.advanceTimersByTimeAsync(10);
-    observer.nodes([found('n1', { state: 'paused' })]);
+    observer.updateNodes([found('n1', { state: 'paused' })]);
     await vi.advanceTimersByTimeAsync(5000);
     expect([asked.length, last()]).toEqual([1, [false, 'leader']]);
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     await vi.advanceTimersByTimeAsync(10);
     expect(last()).toEqual([true, 'leader']);
   });
 
   it('keeps the report of a stopped node until it starts again', async () => {
     const { observer, last } = open({ n1: 'leader' });
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     await vi.advanceTimersByTimeAsync(10);
-    observer.nodes([found('n1', { state: 'stopped' })]);
+    observer.updateNodes([found('n1', { state: 'stopped' })]);
     expect(last()).toEqual([false, 'leader']);
-    observer.nodes([found('n1', { since: 2 })]);
-    expect([last(), observer.settled()]).toEqual([[false, 'unknown'], false]);
+    observer.updateNodes([found('n1', { since: 2 })]);
+    expect([last(), observer.isSettled()]).toEqual([[false, 'unknown'], false]);
   });
 
   it('asks a node again that was listed as stopped by a late answer of its engine', async () => {
     const { observer, last } = open({ n1: 'leader' });
-    for (const state of ['running', 'stopped', 'running'] as const) observer.nodes([found('n1', { state })]);
+    for (const state of ['running', 'stopped', 'running'] as const) observer.updateNodes([found('n1', { state })]);
     await vi.advanceTimersByTimeAsync(10);
     expect(last()).toEqual([true, 'leader']);
   });
 
   it('reports a warning when its problem has lasted, without another answer', async () => {
     const { observer, views } = open({ n1: 'lost' });
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     await vi.advanceTimersByTimeAsync(509);
     expect([views.at(-1)?.warnings.length, observer.awaitsWarnings?.()]).toEqual([0, true]);
     await vi.advanceTimersByTimeAsync(1);
@@ -129,7 +129,7 @@ describe('a product that polls its nodes', () => {
 
   it('leaves no timer when it is closed', async () => {
     const { observer } = open({ n1: 'lost' });
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     await vi.advanceTimersByTimeAsync(10);
     observer.close();
     expect(vi.getTimerCount()).toBe(0);
@@ -145,13 +145,18 @@ describe('a nested watch', () => {
     const reading =
       (inner?: OpenWatch): OpenWatch =>
       (lab) => {
-        const seen = pollNodes(lab, { probe: ({ sockets }) => text(sockets.stream(`file:${file}`)) });
+        const seen = pollNodes(lab, { query: ({ sockets }) => text(sockets.stream(`file:${file}`)) });
         const nested = inner === undefined ? () => nothing : lab.nestWatch(inner);
-        return { current: () => ({ ...nothing, clients: [seen()[0]?.report ?? '', ...(nested().clients ?? [])] }) };
+        return {
+          getObservations: () => ({
+            ...nothing,
+            nodesWithoutServer: [seen()[0]?.report ?? '', ...(nested().nodesWithoutServer ?? [])],
+          }),
+        };
       };
     const { observer } = watch(observeWith(reading(reading(reading()))), node.engine);
-    observer.nodes([found('n1', { id: node.id })]);
-    await vi.waitFor(() => expect(observer.current().clients).toEqual(['leader', 'leader', 'leader']), 5000);
+    observer.updateNodes([found('n1', { id: node.id })]);
+    await vi.waitFor(() => expect(observer.current().nodesWithoutServer).toEqual(['leader', 'leader', 'leader']), 5000);
     expect(node.programs).toEqual({ started: 1, running: 1 });
     observer.close();
     await vi.waitFor(() => expect(node.programs.running).toBe(0), 5000);
@@ -162,16 +167,16 @@ describe('a nested watch', () => {
       follow: lab.reportChange,
       settled: false,
       waiting: true,
-      current: () => ({ ...nothing, clients: lab.nodes.names }),
+      getObservations: () => ({ ...nothing, nodesWithoutServer: lab.nodes.names }),
     });
     const { observer, views } = watch(
-      observeWith((lab) => ({ current: lab.nestWatch(inner, ({ node }) => node !== 'n2') })),
+      observeWith((lab) => ({ getObservations: lab.nestWatch(inner, ({ node }) => node !== 'n2') })),
     );
-    observer.nodes([found('n1'), found('n2')]);
-    expect(views.map(({ clients }) => clients)).toEqual([['n1']]);
-    expect([observer.settled(), observer.awaitsWarnings?.()]).toEqual([false, true]);
+    observer.updateNodes([found('n1'), found('n2')]);
+    expect(views.map(({ nodesWithoutServer }) => nodesWithoutServer)).toEqual([['n1']]);
+    expect([observer.isSettled(), observer.awaitsWarnings?.()]).toEqual([false, true]);
     observer.close();
-    observer.nodes([found('n1')]);
+    observer.updateNodes([found('n1')]);
     expect(views).toHaveLength(1);
   });
 });
@@ -180,8 +185,8 @@ it('gives one view for many answers that contain nothing new, and none if a chan
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const labs: Parameters<OpenWatch>[0][] = [];
-  const { observer, views } = watch(observeWith((lab) => (labs.push(lab), { current: () => nothing })));
-  observer.nodes([found('n1')]);
+  const { observer, views } = watch(observeWith((lab) => (labs.push(lab), { getObservations: () => nothing })));
+  observer.updateNodes([found('n1')]);
   for (let answer = 0; answer < 10; answer++) labs[0]?.reportUnchanged();
   expect(views).toHaveLength(1);
   await vi.advanceTimersByTimeAsync(5000);

@@ -20,7 +20,7 @@ export interface ObserverPart {
    */
   follow?(nodes: readonly WatchedNode[]): void;
   /** Called after the observations have changed, before the observer reports that. */
-  react?(): void;
+  reactToChange?(): void;
   /** False while the first responses are outstanding. Plans and `inspect` wait until it is true. */
   readonly settled?: boolean;
   /** True while the part has seen a problem that may soon become a warning. */
@@ -35,7 +35,7 @@ export interface ProductWatch extends ObserverPart {
    * @param hasPersisted tells whether a problem has lasted long enough to count. Pass it every current problem on each
    *   call, since a problem that is left out counts as over.
    */
-  current(hasPersisted: HasPersisted): Observations;
+  getObservations(hasPersisted: HasPersisted): Observations;
 }
 
 /** Opens the sources of a product, and returns its watch. */
@@ -46,7 +46,7 @@ export interface ObserverSource {
   /** True until the initial poll has finished. */
   readonly asking: boolean;
   readonly settled: boolean;
-  freeze(isPaused: boolean): void;
+  setPaused(isPaused: boolean): void;
   close(): void;
 }
 
@@ -76,12 +76,12 @@ export interface ObservedLab {
    * Returns the milliseconds since the last source got its first result, and 0 until then. In a large lab, that result
    * can come seconds after observation began.
    */
-  readonly settledFor: () => number;
+  readonly getSettledMs: () => number;
   /**
    * Returns a node's sockets, which all its sources share, including those of nested watches.
    * @param id the engine's id of the node
    */
-  readonly sockets: (id: string) => NodeSockets;
+  readonly getSockets: (id: string) => NodeSockets;
   /** Reports that the observations have changed. */
   readonly reportChange: () => void;
   /**
@@ -92,7 +92,7 @@ export interface ObservedLab {
    * Registers a part with the observer. Parts are called in the order in which they were added, and the watch is called
    * last.
    */
-  add<P extends ObserverPart>(part: P): P;
+  addPart<P extends ObserverPart>(part: P): P;
   /**
    * Maintains one source on each node, or on the nodes that `nodeFilter` accepts. A source is opened when its node
    * starts, and paused while its node is paused. The observer is not settled until every source has a first result.

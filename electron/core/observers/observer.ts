@@ -33,7 +33,7 @@ export interface Observations {
   /** By node: the faults that its disk has now. */
   readonly disks?: ReadonlyMap<string, DiskFaults>;
   /** Nodes that belong to the cluster although they have no database server, e.g. a chassis. */
-  readonly clients?: readonly string[];
+  readonly nodesWithoutServer?: readonly string[];
   /** Members that are in no list of voters, e.g. a learner. */
   readonly otherMembers?: readonly string[];
   /**
@@ -42,7 +42,7 @@ export interface Observations {
    */
   readonly possibleMembers?: readonly string[];
   /** Members that are not completely set up; absent if this is not observed. */
-  readonly unfinished?: ReadonlySet<string>;
+  readonly unfinishedMembers?: ReadonlySet<string>;
   readonly warnings: readonly Warning[];
   /** The current settings of the whole cluster, under the product's names, e.g. `cluster.max_voters`. */
   readonly config?: Readonly<Record<string, string>>;
@@ -58,7 +58,7 @@ export interface ObserveContext {
    * Returns the current link faults. When they change, `Observer.updateNodes` is called. Missing if the lab never has
    * any.
    */
-  readonly links?: () => KnownLinks;
+  readonly getLinks?: () => KnownLinks;
 }
 
 /** Observes one lab: keeps connections to its servers open, or polls them, and reports what they say. */
@@ -67,10 +67,10 @@ export interface Observer {
    * Opens and closes sources to match the current nodes. Called before the other methods, and after each event of the
    * engine.
    */
-  nodes(nodes: readonly FoundNode[]): void;
+  updateNodes(nodes: readonly FoundNode[]): void;
   current(): Observations;
   /** True once every source of the running nodes has responded, or is known not to exist or not to respond. */
-  settled(): boolean;
+  isSettled(): boolean;
   /** True if a warning may follow soon, because a problem has not persisted long enough or is still being measured. */
   awaitsWarnings?(): boolean;
   close(): void;

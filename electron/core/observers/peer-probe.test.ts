@@ -14,9 +14,9 @@ async function judged(cutOff: string | null) {
   const tried = new Set<string>();
   const named = (id: string) => ({ id, labels: { [labelKeys.addresses]: `{"a-mgmt":"172.28.31.1${id.at(-1)}"}` } });
   const lab = {
-    add: (part: unknown) => part,
+    addPart: (part: unknown) => part,
     nodes: { findByName: named },
-    sockets: () => ({}),
+    getSockets: () => ({}),
     links: noLinks,
     now: Date.now,
     reportChange: () => {},
@@ -36,7 +36,7 @@ async function judged(cutOff: string | null) {
   return {
     tried: [...tried].toSorted(),
     warnings,
-    canLose: nodes.filter((node) => canWriteTo(databases[0], [node]).can),
+    canLose: nodes.filter((node) => canWriteTo(databases[0], [node]).canWrite),
   };
 }
 

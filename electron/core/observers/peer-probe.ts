@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../shared/model/database.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { getPeerTraffic } from '../../../shared/verdict/mark-links.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
@@ -35,7 +35,7 @@ export interface PeerCheck {
    */
   findBlockage(route: PeerRoute, sockets: NodeSockets): Promise<string | null>;
   /** Whether a node takes part. By default, all followers that vote do. */
-  includes?(node: string): boolean;
+  includesNode?(node: string): boolean;
 }
 
 /** The default check: begins a TCP handshake, which the server does not see. */
@@ -65,7 +65,7 @@ export function probePeers(
   lab: ObservedLab,
   check = handshakeCheck,
 ): <S extends DatabaseObservations>(observations: S) => S {
-  const probe = lab.add(new PeerProbe(lab, check));
+  const probe = lab.addPart(new PeerProbe(lab, check));
   return (observations) => probe.annotate(observations);
 }
 
@@ -128,16 +128,16 @@ class PeerProbe implements ObserverPart {
   #listRoutes(database: DatabaseView): readonly PeerRoute[] {
     const { nodes, links } = this.lab;
     const { state, leader, voting: voters } = getTally(database);
-    if (!hasVotes(database) || state !== 'quorum' || leader === null) return [];
+    if (!hasElections(database) || state !== 'quorum' || leader === null) return [];
     const followers = database.replicas
       .filter(
         ({ node, cut, impaired }) => node !== leader && voters.includes(node) && cut !== true && impaired === undefined,
       )
-      .filter(({ node }) => this.check.includes?.(node) !== false);
+      .filter(({ node }) => this.check.includesNode?.(node) !== false);
     return followers.flatMap((replica) => {
       const { node: to } = replica;
       const { port } = getPeerTraffic(database, replica);
-      const host = findNodeAddress(nodes.findByName(to), links.mainNetwork ?? 'mgmt');
+      const host = findNodeAddress(nodes.findByName(to), links.mainNetworkRole ?? 'mgmt');
       if (port === undefined || host === null) return [];
       return followers.flatMap(({ node: from }) => {
         const { loss, roundTripMs } = links.getQuality(from, to, { port });
@@ -148,14 +148,14 @@ class PeerProbe implements ObserverPart {
   }
 
   /** Tests exactly these routes from now on. @returns those that are blocked */
-  #updateCheckers(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly why: string })[] {
+  #updateCheckers(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly errorMessage: string })[] {
     const currentCheckers = new Map<string, ClientPath>();
     const blockedRoutes = routes.flatMap((route) => {
       const key = `${route.database.id} ${route.from} ${route.address}`;
       const checker = this.#checkers.get(key) ?? this.#startChecker(route);
       currentCheckers.set(key, checker);
       const why = checker.result?.error?.message;
-      return why === undefined ? [] : { ...route, why };
+      return why === undefined ? [] : { ...route, errorMessage: why };
     });
     for (const [key, checker] of this.#checkers) if (!currentCheckers.has(key)) checker.close();
     this.#checkers = currentCheckers;
@@ -170,14 +170,14 @@ class PeerProbe implements ObserverPart {
     const { lab, check } = this;
     const attempt = async (from: string) => {
       const nodeId = lab.nodes.findByName(from)?.id ?? '';
-      const blockage = await check.findBlockage(route, lab.sockets(nodeId));
+      const blockage = await check.findBlockage(route, lab.getSockets(nodeId));
       if (blockage !== null) throw new LabError('source/silent', blockage);
     };
     const frequency = check.isCheap ? 'often' : 'rarely';
     return new ClientPath({
       frequency,
-      clients: () => [route.from],
-      attempt,
+      listClients: () => [route.from],
+      connectFrom: attempt,
       now: lab.now,
       onChange: lab.reportChange,
     });
@@ -186,11 +186,11 @@ class PeerProbe implements ObserverPart {
 
 const buildWarning = (
   code: Warning['code'],
-  { database, from, to, why }: PeerRoute & { readonly why: string },
+  { database, from, to, errorMessage }: PeerRoute & { readonly errorMessage: string },
 ): Warning => ({
   code,
   message: `${from} cannot connect to ${to} for ${database.short}, although both respond. The next election may need that.`,
-  quote: { node: from, text: why },
+  quote: { node: from, text: errorMessage },
   fix: 'The cause is not known. Look at the firewall, `ip rule` and `ip route` on both.',
   isCauseUnknown: true,
   node: from,

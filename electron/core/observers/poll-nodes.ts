@@ -12,7 +12,7 @@ export interface NodePoll<Report> {
    * differs.
    * @throws LabError if the node does not respond
    */
-  probe(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
+  query(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
   /** Milliseconds between two polls; 1000 if absent. */
   readonly intervalMs?: number;
 }
@@ -40,7 +40,7 @@ export function pollNodes<Report>(
       return {
         ...node,
         answers: node.state === 'running' && source?.answers === true,
-        asking: sources.asking(node.name),
+        asking: sources.isAwaitingFirstResponse(node.name),
         report: source?.report ?? null,
         lastAnswerAt: source?.lastAnswerAt ?? null,
       };
@@ -73,7 +73,7 @@ class NodePollSource<Report> extends PolledSource {
   protected async pollOnce(): Promise<void> {
     const { node, sockets } = this.options;
     try {
-      this.report = await this.nodePoll.probe({ node, sockets });
+      this.report = await this.nodePoll.query({ node, sockets });
       this.recordResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;

@@ -50,7 +50,7 @@ export abstract class PolledSource {
    * Called when the engine has paused or resumed the node. A paused node is not polled, because it would receive all
    * requests at once when it is resumed.
    */
-  freeze(isPaused: boolean): void {
+  setPaused(isPaused: boolean): void {
     if (isPaused === this.#isPaused) return;
     this.#isPaused = isPaused;
     this.#stopTimer();
@@ -85,7 +85,7 @@ export abstract class PolledSource {
   }
 
   /** Whether the node is not paused and the source is not closed. */
-  protected get open(): boolean {
+  protected get isActive(): boolean {
     return !this.#isPaused && !this.#isClosed;
   }
 
@@ -95,7 +95,7 @@ export abstract class PolledSource {
    */
   protected get mayBeSlow(): boolean {
     const unresponsiveSince = this.#lastResponseAt ?? this.#createdAt;
-    return this.open && !this.#answers && this.now() - unresponsiveSince < slowResponseMs;
+    return this.isActive && !this.#answers && this.now() - unresponsiveSince < slowResponseMs;
   }
 
   /** True while a poll is in progress. */
@@ -113,7 +113,7 @@ export abstract class PolledSource {
   /** Records that the server has responded. */
   protected recordResponse(): void {
     // A response that arrives after the node was paused or stopped does not mean that the server responds now.
-    this.#answers = this.open;
+    this.#answers = this.isActive;
     this.#lastResponseAt = this.now();
   }
 
@@ -124,7 +124,7 @@ export abstract class PolledSource {
 
   /** Polls now, unless a poll is in progress. */
   protected async poll(): Promise<void> {
-    if (this.#isPolling || !this.open) return;
+    if (this.#isPolling || !this.isActive) return;
     this.#isPolling = true;
     this.#stopTimer();
     try {
@@ -133,15 +133,15 @@ export abstract class PolledSource {
       this.#isPolling = false;
     }
     this.#hasPolled = true;
-    if (!this.open) return;
+    if (!this.isActive) return;
     this.afterPoll();
-    this.pollLater();
+    this.scheduleNextPoll();
   }
 
   /** Schedules the next poll after {@link getPollIntervalMs}, replacing any earlier schedule. */
-  protected pollLater(): void {
+  protected scheduleNextPoll(): void {
     this.#stopTimer();
-    if (this.open && !this.#isPolling)
+    if (this.isActive && !this.#isPolling)
       this.#stopTimer = nodeTimers.after(this.getPollIntervalMs(), () => void this.poll());
   }
 }

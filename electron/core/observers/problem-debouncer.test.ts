@@ -8,7 +8,7 @@ it('calls back when a problem has lasted long enough', () => {
   const due = vi.fn();
   const lasting = new ProblemDebouncer(due);
   const round = (...keys: readonly string[]) => {
-    const lasted = lasting.round(Date.now(), (lasts) => keys.filter((key) => lasts(key, 500)));
+    const lasted = lasting.runRound(Date.now(), (lasts) => keys.filter((key) => lasts(key, 500)));
     return [lasted, lasting.waiting];
   };
   expect(round('split')).toEqual([[], true]);
@@ -29,7 +29,7 @@ it('calls back when a problem has lasted long enough', () => {
 it('counts the problems of the first complete round at once, until they are over', () => {
   const lasting = new ProblemDebouncer();
   const round = (now: number, isComplete: boolean, ...keys: readonly string[]) =>
-    lasting.round(now, (lasts) => keys.filter((key) => lasts(key, 500)), { isComplete });
+    lasting.runRound(now, (lasts) => keys.filter((key) => lasts(key, 500)), { hasAllData: isComplete });
   expect(round(0, false, 'old')).toEqual([]);
   expect(round(1, true, 'old')).toEqual(['old']);
   expect(round(2, true, 'old', 'new')).toEqual(['old']);

@@ -10,7 +10,7 @@ export interface RoundOptions {
    * True if all data that the problems depend on has arrived. Problems in the first such round count as persistent at
    * once, so that a single inspection of a lab shows them.
    */
-  readonly isComplete?: boolean;
+  readonly hasAllData?: boolean;
 }
 
 /** Debounces warnings: tracks how long each problem has persisted, so that a short interruption causes no warning. */
@@ -31,8 +31,12 @@ export class ProblemDebouncer {
   /**
    * Runs one round. `findProblems` must call `hasPersisted` for each current problem. All other problems are forgotten.
    */
-  round<T>(now: Millis, findProblems: (hasPersisted: HasPersisted) => T, { isComplete = false }: RoundOptions = {}): T {
-    const skipsDebounce = isComplete && !this.#hasHadAllData;
+  runRound<T>(
+    now: Millis,
+    findProblems: (hasPersisted: HasPersisted) => T,
+    { hasAllData = false }: RoundOptions = {},
+  ): T {
+    const skipsDebounce = hasAllData && !this.#hasHadAllData;
     const currentSinceByProblem = new Map<string, Millis>();
     let msUntilNextDue = Number.POSITIVE_INFINITY;
     const result = findProblems((key, durationMs) => {
@@ -44,7 +48,7 @@ export class ProblemDebouncer {
       return remainingMs <= 0;
     });
     this.#sinceByProblem = currentSinceByProblem;
-    this.#hasHadAllData ||= isComplete;
+    this.#hasHadAllData ||= hasAllData;
     this.#hasPendingProblems = Number.isFinite(msUntilNextDue);
     this.#stopTimer();
     if (this.#hasPendingProblems && this.onDue !== undefined)

@@ -16,7 +16,7 @@ export function disagreementWarnings(database: DatabaseView, hasPersisted: HasPe
 }
 
 /** Builds the warning about a server that belongs to another cluster than the rest of the lab. */
-export const foreignWarning = (
+export const buildForeignClusterWarning = (
   labName: string,
   { id, short }: DatabaseView,
   { node, clusterId }: Replica,
@@ -29,8 +29,10 @@ export const foreignWarning = (
 });
 
 /** Returns a {@link buildForeignClusterWarning} for each server of another cluster. */
-export const foreignWarnings = (labName: string, database: DatabaseView): readonly Warning[] =>
-  database.replicas.filter(({ foreign }) => foreign === true).map((one) => foreignWarning(labName, database, one));
+export const listForeignClusterWarnings = (labName: string, database: DatabaseView): readonly Warning[] =>
+  database.replicas
+    .filter(({ foreign }) => foreign === true)
+    .map((one) => buildForeignClusterWarning(labName, database, one));
 
 /** Returns a warning for each server that responds, but is impaired so that it cannot vote. */
 export function listImpairmentWarnings({ id, replicas }: DatabaseView): readonly Warning[] {

@@ -86,7 +86,7 @@ class RenamedEntry<Name, Inner> {
 class ComputedEntry<Model, Json> {
   constructor(
     readonly keys: JsonLeafType,
-    readonly valueIn: (model: Model) => Json,
+    readonly computeValue: (model: Model) => Json,
   ) {}
 }
 
@@ -126,7 +126,7 @@ function copyPublicPart(keys: AnyJsonKeys, value: unknown): unknown {
   const json: Record<string, unknown> = {};
   for (const [key, entry] of Object.entries(keys)) {
     const modelKey = entry instanceof RenamedEntry ? entry.name : key;
-    const fieldValue = entry instanceof ComputedEntry ? entry.valueIn(model) : model[modelKey];
+    const fieldValue = entry instanceof ComputedEntry ? entry.computeValue(model) : model[modelKey];
     if (fieldValue !== undefined) json[key] = copyPublicPart(getEntryKeys(entry), fieldValue);
   }
   return json;

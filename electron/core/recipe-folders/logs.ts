@@ -8,8 +8,10 @@ const levelWords = 'debug|info|notice|log|warn|warning|error|fatal|panic|critica
  * capitals such as `WARN`.
  */
 const levelFormat: LogFormat = {
-  level: new RegExp(`(?:"level": ?"|\\blevel=|\\[|\\b(?=[A-Z]{3}))(${levelWords}|${levelWords.toUpperCase()})\\b`),
-  levels: {
+  levelPattern: new RegExp(
+    `(?:"level": ?"|\\blevel=|\\[|\\b(?=[A-Z]{3}))(${levelWords}|${levelWords.toUpperCase()})\\b`,
+  ),
+  levelsByName: {
     debug: 'debug',
     warn: 'warning',
     warning: 'warning',
@@ -24,10 +26,10 @@ const levelFormat: LogFormat = {
  * The log file with the output of a service. runit's `svlogd -ttt` writes a timestamp such as
  * `2026-12-26T16:20:08.12345 ` before each line.
  */
-export const serviceLog = (name: string): LogFile => ({
+export const describeServiceLog = (name: string): LogFile => ({
   name,
   path: `/var/log/services/${name}/current`,
-  format: { ...levelFormat, time: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
+  format: { ...levelFormat, timestampPattern: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
 });
 
 /**
@@ -38,12 +40,12 @@ export function listRecipeLogs({ services, logs }: Pick<RecipeFile, 'services' |
   // Matches e.g. `2026-12-26T16:20:08Z `, `2026-12-26 16:20:08.123 UTC ` and `[2026-12-26 16:20:08,123] `.
   const isoTimePattern = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
   return [
-    ...services.map(({ name }) => serviceLog(name)),
+    ...services.map(({ name }) => describeServiceLog(name)),
     ...logs.map(({ name, path, user }) => ({
       name,
       path,
       ...(user === null ? {} : { owner: user }),
-      format: { ...levelFormat, time: isoTimePattern },
+      format: { ...levelFormat, timestampPattern: isoTimePattern },
     })),
   ];
 }

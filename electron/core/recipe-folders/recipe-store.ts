@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import {
-  shortHash,
+  shortenHash,
   type RecipeReadResult,
   type RecipeApproval,
   type RecipeReview,
@@ -24,11 +24,11 @@ import { RecipeFolderVersions } from './storage/versions.ts';
 export interface RecipeStoreOptions {
   readonly builtIn: ReadonlyMap<string, Recipe>;
   /** The folder that contains the recipe folders shipped with Quorate, or null for none. */
-  readonly shipped: string | null;
+  readonly shippedFolder: string | null;
   /** The folder in which approvals and copies of recipe folders are stored. */
-  readonly state: string;
+  readonly stateFolder: string;
   /** The path of the file with the results of trials. */
-  readonly results: string;
+  readonly resultsFile: string;
 }
 
 /**
@@ -46,28 +46,28 @@ export class RecipeStore implements Catalogue {
   readonly #testResults: RecipeTestResults;
   readonly #listeners = new Set<() => void>();
 
-  constructor({ builtIn, shipped, state, results }: RecipeStoreOptions) {
+  constructor({ builtIn, shippedFolder, stateFolder, resultsFile }: RecipeStoreOptions) {
     this.#builtIn = builtIn;
-    const approvalStore = new ApprovalStore(state);
-    this.#testResults = new RecipeTestResults(results, approvalStore);
-    this.#versions = new RecipeFolderVersions([...builtIn.keys()], shipped, approvalStore, this.#testResults);
+    const approvalStore = new ApprovalStore(stateFolder);
+    this.#testResults = new RecipeTestResults(resultsFile, approvalStore);
+    this.#versions = new RecipeFolderVersions([...builtIn.keys()], shippedFolder, approvalStore, this.#testResults);
     this.#approvals = new RecipeApprovals(this.#versions);
   }
 
   /** Looks up recipe folders by hash or by path, and refuses versions that are not approved. */
   readonly folders: RecipeFolders = {
-    withHash: (...args) => this.#versions.getLabVersion(...args).recipe,
-    inFolder: (path) => this.#versions.requireValidFolder(path).recipe,
-    refuseUnapproved: (...args) => this.#approvals.refuseUnapproved(...args),
+    getVersion: (...args) => this.#versions.getLabVersion(...args).recipe,
+    loadFromPath: (path) => this.#versions.requireValidFolder(path).recipe,
+    assertApproved: (...args) => this.#approvals.refuseUnapproved(...args),
   };
 
   /** The node images of recipe folders. */
   readonly images: ExternalImageSources = {
-    find: (name) => findRecipeImageSource(name, (...args) => this.#approvals.getFilesToBuild(...args)),
+    findBuildSource: (name) => findRecipeImageSource(name, (...args) => this.#approvals.getFilesToBuild(...args)),
     // An image is current if its recipe is in the catalogue, or if it belongs to a recipe's last approved version.
     // Each has a companion with the product's previous release, which is current too.
     listCurrentNames: () => {
-      const { approvals } = this.#versions.approvalStore.records();
+      const { approvals } = this.#versions.approvalStore.readRecords();
       // The last approval of each recipe overwrites the earlier ones in the map.
       const lastApprovedImages = new Map(approvals.map(({ name, build }) => [name, getRecipeImageName(name, build)]));
       const folderRecipes = this.values().filter(({ version }) => Boolean(version));
@@ -81,7 +81,7 @@ export class RecipeStore implements Catalogue {
   }
 
   keys(): readonly string[] {
-    return [...this.#builtIn.keys(), ...this.#versions.names()];
+    return [...this.#builtIn.keys(), ...this.#versions.listNames()];
   }
 
   values(): readonly Recipe[] {
@@ -120,7 +120,7 @@ export class RecipeStore implements Catalogue {
     const labVersion = this.#requireByHash(recipe.version);
     const { name } = labVersion.file;
     const { origin, folder } = this.#versions.describe(labVersion);
-    const keepsVersionText = `This lab keeps version ${shortHash(labVersion.hash)}.`;
+    const keepsVersionText = `This lab keeps version ${shortenHash(labVersion.hash)}.`;
     const versionForNewLabs = this.#versions.findByName(name);
     // A shipped recipe that merely has the same name does not replace a version from the user's own folder.
     const hasOtherVersion = versionForNewLabs !== undefined && versionForNewLabs !== labVersion;
@@ -174,14 +174,17 @@ export class RecipeStore implements Catalogue {
     const version = this.#versions.findByHash(hash);
     if (version !== undefined) return version;
     const fix = 'Open its folder again.';
-    throw new LabError('input/unknown', `There is no recipe with the hash ${shortHash(hash)}.`, { field: 'hash', fix });
+    throw new LabError('input/unknown', `There is no recipe with the hash ${shortenHash(hash)}.`, {
+      field: 'hash',
+      fix,
+    });
   }
 
   #requireByName(name: string): CompiledVersion {
     const version = this.#versions.findByName(name);
     if (version !== undefined) return version;
     const why = this.#builtIn.has(name) ? `${name} is built in, and has no folder.` : `There is no recipe "${name}".`;
-    const fix = `Recipes that are folders: ${this.#versions.names().join(', ')}. A path begins with \`./\`.`;
+    const fix = `Recipes that are folders: ${this.#versions.listNames().join(', ')}. A path begins with \`./\`.`;
     throw new LabError('input/unknown', why, { field: 'recipe', fix });
   }
 

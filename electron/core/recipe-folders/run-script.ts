@@ -1,5 +1,5 @@
 import type { LabSubnets } from '../../engines/subnets.ts';
-import { on } from '../recipes/commands.ts';
+import { nodeCommand } from '../recipes/commands.ts';
 import { getNodeAddresses } from '../recipes/lab-objects.ts';
 import type { NetworkRole } from '../recipes/recipe.ts';
 import type { NodeCommand } from '../steps/step.ts';
@@ -10,7 +10,7 @@ export const folderLabNetwork: NetworkRole = { role: 'mgmt', title: 'Management'
 
 /** Returns a node's IP address in the lab's network. */
 export const getFolderNodeAddress = (node: string, subnets: LabSubnets): string =>
-  getNodeAddresses(node, subnets).address[folderLabNetwork.role] ?? '';
+  getNodeAddresses(node, subnets).addressByRole[folderLabNetwork.role] ?? '';
 
 /**
  * Builds the argv that runs a recipe's Bash script in a node, as `user`, or as root if that is null. Plan steps use
@@ -26,7 +26,7 @@ export function buildScriptArgv(script: BashScript, user: string | null, timeout
 
 /** Builds the plan command that runs a recipe's script in a node, as `user`, or as root if that is null. */
 export const scriptCommand = (node: string, script: BashScript, user: string | null): NodeCommand => ({
-  ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])),
+  ...nodeCommand(node, 'run-script', ...(user === null ? [] : ['--user', user])),
   stdin: [script],
 });
 

@@ -61,9 +61,12 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     image,
     check: (request) => checkMinimumClusterSize(file, request),
     networks: () => [folderLabNetwork],
-    deploy: (lab) => planFolderDeploy(file, lab, image),
+    planDeploy: (lab) => planFolderDeploy(file, lab, image),
     ...(canResize
-      ? { addMember: (lab) => planFolderAddMember(file, lab), removeMember: (lab) => planFolderRemoveMember(file, lab) }
+      ? {
+          planAddMember: (lab) => planFolderAddMember(file, lab),
+          planRemoveMember: (lab) => planFolderRemoveMember(file, lab),
+        }
       : {}),
     actions: [
       ...buildFolderActions(file),
@@ -76,12 +79,12 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     createComparer: (lab) => new FolderReplicaComparer(file, lab),
     observe: createStatusObserver(file),
     logs: listRecipeLogs(file),
-    ports: () => listKnownPorts(file),
+    listKnownPorts: () => listKnownPorts(file),
     // Matches exactly the name of one of the recipe's programs, or of Quorate's own helpers in the node.
     programPattern: new RegExp(`^(?:${programAlternatives})$`),
     // A node is idle once no script of a step runs in it. The timeout is in seconds.
-    waitUntilIdle: waitForExitCommand('run-script', 180),
-    respondsUnformed: true,
+    buildIdleWaitCommand: waitForExitCommand('run-script', 180),
+    respondsWithoutCluster: true,
     formsCluster: shouldFormCluster,
   });
 }

@@ -1,4 +1,4 @@
-import { fillSmallDisk, freeSmallDisk, nodeTroubles, serviceTroubles } from '../recipes/troubles/common.ts';
+import { fillSmallDiskScript, freeSmallDiskScript, nodeTroubles, serviceTroubles } from '../recipes/troubles/common.ts';
 import { cannotStageExitCode, type Trouble } from '../recipes/troubles/trouble.ts';
 import { getMainDatabase, type FileDatabase, type RecipeFile } from './format/recipe-file.ts';
 
@@ -53,7 +53,7 @@ function buildServiceTroubles(name: string): readonly Trouble[] {
     },
     leavesNoTrace: true,
   };
-  const service = { name, stop: `systemctl stop ${name}`, freeze: `systemctl kill --signal=STOP ${name}` };
+  const service = { name, stopScript: `systemctl stop ${name}`, freezeScript: `systemctl kill --signal=STOP ${name}` };
   // `mayHeal` lets the lab stay healthy, without a warning. The service may only launch the database server, which
   // these faults then leave unharmed.
   return [...serviceTroubles(service), crashTrouble].map((trouble) => ({ ...trouble, mayHeal: true }));
@@ -85,10 +85,10 @@ mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
     {
       name: 'disk-full',
       title: 'The disk of a node is full',
-      stage: [...buildStepsWhileStopped(moveToSmallDisk, data.user), { on: 'follower', run: fillSmallDisk }],
+      stage: [...buildStepsWhileStopped(moveToSmallDisk, data.user), { on: 'follower', run: fillSmallDiskScript }],
       says: warningAboutFollower,
       mayHeal: true,
-      mend: [{ on: 'follower', run: freeSmallDisk }],
+      mend: [{ on: 'follower', run: freeSmallDiskScript }],
     },
   ];
 }

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasVotes, isCutFrom, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections, isCutFrom, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { plural } from '../../../shared/text/sentences.ts';
@@ -32,7 +32,7 @@ export const createCutLinkError = (lab: string, message: string, alternativeAdvi
  * or cost the node its vote.
  */
 export function findUnreachableQuorum(view: LabView | null, node: string): DatabaseView | undefined {
-  return view?.databases.filter(hasVotes).find((database) => {
+  return view?.databases.filter(hasElections).find((database) => {
     const replica = findReplica(database, node);
     const responds = (other: string) => findReplica(database, other)?.answers === true;
     // A cut only matters if the server at its other end responds.

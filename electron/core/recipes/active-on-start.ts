@@ -8,7 +8,7 @@ import type { Recipe } from './recipe.ts';
  */
 export async function readDatabasesActiveOnStart(
   engine: Pick<NodeAccess, 'copyFrom'>,
-  recipe: Pick<Recipe, 'startsActive'>,
+  recipe: Pick<Recipe, 'listDatabasesStartingAsPrimary'>,
   containerId: string,
 ): Promise<readonly string[] | null> {
   const readFile = async (path: string) => {
@@ -16,7 +16,7 @@ export async function readDatabasesActiveOnStart(
     return bytes === null ? null : new TextDecoder().decode(bytes);
   };
   try {
-    return (await recipe.startsActive?.(readFile)) ?? [];
+    return (await recipe.listDatabasesStartingAsPrimary?.(readFile)) ?? [];
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return null;

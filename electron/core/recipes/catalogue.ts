@@ -15,7 +15,7 @@ export interface Catalogue<R = Recipe> {
   values(): Iterable<R>;
   readonly folders?: RecipeFolders | undefined;
   /** The directory against which relative recipe paths are resolved; see {@link withBaseDirectory}. */
-  readonly base?: string;
+  readonly baseDirectory?: string;
 }
 
 /**
@@ -30,18 +30,18 @@ export interface RecipeFolders {
    * Returns one version of a recipe folder.
    * @throws LabError 'source/unreadable' if neither the networks' labels nor this machine have a readable copy of it
    */
-  withHash(name: string, hash: string, networks: RecipeNetworks): Recipe;
+  getVersion(name: string, hash: string, networks: RecipeNetworks): Recipe;
   /**
    * Loads the current contents of a recipe folder, without running anything.
    * @param path absolute
    * @throws LabError 'input/invalid' with all its validation errors
    */
-  inFolder(path: string): Recipe;
+  loadFromPath(path: string): Recipe;
   /**
    * @throws LabError 'input/unapproved' unless the user has approved building the recipe's image and creating these
    *   nodes
    */
-  refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], networks: RecipeNetworks): Promise<void>;
+  assertApproved(request: LabRequest, nodes: readonly NodeSpec[], networks: RecipeNetworks): Promise<void>;
 }
 
 /** The fields that identify a recipe in a lab, a snapshot or a walkthrough. */
@@ -60,7 +60,7 @@ export function getLabRecipe<R extends Pick<Recipe, 'version'>>(
   lab: { readonly networks: RecipeNetworks } | null = null,
 ): R | Recipe {
   if (recipeVersion !== undefined && recipes.folders !== undefined)
-    return recipes.folders.withHash(name, recipeVersion, lab?.networks ?? []);
+    return recipes.folders.getVersion(name, recipeVersion, lab?.networks ?? []);
   const recipe = recipes.get(name);
   // A built-in recipe matches, since both versions are undefined. A recipe folder needs the same hash.
   if (recipe !== undefined && recipe.version === recipeVersion) return recipe;
@@ -93,6 +93,6 @@ export function withBaseDirectory<R>(recipes: Catalogue<R>, baseDirectory: strin
     // Cached, because a walkthrough calls this for each of its lines.
     values: () => (cachedRecipes ??= [...recipes.values()]),
     folders: recipes.folders,
-    base: baseDirectory,
+    baseDirectory,
   };
 }

@@ -19,14 +19,14 @@ export type KnownCause =
  * The advice of a warning whose cause is unknown, where suggesting a repair might do harm.
  * @param suggestions sentences about what the user can still try
  */
-export const unknownCause = (suggestions = ''): Advice => ({
+export const adviseUnknownCause = (suggestions = ''): Advice => ({
   fix: `The cause is not known. ${suggestions}`.trimEnd(),
   isCauseUnknown: true,
 });
 
 /** Returns the advice of the first known cause that matches the quoted error, together with the quote. */
 export function explainError(quote: Quote | null, knownCauses: readonly KnownCause[], reason?: ErrorReason): Advice {
-  if (quote === null) return unknownCause();
+  if (quote === null) return adviseUnknownCause();
   for (const cause of knownCauses) {
     if ('reason' in cause) {
       if (cause.reason === reason) return { ...cause.advice(), quote };
@@ -35,7 +35,7 @@ export function explainError(quote: Quote | null, knownCauses: readonly KnownCau
     const match = cause.pattern.exec(quote.text);
     if (match !== null) return { ...cause.advice(match), quote };
   }
-  return { ...unknownCause(), quote };
+  return { ...adviseUnknownCause(), quote };
 }
 
 /** Converts a log line into a quote that a warning can show. */
@@ -50,5 +50,5 @@ export async function readLastLogLines(
   log: LogFile,
 ): Promise<readonly LogLine[] | null> {
   const text = await readNodeFileTail(sockets, log.path, log.owner);
-  return text === null ? null : parseLogLines(text, log, { node, before: null, changedAt: Date.now() });
+  return text === null ? null : parseLogLines(text, log, { node, previousLine: null, modifiedAt: Date.now() });
 }

@@ -1,7 +1,7 @@
 import type { NodeCommand, Step, StepOf, CommandArgument } from '../steps/step.ts';
 
 /** Builds a command to run in a node, e.g. `on('node-1', 'ovn-nbctl', 'show')`. */
-export const on = (node: string, ...argv: readonly CommandArgument[]): NodeCommand => ({ node, words: argv });
+export const nodeCommand = (node: string, ...argv: readonly CommandArgument[]): NodeCommand => ({ node, words: argv });
 
 /**
  * Builds a step that runs commands, with a timeout of one minute unless `options` sets another. The chains run in
@@ -40,7 +40,7 @@ export function procedureStep(id: string, title: string, run: StepOf<'procedure'
 export const waitForExitCommand =
   (program: string, timeoutSeconds: number) =>
   (node: string): NodeCommand =>
-    on(
+    nodeCommand(
       node,
       ...['timeout', String(timeoutSeconds), 'sh', '-c'],
       `while ps -C ${program} -o tty= -o args= | grep '^?'; do sleep 0.25; done`,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { checkMemberStatuses } from './database-health.ts';
+import { describeStatusMismatch } from './database-health.ts';
 
 const view = (answers: boolean, ...statuses: readonly (string | null)[]): LabView =>
   ({
@@ -14,22 +14,22 @@ const view = (answers: boolean, ...statuses: readonly (string | null)[]): LabVie
 
 describe('missingStatus', () => {
   it('is null if all members have the status', () => {
-    expect(checkMemberStatuses(view(true, 'ONLINE', 'ONLINE'), 'ONLINE')).toBeNull();
+    expect(describeStatusMismatch(view(true, 'ONLINE', 'ONLINE'), 'ONLINE')).toBeNull();
   });
 
   it('names members with another status, or an unknown one', () => {
-    expect(checkMemberStatuses(view(true, 'ONLINE', 'Offline', null), 'ONLINE')).toBe(
+    expect(describeStatusMismatch(view(true, 'ONLINE', 'Offline', null), 'ONLINE')).toBe(
       'not ONLINE: node-2 Offline, node-3 (unknown)',
     );
   });
 
   it('says that a node is stopped or disconnected', () => {
-    expect(checkMemberStatuses(view(true, 'Online', 'Online', 'Online', 'Offline', 'Offline'), 'Online')).toBe(
+    expect(describeStatusMismatch(view(true, 'Online', 'Online', 'Online', 'Offline', 'Offline'), 'Online')).toBe(
       'not Online: node-4 Offline (disconnected from its networks), node-5 Offline (stopped)',
     );
   });
 
   it('ignores old statuses if the product does not respond', () => {
-    expect(checkMemberStatuses(view(false, 'ONLINE', 'ONLINE'), 'ONLINE')).toBe('status of the members unknown');
+    expect(describeStatusMismatch(view(false, 'ONLINE', 'ONLINE'), 'ONLINE')).toBe('status of the members unknown');
   });
 });

@@ -28,7 +28,7 @@ export function checkVoterRemoved(view: LabView, node: string): string | null {
 }
 
 /** Describes the difference between the product's members and these nodes, or returns null if there is none. */
-export function checkMembership(view: LabView, nodes: readonly string[]): string | null {
+export function describeMembershipMismatch(view: LabView, nodes: readonly string[]): string | null {
   const memberNames = new Set(view.members.map(({ name }) => name));
   const missingNodes = nodes.filter((node) => !memberNames.has(node));
   if (missingNodes.length > 0) return `not a member yet: ${missingNodes.join(', ')}`;
@@ -40,7 +40,7 @@ export function checkMembership(view: LabView, nodes: readonly string[]): string
  * Describes what is still missing, or returns null once this node is a member with a role and this status, e.g.
  * `ONLINE`. Other members are ignored, because a join can succeed while one of them is down.
  */
-export function checkMemberJoined(view: LabView, node: string, expectedStatus: string): string | null {
+export function describeIncompleteJoin(view: LabView, node: string, expectedStatus: string): string | null {
   const member = view.members.find(({ name }) => name === node);
   if (member === undefined) return `${node} is not a member yet`;
   if (member.role === 'PENDING') return `${node} has no role yet`;
@@ -54,7 +54,7 @@ export function checkMemberJoined(view: LabView, node: string, expectedStatus: s
  * Describes what is still missing, or returns null once the product responds and all members have this status, e.g.
  * `ONLINE`.
  */
-export function checkMemberStatuses(view: LabView, expectedStatus: string): string | null {
+export function describeStatusMismatch(view: LabView, expectedStatus: string): string | null {
   if (view.members.some(({ answers }) => !answers)) return 'status of the members unknown';
   const mismatched = view.members.filter(({ status }) => status !== expectedStatus);
   if (mismatched.length === 0) return null;
@@ -98,7 +98,7 @@ export function listRaftServerIds(database: DatabaseView, node: string, scope: '
  * - the remaining servers that respond would have no quorum.
  * @throws LabError 'input/invalid' with field `node`
  */
-export function refuseQuorumLoss(view: LabView, node: string, databaseIds: readonly string[]): void {
+export function refuseRemovalThatLosesQuorum(view: LabView, node: string, databaseIds: readonly string[]): void {
   if (view.nodes.length <= 1) {
     throw new LabError('input/invalid', `${node} is the only node.`, {
       field: 'node',
@@ -128,7 +128,7 @@ export function refuseQuorumLoss(view: LabView, node: string, databaseIds: reado
     }
     const {
       voters: remainingVoters,
-      workingVoters: remainingRespondingVoters,
+      workingVoterCount: remainingRespondingVoters,
       needed: neededVotes,
       hasQuorum,
     } = getQuorumAfterLeave(quorum, node);

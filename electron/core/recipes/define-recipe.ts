@@ -4,13 +4,13 @@ import { supportsDiskFaults, diskFaultsParameter } from './disk.ts';
 import { withNodeSetup } from './node-setup.ts';
 import type { Recipe } from './recipe.ts';
 import { upgradeAction } from './upgrade.ts';
-import { versionParameter } from './versions.ts';
+import { buildVersionParameter } from './versions.ts';
 
-type OptionalKey = 'actions' | 'addMember' | 'removeMember';
+type OptionalKey = 'actions' | 'planAddMember' | 'planRemoveMember';
 
 /**
  * Completes a recipe definition: adds the settings, the upgrade action and the node setup steps that follow from
- * `versions` and `disk`. `addMember` and `removeMember` are only required if `info.canResize` is set.
+ * `versions` and `disk`. `planAddMember` and `planRemoveMember` are only required if `info.canResize` is set.
  */
 export function defineRecipe(
   recipe: Omit<Recipe, 'info' | OptionalKey> &
@@ -24,15 +24,15 @@ export function defineRecipe(
   const actions = [...(recipe.actions ?? []), ...upgradeActions];
   const parameters = [
     ...info.parameters,
-    ...(versions === undefined ? [] : [versionParameter(versions)]),
+    ...(versions === undefined ? [] : [buildVersionParameter(versions)]),
     ...(supportsDiskFaults(disk) ? [diskFaultsParameter] : []),
   ];
   return {
-    // A default, which the recipe's own `removeMember` overrides.
-    removeMember: refuseResize,
+    // A default, which the recipe's own `planRemoveMember` overrides.
+    planRemoveMember: refuseResize,
     ...recipe,
-    deploy: (lab) => withNodeSetup(recipe, lab, recipe.deploy(lab)),
-    addMember: (lab) => withNodeSetup(recipe, lab, recipe.addMember?.(lab) ?? refuseResize()),
+    planDeploy: (lab) => withNodeSetup(recipe, lab, recipe.planDeploy(lab)),
+    planAddMember: (lab) => withNodeSetup(recipe, lab, recipe.planAddMember?.(lab) ?? refuseResize()),
     actions,
     info: {
       ...info,

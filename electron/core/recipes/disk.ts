@@ -1,7 +1,7 @@
 import { diskFaultsKey } from '../../../shared/model/disk.ts';
 import type { LabRequest, Parameter } from '../../../shared/model/request.ts';
 import type { NodeCommand, Step } from '../steps/step.ts';
-import { on } from './commands.ts';
+import { nodeCommand } from './commands.ts';
 import type { LossConsent } from './losses.ts';
 import type { LabContext } from './lab.ts';
 import type { RemovalRequest } from './lab.ts';
@@ -13,9 +13,9 @@ export interface DiskSpec {
    * Set if no part names its program, so that the disk can only be wiped. Tells the user why it cannot be made slow,
    * full or failing. Without a full stop.
    */
-  readonly whyNotReal?: string;
+  readonly whyFaultsUnsupported?: string;
   /** Returns guard steps for the data that a node stores outside its databases, to run before its disk is wiped. */
-  beforeWipe?(lab: LabContext & RemovalRequest, consent: LossConsent): readonly Step[];
+  planWipeGuard?(lab: LabContext & RemovalRequest, consent: LossConsent): readonly Step[];
 }
 
 /** The data of one server. */
@@ -44,13 +44,14 @@ export const diskFaultsParameter: Parameter = {
 };
 
 /** Whether a lab was deployed with the setting that enables disk faults. */
-export const hasDiskFaults = ({ settings }: Pick<LabRequest, 'settings'>): boolean => settings[diskFaultsKey] === true;
+export const areDiskFaultsEnabled = ({ settings }: Pick<LabRequest, 'settings'>): boolean =>
+  settings[diskFaultsKey] === true;
 
 /**
  * Returns idempotent commands that make each later start of the servers go through the fault-injecting wrapper
  * `with-faults`.
  */
-export const installDiskFaultCommands = ({ parts }: DiskSpec, node: string): readonly NodeCommand[] =>
+export const buildDiskFaultInstallCommands = ({ parts }: DiskSpec, node: string): readonly NodeCommand[] =>
   parts.flatMap(({ writtenBy, folders }) =>
-    writtenBy === undefined ? [] : [on(node, 'with-faults', '--install', writtenBy, ...folders)],
+    writtenBy === undefined ? [] : [nodeCommand(node, 'with-faults', '--install', writtenBy, ...folders)],
   );

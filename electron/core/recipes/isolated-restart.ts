@@ -12,7 +12,7 @@ import type { NodeActionRequest } from './lab.ts';
 export interface IsolatedRestart {
   /** Steps that disconnect the node, and then start or resume it. */
   readonly wake: readonly Step[];
-  readonly reconnect: Step;
+  readonly reconnectStep: Step;
   /** True if `wakeSteps` start the node's servers, which then do not respond at once. */
   readonly startsServers: boolean;
 }
@@ -28,7 +28,7 @@ export interface IsolatedRestart {
 export function planIsolatedRestart(
   request: NodeActionRequest,
   databases: readonly (DatabaseView | undefined)[],
-  { file: startFile, isDown = false }: { readonly file?: StartFile; readonly isDown?: boolean } = {},
+  { file: startFile, isServerDown = false }: { readonly file?: StartFile; readonly isServerDown?: boolean } = {},
 ): IsolatedRestart | null {
   const { node } = request;
   const nodeView = requireView(request).nodes.find(({ name }) => name === node);
@@ -38,7 +38,7 @@ export function planIsolatedRestart(
     .some((replica) => willReturnAsPrimary(replica) !== false);
   if (nodeView === undefined || !mayReturnAsPrimary) return null;
   const { state, cut: isCut, addresses } = nodeView;
-  const isOutOfService = state === 'stopped' || state === 'paused' || (state === 'running' && (isCut || isDown));
+  const isOutOfService = state === 'stopped' || state === 'paused' || (state === 'running' && (isCut || isServerDown));
   if (!isOutOfService) return null;
   const buildNodeStep = (
     action: StepOf<'node'>['action'],
@@ -68,7 +68,7 @@ export function planIsolatedRestart(
         : []),
       ...(startsServers ? [buildNodeStep('start', `Start ${node}`, startOptions)] : []),
     ],
-    reconnect: buildNodeStep('reconnect', `Reconnect ${node}`, {
+    reconnectStep: buildNodeStep('reconnect', `Reconnect ${node}`, {
       // The id differs from the action's name for compatibility with released versions.
       id: 'restore-node',
       // By the time this step runs, `wakeSteps` have disconnected every address.

@@ -10,14 +10,14 @@ export interface KnownPort {
   /** E.g. `NB Raft`. */
   readonly name: string;
   /** Set if the product encrypts this traffic with its own scheme instead of TLS. */
-  readonly encrypted?: true;
+  readonly hasOwnEncryption?: true;
   /** Makes a reader for one direction of a TCP connection. */
   readonly createMessageReader?: () => MessageReader;
   /**
    * For a tunnel: returns the Ethernet frame in a datagram, with a description of the tunnel's header. Returns null if
    * there is no frame.
    */
-  readonly unwrap?: (payload: Buffer) => { readonly text: string; readonly frame: Buffer } | null;
+  readonly decapsulate?: (payload: Buffer) => { readonly headerDescription: string; readonly frame: Buffer } | null;
 }
 
 /** Reads a stream that can begin in the middle of a message. It skips what it cannot read, and never throws. */

@@ -16,14 +16,14 @@ export interface NodeAddresses<R extends string = string> {
   readonly node: string;
   readonly number: number;
   /** The node's address by the role of the network, e.g. `172.28.31.12` for `mgmt`. */
-  readonly address: Readonly<Record<R, string>>;
+  readonly addressByRole: Readonly<Record<R, string>>;
 }
 
 /** Returns the addresses of the node with this name, e.g. `node-2`. */
 export function getNodeAddresses<R extends string>(node: string, subnets: LabSubnets<R>): NodeAddresses<R> {
   const number = Number(node.replace('node-', ''));
   const addresses = Object.entries<string>(subnets).map(([role, prefix]) => [role, `${prefix}.${10 + number}`]);
-  return { node, number, address: Object.fromEntries(addresses) as Record<R, string> };
+  return { node, number, addressByRole: Object.fromEntries(addresses) as Record<R, string> };
 }
 
 /**
@@ -90,14 +90,14 @@ export interface NodeKind {
   /** Enables IPv6 on interfaces that a node creates. */
   readonly ipv6?: true;
   /** Maximum number of processes and threads. */
-  readonly pids: number;
-  readonly environment?: (addresses: NodeAddresses) => Readonly<Record<string, string>>;
+  readonly maxProcesses: number;
+  readonly getEnvironment?: (addresses: NodeAddresses) => Readonly<Record<string, string>>;
   /** Returns the host name of a node, and its entries for /etc/hosts. */
   readonly getHostNames?: (addresses: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
   /** A folder that is stored in a volume, so that the container can be replaced by one with another image. */
-  readonly data?: string;
+  readonly dataFolder?: string;
   /** If true, new containers reuse the existing volumes. */
-  readonly takesOver?: boolean;
+  readonly reusesVolumes?: boolean;
   /** Labels in addition to those that every node has. */
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -117,13 +117,13 @@ export function nodesStep(
     // 12 seconds for each node, but at least two minutes.
     timeout: Math.max(120_000, nodes.length * 12_000),
     nodes: nodes.map((addresses) => nodeSpec(request, addresses, kind)),
-    ...(nodeToStartFirst === undefined ? {} : { startFirst: nodeToStartFirst }),
+    ...(nodeToStartFirst === undefined ? {} : { nodeToStartFirst }),
   };
 }
 
 /** Builds the specification of a node's container. */
 export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: NodeKind): NodeSpec {
-  const { node, address: addressByRole } = addresses;
+  const { node, addressByRole } = addresses;
   const networks = kind.networks.map(({ role }) => ({
     name: `${request.name}-${role}`,
     address: addressByRole[role] ?? '',
@@ -138,12 +138,15 @@ export function nodeSpec(request: LabRequest, addresses: NodeAddresses, kind: No
     needs: kind.needs,
     ...(kind.ipv6 ? { ipv6: true } : {}),
     memoryMiB: request.memoryMiB,
-    pids: kind.pids,
+    pids: kind.maxProcesses,
     ...(request.vm ? { vm: true } : {}),
-    ...(kind.data === undefined
+    ...(kind.dataFolder === undefined
       ? {}
-      : { volumes: [{ name: `${request.name}-${node}-data`, path: kind.data }], takesOver: kind.takesOver === true }),
-    environment: kind.environment?.(addresses) ?? {},
+      : {
+          volumes: [{ name: `${request.name}-${node}-data`, path: kind.dataFolder }],
+          takesOver: kind.reusesVolumes === true,
+        }),
+    environment: kind.getEnvironment?.(addresses) ?? {},
     labels: {
       ...buildLabLabels(request, { role: 'node', node }),
       ...kind.labels,

@@ -18,7 +18,7 @@ export interface LabContext<NetworkRole extends string = string> extends Current
 /** The current state of a lab. */
 export interface CurrentLabState {
   /** The lab's containers and networks. */
-  readonly found: FoundResources;
+  readonly resources: FoundResources;
   /** A fresh observation; null if no node is running. */
   readonly view: LabView | null;
 }
@@ -39,7 +39,7 @@ export interface ActionRequest extends LabContext {
    * The nodes that an interrupted earlier attempt of this action had given up on, and was going to delete. Only set if
    * that attempt had passed its checks.
    */
-  readonly gaveUp?: readonly string[];
+  readonly abandonedNodes?: readonly string[];
 }
 
 /** An action that was started on a node. */

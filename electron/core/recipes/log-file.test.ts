@@ -6,7 +6,7 @@ const changedAt = Date.parse('2027-01-01T00:00:05Z');
 
 function read(recipe: string, name: string, text: string) {
   const log = recipes.get(recipe)?.logs?.find((one) => one.name === name) ?? expect.unreachable();
-  return parseLogLines(text, log, { node: 'node-1', before: null, changedAt }).map(
+  return parseLogLines(text, log, { node: 'node-1', previousLine: null, modifiedAt: changedAt }).map(
     ({ at, untimed, level, text: rest }) => `${untimed ? '~' : ''}${new Date(at).toISOString()} ${level} ${rest}`,
   );
 }

@@ -18,21 +18,21 @@ export interface LogFormat {
    * Matches the start of a line, up to the end of its timestamp. The first group is the timestamp, either in ISO 8601
    * (with `T` or a space) or like `Dec 26 03:10:36.614`.
    */
-  readonly time?: RegExp;
+  readonly timestampPattern?: RegExp;
   /**
    * Matches the name of the log level in the text after the timestamp, as its first group. If it does not match, the
    * level is `info`.
    */
-  readonly level?: RegExp;
+  readonly levelPattern?: RegExp;
   /**
    * Maps the product's names of levels, in lower case, to levels. Other names mean `info`. With `same`, a line has the
    * level of the line before it.
    */
-  readonly levels?: Readonly<Record<string, LogLevel | 'same'>>;
+  readonly levelsByName?: Readonly<Record<string, LogLevel | 'same'>>;
 }
 
 /** A line that has no time or level of its own inherits it from the line before. */
-export type LogMark = Pick<LogLine, 'at' | 'level'>;
+export type LogTimeAndLevel = Pick<LogLine, 'at' | 'level'>;
 
 /** Longer lines are truncated. */
 const maxLineLength = 4000;
@@ -46,23 +46,27 @@ const maxLineLength = 4000;
 export function parseLogLines(
   text: string,
   { name: file, format }: Pick<LogFile, 'name' | 'format'>,
-  { node, before, changedAt }: { readonly node: string; readonly before: LogMark | null; readonly changedAt: Millis },
+  {
+    node,
+    previousLine,
+    modifiedAt,
+  }: { readonly node: string; readonly previousLine: LogTimeAndLevel | null; readonly modifiedAt: Millis },
 ): readonly LogLine[] {
   const splitLines = text
     .split('\n')
     .filter((line) => line.trim() !== '')
     .map((rawLine) => {
       const line = rawLine.length > maxLineLength ? `${rawLine.slice(0, maxLineLength)}…` : rawLine.trimEnd();
-      const [timePrefix = '', time = ''] = format.time?.exec(line) ?? [];
-      const at = parseTimestamp(time, changedAt);
+      const [timePrefix = '', time = ''] = format.timestampPattern?.exec(line) ?? [];
+      const at = parseTimestamp(time, modifiedAt);
       return { at, text: at === null ? line : line.slice(timePrefix.length) };
     });
-  const fallback: LogMark = { level: 'info', at: splitLines.find(({ at }) => at !== null)?.at ?? changedAt };
+  const fallback: LogTimeAndLevel = { level: 'info', at: splitLines.find(({ at }) => at !== null)?.at ?? modifiedAt };
   // In a format without timestamps, all lines get the default.
-  let current = format.time === undefined ? fallback : (before ?? fallback);
+  let current = format.timestampPattern === undefined ? fallback : (previousLine ?? fallback);
   return splitLines.map(({ at, text: rest }): LogLine => {
-    const levelName = format.level?.exec(rest)?.[1]?.toLowerCase() ?? '';
-    const namedLevel = Object.hasOwn(format.levels ?? {}, levelName) ? format.levels?.[levelName] : 'info';
+    const levelName = format.levelPattern?.exec(rest)?.[1]?.toLowerCase() ?? '';
+    const namedLevel = Object.hasOwn(format.levelsByName ?? {}, levelName) ? format.levelsByName?.[levelName] : 'info';
     const continuesPreviousLine = at === null || namedLevel === 'same' || namedLevel === undefined;
     current = { at: at ?? current.at, level: continuesPreviousLine ? current.level : namedLevel };
     return { at: current.at, ...(at === null ? { untimed: true } : {}), node, file, level: current.level, text: rest };

@@ -66,7 +66,7 @@ export const getRemovalConsent = ({
  * failed read proves nothing, and must not stop a forced action.
  */
 export const tryReadNodeFile = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
-  tryRead(operator.file(node, path));
+  tryRead(operator.readFile(node, path));
 
 /** Awaits a read from a node, and returns undefined if it fails with a LabError. */
 export async function tryRead<T>(reading: Promise<T>): Promise<T | undefined> {

@@ -13,7 +13,7 @@ export interface ManualRoleNames {
   /** The role that replicates, e.g. `standby`. */
   readonly follower: string;
   /** A sentence that says how to resolve split brain (several active servers). */
-  readonly endSplit: string;
+  readonly splitRepairAdvice: string;
 }
 
 /** Returns the replica of a database on a node, if there is one. */
@@ -38,7 +38,10 @@ export function requireSingleActive(database: DatabaseView | undefined, roleName
   const createInputError = (message: string, fix: string) =>
     new LabError('input/invalid', message, { field: 'node', fix });
   if (activeNodes.length > 1)
-    throw createInputError(`${formatList(activeNodes)} are ${roleNames.activePlural} now.`, roleNames.endSplit);
+    throw createInputError(
+      `${formatList(activeNodes)} are ${roleNames.activePlural} now.`,
+      roleNames.splitRepairAdvice,
+    );
   if (node !== undefined) return node;
   const unresponsiveActive = database?.replicas.find(mayBeActive);
   if (unresponsiveActive === undefined)
@@ -56,7 +59,7 @@ export function requireSingleActive(database: DatabaseView | undefined, roleName
  * A wait condition: returns null once one server is active and these nodes follow it, otherwise what is missing.
  * @param describeFollowerProblem returns why a node does not follow yet, or null
  */
-export function checkActiveWithFollowers(
+export function describeMissingActiveOrFollowers(
   database: DatabaseView,
   nodes: readonly string[],
   roleNames: ManualRoleNames,
@@ -77,10 +80,10 @@ export function checkActiveWithFollowers(
  * A wait condition: returns null once the server of a node follows the active one, otherwise the reason why it does
  * not.
  */
-export function checkFollowing(database: DatabaseView, node: string): string | null {
+export function describeWhyNotFollowing(database: DatabaseView, node: string): string | null {
   const replica = findReplica(database, node);
   if (replica?.answers !== true) return replica?.status ?? 'does not respond yet';
   const replication = getReplicationStatus(replica, database);
   if (replication === null) return replica.role ?? 'has no data';
-  return replication.state === 'follows' ? null : replication.why;
+  return replication.state === 'follows' ? null : replication.reason;
 }

@@ -48,7 +48,7 @@ test('watchImages reports an image as missing, building, ready and failed', asyn
     await build.promise;
     return buildImage(...words);
   };
-  const images = new Images({ engine, resources, isRoot: false });
+  const images = new Images({ engine, imagesFolder: resources, isRoot: false });
   const raft = recipes.get('ovn-raft');
   const reported: unknown[] = [];
   const onEngine = (listener: () => void) => {

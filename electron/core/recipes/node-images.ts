@@ -11,8 +11,8 @@ import type { Catalogue } from './catalogue.ts';
 export function listPrebuiltImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
   // Only recipe folders have a version.
   const builtInRecipes = [...recipes.values()].filter(({ version }) => version === undefined);
-  const names = builtInRecipes.flatMap(({ image, upgrade, otherImages = [] }) => [
-    ...[image, ...otherImages],
+  const names = builtInRecipes.flatMap(({ image, upgrade, auxiliaryImages = [] }) => [
+    ...[image, ...auxiliaryImages],
     ...(withUpgrades && upgrade !== undefined ? [upgrade.image] : []),
   ]);
   return [...new Set(names)];
@@ -54,8 +54,8 @@ export function watchImages(
   let latestUpdateId = 0;
   const update = async () => {
     const updateId = ++latestUpdateId;
-    const pendingEntries = [...recipes.values()].map(async ({ info: { kind }, image, otherImages = [] }) => {
-      const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
+    const pendingEntries = [...recipes.values()].map(async ({ info: { kind }, image, auxiliaryImages = [] }) => {
+      const failures = await Promise.all([image, ...auxiliaryImages].map((name) => images.findFailure(name)));
       return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
     });
     const statesByRecipe = Object.fromEntries(await Promise.all(pendingEntries));

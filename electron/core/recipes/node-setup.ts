@@ -1,7 +1,7 @@
 import { getAuxiliaryRole } from '../../engines/labels.ts';
 import type { Step, StepOf } from '../steps/step.ts';
 import { commandsStep } from './commands.ts';
-import { hasDiskFaults, installDiskFaultCommands } from './disk.ts';
+import { areDiskFaultsEnabled, buildDiskFaultInstallCommands } from './disk.ts';
 import type { LabContext } from './lab.ts';
 import type { Recipe } from './recipe.ts';
 import { hasUpgradeBegun } from './upgrade.ts';
@@ -35,7 +35,7 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
     if (step.kind === 'commands' && followsSetup) {
       // These commands must wait for the inserted setup step, so they cannot run while the nodes start.
       const delayedStep = { ...step };
-      delete delayedStep.asNodesStart;
+      delete delayedStep.runsAsEachNodeStarts;
       return [delayedStep];
     }
     const setupStep = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
@@ -52,7 +52,7 @@ export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: reado
  */
 function buildSetupStep(
   { versions, disk }: SetupRecipe,
-  { request, found: resources, view }: LabContext,
+  { request, resources, view }: LabContext,
   step: StepOf<'nodes'>,
 ): Step | null {
   const isUpgrading =
@@ -62,12 +62,13 @@ function buildSetupStep(
   const isNew = (node: string) =>
     step.replacedNodes?.includes(node) === true ||
     !resources.nodes.some((one) => one.node === node && one.state !== 'created');
-  const listInstallCommands = (node: string) => (isNew(node) ? (versionsToInstall?.install?.(node) ?? []) : []);
+  const listInstallCommands = (node: string) =>
+    isNew(node) ? (versionsToInstall?.buildInstallCommands?.(node) ?? []) : [];
   const chains = step.nodes
     .filter(({ labels }) => getAuxiliaryRole(labels) === null)
     .map(({ node }) => [
       ...listInstallCommands(node),
-      ...(disk !== undefined && hasDiskFaults(request) ? installDiskFaultCommands(disk, node) : []),
+      ...(disk !== undefined && areDiskFaultsEnabled(request) ? buildDiskFaultInstallCommands(disk, node) : []),
     ]);
   if (chains.flat().length === 0) return null;
   const title =

@@ -36,7 +36,7 @@ export interface Recipe {
   /** The name of the node image. For a built-in recipe, this is a folder in `resources/images/`. */
   readonly image: string;
   /** Folders of the images of auxiliary nodes, e.g. a load balancer. */
-  readonly otherImages?: readonly string[];
+  readonly auxiliaryImages?: readonly string[];
   /**
    * Present if the containers of nodes can be replaced by those of the product's next version. The nodes' data must be
    * in volumes (`NodeKind.data`).
@@ -45,7 +45,7 @@ export interface Recipe {
     /** Folder of the next version's image. */
     readonly image: string;
     /** How to tell that the next version has used a node's data: `file` then contains `text`. */
-    readonly trace?: { readonly file: string; readonly text: string };
+    readonly usageMarker?: { readonly file: string; readonly text: string };
   };
   /** Refuses settings that cannot form a lab together, before anything is created. @throws LabError 'input/*' */
   check?(request: LabRequest): void;
@@ -53,12 +53,12 @@ export interface Recipe {
    * Derives a lab's settings from one of the product's own configuration files, e.g. a preseed. Returns null if the
    * text is no such file.
    */
-  settingsFrom?(text: string): LabRequest['settings'] | null;
+  deriveSettingsFromFile?(text: string): LabRequest['settings'] | null;
   /** Returns the lab's networks, at least one. The databases and daemons use the first. */
   networks(request: LabRequest): readonly NetworkRole[];
-  deploy(lab: LabContext): readonly Step[];
-  addMember(lab: LabContext & { readonly node: string }): readonly Step[];
-  removeMember(lab: LabContext & RemovalRequest): readonly Step[];
+  planDeploy(lab: LabContext): readonly Step[];
+  planAddMember(lab: LabContext & { readonly node: string }): readonly Step[];
+  planRemoveMember(lab: LabContext & RemovalRequest): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
   /** How the test clients of drills write to the product. A recipe without this has no drills. */
@@ -87,30 +87,30 @@ export interface Recipe {
    * Returns the ports that packet captures can name and decode. A sequence diagram initially shows the first of these
    * ports on which messages were captured.
    */
-  ports?(request: LabRequest): readonly KnownPort[];
+  listKnownPorts?(request: LabRequest): readonly KnownPort[];
   /** Matches the names of the product's programs. Walkthroughs use it to tell commands from prose. */
   readonly programPattern?: RegExp;
   /** Present if blocks of SQL in walkthroughs can run. */
   readonly sql?: SqlClient;
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
-  listDocuments?(lab: Pick<LabContext, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
+  listDocuments?(lab: Pick<LabContext, 'request' | 'subnets' | 'resources'>): readonly LabDocument[];
   /**
    * Returns a command that waits in a node until all commands that a killed Quorate process left there have exited.
    * While it waits, it prints the remaining commands, and it fails if they take too long. Needed if such commands could
    * disturb the next plan.
    */
-  waitUntilIdle?(node: string): NodeCommand;
+  buildIdleWaitCommand?(node: string): NodeCommand;
   /**
    * For databases whose replicas are promoted manually: returns the ids of the databases in which a node accepts writes
    * as soon as it starts, whatever the other nodes do.
    * @param readFile reads a file of that node, or returns null if the file does not exist
    */
-  startsActive?(readFile: (path: string) => Promise<string | null>): Promise<readonly string[]>;
+  listDatabasesStartingAsPrimary?(readFile: (path: string) => Promise<string | null>): Promise<readonly string[]>;
   /**
    * True if nodes respond as soon as they run, even without a cluster. A node that does not respond is then busy or
    * broken.
    */
-  readonly respondsUnformed?: true;
+  readonly respondsWithoutCluster?: true;
   /**
    * Returns false if the nodes of such a lab are not joined to a cluster, because the user wants to do that. By default
    * they are joined.
@@ -149,12 +149,12 @@ export interface RecipeAction {
    * The id of a database that the action needs. Menus leave the action out while that database has no quorum or no
    * active replica, because the action's commands would fail or hang.
    */
-  readonly needs?: string;
+  readonly requiredDatabaseId?: string;
   /**
    * Set if the action changes nothing, so it may query nodes on both sides of a cut link. Any other plan that would run
    * commands on both sides is refused.
    */
-  readonly onlyReads?: true;
+  readonly isReadOnly?: true;
   /**
    * Returns what the user has to know before the action runs in this lab, in whole sentences, or null. An action with
    * this method also sets `info.warns`.
@@ -167,7 +167,7 @@ export interface RecipeAction {
   listDeletedNodes?(request: ActionRequest): readonly string[];
 }
 
-interface NodeAction extends Pick<RecipeAction, 'check' | 'needs'> {
+interface NodeAction extends Pick<RecipeAction, 'check' | 'requiredDatabaseId'> {
   readonly info: Omit<ActionInfo, 'on'>;
   plan(request: NodeActionRequest): readonly Step[];
   hasNothingToDo?(request: NodeActionRequest): boolean;
@@ -194,19 +194,19 @@ export function nodeAction(action: NodeAction): RecipeAction {
 
 /** Returns these actions, each marked as requiring the database. */
 export const requiringDatabase = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
-  actions.map((action) => ({ ...action, needs: database }));
+  actions.map((action) => ({ ...action, requiredDatabaseId: database }));
 
 /** How trials write to the product, and how they break its database server. The key `canary` of a recipe. */
 export interface CanarySpec {
   /** Id in `info.databases` of the database that is written to. Its leader is the drill's target `leader`. */
   readonly database: string;
   /** Creates the test client for a node. */
-  client(clientNode: ClientNode): TestClient;
+  createClient(clientNode: ClientNode): TestClient;
   /**
    * A factor for the delay of slow links when the client's timeouts and write rate are computed. Set it for a database
    * whose writes need many round trips. Default 1.
    */
-  readonly linkWeight?: number;
+  readonly linkDelayFactor?: number;
   /** The user traffic, e.g. through OVN gateways, that drills measure in addition to the database writes. */
   readonly workloads?: DrillWorkloads;
   /**
@@ -215,29 +215,29 @@ export interface CanarySpec {
    */
   getClientRoute?(request: LabRequest): string;
   /** Kills only the node's server of this database, with SIGKILL. */
-  killServer(node: string): NodeCommand;
+  buildKillServerCommand(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
-  startServer?(node: string): NodeCommand;
+  buildStartServerCommand?(node: string): NodeCommand;
   /**
    * Returns the node that the promotion after the fault would choose, so that the guard can check it. Null if it would
    * promote none.
    */
   chooseCandidate?(drill: DrillRequest): string | null;
   /** The commands that an administrator types after the fault, in order, if the product has no automatic failover. */
-  promote?(drill: DrillRequest): readonly NodeCommand[];
+  buildPromoteCommands?(drill: DrillRequest): readonly NodeCommand[];
   /**
    * The commands that an administrator types when the broken node is back and still acts as the primary.
    * @param executedPromoteCommands these show which databases were promoted. In any other database, the broken node
    *   still has the only active replica
    */
-  rejoin?(drill: DrillRequest, executedPromoteCommands: readonly NodeCommand[]): readonly NodeCommand[];
+  buildRejoinCommands?(drill: DrillRequest, executedPromoteCommands: readonly NodeCommand[]): readonly NodeCommand[];
   /**
    * Returns the current values of those settings that can change after the deploy, as observed in the database. The
    * report of an experiment lists them.
    */
   getObservedSettings?(database: DatabaseView): LabRequest['settings'];
   /** What experiments need if the product has no automatic failover. */
-  readonly byHand?: ManualFailover;
+  readonly manualFailover?: ManualFailover;
 }
 
 /** How an experiment uses the recipe's actions to promote a standby, and to repair the split brain afterwards. */
@@ -257,19 +257,19 @@ export interface ManualFailover {
    * Ids of the actions that overwrite replicas, but have no `force` setting. Data that all replicas have is safe from
    * such an action; data that only some have can be lost.
    */
-  readonly replaceCopies: readonly string[];
+  readonly replicaOverwritingActionIds: readonly string[];
   /**
    * Computes a digest of a replica's data that leaves out the rows of test clients. Missing if the product cannot
    * compute such a digest.
    */
-  readonly digest?: ReplicaDigester;
+  readonly digester?: ReplicaDigester;
   /**
    * Returns the commands that make an old primary read-only, and those that undo this. The node can still be made to
    * follow another primary while it is read-only.
    */
-  readonly holdWrites?: (node: string) => {
-    readonly hold: readonly NodeCommand[];
-    readonly release: readonly NodeCommand[];
+  readonly buildWriteBlockCommands?: (node: string) => {
+    readonly block: readonly NodeCommand[];
+    readonly unblock: readonly NodeCommand[];
   };
 }
 

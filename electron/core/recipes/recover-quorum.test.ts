@@ -4,15 +4,15 @@ import { sampleListing, buildSamplePlanInput, sampleFoundNode } from '../../../t
 import { withReplicaOverrides } from '../../../test/fakes/shared/judged.ts';
 import { buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { refuseRecovery } from './recover-quorum.ts';
+import { assertRecoveryApplies } from './recover-quorum.ts';
 
 function recovering(database: DatabaseView) {
   const nodes = database.replicas.map((one) => sampleFoundNode(one.node, one.answers ? 'running' : 'stopped'));
   const lab = buildSamplePlanInput('ovn-raft', {
-    found: sampleListing(...nodes),
+    resources: sampleListing(...nodes),
     view: buildViewWithLinkFaults([database], []),
   });
-  return () => refuseRecovery({ ...lab, node: 'node-1', settings: {} });
+  return () => assertRecoveryApplies({ ...lab, node: 'node-1', settings: {} });
 }
 
 it.for([

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasVotes, withoutImpairments, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections, withoutImpairments, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
@@ -9,7 +9,7 @@ import { getQuorum, getTally } from '../../../shared/verdict/quorum.ts';
 import { isCheckStep, type Step } from '../steps/step.ts';
 import type { GuardedChange } from './guard/changes.ts';
 import type { ReplicaComparer } from './guard/replica-comparer.ts';
-import { guardSteps } from './guard/guard.ts';
+import { buildGuardSteps } from './guard/guard.ts';
 import { requireView } from './lab-objects.ts';
 import { getActionConsent, forceParameter } from './losses.ts';
 import { findReplica } from './manual-promotion.ts';
@@ -19,16 +19,16 @@ import { nodeAction, type RecipeAction } from './recipe.ts';
 /** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface QuorumRecovery {
   /** Ids of the databases whose replicas can be compared by their files, even on stopped nodes. */
-  readonly comparedByFiles: readonly string[];
+  readonly databasesComparedByFiles: readonly string[];
   /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
-  readonly disposableDatabases: readonly string[];
+  readonly disposableDatabaseIds: readonly string[];
   createComparer(request: NodeActionRequest): ReplicaComparer;
   /**
    * Returns the steps that make the survivor (`request.node`) the only voter. Steps that are checks run first. The
    * other steps run once the lost members are turned off, and run again after an interruption.
    * @throws LabError 'input/invalid' if this node cannot be the survivor
    */
-  steps(request: NodeActionRequest, lostMembers: readonly string[]): readonly Step[];
+  planSteps(request: NodeActionRequest, lostMembers: readonly string[]): readonly Step[];
 }
 
 /** The action's title and help, which all recipes share. */
@@ -63,11 +63,11 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
     },
     plan: (request) => {
       const lostMembers = listLostMembers(request);
-      const lostWithContainer = lostMembers.filter((one) => request.found.nodes.some(({ node }) => node === one));
-      const isResumed = request.gaveUp !== undefined;
-      if (!isResumed) refuseRecovery(request);
+      const lostWithContainer = lostMembers.filter((one) => request.resources.nodes.some(({ node }) => node === one));
+      const isResumed = request.abandonedNodes !== undefined;
+      if (!isResumed) assertRecoveryApplies(request);
       assertNoOtherPrimary(requireView(request), request.node);
-      const productSteps = recovery.steps(request, lostMembers);
+      const productSteps = recovery.planSteps(request, lostMembers);
       return [
         // An interrupted recovery has already passed the checks, and may have rewritten the survivor's log, which can
         // then no longer be compared.
@@ -87,11 +87,11 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
  * the list of its first attempt.
  */
 function listLostMembers(request: NodeActionRequest): readonly string[] {
-  if (request.gaveUp !== undefined) return request.gaveUp;
+  if (request.abandonedNodes !== undefined) return request.abandonedNodes;
   const listReplicaNodes = ({ replicas }: DatabaseView) =>
     replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
   const members = requireView(request).databases.flatMap((database) =>
-    hasVotes(database) ? getQuorum(database).members : listReplicaNodes(database),
+    hasElections(database) ? getQuorum(database).members : listReplicaNodes(database),
   );
   return [...new Set(members)].filter((node) => node !== request.node).toSorted(compareNames);
 }
@@ -100,11 +100,11 @@ function listLostMembers(request: NodeActionRequest): readonly string[] {
 function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
   const { node: survivor } = request;
   const listChanges = (database: DatabaseView, node: string): readonly GuardedChange[] => {
-    if (recovery.disposableDatabases.includes(database.id)) return [];
+    if (recovery.disposableDatabaseIds.includes(database.id)) return [];
     // If the node's replica can be compared, the guard treats it as replaced by the survivor's, and checks that nothing
     // is lost. Otherwise it treats the replica as erased.
-    const canCompare = hasVotes(database) || recovery.comparedByFiles.includes(database.id);
-    return canCompare ? [{ does: 'replace', database, source: node, survivor }] : [{ does: 'erase', database, node }];
+    const canCompare = hasElections(database) || recovery.databasesComparedByFiles.includes(database.id);
+    return canCompare ? [{ kind: 'replace', database, source: node, survivor }] : [{ kind: 'erase', database, node }];
   };
   const guardRequest = {
     changes: requireView(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
@@ -112,11 +112,11 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
     consent: getActionConsent(recoverQuorumId, request),
     advice: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
   };
-  return guardSteps('compare', guardRequest, `Check that ${survivor} has every write`);
+  return buildGuardSteps('compare', guardRequest, `Check that ${survivor} has every write`);
 }
 
-const turnOffSteps = ({ found }: NodeActionRequest, lostMembers: readonly string[]): readonly Step[] =>
-  found.nodes
+const turnOffSteps = ({ resources }: NodeActionRequest, lostMembers: readonly string[]): readonly Step[] =>
+  resources.nodes
     .filter(({ node, state }) => lostMembers.includes(node) && (state === 'running' || state === 'paused'))
     .map(({ node }) => ({
       kind: 'node',
@@ -140,11 +140,11 @@ function deleteSteps(nodes: readonly string[]): readonly Step[] {
  * @throws LabError 'input/invalid' if the node is not running, if a database still has a majority or may have one, or
  *   if the node has no replica of this cluster's database
  */
-export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
-  if (found.nodes.find((one) => one.node === node)?.state !== 'running')
+export function assertRecoveryApplies({ resources, view, node }: NodeActionRequest): void {
+  if (resources.nodes.find((one) => one.node === node)?.state !== 'running')
     throw createRefusal(`${node} is not running.`, 'Choose a running node.');
-  const runningCount = found.nodes.filter(({ state }) => state === 'running').length;
-  const quorumDatabases = view?.databases.filter(hasVotes) ?? [];
+  const runningCount = resources.nodes.filter(({ state }) => state === 'running').length;
+  const quorumDatabases = view?.databases.filter(hasElections) ?? [];
   for (const database of quorumDatabases) {
     // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts
     // towards the majority here.
@@ -168,7 +168,7 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
     );
   }
   const isAnyQuorumLost = quorumDatabases.some((database) => getQuorum(database).state === 'lost');
-  const areMostNodesRunning = runningCount * 2 > found.nodes.length;
+  const areMostNodesRunning = runningCount * 2 > resources.nodes.length;
   if (!isAnyQuorumLost && areMostNodesRunning)
     throw createRefusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
   for (const database of view?.databases ?? []) {
@@ -184,11 +184,11 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
  * so a comparison with it would be out of date at once.
  */
 function assertNoOtherPrimary({ databases }: LabView, node: string): void {
-  for (const database of databases.filter((one) => !hasVotes(one))) {
+  for (const database of databases.filter((one) => !hasElections(one))) {
     const primary = getTally(database).leaders.find((one) => one !== node);
     if (primary !== undefined)
       throw createRefusal(
-        `${primary} is still ${getRolePhrases(database).theActive} of ${database.short}.`,
+        `${primary} is still ${getRolePhrases(database).thePrimary} of ${database.short}.`,
         `Choose ${primary}.`,
       );
   }
@@ -200,7 +200,7 @@ const createRefusal = (message: string, fix: string) => new LabError('input/inva
 function waitUntilAloneStep(node: string, lostMembers: readonly string[]): Step {
   const describeUnmet = (database: DatabaseView): string | null => {
     const { state, members, leaders } = getQuorum(database);
-    if (!hasVotes(database)) return leaders.includes(node) ? null : `${node} does not lead ${database.short} yet`;
+    if (!hasElections(database)) return leaders.includes(node) ? null : `${node} does not lead ${database.short} yet`;
     const stillListed = members.filter((one) => lostMembers.includes(one));
     if (stillListed.length > 0) return `${database.short} still counts ${formatList(stillListed)}`;
     return state === 'quorum' ? null : `${database.short} has no quorum yet`;
@@ -213,6 +213,6 @@ function waitUntilAloneStep(node: string, lostMembers: readonly string[]): Step 
     timeout: 120_000,
     unmet: ({ databases }) => databases.map(describeUnmet).find((unmet) => unmet !== null) ?? null,
     // No shell commands stand for this wait in an exported script.
-    script: [],
+    exportedCommands: [],
   };
 }

@@ -1,4 +1,4 @@
-import { hasVotes, type ReplicaKind } from '../../../shared/model/database.ts';
+import { hasElections, type ReplicaKind } from '../../../shared/model/database.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { CurrentLabState, RemovalRequest } from './lab.ts';
 
@@ -24,7 +24,7 @@ export function needsForcedRemoval({
     if (replica === undefined) return false;
     if (replica.impaired?.cause === 'damaged') return true;
     const { members: configuredVoters, voting: workingVoters } = getQuorum(database);
-    const shouldVote = hasVotes(database) && (configuredVoters.includes(node) || replica.votes === true);
+    const shouldVote = hasElections(database) && (configuredVoters.includes(node) || replica.votes === true);
     const hasLostVote = shouldVote && !workingVoters.includes(node);
     const isUnresponsive = replica.kind !== 'none' && !replica.answers;
     return hasLostVote || !healthyKinds.includes(replica.kind) || isUnresponsive;

@@ -7,12 +7,12 @@ import type { ActionRequest } from './lab.ts';
  * @throws LabError 'input/unknown' | 'input/invalid' with the field `settings.KEY`
  */
 export function resolveNodeSetting(
-  { request, found, view, settings }: Pick<ActionRequest, 'request' | 'found' | 'view' | 'settings'>,
+  { request, resources, view, settings }: Pick<ActionRequest, 'request' | 'resources' | 'view' | 'settings'>,
   key: string,
   exceptNodes: readonly string[] = [],
 ): string {
   // Without a view, no roles are known, but node names still resolve.
-  const lab = view ?? { name: request.name, nodes: found.nodes.map(({ node }) => ({ name: node })), databases: [] };
+  const lab = view ?? { name: request.name, nodes: resources.nodes.map(({ node }) => ({ name: node })), databases: [] };
   const nameOrRole = String(settings[key] ?? '').trim();
-  return resolveNode(lab, nameOrRole, { exceptNodes, field: `settings.${key}` }).node;
+  return resolveNode(lab, nameOrRole, { exceptNodes, errorField: `settings.${key}` }).node;
 }

@@ -1,11 +1,11 @@
 import type { NodeCommand } from '../steps/step.ts';
-import { on } from './commands.ts';
+import { nodeCommand } from './commands.ts';
 
 /** A bash script to run in a node. */
 export interface NodeScript {
   readonly script: string;
   /** The command prefix that runs the script as a user other than root. */
-  readonly asUser?: readonly string[];
+  readonly asUserPrefix?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
 }
 
@@ -17,7 +17,7 @@ export interface NodeScript {
  */
 export function scriptWithFolderCommand(
   node: string,
-  { script, asUser = [], environment }: NodeScript,
+  { script, asUserPrefix = [], environment }: NodeScript,
   archiveName: string,
   archive: Buffer,
 ): NodeCommand {
@@ -27,7 +27,7 @@ export function scriptWithFolderCommand(
 folder=$(mktemp -d -p /var/tmp quorate-data.XXXXXX); trap 'rm -rf "$folder"' EXIT; export file=$folder/file
 mkdir "$file"; base64 -d | tar -xzm --no-same-owner -C "$file"; own </dev/null`;
   return {
-    ...on(node, ...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', wrapper),
+    ...nodeCommand(node, ...asUserPrefix, 'bash', '-eu', '-o', 'pipefail', '-c', wrapper),
     ...(environment && { environment }),
     input: { name: archiveName, text: archive.toString('base64') },
   };

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { isOwnSeries, createSeriesName } from './series.ts';
+import { isQuorateSeries, createSeriesPrefix } from './series.ts';
 
 it('knows its own series, and none that only looks like one', () => {
-  const own = createSeriesName();
-  expect([own, `${own}.2`, `${own}.look`].filter(isOwnSeries)).toHaveLength(3);
-  expect(['', 'orders', '20261231', '202612310800', 'deadbeefcafe', `${own}0`].filter(isOwnSeries)).toEqual([]);
+  const own = createSeriesPrefix();
+  expect([own, `${own}.2`, `${own}.look`].filter(isQuorateSeries)).toHaveLength(3);
+  expect(['', 'orders', '20261231', '202612310800', 'deadbeefcafe', `${own}0`].filter(isQuorateSeries)).toEqual([]);
 });

@@ -11,16 +11,16 @@ const computeChecksum = (randomHalf: string) =>
  * Creates the prefix that all series of one trial share: 12 hexadecimal digits. Each client of the trial names its
  * series `PREFIX.SUFFIX`.
  */
-export function createSeriesName(): string {
+export function createSeriesPrefix(): string {
   const randomHalf = randomBytes(3).toString('hex');
   return `${randomHalf}${computeChecksum(randomHalf)}`;
 }
 
 /** Returns the part of a series name before the dot. */
-export const getSeriesOwner = (series: string): string => series.split('.')[0] ?? series;
+export const getSeriesPrefix = (series: string): string => series.split('.')[0] ?? series;
 
 /** Whether the prefix of a series comes from {@link createSeriesPrefix}. */
-export function isOwnSeries(series: string): boolean {
-  const prefix = getSeriesOwner(series);
+export function isQuorateSeries(series: string): boolean {
+  const prefix = getSeriesPrefix(series);
   return prefix.slice(6) === computeChecksum(prefix.slice(0, 6));
 }

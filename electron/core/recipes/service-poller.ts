@@ -34,13 +34,13 @@ export interface ServiceReport {
   readonly at: Millis;
   readonly services: ReadonlyMap<string, ServiceState & { readonly isCrashing: boolean }>;
   /** The last lines of all logs, oldest first. */
-  readonly lines: readonly LogLine[];
+  readonly logLines: readonly LogLine[];
 }
 
 interface PolledNode {
   /** Identifies one start of the node's container. */
-  readonly key: string;
-  readonly restarts: CrashLoopDetector;
+  readonly startKey: string;
+  readonly crashLoopDetector: CrashLoopDetector;
   lastRequestedAt: Millis;
   pollCount: number;
   report: ServiceReport | null;
@@ -70,8 +70,7 @@ export class ServicePoller implements ObserverPart {
   /** Takes note of the lab's current nodes, and stops polling those that have stopped or restarted. */
   follow(nodes: readonly WatchedNode[]): void {
     this.#runningNodes = nodes.filter(({ state }) => state === 'running');
-    for (const [name, { key: startKey }] of this.#polledNodes)
-      if (this.#getStartKey(name) !== startKey) this.#forget(name);
+    for (const [name, { startKey }] of this.#polledNodes) if (this.#getStartKey(name) !== startKey) this.#forget(name);
   }
 
   close(): void {
@@ -80,19 +79,19 @@ export class ServicePoller implements ObserverPart {
   }
 
   /** Returns the latest report on a node if it is being polled, without starting or extending the polling. */
-  getLatest(node: string): ServiceReport | null {
+  peekReport(node: string): ServiceReport | null {
     return this.#polledNodes.get(node)?.report ?? null;
   }
 
   /** Returns the latest report on a node that has a problem. Each call starts or extends the polling of that node. */
-  request(node: string): ServiceReport | null {
+  requestReport(node: string): ServiceReport | null {
     const startKey = this.#getStartKey(node);
     const existing = this.#polledNodes.get(node);
     if (existing !== undefined) existing.lastRequestedAt = this.lab.now();
     else if (startKey !== null) {
       const polled = {
-        key: startKey,
-        restarts: new CrashLoopDetector(),
+        startKey,
+        crashLoopDetector: new CrashLoopDetector(),
         lastRequestedAt: this.lab.now(),
         pollCount: 0,
         report: null,
@@ -101,12 +100,12 @@ export class ServicePoller implements ObserverPart {
       this.#polledNodes.set(node, polled);
       void this.#poll(node, polled);
     }
-    return this.getLatest(node);
+    return this.peekReport(node);
   }
 
   /** Identifies one start of a node's container. Null if the node is not running. */
   #getStartKey(node: string): string | null {
-    const { id, since: startedAt } = this.#runningNodes.find(({ name }) => name === node) ?? {};
+    const { id, startedAt } = this.#runningNodes.find(({ name }) => name === node) ?? {};
     return id === undefined ? null : `${id} ${startedAt}`;
   }
 
@@ -125,10 +124,10 @@ export class ServicePoller implements ObserverPart {
     // The script prints the record separator (0x1e) before each log.
     const [serviceStatesText = '', ...logTails] = output?.split('\x1e') ?? [];
     const lines = this.logs.flatMap((log, index) =>
-      parseLogLines(logTails[index] ?? '', log, { node, before: null, changedAt: at }),
+      parseLogLines(logTails[index] ?? '', log, { node, previousLine: null, modifiedAt: at }),
     );
-    const services = polled.restarts.record(parseServiceStates(serviceStatesText), at);
-    if (output !== null) polled.report = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
+    const services = polled.crashLoopDetector.record(parseServiceStates(serviceStatesText), at);
+    if (output !== null) polled.report = { at, services, logLines: lines.toSorted((a, b) => a.at - b.at) };
     // An unresponsive node gets no more quick polls, so count them all as used.
     polled.pollCount = output === null ? maxQuickPolls : polled.pollCount + 1;
     const pollAgain = () => {
@@ -148,7 +147,7 @@ export class ServicePoller implements ObserverPart {
     const ownerAndPathArgs = this.logs.flatMap(({ owner = '', path }) => [owner, path]);
     try {
       const argv = ['sh', '-c', statusAndLogsScript, 'sh', ...ownerAndPathArgs];
-      const { stdout, timedOut } = await engine.exec(id, argv, { timeout: pollTimeoutMs * timeoutFactor });
+      const { stdout, timedOut } = await engine.exec(id, argv, { timeoutMs: pollTimeoutMs * timeoutFactor });
       return timedOut ? null : stdout;
     } catch (error) {
       if (error instanceof LabError) return null;
@@ -165,6 +164,6 @@ const isInconclusive = ({ report, pollCount }: PolledNode): boolean =>
   pollCount < maxQuickPolls &&
   (report === null ||
     [...report.services.values()].some(
-      ({ isWanted, seconds: uptimeSeconds, isCrashing }) =>
-        isWanted && uptimeSeconds < justStartedSeconds && !isCrashing,
+      ({ isWantedUp, secondsInState: uptimeSeconds, isCrashing }) =>
+        isWantedUp && uptimeSeconds < justStartedSeconds && !isCrashing,
     ));

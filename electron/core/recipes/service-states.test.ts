@@ -7,9 +7,9 @@ down: /etc/service/b: 1s, normally up, want up
 down: c: 40s, normally up; run: log: (pid 4) 41s, want up
 fail: /etc/service/d: runsv not running`;
   expect(Object.fromEntries(parseServiceStates(printed))).toEqual({
-    a: { pid: 12, seconds: 3, isWanted: true },
-    b: { pid: null, seconds: 1, isWanted: true },
-    c: { pid: null, seconds: 40, isWanted: false },
+    a: { pid: 12, secondsInState: 3, isWantedUp: true },
+    b: { pid: null, secondsInState: 1, isWantedUp: true },
+    c: { pid: null, secondsInState: 40, isWantedUp: false },
   });
 });
 

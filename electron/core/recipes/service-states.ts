@@ -5,9 +5,9 @@ export interface ServiceState {
   /** Null while the service is not running. */
   readonly pid: number | null;
   /** Seconds since the service started or exited. */
-  readonly seconds: number;
+  readonly secondsInState: number;
   /** True if the supervisor restarts the service when it exits. */
-  readonly isWanted: boolean;
+  readonly isWantedUp: boolean;
 }
 
 /**
@@ -20,7 +20,7 @@ export function parseServiceStates(output: string): ReadonlyMap<string, ServiceS
   return new Map(
     [...lines].map(([, state, name = '', pid, seconds, flags = '']) => {
       const isWantedUp = state === 'down' ? flags.includes('want up') : !flags.includes('want down');
-      return [name, { pid: state === 'run' ? Number(pid) : null, seconds: Number(seconds), isWanted: isWantedUp }];
+      return [name, { pid: state === 'run' ? Number(pid) : null, secondsInState: Number(seconds), isWantedUp }];
     }),
   );
 }
@@ -29,7 +29,7 @@ export function parseServiceStates(output: string): ReadonlyMap<string, ServiceS
  * A service is in a crash loop if it has exited at least `minExits` times within `windowMs`, and has not stayed up for
  * `stableSeconds` since.
  */
-const crashLoop = { exits: 2, windowMs: 30_000, stableSeconds: 8 } as const;
+const crashLoop = { minExits: 2, windowMs: 30_000, stableSeconds: 8 } as const;
 
 /**
  * Distinguishes a service in a crash loop from one that was merely restarted, by comparing successive polls of one
@@ -45,14 +45,14 @@ export class CrashLoopDetector {
       const previous = this.#previousStates.get(name);
       // runit restarts a service at once unless its last run was shorter than a second, so an exit often shows only as
       // a new pid.
-      const hasNewPid = previous?.isWanted === true && previous.pid !== null && previous.pid !== state.pid;
+      const hasNewPid = previous?.isWantedUp === true && previous.pid !== null && previous.pid !== state.pid;
       const hasExited = state.pid === null || hasNewPid;
       const recentExits = (this.#exitTimes.get(name) ?? []).filter((at) => now - at <= crashLoop.windowMs);
-      const isStoppedOrStable = !state.isWanted || state.seconds >= crashLoop.stableSeconds;
+      const isStoppedOrStable = !state.isWantedUp || state.secondsInState >= crashLoop.stableSeconds;
       const newExits = hasExited ? [now] : [];
       const exitTimes = isStoppedOrStable ? [] : [...recentExits, ...newExits];
       this.#exitTimes.set(name, exitTimes);
-      return [name, { ...state, isCrashing: exitTimes.length >= crashLoop.exits }] as const;
+      return [name, { ...state, isCrashing: exitTimes.length >= crashLoop.minExits }] as const;
     });
     this.#previousStates = services;
     return new Map(entries);

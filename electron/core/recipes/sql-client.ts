@@ -9,5 +9,8 @@ export interface SqlClient {
    * terminal session, `sampleOutput` is the output between its prompts.
    * @param printsOnlyValues whether to leave out headings, so that the output can be saved in a variable
    */
-  command(block: string, printsOnlyValues: boolean): { readonly line: string; readonly printed: string };
+  buildCommand(
+    block: string,
+    printsOnlyValues: boolean,
+  ): { readonly shellCommand: string; readonly sampleOutput: string };
 }

@@ -20,7 +20,7 @@ export interface ClientNode {
   readonly request: LabRequest;
   readonly subnets: LabSubnets;
   /** Nodes with a replica of the database, sorted by name. */
-  readonly nodes: readonly string[];
+  readonly replicaNodes: readonly string[];
   readonly node: string;
   /** Opens connections from this node. */
   readonly sockets: NodeSockets;
@@ -43,14 +43,14 @@ export interface ServerEndpoint {
 /** Writes to a product with the addresses, login and certificates of its clients. */
 export interface TestClient {
   /** All servers that could accept writes, or the one address that clients know. */
-  readonly remotes: readonly ServerEndpoint[];
+  readonly addresses: readonly ServerEndpoint[];
   /**
    * The server on the client's own node, by a route that needs no network. This matters while the node is cut: it has
    * lost its address, but its server can still accept writes. Default: the node's entry in `remotes`.
    */
-  readonly local?: ServerEndpoint;
+  readonly localEndpoint?: ServerEndpoint;
   /** If set, the client gets fewer requests, and a drill only reads from the servers with the role `copy`. */
-  readonly isCostly?: true;
+  readonly startsProcessPerRequest?: true;
   /** Starts to connect. Reports no event before it has returned. */
   connect(remote: ServerEndpoint, events: ConnectionEvents): TestConnection;
   /**
@@ -92,7 +92,7 @@ export interface ConnectionEvents {
  */
 export interface TestConnection {
   /** Writes the marker record that enables writes to a series. The marker may already exist. */
-  mark(series: string): Promise<void>;
+  registerSeries(series: string): Promise<void>;
   /**
    * Writes one record, but only if the server has the marker of the series. The clean-up removes the marker, so a
    * paused server that resumes afterwards refuses the writes that are still in its input buffer.
@@ -100,9 +100,9 @@ export interface TestConnection {
    */
   write(series: string, writeNumber: number): Promise<boolean>;
   /** Whether this server has a write. */
-  read(series: string, writeNumber: number): Promise<boolean>;
+  hasWrite(series: string, writeNumber: number): Promise<boolean>;
   /** Returns the numbers of all writes on this server, by series. A series with only its marker has an empty set. */
-  list(): Promise<ReadonlyMap<string, ReadonlySet<number>>>;
+  readAllRows(): Promise<ReadonlyMap<string, ReadonlySet<number>>>;
   /** Removes everything that these series have written. They need not exist. */
   cleanUp(series: readonly string[]): Promise<void>;
   close(): void;

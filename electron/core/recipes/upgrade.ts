@@ -11,7 +11,7 @@ import { forceParameter } from './losses.ts';
 import { findReplica } from './manual-promotion.ts';
 import { nodeAction, type RecipeAction } from './recipe.ts';
 import {
-  isRelease,
+  belongsToRelease,
   getDefaultVersion,
   versionKey,
   getDeployedVersion,
@@ -24,13 +24,13 @@ const listVersions = ({ versions = {} }: NodeView) => Object.values(versions);
 
 /** Whether any node is known to run a program of the current (newer) version. */
 export const hasUpgradeBegun = ({ current }: ProductVersions, view: LabView | null): boolean =>
-  view?.nodes.flatMap(listVersions).some((version) => isRelease(version, current)) === true;
+  view?.nodes.flatMap(listVersions).some((version) => belongsToRelease(version, current)) === true;
 
 /** Lists the members that still have to be upgraded. */
 function listOutdatedNodes(versions: ProductVersions, actionRequest: ActionRequest): readonly string[] {
   if (versions.listOutdatedNodes !== undefined) return versions.listOutdatedNodes(actionRequest);
   const isCurrent = (node: NodeView) =>
-    listVersions(node).length > 0 && listVersions(node).every((version) => isRelease(version, versions.current));
+    listVersions(node).length > 0 && listVersions(node).every((version) => belongsToRelease(version, versions.current));
   return (
     actionRequest.view?.nodes
       .filter((node) => node.auxiliary === undefined && !isCurrent(node))
@@ -49,7 +49,7 @@ export function planUpgradeOrder(versions: ProductVersions, actionRequest: Actio
   const outdatedNodes = listOutdatedNodes(versions, actionRequest).toSorted(
     (a, b) => countLedDatabases(a) - countLedDatabases(b),
   );
-  const order = versions.order?.(actionRequest, outdatedNodes) ?? outdatedNodes.map((node) => ({ node }));
+  const order = versions.orderUpgrades?.(actionRequest, outdatedNodes) ?? outdatedNodes.map((node) => ({ node }));
   if (order.length > 0) return order;
   throw new LabError('input/invalid', `All nodes already have ${versions.current}.`, { field: 'lab' });
 }
@@ -85,17 +85,18 @@ export const upgradeAction = (versions: ProductVersions): RecipeAction =>
       ...(getDefaultVersion(versions) === 'current' ? { where: { setting: versionKey, is: 'previous' } } : {}),
     },
     check: ({ request }) => refuseIfDeployedWithCurrent(versions, request),
-    caution: (actionRequest) => versions.caution?.(actionRequest, listOutdatedNodes(versions, actionRequest)) ?? null,
+    caution: (actionRequest) =>
+      versions.describeRisk?.(actionRequest, listOutdatedNodes(versions, actionRequest)) ?? null,
     plan: (actionRequest) => {
       const { node, isRetry } = actionRequest;
       const outdatedNodes = listOutdatedNodes(versions, actionRequest);
       const needsUpgrade =
-        isRetry === true || outdatedNodes.includes(node) || versions.isUnfinished?.(actionRequest) === true;
+        isRetry === true || outdatedNodes.includes(node) || versions.hasRemainingWork?.(actionRequest) === true;
       if (!needsUpgrade)
         throw new LabError('input/invalid', `${node} already has ${versions.product} ${versions.current}.`, {
           field: 'node',
         });
-      return versions.steps(actionRequest, outdatedNodes);
+      return versions.planSteps(actionRequest, outdatedNodes);
     },
   });
 
@@ -140,7 +141,7 @@ export function waitForUpgradeStep(
     const reportedVersions = view.nodes.find(({ name }) => name === node)?.versions ?? {};
     const programNames = programs ?? Object.keys(reportedVersions);
     if (programNames.length === 0) return `${node} has not reported its version yet`;
-    const outdatedProgram = programNames.find((name) => !isRelease(reportedVersions[name], currentVersion));
+    const outdatedProgram = programNames.find((name) => !belongsToRelease(reportedVersions[name], currentVersion));
     if (outdatedProgram !== undefined) {
       const version = reportedVersions[outdatedProgram];
       return version === undefined
@@ -170,6 +171,6 @@ export function waitForUpgradeStep(
     node,
     timeout: 120_000,
     unmet,
-    script: [],
+    exportedCommands: [],
   };
 }

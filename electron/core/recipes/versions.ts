@@ -25,18 +25,18 @@ export interface ProductVersions extends Readonly<Record<Version, string>> {
   /** The nodes that have the previous version. By default, those on which a program is not of the release `current`. */
   listOutdatedNodes?(request: ActionRequest): readonly string[];
   /** Whether work remains although the node already has the current version, e.g. converting a schema. */
-  isUnfinished?(request: NodeActionRequest): boolean;
+  hasRemainingWork?(request: NodeActionRequest): boolean;
   /** What goes wrong if this node is upgraded now, in whole sentences. Null if the order is right. */
-  caution?(request: NodeActionRequest, outdatedNodes: readonly string[]): string | null;
+  describeRisk?(request: NodeActionRequest, outdatedNodes: readonly string[]): string | null;
   /** Returns the steps that upgrade one node. They must be idempotent. @throws LabError 'input/invalid' */
-  steps(request: NodeActionRequest, outdatedNodes: readonly string[]): readonly Step[];
+  planSteps(request: NodeActionRequest, outdatedNodes: readonly string[]): readonly Step[];
   /**
    * Returns the order for a whole lab, if that is not simply one node after the other.
    * @param outdatedNodes the nodes to upgrade, with the leaders last
    */
-  order?(request: ActionRequest, outdatedNodes: readonly string[]): readonly NodeUpgrade[];
+  orderUpgrades?(request: ActionRequest, outdatedNodes: readonly string[]): readonly NodeUpgrade[];
   /** Returns commands that install the current version in a new node, before it joins a lab whose upgrade has begun. */
-  install?(node: string): readonly NodeCommand[];
+  buildInstallCommands?(node: string): readonly NodeCommand[];
 }
 
 export const versionKey = 'version';
@@ -50,7 +50,7 @@ export const getDeployedVersion = (versions: ProductVersions, { settings }: Pick
   settings[versionKey] === versions.secondImage.version ? versions.secondImage.version : getDefaultVersion(versions);
 
 /** Builds the deploy setting that selects the version. */
-export const versionParameter = (versions: ProductVersions): Parameter => ({
+export const buildVersionParameter = (versions: ProductVersions): Parameter => ({
   key: versionKey,
   title: 'Version to start on',
   help: 'Start on the previous one to rehearse an upgrade. Its image is built at its first use.',
@@ -60,5 +60,5 @@ export const versionParameter = (versions: ProductVersions): Parameter => ({
 });
 
 /** Whether a version belongs to a release, e.g. `3.5.16` to `3.5`. */
-export const isRelease = (version: string | undefined, release: string): boolean =>
+export const belongsToRelease = (version: string | undefined, release: string): boolean =>
   `${version}.`.startsWith(`${release}.`);

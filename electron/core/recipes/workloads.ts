@@ -21,7 +21,7 @@ export interface DrillWorkloads {
    * Lists the resources that must fail over from a broken node before traffic flows again.
    * @param view the lab before the fault
    */
-  listFailovers(view: LabView, brokenNode: string): readonly FailoverResource[];
+  listFailoverResources(view: LabView, brokenNode: string): readonly FailoverResource[];
 }
 
 /** Two logical ports on two surviving nodes. The pings are sent from the network interface named `from.port`. */
@@ -36,5 +36,5 @@ export interface FailoverResource {
   readonly kind: string;
   readonly name: string;
   /** Returns the node that has the resource: null while none has it, undefined if the resource no longer exists. */
-  findHost(view: LabView): string | null | undefined;
+  findOwnerNode(view: LabView): string | null | undefined;
 }

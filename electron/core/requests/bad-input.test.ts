@@ -28,7 +28,7 @@ let client: RpcClient;
 let before: unknown;
 
 /** All objects in the engine. */
-const everything = async () => ({ ...(await engine.list()), subnets: await engine.networks.subnets() });
+const everything = async () => ({ ...(await engine.list()), subnets: await engine.networks.listSubnets() });
 
 beforeAll(async () => {
   const { signal } = new AbortController();
@@ -44,7 +44,7 @@ beforeAll(async () => {
   await engine.nodes.create({ ...mine, ...limits, labels, name: 'mine-node-1', node: 'node-1', image: 'i' }, signal);
   before = await everything();
   const detected = { health: ready, engine, close: () => Promise.resolve() };
-  workbench = createWorkbench({ watch: new EngineWatch(() => Promise.resolve(detected)) });
+  workbench = createWorkbench({ engineWatch: new EngineWatch(() => Promise.resolve(detected)) });
   const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);

@@ -125,7 +125,7 @@ it('adds the place in the file to an error of a later check, unless an option ha
     'recipe: microovn\nnodes: 99\nsettings:\n  timer: 5\nthen:\n  - do: b\n    with:\n      value: 4\n',
   );
   const at = (field: string, elsewhere: readonly string[] = []) =>
-    file.locate([{ code: 'input/invalid', message: 'Wrong.', field }], elsewhere)[0]?.at;
+    file.addPositions([{ code: 'input/invalid', message: 'Wrong.', field }], elsewhere)[0]?.at;
   expect(at('nodes')).toEqual({ line: 2, column: 8 });
   expect(at('nodes', ['nodes'])).toBeUndefined();
   expect(at('settings.timer')).toEqual({ line: 4, column: 10 });

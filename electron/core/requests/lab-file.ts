@@ -24,7 +24,7 @@ export interface ParsedLabFile {
    * `settings.tls`.
    * @param overriddenFields the fields whose values do not come from the file
    */
-  locate(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly ValidationError[];
+  addPositions(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly ValidationError[];
 }
 
 /** Parses a lab file (`*.quorate.yaml`), and validates it as far as is possible without its recipe. */
@@ -33,7 +33,12 @@ export function readLabFile(text: string): ParsedLabFile {
   // A file without the key `recipe` may belong to another program.
   const foreignFile = yaml.find(['recipe']) === undefined ? recogniseForeignFile(text, yaml) : null;
   if (foreignFile !== null)
-    return { input: null, errors: [foreignFile.error], closestLab: foreignFile.closestLab, locate: (errors) => errors };
+    return {
+      input: null,
+      errors: [foreignFile.error],
+      closestLab: foreignFile.closestLab,
+      addPositions: (errors) => errors,
+    };
   const { value, findings } = checkYaml(yaml, labFileShape);
   return buildLabFile(value, findings);
 }
@@ -51,7 +56,7 @@ export function buildLabFile(
     input: recipe === undefined ? null : { recipe, ...otherValues, ...(then && { then: [...then] }) },
     errors: findings.errors,
     closestLab: null,
-    locate: (errors, overriddenFields = []) =>
+    addPositions: (errors, overriddenFields = []) =>
       errors.map((error) => addFilePosition(findings, error, overriddenFields)),
   };
 }
@@ -63,15 +68,15 @@ export function buildLabFile(
 export function checkLabFile(
   file: ParsedLabFile,
   context: RequestContext,
-  overrides: { readonly input: RequestInput | null; readonly elsewhere: readonly string[] } = {
+  overrides: { readonly input: RequestInput | null; readonly overriddenFields: readonly string[] } = {
     input: file.input,
-    elsewhere: [],
+    overriddenFields: [],
   },
 ): readonly ValidationError[] {
   const errors = new ErrorCollector();
   // Only the errors matter here: `errors.attempt` records what the function throws.
   if (overrides.input !== null) errors.attempt(() => readRequest(overrides.input as RequestInput, context), null);
-  return [...file.errors, ...locateRequestErrors(file, errors.all, overrides.elsewhere)];
+  return [...file.errors, ...locateRequestErrors(file, errors.all, overrides.overriddenFields)];
 }
 
 /**
@@ -84,7 +89,9 @@ export function locateRequestErrors(
   overriddenFields: readonly string[] = [],
 ): readonly ValidationError[] {
   const rejectedFields = new Set(file.errors.map(({ field }) => getDeduplicationKey(field)));
-  return file.locate(errors, overriddenFields).filter(({ field }) => !rejectedFields.has(getDeduplicationKey(field)));
+  return file
+    .addPositions(errors, overriddenFields)
+    .filter(({ field }) => !rejectedFields.has(getDeduplicationKey(field)));
 }
 
 /**
@@ -104,6 +111,6 @@ function addFilePosition(
   if (error.field === undefined || overriddenFields.includes(error.field)) return error;
   const keys = error.field.split('.');
   // A recipe's check may name a setting without the prefix `settings.`.
-  const path = [keys, ['settings', ...keys]].find((candidate) => findings.has(candidate));
+  const path = [keys, ['settings', ...keys]].find((candidate) => findings.hasKey(candidate));
   return path === undefined ? error : { ...error, at: findings.getValuePosition(path, error.at) };
 }

@@ -2,7 +2,13 @@ import { parseAmount, type AmountSpec } from '../../../shared/amounts/parse-amou
 import { memoryLimits, maxFollowUpActions, nodeLimits } from '../../../shared/model/request.ts';
 import { pickWrittenValues, optional, required, section } from '../../lib/files/shape/section.ts';
 import { listShape, transformShape, refineShape, type YamlShape } from '../../lib/files/shape/shape.ts';
-import { amountShape, settingValue, settingValues, rawTextShape, booleanShape } from '../../lib/files/shape/values.ts';
+import {
+  amountShape,
+  settingValueShape,
+  settingValuesShape,
+  rawTextShape,
+  booleanShape,
+} from '../../lib/files/shape/values.ts';
 
 /**
  * The shape of an amount that `readRequest` validates later, because the limits depend on the recipe, and a command
@@ -10,7 +16,7 @@ import { amountShape, settingValue, settingValues, rawTextShape, booleanShape } 
  */
 function deferredAmount(limits: AmountSpec): YamlShape<number | string> {
   const { description, schema } = amountShape(limits);
-  const lenientShape = transformShape(settingValue, (value) => {
+  const lenientShape = transformShape(settingValueShape, (value) => {
     const parsed = parseAmount(value, limits);
     if ('value' in parsed) return parsed.value;
     return typeof value === 'number' ? value : String(value);
@@ -24,9 +30,9 @@ const followUpShape = refineShape(
     {
       do: required(rawTextShape, 'An action of the recipe, `add-member` or `remove-member`.'),
       on: optional(rawTextShape, null, 'The node that the action runs on, if it needs one.'),
-      with: optional(settingValues, null, 'The settings of the action.'),
+      with: optional(settingValuesShape, null, 'The settings of the action.'),
     },
-    { synonyms: { action: 'do', node: 'on', settings: 'with' } },
+    { suggestedKeys: { action: 'do', node: 'on', settings: 'with' } },
   ),
   /* placeholder for an unreadable action */ { do: '' },
   // An invalid action stays in the list, so that the ones after it keep their numbers.
@@ -53,7 +59,7 @@ export const labKeys = {
     'The memory limit of each node. Default: the limit that the recipe sets.',
   ),
   settings: optional(
-    settingValues,
+    settingValuesShape,
     null,
     'Values for the settings of the recipe. A choice can also be written as its title in the app, e.g. `tls` for `ssl`.',
   ),
@@ -92,5 +98,5 @@ export const labFileShape = section(
     ),
     then,
   },
-  { synonyms: labSynonyms },
+  { suggestedKeys: labSynonyms },
 );

@@ -44,7 +44,7 @@ const rpcCallFields: FieldNames = { action: actionField, node: 'node', settings:
  * @param fieldNames by default those of the RPC call
  * @throws LabError 'input/unknown' | 'input/invalid' with the field of the action, the node or a setting
  */
-export function readRequestedAction(
+export function validateRequestedAction(
   recipe: RecipeInfo,
   nodes: readonly string[],
   input: ActionInput,
@@ -87,7 +87,7 @@ function createUnknownActionError(recipe: RecipeInfo, requested: string, field: 
 /** The parts of a recipe that are needed to validate a request or a walkthrough before there is a lab. */
 export interface RecipeRules extends Pick<
   Recipe,
-  'info' | 'version' | 'check' | 'settingsFrom' | 'programPattern' | 'sql'
+  'info' | 'version' | 'check' | 'deriveSettingsFromFile' | 'programPattern' | 'sql'
 > {
   readonly actions?: readonly Pick<RecipeAction, 'info' | 'check'>[];
 }
@@ -116,7 +116,7 @@ export function validateFollowUps(
     const isTargetRole =
       followUp.do !== memberActions.remove.id && findRole(followUp.on ?? '', recipeInfo.databases) !== undefined;
     const validTargets = isTargetRole ? [...nodes, followUp.on ?? ''] : nodes;
-    const { info: actionInfo, node, settings } = readRequestedAction(recipeInfo, validTargets, action, fieldNames);
+    const { info: actionInfo, node, settings } = validateRequestedAction(recipeInfo, validTargets, action, fieldNames);
     const { max } = getNodeLimits(recipeInfo);
     if (actionInfo.id === memberActions.add.id && nodes.length >= max) {
       const message = `The lab already has ${max} nodes at that point, which is the maximum.`;

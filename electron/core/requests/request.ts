@@ -5,7 +5,7 @@ import { fromWireError, LabError, suggestValue } from '../../../shared/errors.ts
 import {
   memoryLimits,
   getNodeLimits,
-  offersBothKinds,
+  offersContainersAndVms,
   requestInput,
   type LabRequest,
   type RequestInput,
@@ -86,7 +86,7 @@ function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 
   if (!vm) return on === undefined ? {} : { on };
   if (on === undefined || on === 'vm') return { on: 'vm' };
   // An Incus cluster runs both containers and virtual machines, so the request has to keep `vm`.
-  if (offersBothKinds(on)) return { on, vm };
+  if (offersContainersAndVms(on)) return { on, vm };
   throw new LabError('input/invalid', `"${truncateUserInput(on)}" has no virtual machines.`, {
     field: 'vm',
     reason: 'no-machines',
@@ -139,9 +139,9 @@ export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/
  * Loads a recipe folder. A relative path needs `base`, the folder that it is relative to.
  * @throws LabError 'input/*'
  */
-function loadRecipeFromFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
-  if (folders !== undefined && (base !== undefined || isAbsolute(path)))
-    return folders.inFolder(resolve(base ?? '', path));
+function loadRecipeFromFolder(path: string, { folders, baseDirectory }: RequestContext['recipes']): RecipeRules {
+  if (folders !== undefined && (baseDirectory !== undefined || isAbsolute(path)))
+    return folders.loadFromPath(resolve(baseDirectory ?? '', path));
   throw new LabError('input/unknown', `It is not known which folder "${truncateUserInput(path)}" is relative to.`, {
     field: 'recipe',
     fix: 'Add the recipe, and write its name here. Or pass this file to the command line, which knows its path.',

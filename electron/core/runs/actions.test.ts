@@ -26,7 +26,7 @@ describe('an action', () => {
     ]);
   });
 
-  it.each<[string, Parameters<Runs['action']>[1], object]>([
+  it.each<[string, Parameters<Runs['startAction']>[1], object]>([
     ['the action is unknown', { action: 'sett' }, { code: 'input/unknown', field: 'flow' }],
     ['its node is missing', { action: 'cut' }, { code: 'input/invalid', field: 'node' }],
     ['the lab has no such node', { action: 'cut', node: 'node-3' }, { code: 'input/unknown', field: 'node' }],
@@ -34,15 +34,15 @@ describe('an action', () => {
     ['a setting is unknown', { action: 'cut', node: 'node-1', settings: { a: 1 } }, { field: 'settings.a' }],
     ['its own check refuses', { action: 'set', settings: { value: 'never' } }, { message: 'Never.' }],
   ])('is refused before anything runs if %s', async (_what, asked, error) => {
-    await expect(toy.runs.action('a', asked)).rejects.toMatchObject(error);
+    await expect(toy.runs.startAction('a', asked)).rejects.toMatchObject(error);
     expect([toy.typed, toy.events]).toEqual([[], []]);
   });
 
   it('is refused while another run changes the lab', async () => {
     const hold = deferred();
     toy.answer = () => hold.promise.then(() => ({}));
-    const { runId } = await toy.runs.action('a', { action: 'set' });
-    await expect(toy.runs.action('a', { action: 'set' })).rejects.toMatchObject({ code: 'lab/busy' });
+    const { runId } = await toy.runs.startAction('a', { action: 'set' });
+    await expect(toy.runs.startAction('a', { action: 'set' })).rejects.toMatchObject({ code: 'lab/busy' });
     hold.resolve();
     expect((await toy.runs.waitUntilSettled(runId)).state).toBe('done');
   });

@@ -3,7 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import {
-  refuseJoin,
+  assertNodeCanJoin,
   explainLeaveRefusal,
   explainJoinRefusal,
   explainWhyNodeIsNeeded,
@@ -31,7 +31,7 @@ export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJust
   if (!mustWait) return lab;
   try {
     await deps.labs.waitFor(name, findObstacle, {
-      timeout: planInspectTimeoutMs,
+      timeoutMs: planInspectTimeoutMs,
       signal: new AbortController().signal,
     });
   } catch (error) {
@@ -48,17 +48,17 @@ export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJust
  */
 export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
   const { recipe, ...labState } = lab;
-  const { request, found, view } = labState;
-  refuseAnyCut(request.name, found, 'A node cannot be added');
+  const { request, resources, view } = labState;
+  refuseAnyCut(request.name, resources, 'A node cannot be added');
   await refuseDuringRecovery(deps, request.name);
-  const { image, build } = await chooseImage(deps, lab);
-  if (view !== null && formsCluster(lab)) refuseJoin(view);
-  const steps = recipe.addMember({ ...labState, image, node });
+  const { image, buildSteps } = await chooseImage(deps, lab);
+  if (view !== null && formsCluster(lab)) assertNodeCanJoin(view);
+  const steps = recipe.planAddMember({ ...labState, image, node });
   refuseIfNeededNodeIsDown(lab, steps, node);
   const changes = steps.filter((step) => !isCheckStep(step));
   return [
     ...steps.filter(isCheckStep),
-    ...build,
+    ...buildSteps,
     ...changes.map((step) => (formsCluster(lab) ? withUndoGuard(step, node) : step)),
   ];
 }
@@ -68,19 +68,22 @@ function withUndoGuard(step: Step, node: string): Step {
   if (step.kind === 'nodes') return { ...step, undoGuard: (view) => explainWhyNodeIsNeeded(view, node) };
   // An immediate undo only restarts what its step stopped. The node stays in the cluster, so such an undo needs no
   // guard.
-  const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoAtOnce !== true;
+  const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoesWithoutAsking !== true;
   return undoLeavesCluster ? { ...step, undoGuard: (view) => explainLeaveRefusal(view, node) } : step;
 }
 
 /** Chooses the image of the new node, and returns the step that builds that image if it may be missing. */
-async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image: string; build: readonly Step[] }> {
+async function chooseImage(
+  deps: RunsDeps,
+  lab: LabWithRecipe,
+): Promise<{ image: string; buildSteps: readonly Step[] }> {
   const imageInUse = await findImageInUse(deps.engine, lab.recipe, lab);
-  if (imageInUse !== null) return { image: imageInUse, build: [] };
-  const image = chooseNewNodeImage(lab.found.nodes, await getLabImages(deps, lab.recipe, lab));
+  if (imageInUse !== null) return { image: imageInUse, buildSteps: [] };
+  const image = chooseNewNodeImage(lab.resources.nodes, await getLabImages(deps, lab.recipe, lab));
   // The image may be missing if another version of Quorate, which has different images, deployed the lab.
   const { vm } = lab.request;
-  const isKnownToExist = !vm && (await deps.engine.images.has(image.tag));
-  return { image: image.tag, build: isKnownToExist ? [] : [imageStep(image, vm)] };
+  const isKnownToExist = !vm && (await deps.engine.images.exists(image.tag));
+  return { image: image.tag, buildSteps: isKnownToExist ? [] : [imageStep(image, vm)] };
 }
 
 /**
@@ -88,13 +91,13 @@ async function chooseImage(deps: RunsDeps, lab: LabWithRecipe): Promise<{ image:
  * authority.
  */
 function refuseIfNeededNodeIsDown(
-  { request, found }: LabWithRecipe,
+  { request, resources }: LabWithRecipe,
   steps: readonly Step[],
   joiningNode: string,
 ): void {
   for (const step of steps.filter(({ kind }) => kind !== 'wait')) {
     const neededNodes = listStepNodes(step).filter((node) => node !== joiningNode);
-    const getNodeState = (name: string) => found.nodes.find((existing) => existing.node === name)?.state;
+    const getNodeState = (name: string) => resources.nodes.find((existing) => existing.node === name)?.state;
     const node = neededNodes.find((one) => getNodeState(one) !== 'running');
     if (node === undefined) continue;
     const nodeExists = getNodeState(node) !== undefined;

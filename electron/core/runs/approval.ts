@@ -9,7 +9,7 @@ import type { Step } from '../steps/step.ts';
  * image, and all other steps run inside nodes that already exist.
  * @throws LabError 'input/unapproved'
  */
-export async function refuseUnapprovedSteps(
+export async function assertStepsApproved(
   recipes: Catalogue,
   steps: readonly Step[],
   listExistingNetworks: () => Promise<Pick<FoundResources, 'networks'>>,
@@ -24,6 +24,6 @@ export async function refuseUnapprovedSteps(
     // Only recipe folders have a version. Built-in recipes need no approval.
     if (request?.recipeVersion === undefined) continue;
     existing ??= await listExistingNetworks();
-    await recipes.folders?.refuseUnapproved(request, [node], [...existing.networks, ...plannedNetworks]);
+    await recipes.folders?.assertApproved(request, [node], [...existing.networks, ...plannedNetworks]);
   }
 }

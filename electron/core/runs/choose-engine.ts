@@ -11,7 +11,7 @@ export interface PlannedLab {
   readonly request: LabRequest;
   /** Whether the deploy joins the nodes into a cluster, in which case they must be able to reach each other. */
   readonly formsCluster: boolean;
-  plan(): Promise<readonly Step[]>;
+  planDeploySteps(): Promise<readonly Step[]>;
 }
 
 /**
@@ -24,13 +24,13 @@ export interface PlannedLab {
 export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<Engine> {
   const { on: requestedTarget, vm: wantsVirtualMachines } = lab.request;
   const engine = await engines.getByTarget(requestedTarget);
-  if (wantsVirtualMachines) await engine.nodes.checkMachines?.();
+  if (wantsVirtualMachines) await engine.nodes.checkVmSupport?.();
   const obstacle = await findCurrentObstacle(engines, engine, lab);
   if (obstacle === undefined) return engine;
   // Only the default engine may be substituted. `dockerFix` says how to make Docker usable, or is null if that is not
   // possible.
-  const { others: otherEngines, dockerFix } =
-    requestedTarget === undefined ? await engines.alternatives() : { others: [], dockerFix: null };
+  const { respondingEngines: otherEngines, dockerFix } =
+    requestedTarget === undefined ? await engines.findAlternatives() : { respondingEngines: [], dockerFix: null };
   for (const otherEngine of otherEngines)
     if ((await findCurrentObstacle(engines, otherEngine, lab)) === undefined) return otherEngine;
   const refusal = createUnsupportedError(obstacle);
@@ -73,12 +73,16 @@ async function findObstacle(
   const downloadObstacle = findDownloadObstacle(imageBuilder);
   const supportsEverything = downloadObstacle === undefined && (engine.traits.unsupportedFeatures ?? []).length === 0;
   if (supportsEverything) return undefined;
-  const steps = await lab.plan();
+  const steps = await lab.planDeploySteps();
   const obstacle = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));
   if (obstacle !== undefined || downloadObstacle === undefined) return obstacle;
   // Being unable to download matters only if an image still has to be built.
   for (const step of steps)
-    if (step.kind === 'image' && !(await imageBuilder.images.has(step.tag)) && !(await engine.images.has(step.tag)))
+    if (
+      step.kind === 'image' &&
+      !(await imageBuilder.images.exists(step.tag)) &&
+      !(await engine.images.exists(step.tag))
+    )
       return downloadObstacle;
   return undefined;
 }

@@ -27,9 +27,9 @@ describe('deploying microovn', () => {
     const shown = JSON.stringify([run, fake.events]);
     expect(shown).not.toContain(secret);
     expect(shown).toContain('microovn cluster join eyJzZWNyZXQiOi…');
-    expect(fake.runs.reveal(run.id, 'join:node-2', 0).line).toBe(`microovn cluster join ${secret}`);
-    expect(fake.runs.reveal(run.id, 'add:node-2', 0).output.trim()).toBe(secret);
-    expect(() => fake.runs.reveal(run.id, 'add:node-2', 7)).toThrow('no command 7');
+    expect(fake.runs.getUnmaskedCommand(run.id, 'join:node-2', 0).line).toBe(`microovn cluster join ${secret}`);
+    expect(fake.runs.getUnmaskedCommand(run.id, 'add:node-2', 0).output.trim()).toBe(secret);
+    expect(() => fake.runs.getUnmaskedCommand(run.id, 'add:node-2', 7)).toThrow('no command 7');
   });
 
   it('explains a refused token, and creates a new one if it is retried', async () => {
@@ -153,7 +153,7 @@ describe('deploying ovn-raft', () => {
       message: expect.stringContaining('does not belong to Quorate'),
     });
     await fake.runs.undo(run.id);
-    expect(await fake.engine.networks.subnets()).toEqual([{ name: 'a-mgmt', subnet: '10.9.0.0/24' }]);
+    expect(await fake.engine.networks.listSubnets()).toEqual([{ name: 'a-mgmt', subnet: '10.9.0.0/24' }]);
     await fake.engine.networks.remove('a-mgmt');
 
     const [one, other] = [fake.runs, fake.makeRuns()];

@@ -8,7 +8,7 @@ import type { OpenChanges } from './recovery/open-changes.ts';
 export interface RunsDeps {
   /** The engine of the lab that the run changes. */
   readonly engine: Engine;
-  readonly labs: Pick<Labs, 'find' | 'inspect' | 'keepObserving' | 'waitFor' | 'setRun' | 'record'>;
+  readonly labs: Pick<Labs, 'requireResources' | 'inspect' | 'keepObserving' | 'waitFor' | 'setRun' | 'recordEvent'>;
   readonly images: Pick<Images, 'tag' | 'ensure'>;
   readonly recipes: Catalogue;
   /**

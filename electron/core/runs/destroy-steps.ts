@@ -16,9 +16,9 @@ const pendingSaveGraceMs = 3000;
  * object of that kind.
  */
 export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInventory): readonly Step[] {
-  const { found, volumes, snapshots, sidecars } = inventory;
-  const nodes = found.nodes.map(({ node }) => node);
-  const networks = found.networks.map(({ name }) => name);
+  const { nodesAndNetworks, volumes, snapshots, sidecars } = inventory;
+  const nodes = nodesAndNetworks.nodes.map(({ node }) => node);
+  const networks = nodesAndNetworks.networks.map(({ name }) => name);
   const timeoutMs = 120_000;
   // A `work` step runs its own function. Its `lines` are the equivalent commands, for the command history.
   const steps: readonly Step[] = [
@@ -27,9 +27,9 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
       id: 'sidecars',
       title: 'Remove the sidecars',
       timeout: timeoutMs,
-      lines: sidecars.map((name) => ({
+      commandLines: sidecars.map((name) => ({
         on: 'engine',
-        line: engine.traits.lines.removeNode(name, /* keepVolumes */ true),
+        line: engine.traits.commandLines.removeNode(name, /* keepVolumes */ true),
       })),
       run: () => waitForAll(sidecars.map((name) => engine.sidecars.remove(name))),
     },
@@ -41,9 +41,9 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
       id: 'snapshots',
       title: 'Remove the snapshots',
       timeout: timeoutMs,
-      lines: snapshots.map((name) => ({
+      commandLines: snapshots.map((name) => ({
         on: 'engine',
-        line: engine.traits.lines.record('remove', getRecordVolumeName({ lab, name })),
+        line: engine.traits.commandLines.changeSnapshotRecord('remove', getRecordVolumeName({ lab, name })),
       })),
       run: async ({ signal }) => {
         // The marker volume shows that a snapshot was being taken. The engine keeps saving nodes even if the process

@@ -70,7 +70,10 @@ describe('a deploy in which one call of the engine fails', () => {
     await fake.deploy('ovn-raft', 2);
     fake.runs = fake.makeRuns();
     const attached = async () =>
-      (await fake.engine.list('a')).nodes.map((node) => [node.state, ...node.attached.map(({ network }) => network)]);
+      (await fake.engine.list('a')).nodes.map((node) => [
+        node.state,
+        ...node.attachedNetworks.map(({ network }) => network),
+      ]);
     const all = ['running', 'a-mgmt', 'a-underlay'];
     const halfMade = (await fake.engine.list('a')).nodes.find(({ state }) => state === 'created');
     await fake.engine.nodes.disconnect(halfMade?.id ?? '', 'a-underlay');
@@ -106,7 +109,7 @@ describe('a deploy in which one call of the engine fails', () => {
       'removeNetwork a-mgmt',
       'removeNetwork a-underlay',
     ]);
-    expect((await fake.engine.networks.subnets()).map(({ name }) => name)).toEqual(['b-mgmt']);
+    expect((await fake.engine.networks.listSubnets()).map(({ name }) => name)).toEqual(['b-mgmt']);
   });
 
   it('reports what a destroy could not remove, and can be retried', async () => {

@@ -19,7 +19,7 @@ it('runs the actions after a deploy in order and in the same run, and stores tha
     ...['then-3:cut', 'then-3:wait', 'then-3:after'],
   ]);
   const [node] = (await toy.engine.list('a')).nodes;
-  expect(JSON.parse(node?.labels[labelKeys.spec] ?? '')).toHaveProperty('then.length', 3);
+  expect(JSON.parse(node?.labels[labelKeys.request] ?? '')).toHaveProperty('then.length', 3);
   expect(await toy.followUps()).toEqual(['set done', 'set done', 'cut node-2 done']);
 });
 
@@ -29,7 +29,9 @@ it.each<[string, RequestInput['then'], string]>([
   ['is for a node that the lab will not have', [{ do: 'cut', on: 'node-3' }], 'then.0.on'],
 ])('creates nothing if an action %s', async (_what, then, field) => {
   await expect(toy.deploy(then)).rejects.toMatchObject({ field });
-  await expect(toy.runs.check({ recipe: 'toy', ...(then === undefined ? {} : { then }) })).rejects.toMatchObject({
+  await expect(
+    toy.runs.validateDeploy({ recipe: 'toy', ...(then === undefined ? {} : { then }) }),
+  ).rejects.toMatchObject({
     field,
   });
   expect(toy.engine.calls.filter((call) => call.startsWith('create'))).toEqual([]);
@@ -65,7 +67,7 @@ it('can add and remove nodes, and does not add a second node if the first attemp
   expect((await toy.retry(failed.id)).state).toBe('done');
   expect(toy.typed).toEqual(['form', 'join node-3', 'after', 'leave node-2 --force']);
   expect((await toy.engine.list('a')).nodes.map(({ node }) => node)).toEqual(['node-1', 'node-3']);
-  expect((await toy.runs.followUps('a')).map(({ title, state }) => `${title}: ${state}`)).toEqual([
+  expect((await toy.runs.listFollowUps('a')).map(({ title, state }) => `${title}: ${state}`)).toEqual([
     ...['Add a node: done', 'cut: done', 'Remove a node: done'],
   ]);
 });

@@ -14,16 +14,16 @@ export class FollowUps {
 
   constructor(
     private readonly engine: Pick<Engine, 'list' | 'copyInto'>,
-    private readonly lab: string,
+    private readonly labName: string,
     /** Index of the first action to run. Earlier ones are skipped. */
-    private readonly from: number,
+    private readonly firstIndex: number,
     storedList: Pick<FollowUpList, 'actions' | 'seq'>,
     /** Plans the action at `index` from the lab's current state. */
-    private readonly plan: (index: number) => Promise<readonly Step[]>,
+    private readonly planAction: (index: number) => Promise<readonly Step[]>,
   ) {
     const skipped: FollowUpState = 'left';
     const toSkippedState = (state: FollowUpState): FollowUpState => (state === 'done' ? state : skipped);
-    this.#states = storedList.actions.map(({ state }, index) => (index < from ? toSkippedState(state) : 'todo'));
+    this.#states = storedList.actions.map(({ state }, index) => (index < firstIndex ? toSkippedState(state) : 'todo'));
     this.#sequenceNumber = storedList.seq;
   }
 
@@ -32,7 +32,9 @@ export class FollowUps {
    * @param completedCount the number of actions that this run has completed
    */
   async planNext(completedCount: number): Promise<readonly Step[] | null> {
-    return this.from + completedCount < this.#states.length ? this.plan(this.from + completedCount) : null;
+    return this.firstIndex + completedCount < this.#states.length
+      ? this.planAction(this.firstIndex + completedCount)
+      : null;
   }
 
   /** Stores the initial states, in which no action has started. Called as soon as the nodes are running. */
@@ -44,14 +46,14 @@ export class FollowUps {
    * Stores the state of the next action: 'begun' before its first command, 'done' after its last.
    * @throws LabError if no node can store it
    */
-  async mark(completedCount: number, state: 'begun' | 'done'): Promise<void> {
-    await this.#write(this.#states.with(this.from + completedCount, state));
+  async storeState(completedCount: number, state: 'begun' | 'done'): Promise<void> {
+    await this.#write(this.#states.with(this.firstIndex + completedCount, state));
   }
 
   async #write(states: readonly FollowUpState[]): Promise<void> {
     // Update the states in memory first: if the write fails, the next write still includes this change.
     this.#states = states;
     this.#sequenceNumber++;
-    await writeFollowUpStates(this.engine, this.lab, { seq: this.#sequenceNumber, states });
+    await writeFollowUpStates(this.engine, this.labName, { seq: this.#sequenceNumber, states });
   }
 }

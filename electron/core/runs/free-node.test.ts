@@ -3,7 +3,7 @@ import type { FoundResources } from '../../engines/found-resources.ts';
 import { chooseFreeNodeName } from './free-node.ts';
 
 const found = (...names: readonly string[]): FoundResources =>
-  ({ nodes: names.map((node) => ({ node })), networks: [], missing: [] }) as unknown as FoundResources;
+  ({ nodes: names.map((node) => ({ node })), networks: [], listingErrors: [] }) as unknown as FoundResources;
 
 test('a new node gets the lowest free name, up to node-9', () => {
   expect(chooseFreeNodeName(found('node-1', 'node-3'), [])).toBe('node-2');

@@ -11,7 +11,7 @@ import type { FoundResources } from '../../engines/found-resources.ts';
 export function chooseFreeNodeName(
   resources: FoundResources,
   staleMembers: readonly string[],
-  maxNodes: number = nodeLimits.usual,
+  maxNodes: number = nodeLimits.usualMax,
 ): string {
   const [staleMember] = staleMembers;
   if (staleMember !== undefined) {

@@ -63,7 +63,7 @@ it.each([
     await cancelled.promise;
     return {};
   };
-  const { runId } = await toy.runs.action('a', { action: 'switch' });
+  const { runId } = await toy.runs.startAction('a', { action: 'switch' });
   await reached.promise;
   const ended = toy.runs.cancel(runId);
   cancelled.resolve();

@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { deriveLabSubnets } from '../../engines/subnets.ts';
@@ -32,13 +32,13 @@ export async function findReplicaComparer(
 ): Promise<ReplicaComparer | null> {
   const request = readRequestOrGuess(lab, resources);
   const recipe = findLabRecipe(deps.recipes, request, resources);
-  if (recipe?.createComparer === undefined || recipe.info.databases.every(hasVotes)) return null;
+  if (recipe?.createComparer === undefined || recipe.info.databases.every(hasElections)) return null;
   const subnets = deriveLabSubnets(resources, listNetworkRoles(recipe, request));
   if (subnets === null) return null;
   return recipe.createComparer({
     request,
     subnets,
-    found: resources,
+    resources,
     view: null,
     ...(await resolveImageTags(deps.images, recipe, request)),
   });
@@ -51,14 +51,18 @@ export async function findReplicaComparer(
  */
 export async function guardDirectChange(
   deps: GuardDeps,
-  { lab, found, copies }: { readonly lab: string; readonly found: FoundResources; readonly copies: ReplicaComparer },
+  {
+    lab,
+    found,
+    comparer,
+  }: { readonly lab: string; readonly found: FoundResources; readonly comparer: ReplicaComparer },
   howToForce: string,
   listChanges: (view: LabView) => readonly GuardedChange[],
 ): Promise<void> {
-  const changes = listChanges(await deps.labs.inspect(lab, { timeout: inspectTimeoutMs }));
+  const changes = listChanges(await deps.labs.inspect(lab, { timeoutMs: inspectTimeoutMs }));
   await runGuard(createUnrecordedOperator(deps.engine, found), {
     changes,
-    comparer: copies,
+    comparer,
     consent: { force: false, howToForce },
   });
 }

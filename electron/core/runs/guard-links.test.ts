@@ -22,6 +22,8 @@ it.each([
   ['such a partition on top of a lasting one', third(), [...third(), ...third({ until })], ''],
 ])('knows which nodes a manager gets back by %s', (_, before, after, nodes) => {
   const changes = listReunions(buildViewWithLinkFaults([manager, copies], before), inNetwork(before), inNetwork(after));
-  const words = changes.map(({ node, after }) => (after === undefined ? node : `${node} after ${after.join(' ')}`));
+  const words = changes.map(({ node, promotionCandidates }) =>
+    promotionCandidates === undefined ? node : `${node} after ${promotionCandidates.join(' ')}`,
+  );
   expect(words.join(', ')).toBe(nodes);
 });

@@ -1,11 +1,11 @@
 import { viewWithLinks } from '../../../shared/links/change.ts';
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
-import { listReplicatingBackups } from '../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../shared/verdict/activity.ts';
 import { KnownLinks } from '../../../shared/verdict/known-links.ts';
 import { getPeerTraffic } from '../../../shared/verdict/mark-links.ts';
-import { listFoundLinks, type LinkEdit } from '../../engines/links.ts';
+import { listLinkFaultsOfResources, type LinkEdit } from '../../engines/links.ts';
 import type { GuardedChangeOfKind } from '../recipes/guard/changes.ts';
 import { findReplicaComparer, guardDirectChange, type GuardDeps } from './guard-direct-change.ts';
 
@@ -25,15 +25,15 @@ const isTimed = ({ until: expiresAt }: LabLink): boolean => expiresAt !== undefi
  * @throws LabError 'input/invalid' if a failover manager would regain a node and promote it with its old data
  */
 export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, howToForce: string): Promise<boolean> {
-  const resources = await deps.labs.find(lab);
-  const faultsBefore = listFoundLinks(resources);
+  const resources = await deps.labs.requireResources(lab);
+  const faultsBefore = listLinkFaultsOfResources(resources);
   const faultsAfter = edit(faultsBefore);
   const hasTimedFault = faultsAfter.some(isTimed);
   if (faultsBefore.length === 0 && !hasTimedFault) return false;
   const comparer = await findReplicaComparer(deps, lab, resources);
   // Only a recipe whose failover manager can promote a stale replica has `findTakeoverLoss`.
   if (comparer?.findTakeoverLoss === undefined) return false;
-  await guardDirectChange(deps, { lab, found: resources, copies: comparer }, howToForce, (view) =>
+  await guardDirectChange(deps, { lab, found: resources, comparer }, howToForce, (view) =>
     listReunions(view, faultsBefore, faultsAfter),
   );
   return hasTimedFault;
@@ -57,7 +57,7 @@ export function listReunions(
   const isRunningAndConnected = (node: string) =>
     view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut);
   return view.databases.flatMap((database) => {
-    if (hasVotes(database)) return [];
+    if (hasElections(database)) return [];
     const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const connectedMembers = members.filter(isRunningAndConnected);
     // Whether the node still reaches at least half of the members, itself included.
@@ -65,9 +65,9 @@ export function listReunions(
       const reachableCount = connectedMembers.filter((peer) => !isPartitioned(node, peer)).length;
       return 2 * reachableCount >= members.length;
     };
-    const inSyncNodes = listReplicatingBackups(database).map(({ node }) => node);
+    const inSyncNodes = listReplicatingStandbys(database).map(({ node }) => node);
     return connectedMembers.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
-      const reunion = { does: 'reunite', database, node } as const;
+      const reunion = { kind: 'reunite', database, node } as const;
       const isReconnectedTo = (peer: string) => wasPartitioned(node, peer) && !isPartitioned(node, peer);
       const rejoinsStale = !inSyncNodes.includes(node) && connectedMembers.some(isReconnectedTo);
       // The nodes that a timed fault separates from `node`, and that may be promoted before the fault expires.
@@ -75,7 +75,7 @@ export function listReunions(
         (peer) => isPartitioned(node, peer) && !isPartitionedAfterExpiry(node, peer) && mayKeepQuorum(peer),
       );
       const immediateReunions = rejoinsStale ? [reunion] : [];
-      const delayedReunions = possibleSuccessors.length > 0 ? [{ ...reunion, after: possibleSuccessors }] : [];
+      const delayedReunions = possibleSuccessors.length > 0 ? [{ ...reunion, possibleSuccessors }] : [];
       return [...immediateReunions, ...delayedReunions];
     });
   });
@@ -85,7 +85,10 @@ export function listReunions(
 function createPartitionTest(view: LabView, faults: readonly LabLink[]): (a: string, b: string) => boolean {
   const links = new KnownLinks(viewWithLinks(view, faults));
   // A fault may apply to one port only, so test general traffic (`{}`) and the peer traffic of each voting database.
-  const trafficKinds = [{}, ...view.databases.filter(hasVotes).map((one) => getPeerTraffic(one, { address: null }))];
+  const trafficKinds = [
+    {},
+    ...view.databases.filter(hasElections).map((one) => getPeerTraffic(one, { address: null })),
+  ];
   return (a, b) =>
     trafficKinds.some((traffic) => {
       const { loss, roundTripMs } = links.getQuality(a, b, traffic);

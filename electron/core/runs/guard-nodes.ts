@@ -1,6 +1,6 @@
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { usesVirtualMachines } from '../../../shared/model/request.ts';
-import { isReturnAction, type ReturnAction } from '../../../shared/verdict/second-primary.ts';
+import { bringsNodeBack, type ReturnAction } from '../../../shared/verdict/second-primary.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { isNodeDisconnected, readRequestOrGuess } from '../labs/lab-view.ts';
 import type { GuardedChange } from '../recipes/guard/changes.ts';
@@ -23,12 +23,16 @@ export async function guardNodeReturn(
   nodeNames?: readonly string[],
   { isImplied = false } = {},
 ): Promise<void> {
-  if (!isReturnAction(action)) return;
-  const resources = await deps.labs.find(lab);
+  if (!bringsNodeBack(action)) return;
+  const resources = await deps.labs.requireResources(lab);
   const isWholeLab = nodeNames === undefined;
   const returningNodes = resources.nodes
     .filter((foundNode) => isTargeted(foundNode.node, nodeNames) && comesBack(foundNode, action, isWholeLab))
-    .map(({ node, state }) => ({ node, isImplied, keepsMemory: action === 'reconnect' || state === 'paused' }));
+    .map(({ node, state }) => ({
+      node,
+      isSideEffect: isImplied,
+      keepsMemory: action === 'reconnect' || state === 'paused',
+    }));
   await refuseSecondCluster(
     deps,
     lab,
@@ -39,7 +43,7 @@ export async function guardNodeReturn(
   if (comparer === null) return;
   // The recipe's replica comparer only has each of these optional members if the product has the corresponding risk.
   const mayPromoteStaleNode = comparer.findTakeoverLoss !== undefined || comparer.explainPendingFailover !== undefined;
-  const isImpliedWithUnknownDisk = isImplied && comparer.isDiskUnknown === true;
+  const isImpliedWithUnknownDisk = isImplied && comparer.isPersistenceUnknown === true;
   const mayStartWithoutData =
     comparer.explainEmptyStart !== undefined || (action === 'restart' && comparer.findUnsavedData !== undefined);
   const canLoseWrites = ({ keepsMemory }: (typeof returningNodes)[number]) =>
@@ -47,11 +51,11 @@ export async function guardNodeReturn(
   if (!returningNodes.some(canLoseWrites)) return;
   await guardDirectChange(
     deps,
-    { lab, found: resources, copies: comparer },
+    { lab, found: resources, comparer },
     formatForceCommand(lab, action, nodeNames),
     ({ databases }) =>
       databases.flatMap((database) =>
-        returningNodes.map((returningNode): GuardedChange => ({ does: 'start', database, ...returningNode })),
+        returningNodes.map((returningNode): GuardedChange => ({ kind: 'start', database, ...returningNode })),
       ),
   );
 }
@@ -62,7 +66,7 @@ export async function guardNodeReturn(
  * @throws LabError 'input/invalid' if some writes exist only in the memory of these nodes
  */
 export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readonly string[]): Promise<void> {
-  const resources = await deps.labs.find(lab);
+  const resources = await deps.labs.requireResources(lab);
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
   // Not every engine can read the state of a failover manager from a stopped virtual machine, so check now whether the
@@ -77,7 +81,7 @@ export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readon
   if (stoppingNodes.length === 0) return;
   await guardDirectChange(
     deps,
-    { lab, found: resources, copies: comparer },
+    { lab, found: resources, comparer },
     formatForceCommand(lab, 'stop', nodeNames),
     ({ databases }) =>
       databases.flatMap((database): readonly GuardedChange[] => {
@@ -88,8 +92,8 @@ export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readon
         // checks that.
         const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
         return [
-          { does: 'stop', database, nodes: stoppingNodes },
-          ...unresponsive.map(({ node }): GuardedChange => ({ does: 'reunite', database, node })),
+          { kind: 'stop', database, nodes: stoppingNodes },
+          ...unresponsive.map(({ node }): GuardedChange => ({ kind: 'reunite', database, node })),
         ];
       }),
   );

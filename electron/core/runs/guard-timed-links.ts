@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { LabError, toWireError } from '../../../shared/errors.ts';
 import { linkLimits } from '../../../shared/model/link.ts';
-import { listFoundLinks, type LinkEdit } from '../../engines/links.ts';
+import { listLinkFaultsOfResources, type LinkEdit } from '../../engines/links.ts';
 import { takeProcessLock } from '../../lib/state/process-lock.mjs';
 import { guardLinks } from './guard-links.ts';
 import type { GuardDeps } from './guard-direct-change.ts';
@@ -76,8 +76,8 @@ export async function guardTimedLinks(
  * @throws LabError 'engine/unreachable' if none is found, but an unreachable node may have one
  */
 async function listExpiries({ labs }: GuardDeps, lab: string): Promise<readonly number[]> {
-  const found = await labs.find(lab);
-  const expiries = listFoundLinks(found).flatMap(({ until }) =>
+  const found = await labs.requireResources(lab);
+  const expiries = listLinkFaultsOfResources(found).flatMap(({ until }) =>
     until !== undefined && until > Date.now() ? until : [],
   );
   const unreachableNode = found.nodes.find(({ state }) => state === 'unreachable');

@@ -7,7 +7,7 @@ type EngineObject = RemovalReceipt['removed'][number];
 
 /** All objects in the engine that carry a lab's label. */
 export interface LabInventory {
-  readonly found: FoundResources;
+  readonly nodesAndNetworks: FoundResources;
   /** The names of the lab's volumes. */
   readonly volumes: readonly string[];
   /** The names of the lab's snapshots. */
@@ -24,7 +24,7 @@ export async function takeInventory(engine: Engine, lab: string): Promise<LabInv
     engine.snapshots.list(lab),
     engine.sidecars.list(lab),
   ]);
-  return { found, volumes, snapshots: snapshots.map(({ name }) => name), sidecars };
+  return { nodesAndNetworks: found, volumes, snapshots: snapshots.map(({ name }) => name), sidecars };
 }
 
 /**
@@ -43,11 +43,11 @@ export function compareInventories(
   };
 }
 
-function listObjects({ found, volumes, snapshots, sidecars }: LabInventory): readonly EngineObject[] {
+function listObjects({ nodesAndNetworks, volumes, snapshots, sidecars }: LabInventory): readonly EngineObject[] {
   return [
-    ...found.nodes.map(({ name }) => ({ kind: 'container' as const, name })),
+    ...nodesAndNetworks.nodes.map(({ name }) => ({ kind: 'container' as const, name })),
     ...sidecars.map((name) => ({ kind: 'container' as const, name })),
-    ...found.networks.map(({ name }) => ({ kind: 'network' as const, name })),
+    ...nodesAndNetworks.networks.map(({ name }) => ({ kind: 'network' as const, name })),
     ...volumes.map((name) => ({ kind: 'volume' as const, name })),
     ...snapshots.map((name) => ({ kind: 'snapshot' as const, name })),
   ];

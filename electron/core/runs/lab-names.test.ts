@@ -29,7 +29,7 @@ it('waits for the search for an engine, and names each lab once', async () => {
     await fake.networks.create({ ...spec, subnet: `10.${fake.calls.length}.0.0/24` }, new AbortController().signal);
   }
   const engine = notLookedFor({ engine: fake, health: await fake.health() });
-  expect((await engine.list()).missing).not.toEqual([]);
+  expect((await engine.list()).listingErrors).not.toEqual([]);
   expect(await listLabNames(engine)).toEqual(['b', 'a']);
 });
 
@@ -43,7 +43,7 @@ it('says why there is no engine, and what helps', async () => {
 
 it('names the cause if an engine is ready but cannot list its labs', async () => {
   const engine = new FakeEngine();
-  engine.list = () => Promise.resolve({ nodes: [], networks: [], missing: ['docker: no response'] });
+  engine.list = () => Promise.resolve({ nodes: [], networks: [], listingErrors: ['docker: no response'] });
   await expect(listLabNames(engine)).rejects.toMatchObject({
     message: 'The engine is running, but could not list its labs.',
     detail: 'docker: no response',

@@ -8,13 +8,13 @@ import type { Engines, LabListing } from '../../engines/engine.ts';
  */
 export async function listLabNames(engine: LabListing): Promise<readonly string[]> {
   let listing = await engine.list();
-  const isIncomplete = () => listing.missing.length > 0;
+  const isIncomplete = () => listing.listingErrors.length > 0;
   if (isIncomplete()) {
     const health = await engine.health();
     // The first listing may have come while engine discovery was still in progress. The health check has waited for the
     // discovery, so list again.
     if (health.state === 'ready') listing = await engine.list();
-    if (isIncomplete()) throwIncompleteListing(health, listing.missing);
+    if (isIncomplete()) throwIncompleteListing(health, listing.listingErrors);
   }
   return [...new Set([...listing.nodes, ...listing.networks].map((resource) => resource.lab))];
 }

@@ -22,7 +22,7 @@ export async function buildLabScript(
   labOrRecipe: { readonly lab: string } | Pick<RequestInput, 'recipe' | 'recipeVersion'>,
 ): Promise<string> {
   const { engine: engines, labs, recipes } = deps;
-  const existingLab = 'lab' in labOrRecipe ? await labs.find(labOrRecipe.lab) : null;
+  const existingLab = 'lab' in labOrRecipe ? await labs.requireResources(labOrRecipe.lab) : null;
   const request =
     'recipe' in labOrRecipe
       ? readRequest(labOrRecipe, { recipes, takenNames: await listLabNames(engines) })
@@ -32,7 +32,7 @@ export async function buildLabScript(
   const { title } = getLabRecipe(recipes, request, existingLab).info;
   return formatPlanAsScript(steps, {
     lab: request.name,
-    lines: traits.script,
+    engineCommands: traits.scriptCommandLines,
     title: `${title}: ${request.nodes} nodes`,
   });
 }
@@ -52,5 +52,5 @@ export async function planDeploy(
   const networkRoles = listNetworkRoles(recipe, request);
   const existingSubnets = existingLab === null ? null : deriveLabSubnets(existingLab, networkRoles);
   const subnets = existingSubnets ?? (await subnetChoice.findFree(networkRoles, []));
-  return recipe.deploy({ ...emptyLab, request, subnets, ...(await resolveImageTags(images, recipe, request)) });
+  return recipe.planDeploy({ ...emptyLab, request, subnets, ...(await resolveImageTags(images, recipe, request)) });
 }

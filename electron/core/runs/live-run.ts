@@ -21,9 +21,9 @@ import type { Warning } from '../../../shared/model/warning.ts';
 /** The services that one `LiveRun` needs. */
 export interface LiveRunDependencies extends PlannedStepsDependencies {
   /** Adds an event to the lab's flight recorder. */
-  readonly record: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
+  readonly recordEvent: (lab: string, event: Omit<LabEvent, 'timestamp'>) => void;
   /** Returns the current warnings of a lab, which may explain why a step failed. */
-  readonly warningsOf?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
+  readonly getWarnings?: ((lab: string) => Promise<readonly Warning[]>) | undefined;
 }
 
 /** The kinds of run that are not undone when they are cancelled. */
@@ -62,7 +62,7 @@ export class LiveRun {
     private plan: RunPlan,
     private readonly deps: LiveRunDependencies,
   ) {
-    this.record = new ExecutionRecord(plan.steps, deps.engine.traits.lines, plan.lab);
+    this.record = new ExecutionRecord(plan.steps, deps.engine.traits.commandLines, plan.lab);
     this.#steps = this.#createPlannedSteps(plan);
     this.equivalentRemedy = plan.equivalentRemedy;
   }
@@ -78,7 +78,7 @@ export class LiveRun {
   /**
    * The plan of a later run that repairs what this run left broken, such as the node of a drill. Null if there is none.
    */
-  get planRepair(): RunPlan | null {
+  get repairPlan(): RunPlan | null {
     return this.plan.planRepair?.() ?? null;
   }
 
@@ -124,7 +124,7 @@ export class LiveRun {
       await this.#steps.run(this.#abortController.signal);
       // A plan can continue with a second plan (`planNext`). The steps of the first can then no longer be undone.
       while (this.plan.planNext !== undefined) {
-        for (const step of this.record.steps) step.isFinal = true;
+        for (const step of this.record.steps) step.isFromEarlierPlan = true;
         this.plan = await this.plan.planNext();
         this.record.replan(this.plan.steps);
         this.#steps = this.#createPlannedSteps(this.plan);
@@ -187,7 +187,7 @@ export class LiveRun {
       const startedAt = Date.now();
       const before = await takeInventory(this.deps.engine, this.lab);
       // The names of the containers and networks that the steps have created.
-      const createdNames = new Set(this.record.steps.flatMap((step) => step.createdNames));
+      const createdNames = new Set(this.record.steps.flatMap((step) => step.createdResourceNames));
       this.#closedTerminalCount += this.plan.closeTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
       // A container that the undo has recreated lacks the states of the follow-up actions, which are stored in the
@@ -216,18 +216,18 @@ export class LiveRun {
   async #conduct(conducted: ConductedRun): Promise<void> {
     try {
       await conducted.conduct({
-        run: (steps) => this.#steps.add(steps, this.#abortController.signal),
-        finish: (steps) => this.#steps.add(steps, new AbortController().signal),
+        run: (steps) => this.#steps.appendAndRun(steps, this.#abortController.signal),
+        runUncancellable: (steps) => this.#steps.appendAndRun(steps, new AbortController().signal),
       });
       this.#end('done');
     } catch (thrown) {
       const error = asLabError(thrown);
       const fix =
         conducted.recoveryAdvice ?? `The lab is not in its original state. \`quorate finish ${this.lab}\` restores it.`;
-      if (!conducted.isRestored())
+      if (!conducted.isRolledBack())
         this.#error = new LabError(error.code, error.message, { ...toWireError(error), fix });
       else if (error.code !== 'cancelled') this.#error = error;
-      this.#end(conducted.isRestored() ? 'undone' : 'kept');
+      this.#end(conducted.isRolledBack() ? 'undone' : 'kept');
     }
   }
 
@@ -236,9 +236,9 @@ export class LiveRun {
    * cause.
    */
   async #addCause(error: LabError): Promise<LabError> {
-    const { warningsOf } = this.deps;
-    if (warningsOf === undefined || this.kind === 'destroy') return error;
-    return addFailureCause(error, this.record.steps, () => warningsOf(this.lab));
+    const { getWarnings } = this.deps;
+    if (getWarnings === undefined || this.kind === 'destroy') return error;
+    return addFailureCause(error, this.record.steps, () => getWarnings(this.lab));
   }
 
   /** Appends the plan's advice on how to continue to the fix of an error. */
@@ -252,8 +252,8 @@ export class LiveRun {
 
   #createPlannedSteps(plan: RunPlan): PlannedSteps {
     return new PlannedSteps(plan, this.record, this.deps, {
-      changed: () => this.#notifyWatchers(),
-      onStep: ({ step, state }) => this.#recordEvent('step', { step: step.id, state }),
+      onChange: () => this.#notifyWatchers(),
+      onStepEnded: ({ step, state }) => this.#recordEvent('step', { step: step.id, state }),
     });
   }
 
@@ -323,7 +323,7 @@ export class LiveRun {
   }
 
   #recordEvent(action: 'start' | 'step' | 'end', attributes: Readonly<Record<string, string>> = {}): void {
-    this.deps.record(this.lab, {
+    this.deps.recordEvent(this.lab, {
       type: 'run',
       action,
       actor_id: this.id,
@@ -335,7 +335,9 @@ export class LiveRun {
   #buildView(): RunView {
     const { record } = this;
     const countCreated = (kind: 'nodes' | 'networks') =>
-      record.steps.filter(({ step }) => step.kind === kind).reduce((sum, step) => sum + step.createdNames.length, 0);
+      record.steps
+        .filter(({ step }) => step.kind === kind)
+        .reduce((sum, step) => sum + step.createdResourceNames.length, 0);
     return {
       id: this.id,
       lab: this.lab,
@@ -345,7 +347,7 @@ export class LiveRun {
       state: this.#state,
       startedAt: this.startedAt,
       endedAt: this.#endedAt,
-      steps: record.views(),
+      steps: record.buildStepViews(),
       ...(this.plan.conductedRun === undefined ? {} : { addsSteps: true }),
       ...(this.#error === null ? {} : { error: record.maskError(toWireError(this.#error)) }),
       made: { containers: countCreated('nodes'), networks: countCreated('networks') },

@@ -10,7 +10,7 @@ import { RunPlanner } from './plans.ts';
 import type { RunPlan } from './run-plan.ts';
 import { refuseDuringProof } from './snapshots/proof-snapshots.ts';
 import { SubnetChoice } from './subnet-choice.ts';
-import { refuseUnapprovedSteps } from './approval.ts';
+import { assertStepsApproved } from './approval.ts';
 import type { Step } from '../steps/step.ts';
 
 /** How many ended runs are kept in memory. */
@@ -22,11 +22,11 @@ export type PreparePlan = (planner: RunPlanner, deps: RunsDeps) => Promise<RunPl
 /** The hooks through which runs coordinate with a trial on the same lab. The trial may belong to another process. */
 export interface TrialHooks {
   /** Whether the lab was created by a trial that was then interrupted. `quorate finish` destroys such a lab. */
-  isAbandoned(lab: string): Promise<boolean>;
+  isAbandonedTrialLab(lab: string): Promise<boolean>;
   /**
    * Plans what `quorate finish` does to clean up after an interrupted trial. Returns null if no trial was interrupted.
    */
-  planEnd(deps: RunsDeps, planner: RunPlanner, lab: string): Promise<RunPlan | null>;
+  planInterruptedTrialCleanup(deps: RunsDeps, planner: RunPlanner, lab: string): Promise<RunPlan | null>;
   /**
    * Refuses a change during a trial.
    * @throws LabError 'lab/busy' if a running trial would mistake the change for an effect of its faults
@@ -50,7 +50,7 @@ export interface LiveRunsDependencies extends Omit<RunsDeps, 'engine'> {
   /** Locks a lab across processes. If it is absent, only the runs of this backend exclude each other. */
   readonly lockLab?: LockLab;
   readonly trials?: TrialHooks;
-  readonly warningsOf?: LiveRunDependencies['warningsOf'];
+  readonly listWarnings?: LiveRunDependencies['getWarnings'];
 }
 
 /**
@@ -93,7 +93,11 @@ export class LiveRuns {
    * Returns the command line and output of one command of a step, with its secrets unmasked.
    * @throws LabError 'input/unknown'
    */
-  reveal(runId: string, stepId: string, commandIndex: number): { readonly line: string; readonly output: string } {
+  getUnmaskedCommand(
+    runId: string,
+    stepId: string,
+    commandIndex: number,
+  ): { readonly line: string; readonly output: string } {
     const commandRecord = this.getRun(runId).record.steps.find((one) => one.step.id === stepId)?.commands[commandIndex];
     if (commandRecord === undefined)
       throw new LabError('input/unknown', `Step ${stepId} has no command ${commandIndex}.`);
@@ -129,7 +133,7 @@ export class LiveRuns {
    * @returns the id of the run
    * @throws LabError 'lab/busy'
    */
-  protected async begin(
+  protected async startRun(
     lab: string,
     preparePlan: PreparePlan,
     { engine: newLabEngine, ignoresLock }: { engine?: Promise<Engine>; ignoresLock?: true } = {},
@@ -142,22 +146,22 @@ export class LiveRuns {
       unlock = await this.#acquireLock(deps, lab, ignoresLock);
       const plan = await preparePlan(new RunPlanner(deps, this.subnets), deps);
       const assertApproved = (steps: readonly Step[]) =>
-        refuseUnapprovedSteps(deps.recipes, steps, () => deps.engine.list(lab));
+        assertStepsApproved(deps.recipes, steps, () => deps.engine.list(lab));
       // The run checks the user's approval too, but checking it here first means that a refusal leaves no failed run
       // behind.
       await assertApproved(plan.steps);
       // Once another run changes the lab, an earlier failed run cannot safely be retried or undone. So end its wait for
       // a decision, and keep what it has created.
       for (const run of this.#runs.values()) if (run.lab === lab) run.keep();
-      const { engine, images, labs, warningsOf } = deps;
-      const recordEvent = labs.record.bind(labs);
+      const { engine, images, labs, listWarnings } = deps;
+      const recordEvent = labs.recordEvent.bind(labs);
       const run = new LiveRun(`run-${randomUUID().slice(0, 8)}`, plan, {
         engine,
         images,
         labs,
-        record: recordEvent,
-        approve: assertApproved,
-        warningsOf,
+        recordEvent,
+        assertApproved,
+        getWarnings: listWarnings,
       });
       this.#runs.set(run.id, run);
       this.#dropOldRuns();
@@ -230,22 +234,22 @@ export class LiveRuns {
       unlock();
       stopObserving();
       releaseTerminals?.();
-      this.subnets.forget(run.lab);
+      this.subnets.release(run.lab);
       const removedNodes = run.record.steps.flatMap(({ step, state }) =>
         step.kind === 'remove-nodes' && state === 'done' ? step.nodes : [],
       );
       // Report that the lab has no run any more, and which members have left it.
-      labs.setRun(run.lab, null, { removed: run.kind === 'remove-node' ? removedNodes : [] });
+      labs.setRun(run.lab, null, { removedNodes: run.kind === 'remove-node' ? removedNodes : [] });
     });
   }
 
   /** Whether a run of another process holds the lab's lock. */
-  async isChangedElsewhere(lab: string, engine: Engine): Promise<boolean> {
+  async isChangedByOtherProcess(lab: string, engine: Engine): Promise<boolean> {
     return this.deps.lockLab !== undefined && (await isLabLocked(engine, lab)) && !this.listBusyLabs().includes(lab);
   }
 
   /** Whether a run of any process is changing the lab, or is being planned for it. */
-  async isChanging(lab: string, engine: Engine): Promise<boolean> {
+  async isChangedByAnyProcess(lab: string, engine: Engine): Promise<boolean> {
     if (this.listBusyLabs().includes(lab)) return true;
     // Test the lock by taking it and releasing it at once.
     const unlock = await this.deps.lockLab?.(engine, lab);

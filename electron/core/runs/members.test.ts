@@ -44,7 +44,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
   const runs = new Runs({
     engine,
     labs: {
-      find: (name) => engine.list(name),
+      requireResources: (name) => engine.list(name),
       inspect,
       waitFor: async (_lab, unmet) => {
         const words = unmet(await inspect());
@@ -52,7 +52,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
       },
       keepObserving: () => () => undefined,
       setRun: () => undefined,
-      record: () => undefined,
+      recordEvent: () => undefined,
     },
     images: { tag: async () => 'i', ensure: async () => 'i' },
     recipes: new Map([[file.name, lab.recipe]]),
@@ -68,7 +68,7 @@ async function cluster(size: number, ...killed: readonly number[]) {
     done,
     replace: (node = 'node-3') => done(runs.replaceMember('a', node, false)),
     recover: (force = true) =>
-      done(runs.action('a', { action: 'recover-quorum', node: 'node-1', settings: { force } })),
+      done(runs.startAction('a', { action: 'recover-quorum', node: 'node-1', settings: { force } })),
   };
 }
 
@@ -123,10 +123,10 @@ describe('member replace', () => {
     const { runs, failing, replace, done } = await cluster(3);
     failing.add('tune');
     expect((await replace()).error?.fix).toContain('The old disk of node-3 is kept');
-    expect(await runs.snapshots('a')).toMatchObject([{ complete: true, nodes: [{ name: 'node-3' }] }]);
+    expect(await runs.listSnapshots('a')).toMatchObject([{ complete: true, nodes: [{ name: 'node-3' }] }]);
     failing.clear();
     expect((await done(runs[verb]('a'))).error).toBeUndefined();
-    expect(await runs.snapshots('a')).toEqual([]);
+    expect(await runs.listSnapshots('a')).toEqual([]);
   });
 
   it('can restore the old disk without touching the other nodes', async () => {
@@ -135,7 +135,7 @@ describe('member replace', () => {
     const [first, second] = await nodes();
     failing.add('tune');
     const { id } = await replace();
-    const name = (await runs.snapshots('a'))[0]?.name ?? '';
+    const name = (await runs.listSnapshots('a'))[0]?.name ?? '';
     await expect(runs.restoreSnapshot('a', name)).rejects.toThrow('has a node of that name');
     await runs.undo(id);
     await done(runs.restoreSnapshot('a', name));

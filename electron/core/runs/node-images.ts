@@ -31,16 +31,16 @@ export interface LabImages {
 export async function getLabImages(
   { engine, images }: { readonly engine: Pick<Engine, 'images'>; readonly images: Pick<Images, 'tag'> },
   recipe: Pick<Recipe, 'image' | 'upgrade' | 'versions'>,
-  { request, found }: Pick<LabContext, 'request'> & { readonly found: Pick<FoundResources, 'nodes'> },
+  { request, resources }: Pick<LabContext, 'request'> & { readonly resources: Pick<FoundResources, 'nodes'> },
 ): Promise<LabImages> {
   const resolveImage = async (folder: string): Promise<NodeImage> => ({ folder, tag: await images.tag(folder) });
   const defaultImage = await resolveImage(getNodeImageName(recipe, request));
-  if (recipe.upgrade === undefined) return { defaultImage: defaultImage, upgradeImage: null, upgradedNodes: [] };
+  if (recipe.upgrade === undefined) return { defaultImage, upgradeImage: null, upgradedNodes: [] };
   const upgradeImage = await resolveImage(recipe.upgrade.image);
   return {
-    defaultImage: defaultImage,
-    upgradeImage: upgradeImage,
-    upgradedNodes: listNodesWithImage(found.nodes, await engine.images.list(), upgradeImage),
+    defaultImage,
+    upgradeImage,
+    upgradedNodes: listNodesWithImage(resources.nodes, await engine.images.list(), upgradeImage),
   };
 }
 
@@ -102,10 +102,10 @@ export const imageStep = ({ folder, tag }: NodeImage, vm?: true): Step => ({
 export async function findImageInUse(
   engine: Pick<Engine, 'images'>,
   { version }: Pick<Recipe, 'version'>,
-  lab: { readonly found: Pick<FoundResources, 'nodes'>; readonly image: string },
+  lab: { readonly resources: Pick<FoundResources, 'nodes'>; readonly image: string },
 ): Promise<string | null> {
   const isBuiltInRecipe = version === undefined;
   if (isBuiltInRecipe) return null;
   const builds = (await engine.images.list()).filter(({ tag }) => getRepository(tag) === getRepository(lab.image));
-  return builds.find(({ usedBy }) => lab.found.nodes.some(({ name }) => usedBy.includes(name)))?.tag ?? null;
+  return builds.find(({ usedBy }) => lab.resources.nodes.some(({ name }) => usedBy.includes(name)))?.tag ?? null;
 }

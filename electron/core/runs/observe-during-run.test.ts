@@ -5,7 +5,7 @@ import type { Step } from '../steps/step.ts';
 import { observeDuringRun } from './observe-during-run.ts';
 
 const commands: Step = { kind: 'commands', id: 'c', title: 'c', timeout: 1, chains: [] };
-const wait: Step = { kind: 'wait', id: 'w', title: 'w', timeout: 1, unmet: () => null, script: [] };
+const wait: Step = { kind: 'wait', id: 'w', title: 'w', timeout: 1, unmet: () => null, exportedCommands: [] };
 
 /** Whether the status sources are open: before the run, when each step starts, and after the run. */
 function openDuring(kind: 'deploy' | 'action', ...steps: readonly Step[]): readonly boolean[] {

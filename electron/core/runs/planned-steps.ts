@@ -12,7 +12,7 @@ const maxSubnetAttempts = 8;
 /** The services for executing steps, plus an approval check. */
 export interface PlannedStepsDependencies extends ExecutionDeps {
   /** Called with the steps that are about to run. @throws LabError if they must not run */
-  readonly approve?: (steps: readonly Step[]) => Promise<void>;
+  readonly assertApproved?: (steps: readonly Step[]) => Promise<void>;
 }
 
 /**
@@ -37,7 +37,7 @@ export class PlannedSteps {
     private readonly plan: RunPlan,
     private readonly record: ExecutionRecord,
     private readonly deps: PlannedStepsDependencies,
-    private readonly hooks: { readonly changed: () => void; readonly onStep: (step: StepRecord) => void },
+    private readonly hooks: { readonly onChange: () => void; readonly onStepEnded: (step: StepRecord) => void },
   ) {
     this.#resourcesAtPlanning = plan.found;
   }
@@ -54,11 +54,11 @@ export class PlannedSteps {
         const completedIndex = this.#completedFollowUpCount;
         this.#completedFollowUpCount++;
         this.#isFollowUpInRecord = false;
-        await followUps.mark(completedIndex, 'done');
+        await followUps.storeState(completedIndex, 'done');
       }
       const steps = await followUps.planNext(this.#completedFollowUpCount);
       if (steps === null) return;
-      await followUps.mark(this.#completedFollowUpCount, 'begun');
+      await followUps.storeState(this.#completedFollowUpCount, 'begun');
       this.record.append(steps);
       this.#isFollowUpInRecord = true;
       await this.#runPendingSteps(signal);
@@ -69,11 +69,11 @@ export class PlannedSteps {
    * Appends steps to the run, and executes only those. If one fails, they are rolled back.
    * @throws LabError of the failed step, or 'cancelled'
    */
-  async add(steps: readonly Step[], signal: AbortSignal): Promise<void> {
+  async appendAndRun(steps: readonly Step[], signal: AbortSignal): Promise<void> {
     const firstStepIndex = this.record.steps.length;
     this.record.append(steps);
     try {
-      await executeSteps(this.record, this.deps, { ...this.hooks, signal, from: firstStepIndex });
+      await executeSteps(this.record, this.deps, { ...this.hooks, signal, firstStepIndex });
     } catch (thrown) {
       throw await this.rollBack(thrown, firstStepIndex);
     }
@@ -88,7 +88,7 @@ export class PlannedSteps {
     const [undoFailure] = await undoExecution(
       this.record,
       this.deps,
-      this.hooks.changed,
+      this.hooks.onChange,
       'at once',
       firstStepIndex,
     ).catch((thrown: unknown) => [{ why: toWireError(thrown).message }]);
@@ -129,20 +129,20 @@ export class PlannedSteps {
 
   /** Checks the approval of the steps that are not done yet, and executes them. */
   async #runPendingSteps(signal: AbortSignal): Promise<void> {
-    await this.deps.approve?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
+    await this.deps.assertApproved?.(this.record.steps.filter(({ state }) => state !== 'done').map(({ step }) => step));
     const resourcesAtPlanning = this.#resourcesAtPlanning;
     this.#resourcesAtPlanning = undefined;
     return executeSteps(this.record, this.deps, {
       signal,
-      changed: this.hooks.changed,
-      onStep: (stepRecord) => {
-        this.hooks.onStep(stepRecord);
+      onChange: this.hooks.onChange,
+      onStepEnded: (stepRecord) => {
+        this.hooks.onStepEnded(stepRecord);
         const { step, state } = stepRecord;
         const isBeforeFollowUps = this.#completedFollowUpCount === 0 && !this.#isFollowUpInRecord;
         const areNodesRunning = step.kind === 'nodes' && (state === 'done' || state === 'skipped');
         if (isBeforeFollowUps && areNodesRunning) this.#startNodesRunningHook();
       },
-      ...(resourcesAtPlanning === undefined ? {} : { found: resourcesAtPlanning }),
+      ...(resourcesAtPlanning === undefined ? {} : { knownResources: resourcesAtPlanning }),
     });
   }
 

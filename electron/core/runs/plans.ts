@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { actionTitle, bringBackTitle } from '../../../shared/text/action-title.ts';
+import { formatActionTitleWithNode, formatBringBackTitle } from '../../../shared/text/action-title.ts';
 import { findRejoinRemedy } from '../../../shared/verdict/second-primary.ts';
 import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { FollowUp, LabRequest, NextAction } from '../../../shared/model/request.ts';
@@ -62,10 +62,10 @@ export class RunPlanner {
     const reusedVolumes = new Set<string>();
     const planWithFreeSubnets = async () => {
       const [subnets, imageTags] = await Promise.all([
-        this.subnets.choose(lab, networkRoles, subnetsToAvoid),
+        this.subnets.chooseAndReserve(lab, networkRoles, subnetsToAvoid),
         resolveImageTags(this.deps.images, recipe, request),
       ]);
-      return recipe.deploy({ ...emptyLab, request, subnets, ...imageTags });
+      return recipe.planDeploy({ ...emptyLab, request, subnets, ...imageTags });
     };
     // If no subnet conflict is given, the user has asked for a retry.
     const replan = async (subnetConflict: LabError | null) => {
@@ -89,7 +89,7 @@ export class RunPlanner {
       steps: await planWithFreeSubnets(),
       replan,
       ...followUpFields,
-      found: emptyLab.found,
+      found: emptyLab.resources,
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -122,7 +122,7 @@ export class RunPlanner {
   }
 
   /** Lists the follow-up actions of a lab's deploy, with their states. */
-  async followUps(lab: string): Promise<readonly FollowUp[]> {
+  async listFollowUps(lab: string): Promise<readonly FollowUp[]> {
     return (await readFollowUps(this.deps, lab)).actions;
   }
 
@@ -151,7 +151,7 @@ export class RunPlanner {
     if (action.do === memberActions.remove.id && action.on !== undefined)
       return this.#planRemovalSteps(lab, { node: action.on, force: action.with['force'] === true });
     const [target] = await resolveLabNodeNames(this.deps, { lab, words: action.on === undefined ? [] : [action.on] });
-    return (await this.actionSteps(lab, { action: action.do, node: target?.node, settings: action.with })).steps;
+    return (await this.planActionSteps(lab, { action: action.do, node: target?.node, settings: action.with })).steps;
   }
 
   async #planJoinSteps(lab: string, node: string, followsRemoval = false): Promise<readonly Step[]> {
@@ -161,7 +161,7 @@ export class RunPlanner {
   async #planRemovalSteps(lab: string, removalRequest: RemovalRequest): Promise<readonly Step[]> {
     const { recipe, ...labState } = await readLab(this.deps, lab);
     const removal = { ...labState, ...removalRequest };
-    const steps = checkRemovalAgainstCuts(labState.view, recipe.removeMember(removal), removalRequest);
+    const steps = checkRemovalAgainstCuts(labState.view, recipe.planRemoveMember(removal), removalRequest);
     return [...foreignVoterGuardSteps(removal), ...steps];
   }
 
@@ -218,7 +218,7 @@ export class RunPlanner {
    */
   async action(lab: string, input: ActionInput): Promise<RunPlan> {
     const planNow = async (overrides: Pick<ActionRequest, 'isRetry'>) => {
-      const planned = await this.actionSteps(lab, input, {
+      const planned = await this.planActionSteps(lab, input, {
         ...overrides,
         ...(await findResumedRecovery(this.deps, lab, input)),
       });
@@ -252,7 +252,7 @@ export class RunPlanner {
     return {
       ...plan,
       getFailureAdvice: () => getRecoveryAdvice(this.deps, lab),
-      onDone: async () => this.deps.openChanges?.forget(lab),
+      onDone: async () => this.deps.openChanges?.remove(lab),
     };
   }
 
@@ -260,10 +260,10 @@ export class RunPlanner {
    * Returns the text that the user must confirm before an action, or null; see `RecipeAction.caution`.
    * @throws LabError 'input/*' if the action is not possible now
    */
-  async caution(lab: string, input: ActionInput): Promise<string | null> {
-    const { action, node, settings } = await this.readAction(lab, input);
+  async readCaution(lab: string, input: ActionInput): Promise<string | null> {
+    const { action, node, settings } = await this.resolveAction(lab, input);
     const request = {
-      ...(await this.actionRequest(lab)),
+      ...(await this.readActionContext(lab)),
       ...(await findResumedRecovery(this.deps, lab, input)),
       node,
       settings,
@@ -273,13 +273,13 @@ export class RunPlanner {
   }
 
   /** Plans the steps of an action for the lab's current state. @throws LabError 'input/*' */
-  async actionSteps(
+  async planActionSteps(
     lab: string,
     input: ActionInput,
-    overrides: Pick<ActionRequest, 'isRetry' | 'gaveUp'> = {},
+    overrides: Pick<ActionRequest, 'isRetry' | 'abandonedNodes'> = {},
   ): Promise<{ readonly title: string; readonly steps: readonly Step[]; readonly nodesToDelete?: readonly string[] }> {
-    const { title, action, node, settings } = await this.readAction(lab, input);
-    const labState = await this.actionRequest(lab);
+    const { title, action, node, settings } = await this.resolveAction(lab, input);
+    const labState = await this.readActionContext(lab);
     // If the action makes a node rejoin in a certain role, the title names that role.
     const rejoinRole =
       labState.view === null || node === null
@@ -287,22 +287,22 @@ export class RunPlanner {
         : findRejoinRemedy(labState.view, node, [action.info])?.backAs;
     const request = { ...labState, ...overrides, node, settings };
     return {
-      title: rejoinRole === undefined || node === null ? title : bringBackTitle(node, rejoinRole),
+      title: rejoinRole === undefined || node === null ? title : formatBringBackTitle(node, rejoinRole),
       steps: planAction(action, request),
       ...(action.listDeletedNodes && { nodesToDelete: action.listDeletedNodes(request) }),
     };
   }
 
   /** Reads everything that the plan of an action depends on, apart from the user's input. */
-  async actionRequest(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
+  async readActionContext(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
     const { upgradeImage: nextImage, upgradedNodes } = await getLabImages(this.deps, labState.recipe, labState);
     return { ...labState, ...(nextImage === null ? {} : { nextImage: nextImage.tag, upgradedNodes }) };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
-  async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
-    const labState = await this.actionRequest(lab);
+  async listPossibleActions(lab: string, node: string | null): Promise<readonly string[]> {
+    const labState = await this.readActionContext(lab);
     return labState.recipe.actions
       .filter((action) => isActionOffered(action, { ...labState, node }))
       .map(({ info }) => info.id);
@@ -312,16 +312,16 @@ export class RunPlanner {
    * Validates a requested action without querying the nodes, which can take long if one is unresponsive.
    * @throws LabError 'input/*'
    */
-  async readAction(
+  async resolveAction(
     lab: string,
     input: ActionInput,
   ): Promise<ReturnType<typeof resolveRecipeAction> & { readonly title: string }> {
-    const resources = await this.deps.labs.find(lab);
+    const resources = await this.deps.labs.requireResources(lab);
     const request = readLabRequest(lab, resources);
     const resolved = resolveRecipeAction(getLabRecipe(this.deps.recipes, request, resources), resources, input);
     const { action, node, settings } = resolved;
     action.check?.({ request, settings });
-    return { ...resolved, title: actionTitle(action.info, node) };
+    return { ...resolved, title: formatActionTitleWithNode(action.info, node) };
   }
 
   /** Plans the removal of everything that carries the lab's label. */
@@ -333,15 +333,15 @@ export class RunPlanner {
     };
     const initialInventory = await readInventory();
     // If the engine has nothing of the lab, `find` throws the error for an unknown lab.
-    if (initialInventory.found.nodes.length + initialInventory.found.networks.length === 0)
-      await this.deps.labs.find(lab);
+    if (initialInventory.nodesAndNetworks.nodes.length + initialInventory.nodesAndNetworks.networks.length === 0)
+      await this.deps.labs.requireResources(lab);
     return {
       kind: 'destroy',
       lab,
       title: `Destroy ${lab}`,
       steps: buildDestroySteps(engine, lab, initialInventory),
       replan: async () => buildDestroySteps(engine, lab, await readInventory()),
-      found: initialInventory.found,
+      found: initialInventory.nodesAndNetworks,
       objectsToRemove: initialInventory,
       ...(keepSnapshots ? { keepsSnapshots: true } : {}),
       closeTerminals: () => this.deps.closeTerminals(lab),

@@ -61,7 +61,7 @@ it.each([
   ['has no active copy', activeBackup(['dead', 'backup']), false],
 ])('an action that needs a database which %s', (_what, needed, possible) => {
   const lab = { ...asked, view: { nodes: [], networks: [], databases: [needed] } as unknown as LabView };
-  expect(isActionPossible({ ...action(() => null), needs: needed.id }, lab)).toBe(possible);
+  expect(isActionPossible({ ...action(() => null), requiredDatabaseId: needed.id }, lab)).toBe(possible);
   expect(
     isActionPossible(
       action(() => null),

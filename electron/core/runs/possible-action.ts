@@ -16,7 +16,7 @@ type Settings = Readonly<Record<string, Setting>>;
  */
 export function planAction(action: RecipeAction, actionRequest: ActionRequest): readonly Step[] {
   const steps = action.plan(actionRequest);
-  return action.onlyReads === true ? steps : checkStepsAgainstCuts(actionRequest.view, steps, actionRequest.node);
+  return action.isReadOnly === true ? steps : checkStepsAgainstCuts(actionRequest.view, steps, actionRequest.node);
 }
 
 /**
@@ -50,7 +50,7 @@ export function isActionOffered(action: RecipeAction, actionRequest: Omit<Action
   const { node, view } = actionRequest;
   const requestedScope = node === null ? 'lab' : 'node';
   if (action.info.on === requestedScope) return isActionPossible(action, actionRequest);
-  if (action.info.forAll === undefined || view === null || !canWrite(view, /* lostNodes */ []).can) return false;
+  if (action.info.forAll === undefined || view === null || !canWrite(view, /* lostNodes */ []).canWrite) return false;
   return view.nodes.some(({ name }) => isActionPossible(action, { ...actionRequest, node: name }));
 }
 
@@ -59,7 +59,7 @@ export function isActionOffered(action: RecipeAction, actionRequest: Omit<Action
  * could not be observed. False if the action needs no database.
  */
 function isNeededDatabaseUnavailable(
-  { needs: neededDatabaseId }: RecipeAction,
+  { requiredDatabaseId: neededDatabaseId }: RecipeAction,
   { view }: Pick<ActionRequest, 'view'>,
 ): boolean {
   const database = view?.databases.find(({ id }) => id === neededDatabaseId);

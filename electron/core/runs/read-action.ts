@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Recipe, RecipeAction } from '../recipes/recipe.ts';
-import { readRequestedAction, type ActionInput } from '../requests/read-actions.ts';
+import { validateRequestedAction, type ActionInput } from '../requests/read-actions.ts';
 
 /**
  * Finds the requested action in the recipe, and validates its node and settings. Missing settings get their defaults.
@@ -18,7 +18,7 @@ export function resolveRecipeAction(
   readonly settings: Readonly<Record<string, Setting>>;
 } {
   const nodes = found.nodes.map(({ node }) => node);
-  const { info, node, settings } = readRequestedAction(recipe.info, nodes, input);
+  const { info, node, settings } = validateRequestedAction(recipe.info, nodes, input);
   const action = recipe.actions.find((one) => one.info.id === info.id);
   if (action === undefined) throw new LabError('internal', `${recipe.info.title} has no plan for ${info.id}.`);
   return { action, node, settings };

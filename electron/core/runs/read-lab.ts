@@ -20,7 +20,7 @@ import { getNodeImageName } from '../recipes/node-setup.ts';
 export const planInspectTimeoutMs = 30_000;
 
 /** The state of a lab that does not exist yet, for planning its deploy. */
-export const emptyLab: CurrentLabState = { found: { nodes: [], networks: [], missing: [] }, view: null };
+export const emptyLab: CurrentLabState = { resources: { nodes: [], networks: [], listingErrors: [] }, view: null };
 
 /** A lab's current state together with its recipe. */
 export interface LabWithRecipe extends LabContext {
@@ -46,7 +46,7 @@ export async function readLab(deps: RunsDeps, lab: string): Promise<LabWithRecip
     recipe,
     request,
     subnets,
-    found: resources,
+    resources,
     view,
     ...(await resolveImageTags(deps.images, recipe, request)),
   };
@@ -60,8 +60,8 @@ export async function inspectLab(
   deps: Pick<RunsDeps, 'labs' | 'recipes'>,
   lab: string,
 ): Promise<{ readonly found: FoundResources; readonly view: LabView }> {
-  const view = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
-  const resources = await deps.labs.find(lab);
+  const view = await deps.labs.inspect(lab, { timeoutMs: planInspectTimeoutMs });
+  const resources = await deps.labs.requireResources(lab);
   const request = readRequestOrGuess(lab, resources);
   const recipe = findLabRecipe(deps.recipes, request, resources);
   const subnets = recipe === undefined ? null : deriveLabSubnets(resources, listNetworkRoles(recipe, request));
@@ -71,11 +71,11 @@ export async function inspectLab(
 /** Resolves the engine's tags for a recipe's images. */
 export async function resolveImageTags(
   images: Pick<Images, 'tag'>,
-  recipe: Pick<Recipe, 'image' | 'otherImages' | 'versions'>,
+  recipe: Pick<Recipe, 'image' | 'auxiliaryImages' | 'versions'>,
   request: LabRequest,
 ): Promise<Pick<LabContext, 'image' | 'otherImages'>> {
-  const { otherImages = [] } = recipe;
-  const tagsByFolder = otherImages.map(async (folder) => [folder, await images.tag(folder)] as const);
+  const { auxiliaryImages = [] } = recipe;
+  const tagsByFolder = auxiliaryImages.map(async (folder) => [folder, await images.tag(folder)] as const);
   return {
     image: await images.tag(getNodeImageName(recipe, request)),
     otherImages: new Map(await Promise.all(tagsByFolder)),

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
 import { sortByConnectivity } from '../recipes/across-cuts.ts';
-import { commandsStep, on } from '../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../recipes/commands.ts';
 import { checkRemovalAgainstCuts, checkStepsAgainstCuts } from './refuse-cuts.ts';
 
 const raft = [cluster(['up', 'up', 'up'])];
@@ -11,7 +11,7 @@ const planOn = (...nodes: readonly string[]) => [
   commandsStep(
     'step',
     'A step',
-    nodes.map((node) => [on(node, 'true')]),
+    nodes.map((node) => [nodeCommand(node, 'true')]),
   ),
 ];
 

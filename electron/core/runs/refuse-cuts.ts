@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { describeCuts, formatNodeList } from '../../../shared/text/link-summary.ts';
 import { listRemainingVoters } from '../../../shared/verdict/link-requirements.ts';
@@ -57,7 +57,7 @@ export function checkRemovalAgainstCuts(
   { node, force }: RemovalRequest,
 ): readonly Step[] {
   if (view === null) return steps;
-  for (const database of view.databases.filter(hasVotes)) {
+  for (const database of view.databases.filter(hasElections)) {
     const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
     if (!hasCuts) continue;
     const tally = getTally(database);
@@ -90,6 +90,6 @@ export function checkRemovalAgainstCuts(
  * @throws LabError 'input/invalid' if a link is cut
  */
 export function refuseAnyCut(lab: string, resources: FoundResources, messageStart: string): void {
-  const cuts = buildKnownLinks(resources).all.filter(({ loss: lossPercent }) => lossPercent === 100);
+  const cuts = buildKnownLinks(resources).faults.filter(({ loss: lossPercent }) => lossPercent === 100);
   if (cuts.length > 0) throw createCutLinkError(lab, `${messageStart} while links are cut. ${describeCuts(cuts)}`);
 }

@@ -2,9 +2,9 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import { listMembersWithoutContainer } from '../labs/members-without-container.ts';
 import { readLabRequest } from '../labs/read-lab-request.ts';
-import { unknownNode } from '../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
-import { refuseUnapprovedSteps } from './approval.ts';
+import { assertStepsApproved } from './approval.ts';
 import type { RunsDeps } from './deps.ts';
 import type { RunPlanner } from './plans.ts';
 import { emptyLab, readLab, type LabWithRecipe } from './read-lab.ts';
@@ -40,27 +40,27 @@ export async function planReplace(
   const { node } = removalRequest;
   const title = formatReplaceTitle(lab, node);
   const { recipe, ...labState } = await readLabForJoin(deps, lab);
-  const { found, view } = labState;
-  const containerNodeNames = found.nodes.map((container) => container.node);
+  const { resources, view } = labState;
+  const containerNodeNames = resources.nodes.map((container) => container.node);
   const hasContainerOrIsMember =
-    containerNodeNames.includes(node) || (view !== null && listMembersWithoutContainer(found, view).includes(node));
-  const interruptedChange = await deps.openChanges?.findApplicable(lab, () => Promise.resolve(found));
+    containerNodeNames.includes(node) || (view !== null && listMembersWithoutContainer(resources, view).includes(node));
+  const interruptedChange = await deps.openChanges?.findApplicable(lab, () => Promise.resolve(resources));
   const isResumingReplacement = interruptedChange?.title === title;
   const highestNumber = Math.max(
-    readLabRequest(lab, found).nodes,
+    readLabRequest(lab, resources).nodes,
     ...containerNodeNames.map(parseNodeNumber).filter(Number.isFinite),
   );
   // A node without a container that the cluster no longer lists may still have belonged to the lab, if its number is in
   // range. An invalid name gives NaN, and so false.
   const hasPlausibleNumber = parseNodeNumber(node) <= highestNumber;
   if (!hasContainerOrIsMember && !isResumingReplacement && !hasPlausibleNumber)
-    throw unknownNode(lab, node, found.nodes);
-  refuseAnyCut(lab, found, 'A node cannot be replaced');
-  if (!hasContainerOrIsMember) return planJoin(deps, planner, lab, node, { isSettling: false });
+    throw createNoSuchNodeError(lab, node, resources.nodes);
+  refuseAnyCut(lab, resources, 'A node cannot be replaced');
+  if (!hasContainerOrIsMember) return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: false });
   // Creating the new node needs the same approval as a deploy, so check that before anything is removed.
-  const freshDeploySteps = recipe.deploy({ ...labState, ...emptyLab });
-  await refuseUnapprovedSteps(deps.recipes, freshDeploySteps, () => Promise.resolve(found));
-  const oldContainerId = found.nodes.find((container) => container.node === node)?.id;
+  const freshDeploySteps = recipe.planDeploy({ ...labState, ...emptyLab });
+  await assertStepsApproved(deps.recipes, freshDeploySteps, () => Promise.resolve(resources));
+  const oldContainerId = resources.nodes.find((container) => container.node === node)?.id;
   const removalPlan = await planner.removeMember(lab, { ...removalRequest, isReplaced: true });
   // Puts the join's checks and image build before the removal's steps, and retains the disk before the container is
   // removed.
@@ -81,16 +81,16 @@ export async function planReplace(
     replan: async (failure) =>
       withJoinChecks(await readLabForJoin(deps, lab), (await removalPlan.replan(failure)) ?? removalPlan.steps),
     // The record of the open change, from which `quorate finish` continues if this run is interrupted.
-    open: {
+    resumeRecord: {
       title,
-      containers: listContainerIds(found, [node]),
+      containers: listContainerIds(resources, [node]),
       rest: { do: 'replace-member', node, old: oldContainerId },
     },
     getFailureAdvice: () => getReplacementAdvice(deps, lab, node),
     // After the removal, the run continues with the join.
     planNext: () => {
       removalPlan.closeTerminals();
-      return planJoin(deps, planner, lab, node, { isSettling: true });
+      return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: true });
     },
   };
 }
@@ -105,11 +105,11 @@ export async function planRestOfReplace(
   lab: string,
   node: string,
 ): Promise<RunPlan | null> {
-  const newContainer = (await deps.labs.find(lab)).nodes.find((container) => container.node === node);
+  const newContainer = (await deps.labs.requireResources(lab)).nodes.find((container) => container.node === node);
   if (newContainer === undefined) return planReplace(deps, planner, lab, { node, force: false });
   if (newContainer.state !== 'running' && newContainer.state !== 'created') return null;
   await waitForNodesToRespond(deps.labs, lab, (await readLab(deps, lab)).recipe);
-  return planJoin(deps, planner, lab, node, { isSettling: true });
+  return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: true });
 }
 
 /**
@@ -121,9 +121,9 @@ async function planJoin(
   planner: RunPlanner,
   lab: string,
   node: string,
-  { isSettling }: { readonly isSettling: boolean },
+  { hasOldNodeJustLeft }: { readonly hasOldNodeJustLeft: boolean },
 ): Promise<RunPlan> {
-  const plan = await planner.addMember(lab, node, isSettling);
+  const plan = await planner.addMember(lab, node, hasOldNodeJustLeft);
   return {
     ...plan,
     title: formatReplaceTitle(lab, node),
@@ -137,14 +137,14 @@ async function planJoin(
  * split brain: the removal ends the node's side of the split, so its replica is dropped.
  */
 function predictAfterRemoval(lab: LabWithRecipe, node: string): LabWithRecipe {
-  const { found, view } = lab;
+  const { resources, view } = lab;
   const resolveSplit = (database: DatabaseView): DatabaseView =>
     getTally(database).state === 'split'
       ? { ...database, replicas: database.replicas.filter((replica) => replica.node !== node) }
       : database;
   return {
     ...lab,
-    found: { ...found, nodes: found.nodes.filter((container) => container.node !== node) },
+    resources: { ...resources, nodes: resources.nodes.filter((container) => container.node !== node) },
     view: view && {
       ...view,
       members: view.members.filter((member) => (member.node ?? member.name) !== node),

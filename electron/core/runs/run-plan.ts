@@ -18,7 +18,7 @@ export interface StepConductor {
   /** Executes the steps, and stops if the run is cancelled. @throws LabError of the failed step, or 'cancelled' */
   run(steps: readonly Step[]): Promise<void>;
   /** Executes the steps to their end even if the run is cancelled. @throws LabError of the failed step */
-  finish(steps: readonly Step[]): Promise<void>;
+  runUncancellable(steps: readonly Step[]): Promise<void>;
 }
 
 /**
@@ -28,7 +28,7 @@ export interface StepConductor {
 export interface ConductedRun {
   conduct(conductor: StepConductor): Promise<void>;
   /** Whether the lab is in its original state. False if restoring it has failed. */
-  isRestored(): boolean;
+  isRolledBack(): boolean;
   /** The advice to give if restoring the lab has failed. By default the user is told to run `quorate finish`. */
   readonly recoveryAdvice?: string;
 }
@@ -51,7 +51,7 @@ export interface RunPlan {
    */
   readonly replan: (cause: LabError | null) => Promise<readonly Step[] | null>;
   /** What `quorate finish` must do if the run is interrupted. It is stored before the first step. */
-  readonly open?: OpenChange;
+  readonly resumeRecord?: OpenChange;
   /**
    * Returns advice after a failure, in full sentences: what was retained and how to continue. Null if there is none.
    */

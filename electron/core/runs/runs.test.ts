@@ -56,7 +56,7 @@ describe('a run', () => {
     fake.unmet = 'waiting';
     const first = await one.addMember(lab);
     await expect(other.addMember(lab)).rejects.toThrow(`Another Quorate process is changing ${lab}.`);
-    const elsewhere = () => Promise.all([one, other].map((runs) => runs.isChangedElsewhere(lab, fake.engine)));
+    const elsewhere = () => Promise.all([one, other].map((runs) => runs.isChangedByOtherProcess(lab, fake.engine)));
     expect(await elsewhere()).toEqual([false, true]);
     fake.unmet = null;
     await one.cancel(first.runId);
@@ -124,14 +124,14 @@ describe('a run', () => {
 describe('an exported script', () => {
   it('contains the commands of the deploy, but no secrets', async () => {
     await fake.deploy('microovn', 2);
-    const script = await fake.runs.script({ lab: 'a' });
+    const script = await fake.runs.exportScript({ lab: 'a' });
     expect(script).not.toContain(secret);
     expect(script).toContain('token_node_2=$(docker exec a-node-1 microovn cluster add node-2)');
     expect(script).toContain('docker exec a-node-2 microovn cluster join "$token_node_2"');
   });
 
   it('exists for every recipe, even if nothing was ever deployed', async () => {
-    for (const recipe of recipes.keys()) expect(await fake.runs.script({ recipe })).toMatch(/^#!\/bin\/sh\n/);
+    for (const recipe of recipes.keys()) expect(await fake.runs.exportScript({ recipe })).toMatch(/^#!\/bin\/sh\n/);
     expect(await fake.countResources()).toBe(0);
   });
 });

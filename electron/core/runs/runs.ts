@@ -1,11 +1,11 @@
 import type { FollowUp, LabRequest, RequestInput } from '../../../shared/model/request.ts';
 import type { RunPlan } from './run-plan.ts';
-import { takeSnapshotTitle, type Snapshot } from '../../../shared/model/snapshot.ts';
+import { formatTakeSnapshotTitle, type Snapshot } from '../../../shared/model/snapshot.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { readRequestOrGuess } from '../labs/lab-view.ts';
 import { listMembersWithoutContainer } from '../labs/members-without-container.ts';
 import { readRequest } from '../requests/request.ts';
-import { unknownNode } from '../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import {
   cleanUpInterruptedSnapshots,
   findSnapshot,
@@ -29,7 +29,7 @@ import { LiveRuns, type PreparePlan } from './live-runs.ts';
 import { RunPlanner } from './plans.ts';
 import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
-import { refuseUnapprovedSteps } from './approval.ts';
+import { assertStepsApproved } from './approval.ts';
 import { findLabRecipe, getLabRecipe } from '../recipes/catalogue.ts';
 import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
 import { actionRemedy } from '../../../shared/verdict/remedy.ts';
@@ -53,11 +53,11 @@ export class Runs extends LiveRuns {
    * Validates a deploy request and its plan, and fills in the defaults, without creating anything.
    * @throws LabError 'input/*' | 'engine/*'
    */
-  async check(input: RequestInput): Promise<LabRequest> {
+  async validateDeploy(input: RequestInput): Promise<LabRequest> {
     const request = this.#parseRequest(input, await listTakenLabNames(this.deps.engine, input.name));
     await this.#chooseEngine(request);
     const steps = await planDeploy(this.deps, this.subnets, request);
-    await refuseUnapprovedSteps(this.deps.recipes, steps, () => Promise.resolve(emptyLab.found));
+    await assertStepsApproved(this.deps.recipes, steps, () => Promise.resolve(emptyLab.resources));
     return request;
   }
 
@@ -67,7 +67,7 @@ export class Runs extends LiveRuns {
     // There must be no await between here and `begin`, which reserves the name.
     const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
-    const runId = await this.begin(lab, (planner) => planner.deploy(request), {
+    const runId = await this.startRun(lab, (planner) => planner.deploy(request), {
       engine: this.#chooseEngine(request),
       // A deploy needs no lock, because the engine itself refuses a second lab with the same name.
       ignoresLock: true,
@@ -89,8 +89,8 @@ export class Runs extends LiveRuns {
    */
   async finish(lab: string, firstFollowUpNumber?: number): Promise<{ readonly runId: string }> {
     // If the lab only existed for a trial that was interrupted, all that remains to do is to destroy it.
-    if ((await this.deps.trials?.isAbandoned(lab)) === true) return this.destroy(lab);
-    const runId = await this.begin(lab, async (planner, deps) => {
+    if ((await this.deps.trials?.isAbandonedTrialLab(lab)) === true) return this.destroy(lab);
+    const runId = await this.startRun(lab, async (planner, deps) => {
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announceRun(deps, lab, 'finish');
       const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
@@ -108,7 +108,7 @@ export class Runs extends LiveRuns {
         };
       };
       const chooseFinishPlan = async () =>
-        (await this.deps.trials?.planEnd(deps, planner, lab)) ??
+        (await this.deps.trials?.planInterruptedTrialCleanup(deps, planner, lab)) ??
         (await planSnapshotRollback(deps, lab)) ??
         (await planRestOfChange(deps, planner, lab)) ??
         planFinishAfterRowRemoval();
@@ -119,8 +119,8 @@ export class Runs extends LiveRuns {
   }
 
   /** Lists the follow-up actions of a lab's deploy, with their states. */
-  async followUps(lab: string): Promise<readonly FollowUp[]> {
-    return (await this.#createPlanner(lab)).followUps(lab);
+  async listFollowUps(lab: string): Promise<readonly FollowUp[]> {
+    return (await this.#createPlanner(lab)).listFollowUps(lab);
   }
 
   /**
@@ -132,7 +132,7 @@ export class Runs extends LiveRuns {
     const { found: resources, view } = await inspectLab(this.deps, lab);
     const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, resources), resources)?.info.maxNodes;
     const node = chooseFreeNodeName(resources, listMembersWithoutContainer(resources, view), maxNodes);
-    const runId = await this.change(
+    const runId = await this.beginChange(
       { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, equivalentRemedy: { do: 'add-member' } },
       (planner) => planner.addMember(lab, node),
     );
@@ -144,17 +144,17 @@ export class Runs extends LiveRuns {
    * @throws LabError 'input/unknown' | 'input/invalid' (a database would lose its quorum), before anything is changed
    */
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
-    const resources = await this.deps.labs.find(lab);
+    const resources = await this.deps.labs.requireResources(lab);
     const hasContainer = resources.nodes.some((one) => one.node === node);
     if (
       !hasContainer &&
       !listMembersWithoutContainer(resources, (await inspectLab(this.deps, lab)).view).includes(node)
     )
-      throw unknownNode(lab, node, resources.nodes);
+      throw createNoSuchNodeError(lab, node, resources.nodes);
     const preparePlan = (planner: RunPlanner) => planner.removeMember(lab, { node, force });
     const equivalentRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
-      runId: await this.change(
+      runId: await this.beginChange(
         { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy },
         preparePlan,
       ),
@@ -166,7 +166,7 @@ export class Runs extends LiveRuns {
     const equivalentRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
     const runIdentity = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), equivalentRemedy } as const;
     return {
-      runId: await this.change(runIdentity, (planner, deps) => planReplace(deps, planner, lab, { node, force })),
+      runId: await this.beginChange(runIdentity, (planner, deps) => planReplace(deps, planner, lab, { node, force })),
     };
   }
 
@@ -174,31 +174,31 @@ export class Runs extends LiveRuns {
    * Returns the caution that the user must confirm before an action, or null if there is none.
    * @throws LabError 'input/*'
    */
-  async caution(lab: string, input: ActionInput): Promise<string | null> {
-    return (await this.#createPlanner(lab)).caution(lab, input);
+  async findActionCaution(lab: string, input: ActionInput): Promise<string | null> {
+    return (await this.#createPlanner(lab)).readCaution(lab, input);
   }
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
-  async action(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
-    const { title } = await (await this.#createPlanner(lab)).readAction(lab, input);
+  async startAction(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
+    const { title } = await (await this.#createPlanner(lab)).resolveAction(lab, input);
     const equivalentRemedy = actionRemedy(input.action, input.node ?? undefined);
     return {
-      runId: await this.change({ kind: 'action', lab, title, equivalentRemedy }, (planner) =>
+      runId: await this.beginChange({ kind: 'action', lab, title, equivalentRemedy }, (planner) =>
         planner.action(lab, input),
       ),
     };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */
-  async possibleActions(lab: string, node: string | null): Promise<readonly string[]> {
-    return (await this.#createPlanner(lab)).possibleActions(lab, node);
+  async listPossibleActions(lab: string, node: string | null): Promise<readonly string[]> {
+    return (await this.#createPlanner(lab)).listPossibleActions(lab, node);
   }
 
   /** Removes everything that carries the lab's label. */
   async destroy(lab: string, keepSnapshots = false): Promise<{ readonly runId: string }> {
     const cleanUpAfterDestroy = async () => {
       await this.deps.trials?.afterDestroy(lab);
-      await this.deps.openChanges?.forget(lab);
+      await this.deps.openChanges?.remove(lab);
       await this.deps.onDestroyed?.(lab);
     };
     const preparePlan: PreparePlan = async (planner, deps) => {
@@ -206,11 +206,11 @@ export class Runs extends LiveRuns {
       return { ...(await planner.destroy(lab, keepSnapshots)), onDone: cleanUpAfterDestroy };
     };
     // A destroy starts even while another process holds the lab's lock.
-    return { runId: await this.begin(lab, preparePlan, { ignoresLock: true }) };
+    return { runId: await this.startRun(lab, preparePlan, { ignoresLock: true }) };
   }
 
   /** Lists the snapshots of one lab or of all labs, newest first, including those of destroyed labs. */
-  snapshots(lab?: string): Promise<readonly Snapshot[]> {
+  listSnapshots(lab?: string): Promise<readonly Snapshot[]> {
     return listLabSnapshots(this.deps.engine, this.deps.recipes, lab);
   }
 
@@ -225,8 +225,8 @@ export class Runs extends LiveRuns {
     await refuseDuringProof(engine, lab);
     await cleanUpInterruptedSnapshots(engine, lab);
     const name = await chooseSnapshotName(engine, lab, requestedName);
-    const runId = await this.change(
-      { kind: 'take-snapshot', lab, title: takeSnapshotTitle(lab, name), snapshot: name },
+    const runId = await this.beginChange(
+      { kind: 'take-snapshot', lab, title: formatTakeSnapshotTitle(lab, name), snapshot: name },
       (_planner, deps) => planTakeSnapshot(deps, lab, name, force),
     );
     return { runId, name };
@@ -242,7 +242,7 @@ export class Runs extends LiveRuns {
       await this.deps.trials?.announceRun(deps, lab, 'restore-snapshot');
       return runPlan;
     };
-    return { runId: await this.begin(lab, preparePlan) };
+    return { runId: await this.startRun(lab, preparePlan) };
   }
 
   /** Deletes a snapshot. @throws LabError 'input/unknown', 'lab/busy' */
@@ -266,7 +266,7 @@ export class Runs extends LiveRuns {
       const planSteps = () => buildDiskFaultSteps(deps, lab, input);
       return { ...runIdentity, steps: await planSteps(), replan: planSteps, closeTerminals: () => 0 };
     };
-    return { runId: await this.change(runIdentity, preparePlan) };
+    return { runId: await this.beginChange(runIdentity, preparePlan) };
   }
 
   /**
@@ -295,7 +295,7 @@ export class Runs extends LiveRuns {
   }
 
   /** Exports the deploy plan of a lab, or of a recipe's default lab, as a POSIX shell script. */
-  async script(target: Parameters<typeof buildLabScript>[2]): Promise<string> {
+  async exportScript(target: Parameters<typeof buildLabScript>[2]): Promise<string> {
     return buildLabScript(this.deps, this.subnets, target);
   }
 
@@ -305,12 +305,12 @@ export class Runs extends LiveRuns {
    * @param runIdentity describes the run until its plan exists
    * @returns the id of the run
    */
-  change(
+  beginChange(
     runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'equivalentRemedy'>,
     preparePlan: PreparePlan,
   ): Promise<string> {
     const { lab, equivalentRemedy } = runIdentity;
-    return this.begin(lab, async (planner, deps) => {
+    return this.startRun(lab, async (planner, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
       await this.deps.trials?.announceRun(deps, lab, runIdentity.kind);
@@ -335,7 +335,7 @@ export class Runs extends LiveRuns {
     return chooseEngine(this.deps.engine, {
       request,
       formsCluster,
-      plan: () => planDeploy(this.deps, this.subnets, request),
+      planDeploySteps: () => planDeploy(this.deps, this.subnets, request),
     });
   }
 

@@ -18,7 +18,7 @@ export class SubnetChoice {
   }
 
   /** Chooses a free subnet for each network role, and reserves them for the lab. */
-  async choose(lab: string, roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
+  async chooseAndReserve(lab: string, roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
     const reservedByOtherLabs = [...this.#reservedByLab.keys()]
       .filter((other) => other !== lab)
       .flatMap((other) => this.getReserved(other));
@@ -30,7 +30,7 @@ export class SubnetChoice {
   /** Finds a subnet for each network role that neither this machine nor the engine uses, without reserving it. */
   async findFree(roles: readonly string[], excludedCidrs: readonly string[]): Promise<LabSubnets> {
     const configuredRange = getConfiguredRange();
-    const [hostSubnets, engineSubnets] = await Promise.all([listHostSubnets(), this.engine.networks.subnets()]);
+    const [hostSubnets, engineSubnets] = await Promise.all([listHostSubnets(), this.engine.networks.listSubnets()]);
     // `name` is the subnet's owner, for the error if no subnet is free.
     const excludedSubnets = excludedCidrs.map((subnet) => ({ subnet, name: 'another lab' }));
     if (configuredRange === null) return chooseSubnets([...hostSubnets, ...engineSubnets, ...excludedSubnets], roles);
@@ -45,14 +45,14 @@ export class SubnetChoice {
   async waitUntilListed(refusedCidrs: readonly string[]): Promise<void> {
     const deadlineAt = Date.now() + 1000;
     while (Date.now() < deadlineAt) {
-      const subnets = (await this.engine.networks.subnets()).map(({ subnet }) => subnet);
+      const subnets = (await this.engine.networks.listSubnets()).map(({ subnet }) => subnet);
       if (refusedCidrs.some((cidr) => overlapsAnySubnet(cidr, subnets))) return;
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }
 
   /** Releases the lab's reservation, because its networks exist or will not be created. */
-  forget(lab: string): void {
+  release(lab: string): void {
     this.#reservedByLab.delete(lab);
   }
 }

@@ -8,8 +8,11 @@ import { ToyRuns } from '../../../test/fakes/runs/toy-runs.ts';
 
 function toyWithout(...abilities: readonly EngineAbility[]): ToyRuns {
   const toy = new ToyRuns();
-  const lacks = [{ abilities, message: 'It cannot.', why: 'No way.', fix: '' }];
-  Object.assign(toy.engine.traits, { unsupportedFeatures: lacks, lines: createDockerCommandLines('docker', lacks) });
+  const lacks = [{ missingAbilities: abilities, message: 'It cannot.', why: 'No way.', fix: '' }];
+  Object.assign(toy.engine.traits, {
+    unsupportedFeatures: lacks,
+    commandLines: createDockerCommandLines('docker', lacks),
+  });
   return toy;
 }
 
@@ -33,7 +36,7 @@ describe('a note about the engine', () => {
   function fakeWithout(...abilities: readonly EngineAbility[]): RunsOnFake {
     const fake = new RunsOnFake();
     Object.assign(fake.engine.traits, {
-      unsupportedFeatures: [{ abilities, message: 'It cannot.', why: 'No way.', fix: 'mend it' }],
+      unsupportedFeatures: [{ missingAbilities: abilities, message: 'It cannot.', why: 'No way.', fix: 'mend it' }],
     });
     return fake;
   }
@@ -49,7 +52,7 @@ describe('a note about the engine', () => {
     ['containers', { recipe: 'lxd', settings: { instances: true } }],
   ])('without %s refuses the check and the deploy of %j', async (ability, input) => {
     const fake = fakeWithout(ability);
-    await expect(fake.runs.check(input)).rejects.toMatchObject(refusal);
+    await expect(fake.runs.validateDeploy(input)).rejects.toMatchObject(refusal);
     await expect(fake.runs.deploy(input)).rejects.toMatchObject(refusal);
     expect([fake.events, await fake.countResources()]).toEqual([[], 0]);
   });
@@ -64,7 +67,7 @@ describe('a note about the engine', () => {
     ['containers', { recipe: 'lxd' }],
     ['pause', ovn],
   ])('without %s does not refuse %j', async (ability, input) => {
-    await expect(fakeWithout(ability).runs.check(input)).resolves.toMatchObject({ recipe: input.recipe });
+    await expect(fakeWithout(ability).runs.validateDeploy(input)).resolves.toMatchObject({ recipe: input.recipe });
   });
 
   it('is read again, so that a deploy works after the fix', async () => {
@@ -82,7 +85,7 @@ describe('a note about the engine', () => {
     const others = [fakeWithout('tun').engine, new FakeEngine()] as const;
     others[1].imageTags.add('quorate/microovn:1');
     others[1].onExec = fake.engine.onExec;
-    fake.engine.alternatives = () => Promise.resolve({ others, dockerFix: null });
+    fake.engine.findAlternatives = () => Promise.resolve({ respondingEngines: others, dockerFix: null });
     await expect(fake.runs.deploy({ ...ovn, on: 'podman' })).rejects.toMatchObject(refusal);
     await fake.deploy('microovn');
     const labs = await Promise.all([fake.engine, ...others].map((engine) => engine.list('a')));
@@ -91,7 +94,8 @@ describe('a note about the engine', () => {
 
   it('also says how to start an installed Docker', async () => {
     const fake = fakeWithout('internal-traffic');
-    fake.engine.alternatives = () => Promise.resolve({ others: [], dockerFix: '`service docker start`' });
+    fake.engine.findAlternatives = () =>
+      Promise.resolve({ respondingEngines: [], dockerFix: '`service docker start`' });
     await expect(fake.runs.deploy(ovn)).rejects.toMatchObject({
       fix: '`mend it`, or to use Docker instead: `service docker start`',
     });

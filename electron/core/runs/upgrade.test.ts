@@ -57,7 +57,7 @@ describe('an upgrade', () => {
     await lab.done(lab.runs.deploy({ recipe: 'toy', name: 'b', nodes: 1, then: [{ do: 'note' }] }));
     expect(await lab.followUps('b')).toEqual(['done']);
     lab.engine.fail('createNode');
-    const failed = await lab.done(lab.runs.action('b', { action: 'upgrade', node: 'node-1' }));
+    const failed = await lab.done(lab.runs.startAction('b', { action: 'upgrade', node: 'node-1' }));
     expect((await lab.undo(failed)).state).toBe('undone');
     expect(await lab.followUps('b')).toEqual(['done']);
     expect((await lab.done(lab.runs.finish('b'))).state).toBe('done');

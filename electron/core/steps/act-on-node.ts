@@ -19,7 +19,7 @@ export async function runNodeStep(
   record.commands.forEach(markStarted);
   execution.notifyChange();
   try {
-    await actOnNode({ engine, labs: { find: () => engine.list(lab) } }, lab, node, action);
+    await actOnNode({ engine, labs: { requireResources: () => engine.list(lab) } }, lab, node, action);
   } catch (error) {
     for (const command of record.commands) markEnded(command, error);
     throw error;
@@ -28,8 +28,8 @@ export async function runNodeStep(
     command.exitCode = 0;
     markEnded(command);
   }
-  if (action === 'kill') execution.running.delete(node);
-  if (action === 'start' || action === 'resume') execution.running.add(node);
+  if (action === 'kill') execution.runningNodes.delete(node);
+  if (action === 'start' || action === 'resume') execution.runningNodes.add(node);
 }
 
 /** Undoes a step of the kind `node`. @returns whether there was anything to undo @throws LabError */
@@ -43,7 +43,7 @@ export async function undoNodeStep(
   // reach it in that role.
   if (undoAction === 'reconnect' && resources.nodes.some((one) => one.node === node && one.state === 'running'))
     return false;
-  await actOnNode({ engine, labs: { find: () => Promise.resolve(resources) } }, lab, node, undoAction);
+  await actOnNode({ engine, labs: { requireResources: () => Promise.resolve(resources) } }, lab, node, undoAction);
   return true;
 }
 

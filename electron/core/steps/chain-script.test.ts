@@ -17,13 +17,13 @@ function run(
   }
   const events: string[] = [];
   const output = new ChainOutputParser({
-    begin: (index) => events.push(`begin ${index}`),
-    output: (index, text) => {
+    onStart: (index) => events.push(`begin ${index}`),
+    onOutput: (index, text) => {
       const last = events.at(-1) ?? '';
       if (last.startsWith(`${index}: `)) events[events.length - 1] = last + text;
       else events.push(`${index}: ${text}`);
     },
-    end: (index, code) => events.push(`end ${index} ${code}`),
+    onExit: (index, code) => events.push(`end ${index} ${code}`),
   });
   for (let at = 0; at < printed.length; at += size) output.feed(printed.slice(at, at + size));
   return events;

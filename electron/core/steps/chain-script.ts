@@ -36,9 +36,9 @@ export function buildChainArgv(commands: readonly (readonly string[])[], stdinIn
 
 /** Receives the start, output and exit code of each command of a chain, identified by its index. */
 export interface ChainListener {
-  readonly begin: (index: number) => void;
-  readonly output: (index: number, text: string) => void;
-  readonly end: (index: number, exitCode: number) => void;
+  readonly onStart: (index: number) => void;
+  readonly onOutput: (index: number, text: string) => void;
+  readonly onExit: (index: number, exitCode: number) => void;
 }
 
 /**
@@ -63,8 +63,8 @@ export class ChainOutputParser {
       this.#emitOutput(this.#buffer.slice(0, marker.index));
       this.#buffer = this.#buffer.slice(marker.index + markerText.length);
       this.#commandIndex = Number(commandIndex);
-      if (exitCode === undefined) this.listener.begin(this.#commandIndex);
-      else this.listener.end(this.#commandIndex, Number(exitCode));
+      if (exitCode === undefined) this.listener.onStart(this.#commandIndex);
+      else this.listener.onExit(this.#commandIndex, Number(exitCode));
       marker = markerPattern.exec(this.#buffer);
     }
     // Hold back what could be the start of a marker.
@@ -75,6 +75,6 @@ export class ChainOutputParser {
   }
 
   #emitOutput(text: string): void {
-    if (text !== '' && this.#commandIndex >= 0) this.listener.output(this.#commandIndex, text);
+    if (text !== '' && this.#commandIndex >= 0) this.listener.onOutput(this.#commandIndex, text);
   }
 }

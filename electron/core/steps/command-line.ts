@@ -7,8 +7,8 @@ import type { NodeCommand, CommandArgument } from './step.ts';
  * captured output appears as `$NAME` until its value is known.
  */
 export function formatCommandLine(command: NodeCommand, capturedValues?: ReadonlyMap<string, string>): string {
-  const { open, body } = formatCommandParts(command, capturedValues);
-  return body === null ? open : `${open}\n${body}`;
+  const { commandLine, hereDocument } = formatCommandParts(command, capturedValues);
+  return hereDocument === null ? commandLine : `${commandLine}\n${hereDocument}`;
 }
 
 /**
@@ -18,7 +18,7 @@ export function formatCommandLine(command: NodeCommand, capturedValues?: Readonl
 export function formatCommandParts(
   command: NodeCommand,
   capturedValues?: ReadonlyMap<string, string>,
-): { readonly open: string; readonly body: string | null } {
+): { readonly commandLine: string; readonly hereDocument: string | null } {
   const formatArgument = (argument: CommandArgument) =>
     typeof argument === 'string' ? formatShellLine([argument]) : formatCapturedArgument(argument, capturedValues);
   const variables = Object.entries(command.environment ?? {}).map(
@@ -28,15 +28,16 @@ export function formatCommandParts(
   const envPrefix = variables.length === 0 ? [] : ['env', ...variables];
   const line = [...envPrefix, ...command.words.map(formatArgument)].join(' ');
   // `input` is data that is only shown by its name. `stdin` is text that is shown in full, as a here-document.
-  if (command.input !== undefined) return { open: `${line} < ${formatShellLine([command.input.name])}`, body: null };
-  if (command.stdin === undefined) return { open: line, body: null };
+  if (command.input !== undefined)
+    return { commandLine: `${line} < ${formatShellLine([command.input.name])}`, hereDocument: null };
+  if (command.stdin === undefined) return { commandLine: line, hereDocument: null };
   const pieces = command.stdin.map((argument) =>
     typeof argument === 'string'
       ? argument
       : (capturedValues?.get(argument.captured) ?? { variable: toShellVariableName(argument.captured) }),
   );
-  const { open: redirection, body } = buildHereDocument(pieces);
-  return { open: `${line} ${redirection}`, body };
+  const { redirection, body } = buildHereDocument(pieces);
+  return { commandLine: `${line} ${redirection}`, hereDocument: body };
 }
 
 /**

@@ -6,8 +6,8 @@ import type { ExecutionContext } from './execution.ts';
 const cancelGraceMs = 15_000;
 
 /**
- * Creates a container or network. It first adds the object's name to the step's `createdNames` list, so that an undo
- * removes the object: the engine may have created it even if the call fails. After a conflict the name is dropped
+ * Creates a container or network. It first adds the object's name to the step's `createdResourceNames` list, so that an
+ * undo removes the object: the engine may have created it even if the call fails. After a conflict the name is dropped
  * again, because the existing object belongs to somebody else.
  */
 export async function createAndRecord<T>(
@@ -16,14 +16,14 @@ export async function createAndRecord<T>(
   execution: ExecutionContext,
   create: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  if (!record.createdNames.includes(name)) record.createdNames.push(name);
+  if (!record.createdResourceNames.includes(name)) record.createdResourceNames.push(name);
   const delayed = createDelayedAbort(execution.signal, cancelGraceMs);
   try {
     return await create(delayed.signal);
   } catch (error) {
     const isConflict =
       error instanceof LabError && (error.code === 'engine/conflict' || error.code === 'engine/subnet-taken');
-    if (isConflict) record.createdNames.splice(record.createdNames.indexOf(name), 1);
+    if (isConflict) record.createdResourceNames.splice(record.createdResourceNames.indexOf(name), 1);
     throw error;
   } finally {
     delayed.stop();

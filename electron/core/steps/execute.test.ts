@@ -41,7 +41,7 @@ const { signal } = new AbortController();
 async function run(engine: FakeEngine, ...steps: readonly Step[]): Promise<void> {
   const record = new ExecutionRecord(steps, createDockerCommandLines('docker'), 'a');
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
-  await executeSteps(record, deps, { signal, changed: () => undefined });
+  await executeSteps(record, deps, { signal, onChange: () => undefined });
 }
 
 it('runs a step in parallel with the previous one, and the next step after both', async () => {
@@ -69,7 +69,7 @@ it('runs the steps beside the first commands while another node is still startin
   });
   const nodes = ['node-1', 'node-2'].map(specOf);
   const start: Step = { kind: 'nodes', id: 'nodes', title: 'nodes', timeout: 1000, nodes };
-  await run(engine, start, { ...step('first'), asNodesStart: true }, step('second', true), step('third'));
+  await run(engine, start, { ...step('first'), runsAsEachNodeStarts: true }, step('second', true), step('third'));
   expect(ran).toEqual(['first', 'second', 'node-2 runs', 'third']);
 });
 
@@ -77,7 +77,7 @@ it('gives a slow engine more time', async () => {
   const engine = await engineWithNode({ timeoutFactor: 5 });
   const timeouts: number[] = [];
   engine.onExec = ({ options }) => {
-    timeouts.push(options.timeout);
+    timeouts.push(options.timeoutMs);
     return {};
   };
   await run(engine, step('first'));

@@ -20,21 +20,24 @@ export async function executeSteps(
   deps: ExecutionDeps,
   options: {
     readonly signal: AbortSignal;
-    readonly changed: () => void;
-    readonly onStep?: (step: StepRecord) => void;
+    readonly onChange: () => void;
+    readonly onStepEnded?: (step: StepRecord) => void;
     /** The lab's nodes and networks in the engine, if the caller has already listed them. */
-    readonly found?: FoundResources;
+    readonly knownResources?: FoundResources;
     /** The index of the first step to run. Earlier steps are left as they are, even if they have failed. */
-    readonly from?: number;
+    readonly firstStepIndex?: number;
   },
 ): Promise<void> {
   const cancellableExecution = await openExecution(record, deps, options);
   let execution = cancellableExecution;
-  const pending = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
+  const pending = record.steps
+    .slice(options.firstStepIndex)
+    .filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let currentRecord = pending.shift(); currentRecord !== undefined; currentRecord = pending.shift()) {
     // From a step that must finish until the next wait, cancellation is ignored. Otherwise the change could be left
     // half done.
-    const mustFinish = currentRecord.step.kind === 'commands' && currentRecord.step.noWayBack?.mustFinish === true;
+    const mustFinish =
+      currentRecord.step.kind === 'commands' && currentRecord.step.irreversible?.defersCancellation === true;
     if (currentRecord.step.kind === 'wait') execution = cancellableExecution;
     else if (mustFinish && !execution.signal.aborted)
       execution = { ...cancellableExecution, signal: new AbortController().signal };
@@ -42,14 +45,21 @@ export async function executeSteps(
     if (
       currentRecord.step.kind === 'nodes' &&
       nextRecord?.step.kind === 'commands' &&
-      nextRecord.step.asNodesStart === true
+      nextRecord.step.runsAsEachNodeStarts === true
     ) {
       pending.shift();
-      await runWhileNodesStart(currentRecord, [nextRecord, ...takeParallelSteps(pending)], execution, options.onStep);
+      await runWhileNodesStart(
+        currentRecord,
+        [nextRecord, ...takeParallelSteps(pending)],
+        execution,
+        options.onStepEnded,
+      );
       continue;
     }
     await waitForAll(
-      [currentRecord, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
+      [currentRecord, ...takeParallelSteps(pending)].map((step) =>
+        runAndRecordStep(step, execution, options.onStepEnded),
+      ),
     );
   }
 }
@@ -74,8 +84,8 @@ async function runWhileNodesStart(
   onStepEnded: ((step: StepRecord) => void) | undefined,
 ): Promise<void> {
   const names = nodesStep.step.kind === 'nodes' ? nodesStep.step.nodes.map(({ node }) => node) : [];
-  for (const name of names) execution.starting.set(name, deferred());
-  const starts = [...execution.starting.values()];
+  for (const name of names) execution.pendingNodeStarts.set(name, deferred());
+  const starts = [...execution.pendingNodeStarts.values()];
   // Each start resolves to whether its node was started. When the `nodes` step ends, the remaining ones have failed.
   const nodesStepEnded = runAndRecordStep(nodesStep, execution, onStepEnded).finally(() =>
     starts.forEach((start) => start.resolve(false)),
@@ -89,7 +99,7 @@ async function runWhileNodesStart(
   try {
     await waitForAll([nodesStepEnded, commandStepsEnded]);
   } finally {
-    execution.starting.clear();
+    execution.pendingNodeStarts.clear();
   }
 }
 
@@ -141,20 +151,21 @@ export async function undoExecution(
   scope: 'all' | 'at once' = 'all',
   firstStepIndex = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  const hasStarted = ({ state, createdNames }: StepRecord) => state !== 'todo' || createdNames.length > 0;
+  const hasStarted = ({ state, createdResourceNames }: StepRecord) =>
+    state !== 'todo' || createdResourceNames.length > 0;
   const startedSteps = record.steps
     .slice(firstStepIndex)
-    .filter((stepRecord) => !stepRecord.isFinal && hasStarted(stepRecord));
+    .filter((stepRecord) => !stepRecord.isFromEarlierPlan && hasStarted(stepRecord));
   const needsUndo = ({ step, isUndone }: StepRecord) => {
     // Such a step is undone in either scope, but only once.
     if (undoesImmediatelyOnFailure(step)) return !isUndone;
     return scope === 'all';
   };
   if (scope === 'at once' && !startedSteps.some(needsUndo)) return [];
-  const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed: onChange });
+  const execution = await openExecution(record, deps, { signal: new AbortController().signal, onChange });
   const failures: { step: string; why: string }[] = [];
   for (const stepRecord of startedSteps.toReversed()) {
-    const irreversible = stepRecord.step.kind === 'commands' ? stepRecord.step.noWayBack : undefined;
+    const irreversible = stepRecord.step.kind === 'commands' ? stepRecord.step.irreversible : undefined;
     const isReconnect = stepRecord.step.kind === 'node' && stepRecord.step.action === 'reconnect';
     // A completed reconnect is irreversible too, because clients may have reached the node since.
     if ((irreversible !== undefined || isReconnect) && stepRecord.state === 'done') break;
@@ -170,14 +181,14 @@ export async function undoExecution(
     onChange();
     // An irreversible step that did not complete may still have had its effect. Undo earlier steps only if its check
     // proves that it changed nothing.
-    if (irreversible !== undefined && !(await doesCommandSucceed(irreversible.hadNoEffect, execution))) break;
+    if (irreversible !== undefined && !(await doesCommandSucceed(irreversible.noEffectCheck, execution))) break;
   }
   return failures;
 }
 
 /** Whether a step is undone right after a failure, without asking the user. */
 const undoesImmediatelyOnFailure = (step: Step) =>
-  (step.kind === 'commands' && step.undoAtOnce === true) || (step.kind === 'node' && step.undo !== undefined);
+  (step.kind === 'commands' && step.undoesWithoutAsking === true) || (step.kind === 'node' && step.undo !== undefined);
 
 /**
  * Builds the context that all steps share, from the lab's current nodes and networks.
@@ -186,12 +197,12 @@ const undoesImmediatelyOnFailure = (step: Step) =>
 async function openExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,
-  options: { readonly signal: AbortSignal; readonly changed: () => void; readonly found?: FoundResources },
+  options: { readonly signal: AbortSignal; readonly onChange: () => void; readonly knownResources?: FoundResources },
 ): Promise<ExecutionContext> {
-  const resources = options.found ?? (await deps.engine.list(record.lab));
-  if (resources.missing.length > 0) {
+  const resources = options.knownResources ?? (await deps.engine.list(record.lab));
+  if (resources.listingErrors.length > 0) {
     throw new LabError('engine/unreachable', 'The engine of this lab does not respond.', {
-      detail: resources.missing.join('\n'),
+      detail: resources.listingErrors.join('\n'),
     });
   }
   // The calls for all nodes listen to this signal, and Node.js warns about more than ten listeners.
@@ -201,11 +212,11 @@ async function openExecution(
     lab: record.lab,
     record,
     signal: options.signal,
-    notifyChange: options.changed,
-    ids: new Map(resources.nodes.map((node) => [node.node, node.id])),
-    networks: new Set(resources.networks.map((network) => network.name)),
-    running: new Set(resources.nodes.filter((node) => node.state === 'running').map((node) => node.node)),
-    starting: new Map(),
+    notifyChange: options.onChange,
+    engineIdsByNode: new Map(resources.nodes.map((node) => [node.node, node.id])),
+    networkNames: new Set(resources.networks.map((network) => network.name)),
+    runningNodes: new Set(resources.nodes.filter((node) => node.state === 'running').map((node) => node.node)),
+    pendingNodeStarts: new Map(),
   };
 }
 

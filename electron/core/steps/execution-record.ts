@@ -40,23 +40,23 @@ export interface StepRecord {
   note: string;
   error: WireError | null;
   /** The names of the containers or networks that this step asked the engine to create. An undo removes them. */
-  createdNames: string[];
+  createdResourceNames: string[];
   /** Whether the step's undo has run. This is separate from `state`, because a failed step stays marked as failed. */
   isUndone: boolean;
   /** Set if the step belongs to an earlier plan of the run. Such a step is never undone. */
-  isFinal?: true;
+  isFromEarlierPlan?: true;
 }
 
 /** The state of all steps of one run, finished and planned, with their commands and output. The executor updates it. */
 export class ExecutionRecord {
   readonly secrets = new SecretMasker();
   /** The outputs that commands have stored for later commands, by the name under which they were stored. */
-  readonly captured = new Map<string, string>();
+  readonly capturedOutputs = new Map<string, string>();
   #steps: StepRecord[];
 
   constructor(
     steps: readonly Step[],
-    private readonly lines: EngineCommandLines,
+    private readonly engineCommandLines: EngineCommandLines,
     readonly lab: string,
   ) {
     this.#steps = steps.map((step) => this.#createStepRecord(step));
@@ -75,15 +75,15 @@ export class ExecutionRecord {
   replan(steps: readonly Step[]): void {
     const newStepIds = new Set(steps.map((step) => step.id));
     const retainedSteps = this.#steps.filter(
-      ({ state, step, createdNames }) =>
-        (state === 'done' || state === 'skipped' || createdNames.length > 0) && !newStepIds.has(step.id),
+      ({ state, step, createdResourceNames }) =>
+        (state === 'done' || state === 'skipped' || createdResourceNames.length > 0) && !newStepIds.has(step.id),
     );
-    const createdNamesByStepId = new Map(this.#steps.map((record) => [record.step.id, record.createdNames]));
+    const createdNamesByStepId = new Map(this.#steps.map((record) => [record.step.id, record.createdResourceNames]));
     this.#steps = [
       ...retainedSteps,
       ...steps.map((step) => ({
         ...this.#createStepRecord(step),
-        createdNames: createdNamesByStepId.get(step.id) ?? [],
+        createdResourceNames: createdNamesByStepId.get(step.id) ?? [],
       })),
     ];
   }
@@ -98,7 +98,7 @@ export class ExecutionRecord {
   }
 
   /** Returns the steps as the user sees them, with all secrets masked. */
-  views(): readonly StepView[] {
+  buildStepViews(): readonly StepView[] {
     return this.#steps.map((record) => ({
       id: record.step.id,
       title: record.step.title,
@@ -126,7 +126,7 @@ export class ExecutionRecord {
   #createStepRecord(step: Step): StepRecord {
     const printsSecretByCommand =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
-    const commands = listLedgerCommands(abridgeStep(step), this.lines, this.lab).map((command, index) =>
+    const commands = listLedgerCommands(abridgeStep(step), this.engineCommandLines, this.lab).map((command, index) =>
       createCommandRecord(command, printsSecretByCommand[index] ?? false),
     );
     return {
@@ -137,7 +137,7 @@ export class ExecutionRecord {
       commands,
       note: step.note ?? '',
       error: null,
-      createdNames: [],
+      createdResourceNames: [],
       isUndone: false,
     };
   }

@@ -14,7 +14,7 @@ export interface ExecutionDeps {
     waitFor(
       lab: string,
       unmet: (view: LabView) => string | null,
-      options: { timeout: number; signal: AbortSignal; onUnmet?: (reason: string) => void },
+      options: { timeoutMs: number; signal: AbortSignal; onUnmet?: (reason: string) => void },
     ): Promise<void>;
   };
 }
@@ -30,20 +30,20 @@ export interface ExecutionContext extends ExecutionDeps {
   /** Called after each change to the record. */
   readonly notifyChange: () => void;
   /** The engine's id of each node, by node name (e.g. `node-1`). It includes nodes created by this execution. */
-  readonly ids: Map<string, string>;
+  readonly engineIdsByNode: Map<string, string>;
   /** The engine's names of the existing networks. */
-  readonly networks: Set<string>;
-  readonly running: Set<string>;
+  readonly networkNames: Set<string>;
+  readonly runningNodes: Set<string>;
   /**
    * By node name, the nodes that the previous step is still starting. Each entry resolves to whether its node was
    * started.
    */
-  readonly starting: Map<string, Deferred<boolean>>;
+  readonly pendingNodeStarts: Map<string, Deferred<boolean>>;
 }
 
 /** Returns the engine's id of a node. @throws LabError 'node/not-running' if there is no such container */
 export function getNodeId(execution: ExecutionContext, node: string): string {
-  const id = execution.ids.get(node);
+  const id = execution.engineIdsByNode.get(node);
   if (id === undefined) throw new LabError('node/not-running', `${node} does not exist.`);
   return id;
 }

@@ -4,8 +4,11 @@ import { buildHereDocument, type HereDocumentPiece } from './here-document.ts';
 
 /** Returns what `cat` reads from this here-document in a real shell. */
 function read(pieces: readonly HereDocumentPiece[], env: Readonly<Record<string, string>> = {}): string {
-  const { open, body } = buildHereDocument(pieces);
-  return execFileSync('sh', ['-euc', `cat ${open}\n${body}\n`], { encoding: 'utf8', env: { ...process.env, ...env } });
+  const { redirection, body } = buildHereDocument(pieces);
+  return execFileSync('sh', ['-euc', `cat ${redirection}\n${body}\n`], {
+    encoding: 'utf8',
+    env: { ...process.env, ...env },
+  });
 }
 
 it.each([
@@ -29,6 +32,6 @@ it('expands variables, but neither the text around them nor their values', () =>
 });
 
 it('quotes the delimiter only if necessary', () => {
-  expect(buildHereDocument(['a: 1\n'])).toEqual({ open: '<<EOF', body: 'a: 1\nEOF' });
-  expect(buildHereDocument(['a: $b\n']).open).toBe("<<'EOF'");
+  expect(buildHereDocument(['a: 1\n'])).toEqual({ redirection: '<<EOF', body: 'a: 1\nEOF' });
+  expect(buildHereDocument(['a: $b\n']).redirection).toBe("<<'EOF'");
 });

@@ -10,7 +10,7 @@ export type HereDocumentPiece = string | { readonly variable: string };
  *   (POSIX.1-2017, XCU 2.7.4).
  */
 export function buildHereDocument(pieces: readonly HereDocumentPiece[]): {
-  readonly open: string;
+  readonly redirection: string;
   readonly body: string;
 } {
   const literalText = pieces.map((piece) => (typeof piece === 'string' ? piece : '')).join('');
@@ -23,7 +23,7 @@ export function buildHereDocument(pieces: readonly HereDocumentPiece[]): {
   });
   const needsQuotedDelimiter = !hasVariables && /[\\$`]/.test(literalText);
   return {
-    open: needsQuotedDelimiter ? `<<'${delimiter}'` : `<<${delimiter}`,
+    redirection: needsQuotedDelimiter ? `<<'${delimiter}'` : `<<${delimiter}`,
     body: `${ensureTrailingNewline(escapedPieces.join(''))}${delimiter}`,
   };
 }

@@ -1,5 +1,5 @@
 import { assertNever } from '../../../shared/errors.ts';
-import { fillNodeCommandTemplates } from '../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../shared/node-command-templates.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import type { EngineCommandLines } from '../../engines/traits.ts';
 import { formatCommandLine } from './command-line.ts';
@@ -45,7 +45,9 @@ export function listLedgerCommands(
       return onEngine([
         ...(step.replacedNodes ?? []).map((node) => engineCommands.removeNode(getFullName(node), keepsReplacedVolumes)),
         ...step.nodes.map((node) => engineCommands.createNode(node).join(' && ')),
-        ...step.nodes.flatMap(({ name }) => fillNodeCommandTemplates(engineCommands.actions, 'start', name)),
+        ...step.nodes.flatMap(({ name }) =>
+          fillNodeCommandTemplates(engineCommands.nodeActionTemplates, 'start', name),
+        ),
       ]);
     case 'commands':
       return step.chains.flat().map((command) => ({ on: command.node, line: formatCommandLine(command) }));
@@ -59,14 +61,21 @@ export function listLedgerCommands(
     case 'procedure':
       return [];
     case 'work':
-      return step.lines;
+      return step.commandLines;
     case 'node':
       return onEngine(
-        fillNodeCommandTemplates(engineCommands.actions, step.action, getFullName(step.node), step.addresses),
+        fillNodeCommandTemplates(
+          engineCommands.nodeActionTemplates,
+          step.action,
+          getFullName(step.node),
+          step.addresses,
+        ),
       );
     case 'power-cut':
       return onEngine(
-        step.nodes.flatMap((node) => fillNodeCommandTemplates(engineCommands.actions, 'kill', getFullName(node))),
+        step.nodes.flatMap((node) =>
+          fillNodeCommandTemplates(engineCommands.nodeActionTemplates, 'kill', getFullName(node)),
+        ),
       );
     case 'remove-nodes':
       return onEngine(

@@ -23,7 +23,7 @@ export async function runNetworksStep(
     const network = { ...planned, labels: { ...planned.labels, [labelKeys.owner]: owner } };
     const command = record.commands[index];
     execution.signal.throwIfAborted();
-    if (execution.networks.has(network.name)) await skipCommand(command);
+    if (execution.networkNames.has(network.name)) await skipCommand(command);
     else {
       await trackCommand(command, execution, () =>
         createAndRecord(record, network.name, execution, (signal) =>

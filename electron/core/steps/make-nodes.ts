@@ -23,20 +23,20 @@ export async function runNodesStep(
   // The record lists the commands in this order: one for each removal, one for each creation, and one for each start.
   const creationCommands = record.commands.slice(replacedNodes.length);
   const startCommands = creationCommands.slice(nodes.length);
-  record.note = execution.engine.traits.note ?? record.note;
+  record.note = execution.engine.traits.nodeStartNotice ?? record.note;
   await waitForAll(
     replacedNodes.map((node, index) =>
       trackCommand(record.commands[index], execution, async () => {
         await execution.engine.nodes.remove(getNodeId(execution, node));
-        execution.ids.delete(node);
-        execution.running.delete(node);
+        execution.engineIdsByNode.delete(node);
+        execution.runningNodes.delete(node);
       }),
     ),
   );
   const unconnectedNetworksByNode = await findUnconnectedNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
     const command = creationCommands[index];
-    const existingId = execution.ids.get(spec.node);
+    const existingId = execution.engineIdsByNode.get(spec.node);
     const networksToConnect = unconnectedNetworksByNode.get(spec.node) ?? [];
     if (existingId !== undefined && networksToConnect.length === 0) return skipCommand(command);
     if (existingId !== undefined)
@@ -51,7 +51,7 @@ export async function runNodesStep(
       const creating = replacedNodes.includes(spec.node)
         ? create(AbortSignal.timeout(step.timeout))
         : createAndRecord(record, spec.name, execution, create);
-      execution.ids.set(spec.node, await creating);
+      execution.engineIdsByNode.set(spec.node, await creating);
     });
   });
   await waitForAll(creations);
@@ -59,17 +59,17 @@ export async function runNodesStep(
   const starts = nodes.map(({ node, labels }, index) => ({
     node,
     start: async () => {
-      const isIdle = labels[labelKeys.idle] !== undefined;
+      const isIdle = labels[labelKeys.staysStopped] !== undefined;
       const command = startCommands[index];
-      if (execution.running.has(node) || isIdle) await skipCommand(command);
+      if (execution.runningNodes.has(node) || isIdle) await skipCommand(command);
       else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
       if (isIdle) return;
-      execution.running.add(node);
+      execution.runningNodes.add(node);
       // Release the commands of the next step that are waiting for this node.
-      execution.starting.get(node)?.resolve(true);
+      execution.pendingNodeStarts.get(node)?.resolve(true);
     },
   }));
-  const isFirst = ({ node }: { readonly node: string }) => node === step.startFirst;
+  const isFirst = ({ node }: { readonly node: string }) => node === step.nodeToStartFirst;
   await waitForAll(starts.filter(isFirst).map(({ start }) => start()));
   execution.signal.throwIfAborted();
   await waitForAll(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
@@ -84,15 +84,17 @@ async function findUnconnectedNetworks(
   specs: readonly NodeSpec[],
   execution: ExecutionContext,
 ): Promise<ReadonlyMap<string, NodeSpec['networks']>> {
-  const areAllMissingOrRunning = specs.every(({ node }) => !execution.ids.has(node) || execution.running.has(node));
+  const areAllMissingOrRunning = specs.every(
+    ({ node }) => !execution.engineIdsByNode.has(node) || execution.runningNodes.has(node),
+  );
   if (areAllMissingOrRunning) return new Map();
   const { nodes } = await execution.engine.list(execution.lab);
   return new Map(
     nodes
       .filter(({ state }) => state === 'created')
-      .map(({ node, attached }) => {
+      .map(({ node, attachedNetworks }) => {
         const planned = specs.find((spec) => spec.node === node)?.networks ?? [];
-        return [node, planned.filter(({ name }) => !attached.some(({ network }) => network === name))];
+        return [node, planned.filter(({ name }) => !attachedNetworks.some(({ network }) => network === name))];
       }),
   );
 }

@@ -52,8 +52,8 @@ async function run(...steps: readonly Step[]): Promise<ExecutionRecord> {
   const record = new ExecutionRecord(steps, createDockerCommandLines('docker'), 'a');
   const none = { ensure: async () => '' };
   const deps = { engine, images: none, labs: { waitFor } };
-  const changed = () => void notes.push(record.views()[0]?.note ?? '');
-  await executeSteps(record, deps, { signal: new AbortController().signal, changed }).catch(() => undefined);
+  const changed = () => void notes.push(record.buildStepViews()[0]?.note ?? '');
+  await executeSteps(record, deps, { signal: new AbortController().signal, onChange: changed }).catch(() => undefined);
   return record;
 }
 
@@ -83,14 +83,14 @@ describe('the input of a command', () => {
       ['1 true 3< lxd init --preseed', `cluster:\n  token: ${token}\n`],
       ['1< tee 1 id', 'x\n'],
     ]);
-    const [added, , joined] = record.views()[0]?.commands ?? [];
+    const [added, , joined] = record.buildStepViews()[0]?.commands ?? [];
     expect(added?.output).toBe(`Member n join token:\n${token.slice(0, 14)}…\n`);
     expect(joined?.line).toBe(`lxd init --preseed <<EOF\ncluster:\n  token: ${token.slice(0, 14)}…\nEOF`);
-    expect(JSON.stringify(record.views())).not.toContain(token);
+    expect(JSON.stringify(record.buildStepViews())).not.toContain(token);
   });
 
   it('shows a variable until the captured value is known', () => {
-    const [step] = new ExecutionRecord([commands(add, join)], createDockerCommandLines('docker'), 'a').views();
+    const [step] = new ExecutionRecord([commands(add, join)], createDockerCommandLines('docker'), 'a').buildStepViews();
     expect(step?.commands[1]?.line).toBe(`lxd init --preseed <<EOF\ncluster:\n  token: \${token_n}\nEOF`);
   });
 });
@@ -101,7 +101,7 @@ describe('a command that is expected to fail', () => {
   it('succeeds if it fails, and shows its output', async () => {
     answers = [{ exitCode: 1, stderr: "Value must be greater than '10'" }];
     const record = await run(commands(refused, { words: ['true'] }));
-    const [step] = record.views();
+    const [step] = record.buildStepViews();
     expect(step).toMatchObject({ state: 'done', commands: [{ state: 'done', exitCode: 1 }, { exitCode: 0 }] });
     expect(step?.commands[0]?.output).toBe("Value must be greater than '10'");
   });
@@ -114,7 +114,7 @@ describe('a command that is expected to fail', () => {
     [{ exitCode: 124, timedOut: true }, 'did not finish within 1 s.'],
   ])('fails with %o', async (answer, words) => {
     answers = [answer];
-    const [step] = (await run(commands(refused))).views();
+    const [step] = (await run(commands(refused))).buildStepViews();
     expect(step?.state).toBe('failed');
     expect(step?.error?.message).toContain(words);
   });
@@ -124,7 +124,7 @@ it('explains a timeout', async () => {
   answers = [{ exitCode: 124, timedOut: true }];
   const explain = (_output: string, _command: NodeCommand, timedOut: boolean) =>
     timedOut ? { message: 'It hangs.', fix: 'Retry.' } : null;
-  const [step] = (await run({ ...commands(join), explainFailure: explain })).views();
+  const [step] = (await run({ ...commands(join), explainFailure: explain })).buildStepViews();
   expect(step?.error).toMatchObject({ code: 'command/timeout', message: 'It hangs.', fix: 'Retry.' });
 });
 
@@ -154,10 +154,10 @@ describe('a command with a second attempt', () => {
         ['lxd init --preseed', `cluster:\n  token: ${token}\n`],
         ['true', undefined],
       ]);
-      const [step] = record.views();
+      const [step] = record.buildStepViews();
       expect(step).toMatchObject({ state: 'done', note: expect.stringMatching(note) as string });
       expect(step?.commands.map(({ state }) => state)).toEqual(['done', 'failed', 'done', 'done', 'done', 'done']);
-      expect(JSON.stringify(record.views())).not.toContain(token);
+      expect(JSON.stringify(record.buildStepViews())).not.toContain(token);
     },
   );
 
@@ -172,14 +172,16 @@ describe('a command with a second attempt', () => {
       unmet: () => unmet,
       rollback: [{ node: 'node-1', words: ['restart'] }],
     };
-    const [step] = (await run({ ...commands(join, { words: ['true'] }), prepareRetry: again, retryGuard })).views();
+    const [step] = (
+      await run({ ...commands(join, { words: ['true'] }), prepareRetry: again, retryGuard })
+    ).buildStepViews();
     expect([step?.state, execs.slice(1).flatMap(({ words }) => words)]).toEqual([state, after]);
   });
 
   it('runs again if it shared an exec with others, followed by the ones after it', async () => {
     answers = [hangs];
     const plain = commands({ words: ['lxd', 'init', '--preseed'] }, { words: ['true'] });
-    const [step] = (await run({ ...plain, prepareRetry: () => [] })).views();
+    const [step] = (await run({ ...plain, prepareRetry: () => [] })).buildStepViews();
     expect(execs.map(({ words }) => words)).toEqual([execs[0]?.words, execs[0]?.words]);
     expect(execs[0]?.words.join(' ')).toContain('true');
     expect(step?.commands.map(({ line, state }) => [line, state])).toEqual([
@@ -191,7 +193,7 @@ describe('a command with a second attempt', () => {
 
   it('fails after the second attempt, and immediately if no second attempt is defined', async () => {
     answers = [hangs, {}, {}, hangs];
-    const [twice] = (await run({ ...commands(join), prepareRetry: again })).views();
+    const [twice] = (await run({ ...commands(join), prepareRetry: again })).buildStepViews();
     expect(twice).toMatchObject({ state: 'failed', error: { code: 'command/timeout' } });
     expect(execs).toHaveLength(4);
     execs = [];
@@ -201,7 +203,7 @@ describe('a command with a second attempt', () => {
       { ...commands({ words: ['true'] }), prepareRetry: again },
       { ...commands(join), prepareRetry: again },
     ])
-      expect((await run(step)).views()[0]?.state).toBe('failed');
+      expect((await run(step)).buildStepViews()[0]?.state).toBe('failed');
     expect(execs).toHaveLength(3);
   });
 });
@@ -227,7 +229,7 @@ describe('a command that is temporarily refused', () => {
 
   it('is repeated until it is accepted, and the first refusal stays visible', async () => {
     answers = [refused, refused, refused, {}, {}];
-    const [view] = (await run({ ...step, timeout: 60_000 })).views();
+    const [view] = (await run({ ...step, timeout: 60_000 })).buildStepViews();
     expect(execs).toHaveLength(5);
     expect([view?.state, view?.commands.map(({ line, state }) => `${line} ${state}`)]).toEqual([
       'done',
@@ -239,7 +241,7 @@ describe('a command that is temporarily refused', () => {
     answers = [refused, refused, {}, {}];
     const record = await run({ ...step, note: 'A remark.', timeout: 60_000 });
     expect(notes).toContain('`remove` on node-1 ended with exit code 1. Trying again until it is accepted.');
-    expect(record.views()[0]).toMatchObject({ state: 'done', note: 'A remark.' });
+    expect(record.buildStepViews()[0]).toMatchObject({ state: 'done', note: 'A remark.' });
   });
 
   /** The output of the chain script for one command. */
@@ -255,7 +257,7 @@ describe('a command that is temporarily refused', () => {
       { exitCode: 1, stdout: chainOutput(0, 'fine', 0) + busyAt(1) },
       {},
     ];
-    const [view] = (await run({ ...plain, isTemporaryRefusal: busy, timeout: 60_000 })).views();
+    const [view] = (await run({ ...plain, isTemporaryRefusal: busy, timeout: 60_000 })).buildStepViews();
     expect([view?.state, view?.commands.map(({ line, state }) => `${line} ${state}`)]).toEqual([
       'done',
       ['one failed', 'one done', 'two done', 'three failed', 'three done'],
@@ -275,9 +277,9 @@ describe('a command that is temporarily refused', () => {
     };
     const broken = (index: number) => chainOutput(index, 'broken', 1);
     answers = [{ exitCode: 1, stdout: broken(0) }, { exitCode: 1, stdout: chainOutput(0, '', 0) + busyAt(1) }, {}];
-    const [first] = (await run(plain)).views();
+    const [first] = (await run(plain)).buildStepViews();
     answers = [{ exitCode: 1, stdout: busyAt(0) }, {}, { exitCode: 1, stderr: 'broken' }, {}];
-    const [second] = (await run(plain)).views();
+    const [second] = (await run(plain)).buildStepViews();
     const states = [first, second].map((view) => view?.commands.map(({ line, state }) => `${line} ${state}`));
     expect([first?.state, second?.state, ...states]).toEqual([
       ...['done', 'done'],
@@ -288,11 +290,11 @@ describe('a command that is temporarily refused', () => {
 
   it('fails at the time limit of the step, and immediately with any other error', async () => {
     engine.onExec = () => refused;
-    const [late] = (await run({ ...step, timeout: 1 })).views();
+    const [late] = (await run({ ...step, timeout: 1 })).buildStepViews();
     expect([late?.state, late?.commands.map(({ state }) => state)]).toEqual(['failed', ['failed', 'failed', 'todo']]);
     let asked = 0;
     engine.onExec = () => ({ ...refused, stderr: asked++ === 0 ? refused.stderr : 'Error: not found' });
-    const [other] = (await run({ ...step, timeout: 60_000 })).views();
+    const [other] = (await run({ ...step, timeout: 60_000 })).buildStepViews();
     expect([other?.state, other?.commands[1]?.output, asked]).toEqual(['failed', 'Error: not found', 2]);
   });
 });
@@ -309,9 +311,13 @@ it('starts the other nodes after `first`, or all at the same time if there is no
   });
   const nodes = ids.map((node) => ({ ...spec, lab: 'b', node, name: `b-${node}` }));
   const step = { title: '', timeout: 1000, kind: 'nodes', id: 'nodes', nodes } as const;
-  const record = new ExecutionRecord([{ ...step, startFirst: 'node-1' }], createDockerCommandLines('docker'), 'b');
+  const record = new ExecutionRecord(
+    [{ ...step, nodeToStartFirst: 'node-1' }],
+    createDockerCommandLines('docker'),
+    'b',
+  );
   const deps = { engine, images: { ensure: async () => '' }, labs: { waitFor: async () => undefined } };
-  const options = { signal: new AbortController().signal, changed: () => undefined };
+  const options = { signal: new AbortController().signal, onChange: () => undefined };
   await executeSteps(record, deps, options);
   expect(states).toEqual([[], ['node-1'], ['node-1']]);
   for (const { id } of (await engine.list('b')).nodes) await engine.nodes.remove(id, { keepVolumes: false });
@@ -330,7 +336,10 @@ it('passes variables beside the command, and hides all of a foreign value that l
   const use = { words: ['use'], environment: { a: 'b c', value: { captured: 'value' } } };
   const record = await run(commands(save, use, { words: ['other'] }));
   expect(environments).toEqual([undefined, { a: 'b c', value: token }, undefined]);
-  expect(record.views()[0]?.commands[1]).toMatchObject({ line: "env a='b c' value=•••••• use", output: '••••••' });
+  expect(record.buildStepViews()[0]?.commands[1]).toMatchObject({
+    line: "env a='b c' value=•••••• use",
+    output: '••••••',
+  });
 });
 
 it('masks a secret that is longer than the output that a record keeps', async () => {
@@ -338,5 +347,5 @@ it('masks a secret that is longer than the output that a record keeps', async ()
   const record = await run(
     commands({ words: ['read'], capture: { name: 'files', secret: true, hasUnknownFormat: true } }),
   );
-  expect(record.views()[0]?.commands[0]?.output).toBe('••••••');
+  expect(record.buildStepViews()[0]?.commands[0]?.output).toBe('••••••');
 });

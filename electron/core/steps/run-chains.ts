@@ -23,7 +23,7 @@ type CommandsStep = StepOf<'commands'>;
 /** A command in a chain: the command as it was planned, and the record of its execution. */
 interface ChainEntry {
   readonly nodeCommand: NodeCommand;
-  readonly command: CommandRecord;
+  readonly commandRecord: CommandRecord;
 }
 
 /**
@@ -49,11 +49,11 @@ export async function runChains(
       // An earlier step may have captured the name of the node on which the command runs.
       const { nodeFrom: nodeFromCapture } = nodeCommand;
       if (nodeFromCapture !== undefined)
-        commandRecord.on = execution.record.captured.get(nodeFromCapture) ?? commandRecord.on;
+        commandRecord.on = execution.record.capturedOutputs.get(nodeFromCapture) ?? commandRecord.on;
       return [
         {
           nodeCommand: nodeFromCapture === undefined ? nodeCommand : { ...nodeCommand, node: commandRecord.on },
-          command: commandRecord,
+          commandRecord,
         },
       ];
     });
@@ -72,7 +72,7 @@ async function runChain(
   const node = entries[0]?.nodeCommand.node ?? '';
   // A start resolves to false if it failed. The step that starts the node reports that error, so this chain is only
   // cancelled.
-  if ((await execution.starting.get(node)?.promise) === false)
+  if ((await execution.pendingNodeStarts.get(node)?.promise) === false)
     throw new LabError('cancelled', `${node} is not running.`);
   await runEntries(step, stepRecord, entries, execution, { canRetry: true });
 }
@@ -115,16 +115,17 @@ async function retryFailedCommand(
   execution: ExecutionContext,
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
-  const failedIndex = group.findIndex(({ command: commandRecord }) => commandRecord.state === 'failed');
+  const failedIndex = group.findIndex(({ commandRecord }) => commandRecord.state === 'failed');
   const failedEntry = group[failedIndex];
   if (failedEntry === undefined || !(error instanceof LabError)) throw error;
-  if (step.isTemporaryRefusal?.(failedEntry.command.output) === true) {
+  if (step.isTemporaryRefusal?.(failedEntry.commandRecord.output) === true) {
     await retryWhileRefused(step, stepRecord, failedEntry, execution, error);
     return runEntries(step, stepRecord, group.slice(failedIndex + 1), execution, { canRetry });
   }
   if (!canRetry) throw error;
   const preparationCommands =
-    step.prepareRetry?.(failedEntry.nodeCommand, failedEntry.command.output, error.code === 'command/timeout') ?? null;
+    step.prepareRetry?.(failedEntry.nodeCommand, failedEntry.commandRecord.output, error.code === 'command/timeout') ??
+    null;
   if (preparationCommands === null) throw error;
   const { retryGuard } = step;
   const remainingEntries = group.slice(failedIndex + 1);
@@ -137,9 +138,9 @@ async function retryFailedCommand(
   const retryEntries = [...preparationEntries, secondAttempt];
   // Show the new commands right after the failed one.
   stepRecord.commands.splice(
-    stepRecord.commands.indexOf(failedEntry.command) + 1,
+    stepRecord.commands.indexOf(failedEntry.commandRecord) + 1,
     0,
-    ...retryEntries.map(({ command: commandRecord }) => commandRecord),
+    ...retryEntries.map(({ commandRecord }) => commandRecord),
   );
   stepRecord.note = `${error.message} Retried once.`;
   try {
@@ -170,7 +171,7 @@ async function waitForLateSuccess(
     return hasSucceeded ? null : guard.unmet(view);
   };
   try {
-    await labs.waitFor(lab, unmet, { timeout: timeoutMs, signal });
+    await labs.waitFor(lab, unmet, { timeoutMs, signal });
     return hasSucceeded;
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
@@ -189,35 +190,35 @@ async function waitForLateSuccess(
 async function retryWhileRefused(
   step: CommandsStep,
   stepRecord: StepRecord,
-  { nodeCommand, command: commandRecord }: ChainEntry,
+  { nodeCommand, commandRecord }: ChainEntry,
   execution: ExecutionContext,
   refusal: LabError,
 ): Promise<void> {
   const deadlineAt = Date.now() + step.timeout;
   const entry = createChainEntry(nodeCommand, execution);
-  stepRecord.commands.splice(stepRecord.commands.indexOf(commandRecord) + 1, 0, entry.command);
+  stepRecord.commands.splice(stepRecord.commands.indexOf(commandRecord) + 1, 0, entry.commandRecord);
   const note = `${refusal.message} Trying again until it is accepted.`;
   stepRecord.note = note;
   for (;;) {
     execution.notifyChange();
     await pause(refusalRetryDelayMs, undefined, { signal: execution.signal });
-    entry.command.output = '';
-    entry.command.exitCode = null;
+    entry.commandRecord.output = '';
+    entry.commandRecord.exitCode = null;
     try {
       await runGroup(step, [entry], execution);
       // Restore the step's own note, unless another chain has changed the note meanwhile.
       if (stepRecord.note === note) stepRecord.note = step.note ?? '';
       return;
     } catch (error) {
-      if (step.isTemporaryRefusal?.(entry.command.output) !== true || Date.now() >= deadlineAt) throw error;
+      if (step.isTemporaryRefusal?.(entry.commandRecord.output) !== true || Date.now() >= deadlineAt) throw error;
     }
   }
 }
 
 function createChainEntry(nodeCommand: NodeCommand, { record: executionRecord }: ExecutionContext): ChainEntry {
   const { node: on, capture } = nodeCommand;
-  const line = formatCommandLine(nodeCommand, executionRecord.captured);
-  return { nodeCommand, command: createCommandRecord({ on, line }, capture?.secret === true) };
+  const line = formatCommandLine(nodeCommand, executionRecord.capturedOutputs);
+  return { nodeCommand, commandRecord: createCommandRecord({ on, line }, capture?.secret === true) };
 }
 
 /**
@@ -256,10 +257,10 @@ const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefi
  * - Several commands run through a script that prints markers around each, which `ChainOutputParser` reads.
  */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
-  const { captured, secrets } = execution.record;
-  const argvs = group.map(({ nodeCommand, command: commandRecord }) => {
-    commandRecord.line = formatCommandLine(nodeCommand, captured);
-    return resolveArguments(nodeCommand.words, captured);
+  const { capturedOutputs, secrets } = execution.record;
+  const argvs = group.map(({ nodeCommand, commandRecord }) => {
+    commandRecord.line = formatCommandLine(nodeCommand, capturedOutputs);
+    return resolveArguments(nodeCommand.words, capturedOutputs);
   });
   const [firstArgv] = argvs;
   const isSingleCommand = group.length === 1 && firstArgv !== undefined;
@@ -267,22 +268,23 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
   let runningEntry = group[0];
   if (runningEntry === undefined) return;
   const outputParser = new ChainOutputParser({
-    begin: (index) => {
+    onStart: (index) => {
       runningEntry = group[index] ?? runningEntry;
-      if (runningEntry !== undefined && runningEntry.command.state !== 'running') markStarted(runningEntry.command);
+      if (runningEntry !== undefined && runningEntry.commandRecord.state !== 'running')
+        markStarted(runningEntry.commandRecord);
     },
-    output: (index, text) => {
+    onOutput: (index, text) => {
       const entry = group[index];
-      if (entry !== undefined) appendCommandOutput(entry.command, text);
+      if (entry !== undefined) appendCommandOutput(entry.commandRecord, text);
     },
-    end: (index, exitCode) => {
+    onExit: (index, exitCode) => {
       const entry = group[index];
       if (entry === undefined) return;
-      entry.command.exitCode = exitCode;
-      if (exitCode === 0) markEnded(entry.command);
+      entry.commandRecord.exitCode = exitCode;
+      if (exitCode === 0) markEnded(entry.commandRecord);
     },
   });
-  const { nodeCommand, command: commandRecord } = runningEntry;
+  const { nodeCommand, commandRecord } = runningEntry;
   const stdinIndex = group.findIndex(readsStdin);
   markStarted(commandRecord);
   execution.notifyChange();
@@ -291,9 +293,9 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
       getNodeId(execution, nodeCommand.node),
       isSingleCommand ? firstArgv : buildChainArgv(argvs, stdinIndex),
       {
-        timeout: step.timeout,
+        timeoutMs: step.timeout,
         signal: execution.signal,
-        ...resolveCommandInput(group[stdinIndex]?.nodeCommand ?? nodeCommand, captured),
+        ...resolveCommandInput(group[stdinIndex]?.nodeCommand ?? nodeCommand, capturedOutputs),
         onOutput: (text) => {
           if (isSingleCommand) appendCommandOutput(commandRecord, text);
           else outputParser.feed(text);
@@ -319,15 +321,15 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     const isExpectedToFail = nodeCommand.expectsFailure === true;
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
     if (result.timedOut || !hasExpectedExitCode)
-      throw buildCommandError(step, runningEntry.nodeCommand, runningEntry.command, result);
-    if (capture !== undefined) captured.set(capture.name, outputValue);
+      throw buildCommandError(step, runningEntry.nodeCommand, runningEntry.commandRecord, result);
+    if (capture !== undefined) capturedOutputs.set(capture.name, outputValue);
     // The exec succeeded, so all its commands did, even if a marker is missing.
     for (const entry of group) {
-      entry.command.exitCode ??= 0;
-      if (entry.command.state !== 'done') markEnded(entry.command);
+      entry.commandRecord.exitCode ??= 0;
+      if (entry.commandRecord.state !== 'done') markEnded(entry.commandRecord);
     }
   } catch (error) {
-    markEnded(runningEntry.command, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
+    markEnded(runningEntry.commandRecord, execution.signal.aborted ? new LabError('cancelled', 'Cancelled.') : error);
     throw error;
   } finally {
     execution.notifyChange();

@@ -29,7 +29,7 @@ export async function runProcedure(
   stepRecord: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
-  const { captured } = execution.record;
+  const { capturedOutputs } = execution.record;
 
   // Runs one command and records it. The modes are the methods of the operator:
   // - `run` throws on a non-zero exit code.
@@ -44,18 +44,18 @@ export async function runProcedure(
     const { node, words } = nodeCommand;
     const printsSecret = false;
     const commandRecord = createCommandRecord(
-      { on: node, line: formatCommandLine(nodeCommand, captured) },
+      { on: node, line: formatCommandLine(nodeCommand, capturedOutputs) },
       printsSecret,
     );
     stepRecord.commands.push(commandRecord);
     markStarted(commandRecord);
     execution.notifyChange();
     try {
-      const result = await execution.engine.exec(getNodeId(execution, node), resolveArguments(words, captured), {
-        timeout: step.timeout,
+      const result = await execution.engine.exec(getNodeId(execution, node), resolveArguments(words, capturedOutputs), {
+        timeoutMs: step.timeout,
         signal: execution.signal,
-        ...resolveCommandInput(nodeCommand, captured),
-        ...(mode === 'read' ? { outputLimit: maxReadOutputChars } : {}),
+        ...resolveCommandInput(nodeCommand, capturedOutputs),
+        ...(mode === 'read' ? { maxOutputCharacters: maxReadOutputChars } : {}),
         onOutput: (text) => {
           if (mode === 'read') return;
           onOutput?.(text);
@@ -81,14 +81,14 @@ export async function runProcedure(
   stepRecord.commands = [];
   const operator: Operator = {
     run: async (command) => (await execute(command, 'run')).stdout.trim(),
-    read: async (command) => (await execute(command, 'read')).stdout,
+    runWithLargeOutput: async (command) => (await execute(command, 'read')).stdout,
     attempt: (command, onOutput) => execute(command, 'attempt', onOutput),
-    file: async (node, path) => {
+    readFile: async (node, path) => {
       const content = await execution.engine.copyFrom(getNodeId(execution, node), path);
       return content === null ? null : new TextDecoder().decode(content);
     },
     listFolder: (node, path) => execution.engine.listFolder(getNodeId(execution, node), path),
-    folder: (node, path) => execution.engine.copyFolderFrom(getNodeId(execution, node), path),
+    readFolder: (node, path) => execution.engine.copyFolderFrom(getNodeId(execution, node), path),
   };
   const note = (text: string) => {
     stepRecord.note = text;

@@ -110,11 +110,11 @@ async function runWaitStep(step: StepOf<'wait'>, stepRecord: StepRecord, executi
     // The condition is met. Take from this view the step's result text, and the values that it saves for later steps.
     resultText = step.describeResult?.(view) ?? '';
     for (const [name, value] of Object.entries(step.captureValues?.(view) ?? {}))
-      execution.record.captured.set(name, value);
+      execution.record.capturedOutputs.set(name, value);
     return null;
   };
   await execution.labs.waitFor(execution.lab, unmet, {
-    timeout: step.timeout,
+    timeoutMs: step.timeout,
     signal: execution.signal,
     onUnmet: (reason) => {
       stepRecord.note = reason;
@@ -133,7 +133,7 @@ async function killNodes(
     step.nodes.map((node, index) =>
       trackCommand(stepRecord.commands[index], execution, async () => {
         await execution.engine.nodes.kill(getNodeId(execution, node));
-        execution.running.delete(node);
+        execution.runningNodes.delete(node);
       }),
     ),
   );
@@ -184,10 +184,10 @@ async function removeAll(
   let removals: readonly (() => Promise<unknown>)[];
   if (step.kind === 'remove-nodes')
     removals = step.nodes.map((node) => async () => {
-      const id = execution.ids.get(node);
+      const id = execution.engineIdsByNode.get(node);
       if (id !== undefined) await engine.nodes.remove(id, { keepVolumes: step.keepVolumes === true });
-      execution.ids.delete(node);
-      execution.running.delete(node);
+      execution.engineIdsByNode.delete(node);
+      execution.runningNodes.delete(node);
     });
   else if (step.kind === 'remove-networks') removals = step.networks.map((name) => () => engine.networks.remove(name));
   else removals = step.volumes.map((name) => () => engine.volumes.remove(name));

@@ -112,7 +112,7 @@ export interface Operator {
    */
   run(command: NodeCommand): Promise<string>;
   /** Like `run`, e.g. for a database dump. The output is not trimmed, and users see only the command's errors. */
-  read(command: NodeCommand): Promise<string>;
+  runWithLargeOutput(command: NodeCommand): Promise<string>;
   /**
    * Runs a command whose failure is a valid result, and returns its exit code and output.
    * @throws LabError 'command/timeout'
@@ -122,12 +122,12 @@ export interface Operator {
    * Reads a text file, even from a node that is not running. Returns null if there is no such file.
    * @throws LabError 'engine/*'
    */
-  file(node: string, path: string): Promise<string | null>;
+  readFile(node: string, path: string): Promise<string | null>;
   /**
    * Reads the files in a folder, by name. Returns null if there is no such folder.
    * @throws LabError if it cannot be read, or if the path is a symbolic link
    */
-  folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
+  readFolder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
   /** Lists the names in a folder, including those of subfolders and links. Returns null if there is no such folder. */
   listFolder(node: string, path: string): Promise<readonly string[] | null>;
 }
@@ -191,14 +191,14 @@ export type Step =
        * Set if the other nodes connect to this one at once. Connecting to an address that does not exist yet costs a
        * second.
        */
-      readonly startFirst?: string;
+      readonly nodeToStartFirst?: string;
       /**
        * The short names (e.g. `node-2`) of nodes whose old containers are removed first. An undo keeps their new
        * containers, so that the lab loses no node.
        */
       readonly replacedNodes?: readonly string[];
       /** The commands that inform the other nodes after an undo has removed these nodes. */
-      readonly afterUndo?: readonly NodeCommand[];
+      readonly commandsAfterUndo?: readonly NodeCommand[];
     })
   /**
    * Runs the chains in parallel, and the commands of each chain one after the other. A non-zero exit code fails the
@@ -218,28 +218,28 @@ export type Step =
        * Whether the output of a failed `undo` command means that there was nothing to undo. Other failures are reported
        * to the user. Without this function, no failure is reported.
        */
-      readonly nothingToUndo?: (output: string) => boolean;
+      readonly isUndoFailureHarmless?: (output: string) => boolean;
       /**
        * Set if the lab must not stay as this step leaves it, e.g. without a primary. If the run fails, `undo` then runs
        * without asking the user.
        */
-      readonly undoAtOnce?: true;
+      readonly undoesWithoutAsking?: true;
       /**
        * Marks a point of no return: earlier steps must not be undone once this one has had its effect. For example,
        * starting the old primary after a promotion would cause a split brain. If this step fails, its own `undo` runs
        * first. Earlier steps are then undone only if `noEffectCheck` is given and succeeds.
        */
-      readonly noWayBack?: {
+      readonly irreversible?: {
         /** A command that succeeds if the step has had no effect. */
-        readonly hadNoEffect?: NodeCommand;
+        readonly noEffectCheck?: NodeCommand;
         /** Defers a cancellation until the next `wait` step, because the lab would otherwise be left half changed. */
-        readonly mustFinish?: true;
+        readonly defersCancellation?: true;
       };
       /**
        * Runs this step in parallel with the previous one, which must be of the kind `nodes`: each chain starts as soon
        * as its node is running.
        */
-      readonly asNodesStart?: true;
+      readonly runsAsEachNodeStarts?: true;
       /** Runs this step in parallel with the previous one. The next step waits for both. */
       readonly runsWithPrevious?: true;
       /**
@@ -288,7 +288,7 @@ export type Step =
   | (StepBase & {
       readonly kind: 'wait';
       readonly unmet: (view: LabView) => string | null;
-      readonly script: readonly NodeCommand[];
+      readonly exportedCommands: readonly NodeCommand[];
       /** Describes the result, from the first view that meets the condition. The text becomes the step's note. */
       readonly describeResult?: (view: LabView) => string;
       /** Extracts values from that view, by the names under which later commands refer to them as captured values. */
@@ -321,7 +321,7 @@ export type Step =
    */
   | (StepBase & {
       readonly kind: 'work';
-      readonly lines: readonly { readonly on: string; readonly line: string }[];
+      readonly commandLines: readonly { readonly on: string; readonly line: string }[];
       readonly run: (task: StepTaskContext, onCommand: EngineCallRecorder) => Promise<void>;
       /** Reverts the work. It must be idempotent. */
       readonly undo?: () => Promise<void>;
@@ -353,6 +353,6 @@ export const isCheckStep = (step: Step): boolean => step.kind === 'commands' && 
  */
 export function listStepNodes(step: Step): readonly string[] {
   if (step.kind === 'commands') return step.chains.flat().map(({ node }) => node);
-  if (step.kind === 'wait') return step.script.map(({ node }) => node);
+  if (step.kind === 'wait') return step.exportedCommands.map(({ node }) => node);
   return step.kind === 'copy' ? [step.from, ...step.to] : [];
 }

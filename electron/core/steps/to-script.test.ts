@@ -21,7 +21,11 @@ afterEach(() => rmSync(folder, { recursive: true }));
 function run(...chain: readonly Omit<NodeCommand, 'node'>[]): number {
   const chains = [chain.map((command) => ({ node: 'node-1', ...command }))];
   const step = { kind: 'commands', id: 'x', title: 'X', timeout: 1, chains } as const;
-  const script = formatPlanAsScript([step], { lab: 'a', lines: createDockerCommandLines('docker'), title: 'T' });
+  const script = formatPlanAsScript([step], {
+    lab: 'a',
+    engineCommands: createDockerCommandLines('docker'),
+    title: 'T',
+  });
   try {
     execFileSync('sh', ['-c', script], { env: { ...process.env, PATH: `${folder}:${process.env['PATH']}` } });
     return 0;
@@ -75,20 +79,24 @@ it('creates volumes before their nodes, and says how to remove them', () => {
     volumes: [{ name: 'a-node-1-data', path: '/data' }],
   };
   const step = { kind: 'nodes' as const, id: 'nodes', title: 'Start', timeout: 1, nodes: [node] };
-  const script = formatPlanAsScript([step], { lab: 'a', lines: createDockerCommandLines('docker'), title: 'x' });
+  const script = formatPlanAsScript([step], {
+    lab: 'a',
+    engineCommands: createDockerCommandLines('docker'),
+    title: 'x',
+  });
   expect(script).toMatch(
     /\ndocker volume create --label io\.quorate\.lab=a --label io\.quorate\.node=node-1 a-node-1-data\ndocker create [^\n]*--mount type=volume,source=a-node-1-data,target=\/data /,
   );
   expect(script).toContain('docker volume rm $(docker volume ls --quiet --filter label=io.quorate.lab=a)');
   const plain = formatPlanAsScript([{ ...step, nodes: [{ ...node, volumes: [] }] }], {
     lab: 'a',
-    lines: createDockerCommandLines('docker'),
+    engineCommands: createDockerCommandLines('docker'),
     title: 'x',
   });
   expect(plain).not.toMatch(/docker volume/);
   const next = formatPlanAsScript([{ ...step, nodes: [{ ...node, takesOver: true }] }], {
     lab: 'a',
-    lines: createDockerCommandLines('docker'),
+    engineCommands: createDockerCommandLines('docker'),
     title: 'x',
   });
   expect(next).not.toMatch(/docker volume create/);
@@ -97,7 +105,11 @@ it('creates volumes before their nodes, and says how to remove them', () => {
 it('prints the remarks of a step as comments, which the shell does not run', () => {
   const note = `In the document: pcs resource master\n$(touch ${out()})`;
   const step = { kind: 'commands', id: 'x', title: 'X', timeout: 1, note, chains: [] } as const;
-  const script = formatPlanAsScript([step], { lab: 'a', lines: createDockerCommandLines('docker'), title: 'T' });
+  const script = formatPlanAsScript([step], {
+    lab: 'a',
+    engineCommands: createDockerCommandLines('docker'),
+    title: 'T',
+  });
   expect(script).toContain(`# X\n# In the document: pcs resource master\n# $(touch ${out()})\n`);
   execFileSync('sh', ['-c', script]);
   expect(existsSync(out())).toBe(false);

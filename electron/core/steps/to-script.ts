@@ -8,7 +8,7 @@ import type { NodeCommand, Step } from './step.ts';
 /** What an exported script needs besides the steps. */
 export interface ScriptOptions {
   readonly lab: string;
-  readonly lines: ScriptCommandLines;
+  readonly engineCommands: ScriptCommandLines;
   /** What the script does, for the comment at its start. */
   readonly title: string;
 }
@@ -26,7 +26,7 @@ export function formatPlanAsScript(steps: readonly Step[], options: ScriptOption
     '#!/bin/sh',
     `# ${options.title}`,
     '# To remove the lab:',
-    ...options.lines.removeLab(options.lab, hasVolumes).map((line) => `#   ${line}`),
+    ...options.engineCommands.removeLab(options.lab, hasVolumes).map((line) => `#   ${line}`),
     'set -eu',
   ];
   const body = steps.flatMap((step) => ['', `# ${step.title}`, ...formatNote(step), ...formatStep(step, options)]);
@@ -43,24 +43,24 @@ function formatNote({ note }: Step): readonly string[] {
  * @throws LabError for a `procedure` step
  */
 function formatStep(step: Step, options: ScriptOptions): readonly string[] {
-  const { lines, lab } = options;
+  const { engineCommands, lab } = options;
   switch (step.kind) {
     case 'image':
       return [
-        `${lines.findImage(step.tag, step.vm)} >/dev/null 2>&1 || {`,
-        `  echo ${formatShellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${lines.loadImage}\`.`])} >&2`,
+        `${engineCommands.findImage(step.tag, step.vm)} >/dev/null 2>&1 || {`,
+        `  echo ${formatShellLine([`The image ${step.tag} is missing. Deploy this recipe once with Quorate, or load the image with \`${engineCommands.loadImage}\`.`])} >&2`,
         '  exit 1',
         '}',
       ];
     case 'nodes':
       return [
-        ...step.nodes.flatMap((node) => lines.createNode(node)),
-        lines.startAll(step.nodes.map((node) => node.name)),
+        ...step.nodes.flatMap((node) => engineCommands.createNode(node)),
+        engineCommands.startAll(step.nodes.map((node) => node.name)),
       ];
     case 'commands':
       return step.chains.flat().map((command) => formatExec(command, options));
     case 'wait':
-      return step.script.map((command) => formatExec(command, options));
+      return step.exportedCommands.map((command) => formatExec(command, options));
     case 'procedure':
       throw new LabError('internal', `The step "${step.title}" cannot be part of a script.`);
     case 'copy':
@@ -71,7 +71,7 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
     case 'remove-nodes':
     case 'remove-networks':
     case 'remove-volumes':
-      return listLedgerCommands(step, lines, lab).map(({ line }) => line);
+      return listLedgerCommands(step, engineCommands, lab).map(({ line }) => line);
     default:
       return assertNever(step);
   }
@@ -84,12 +84,12 @@ function formatStep(step: Step, options: ScriptOptions): readonly string[] {
  * - Captured output is assigned to a variable. If only its last line is wanted, a separate command extracts that line,
  *   because a pipe would hide the exit code.
  */
-function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string {
-  const { open, body } = formatCommandParts(command);
-  const readsStdin = body !== null;
-  const execPrefix = lines.exec(`${lab}-${command.node}`, readsStdin);
-  const line = `${execPrefix} ${open}`;
-  const stdinSuffix = readsStdin ? `\n${body}` : '';
+function formatExec(command: NodeCommand, { engineCommands, lab }: ScriptOptions): string {
+  const { commandLine, hereDocument } = formatCommandParts(command);
+  const readsStdin = hereDocument !== null;
+  const execPrefix = engineCommands.execPrefix(`${lab}-${command.node}`, readsStdin);
+  const line = `${execPrefix} ${commandLine}`;
+  const stdinSuffix = readsStdin ? `\n${hereDocument}` : '';
   if (command.expectsFailure === true) {
     const message = formatShellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
     return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${stdinSuffix}`;

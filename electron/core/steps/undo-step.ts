@@ -26,7 +26,7 @@ export async function undoStep(stepRecord: StepRecord, execution: ExecutionConte
   const { step } = stepRecord;
   if (step.kind === 'commands' && step.undo !== undefined) {
     await waitForUndoGuard(stepRecord, execution);
-    return runUndoCommands(step.undo, step.nothingToUndo, stepRecord, execution);
+    return runUndoCommands(step.undo, step.isUndoFailureHarmless, stepRecord, execution);
   }
   if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
   if (step.kind === 'node') return undoNodeStep(step, execution);
@@ -36,7 +36,7 @@ export async function undoStep(stepRecord: StepRecord, execution: ExecutionConte
   }
   if (step.kind === 'remove-nodes' && step.recreateOnUndo !== undefined)
     return recreateNodes(step.recreateOnUndo, execution);
-  if (stepRecord.createdNames.length === 0) return false;
+  if (stepRecord.createdResourceNames.length === 0) return false;
   const labResources = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
     // A container that reuses existing volumes stays: it may have upgraded their data, which the previous container
@@ -45,24 +45,26 @@ export async function undoStep(stepRecord: StepRecord, execution: ExecutionConte
       step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])),
     );
     const nodesToRemove = labResources.nodes.filter(
-      ({ name }) => stepRecord.createdNames.includes(name) && !containersReusingVolumes.has(name),
+      ({ name }) => stepRecord.createdResourceNames.includes(name) && !containersReusingVolumes.has(name),
     );
     // A node that has been started may have joined the cluster, which may now depend on it.
     const hasAnyStarted = nodesToRemove.some(({ state }) => state !== 'created');
     if (hasAnyStarted) await waitForUndoGuard(stepRecord, execution);
     await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
-    if (step.afterUndo !== undefined) {
-      stepRecord.createdNames = []; // The containers are gone, even if the commands below throw.
-      // `afterUndo` tells the other nodes that these nodes are gone. None of its failures may be ignored.
+    if (step.commandsAfterUndo !== undefined) {
+      stepRecord.createdResourceNames = []; // The containers are gone, even if the commands below throw.
+      // `commandsAfterUndo` tells the other nodes that these nodes are gone. None of its failures may be ignored.
       const isHarmlessFailure = () => false;
-      await runUndoCommands(step.afterUndo, isHarmlessFailure, stepRecord, execution);
+      await runUndoCommands(step.commandsAfterUndo, isHarmlessFailure, stepRecord, execution);
     }
   }
   if (step.kind === 'networks') {
-    const networksToRemove = labResources.networks.filter((network) => stepRecord.createdNames.includes(network.name));
+    const networksToRemove = labResources.networks.filter((network) =>
+      stepRecord.createdResourceNames.includes(network.name),
+    );
     await Promise.all(networksToRemove.map((network) => execution.engine.networks.remove(network.name)));
   }
-  stepRecord.createdNames = [];
+  stepRecord.createdResourceNames = [];
   return true;
 }
 
@@ -72,7 +74,7 @@ export async function undoStep(stepRecord: StepRecord, execution: ExecutionConte
  */
 async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: ExecutionContext): Promise<void> {
   const { labs, lab, signal } = execution;
-  if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeout: getUndoTimeoutMs(execution), signal });
+  if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeoutMs: getUndoTimeoutMs(execution), signal });
 }
 
 /**
@@ -85,9 +87,9 @@ export async function doesCommandSucceed(
 ): Promise<boolean> {
   if (command === undefined) return false;
   try {
-    const argv = resolveArguments(command.words, execution.record.captured);
+    const argv = resolveArguments(command.words, execution.record.capturedOutputs);
     const id = getNodeId(execution, command.node);
-    const { exitCode } = await execution.engine.exec(id, argv, { timeout: getUndoTimeoutMs(execution) });
+    const { exitCode } = await execution.engine.exec(id, argv, { timeoutMs: getUndoTimeoutMs(execution) });
     return exitCode === 0;
   } catch (error) {
     if (error instanceof LabError) return false;
@@ -98,7 +100,7 @@ export async function doesCommandSucceed(
 const getUndoTimeoutMs = ({ engine }: ExecutionContext) => commandTimeoutMs * (engine.traits.timeoutFactor ?? 1);
 
 async function startNodes(nodes: readonly string[], execution: ExecutionContext): Promise<boolean> {
-  const ids = nodes.flatMap((node) => execution.ids.get(node) ?? []);
+  const ids = nodes.flatMap((node) => execution.engineIdsByNode.get(node) ?? []);
   await Promise.all(ids.map((id) => execution.engine.nodes.start(id)));
   return true;
 }
@@ -114,7 +116,7 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
       { ...spec, takesOver: true },
       AbortSignal.timeout(creationTimeoutMs),
     );
-    execution.ids.set(spec.node, id);
+    execution.engineIdsByNode.set(spec.node, id);
     await execution.engine.nodes.start(id);
   }
   return missingSpecs.length > 0;
@@ -136,12 +138,12 @@ export async function runUndoCommands(
   const failures: string[] = [];
   let firstHarmfulFailure: string | undefined;
   for (const command of commands) {
-    const id = execution.ids.get(command.node);
+    const id = execution.engineIdsByNode.get(command.node);
     if (id === undefined) continue;
-    const argv = resolveArguments(command.words, execution.record.captured);
+    const argv = resolveArguments(command.words, execution.record.capturedOutputs);
     const options = {
-      timeout: getUndoTimeoutMs(execution),
-      ...resolveCommandInput(command, execution.record.captured),
+      timeoutMs: getUndoTimeoutMs(execution),
+      ...resolveCommandInput(command, execution.record.capturedOutputs),
     };
     const result = await execution.engine.exec(id, argv, options).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
@@ -155,7 +157,7 @@ export async function runUndoCommands(
       // An undo command can store its output for later commands (`capture`). A secret output is masked.
       const { capture } = command;
       if (capture?.secret === true) execution.record.secrets.add(result.stdout.trim(), capture.hasUnknownFormat);
-      if (capture !== undefined) execution.record.captured.set(capture.name, result.stdout.trim());
+      if (capture !== undefined) execution.record.capturedOutputs.set(capture.name, result.stdout.trim());
       continue;
     }
     const reason = result.timedOut

@@ -23,12 +23,12 @@ export function createUnrecordedOperator(
     return found;
   };
   /** Runs a command, and returns its result even if the exit code is not 0. Throws on a timeout. */
-  const tryRun = async (command: NodeCommand, options: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
+  const tryRun = async (command: NodeCommand, options: Pick<ExecOptions, 'maxOutputCharacters' | 'onOutput'> = {}) => {
     const { id, timeoutFactor = 1 } = requireNode(command.node);
     const argv = resolveArguments(command.words, capturedOutputs);
     const scaledTimeoutMs = timeoutMs * timeoutFactor;
     const result = await engine.exec(id, argv, {
-      timeout: scaledTimeoutMs,
+      timeoutMs: scaledTimeoutMs,
       ...options,
       ...(signal === undefined ? {} : { signal }),
       ...resolveCommandInput(command, capturedOutputs),
@@ -46,7 +46,9 @@ export function createUnrecordedOperator(
   };
   /** Runs a command that must succeed, and returns its whole stdout. */
   const readStdout = async (command: NodeCommand) => {
-    const { exitCode, stdout, stderr, outOfMemory } = await tryRun(command, { outputLimit: maxReadOutputChars });
+    const { exitCode, stdout, stderr, outOfMemory } = await tryRun(command, {
+      maxOutputCharacters: maxReadOutputChars,
+    });
     if (exitCode === 0) return stdout;
     const commandLine = resolveArguments(command.words, capturedOutputs).join(' ');
     if (outOfMemory) throw createOutOfMemoryError(`"${commandLine}"`, requireNode(command.node), exitCode, stderr);
@@ -56,13 +58,13 @@ export function createUnrecordedOperator(
   };
   return {
     attempt: (command, onOutput) => tryRun(command, onOutput === undefined ? {} : { onOutput }),
-    read: readStdout,
+    runWithLargeOutput: readStdout,
     run: async (command) => (await readStdout(command)).trim(),
-    file: async (node, path) => {
+    readFile: async (node, path) => {
       const content = await engine.copyFrom(requireNode(node).id, path);
       return content === null ? null : new TextDecoder().decode(content);
     },
     listFolder: (node, path) => engine.listFolder(requireNode(node).id, path),
-    folder: (node, path) => engine.copyFolderFrom(requireNode(node).id, path),
+    readFolder: (node, path) => engine.copyFolderFrom(requireNode(node).id, path),
   };
 }

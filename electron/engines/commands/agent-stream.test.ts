@@ -19,7 +19,7 @@ it('drops the rest of a write when its command has ended', async () => {
   const send = vi.fn();
   const stream = new AgentStream(send);
   const written = new Promise((resolve) => stream.write(Buffer.alloc(2 ** 21), resolve));
-  stream.finish();
+  stream.endOutput();
   await written;
   expect(send).toHaveBeenCalledTimes(16);
 });

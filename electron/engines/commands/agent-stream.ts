@@ -33,7 +33,7 @@ export class AgentStream extends Duplex {
    * Pushes output from the command to the reader, and pauses the agent if the reader falls behind.
    * @param streamNumber 1 for stdout, 2 for stderr
    */
-  deliver(streamNumber: 1 | 2, bytes: Buffer): void {
+  pushOutput(streamNumber: 1 | 2, bytes: Buffer): void {
     // The multiplexing header: the stream number, three zero bytes, and the length.
     const header = Buffer.alloc(8);
     header[0] = streamNumber;
@@ -59,7 +59,7 @@ export class AgentStream extends Duplex {
   }
 
   /** Ends the output. */
-  finish(): void {
+  endOutput(): void {
     this.#hasEnded = true;
     this.#resumeWaitingWrite();
     if (!this.destroyed) this.push(null);

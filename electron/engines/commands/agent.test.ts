@@ -23,25 +23,25 @@ afterEach(async () => {
 
 /** Runs a shell command, and collects its output. */
 function shell(line: string, environment: Readonly<Record<string, string>> = {}, reads = false) {
-  const { stream, exitCode } = agent.start({ argv: ['sh', '-c', line], environment, readsStdin: reads });
+  const { stream, readExitStatus } = agent.start({ argv: ['sh', '-c', line], environment, readsStdin: reads });
   const printed = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) };
   const demux = new StreamDemultiplexer((name, bytes) => (printed[name] = Buffer.concat([printed[name], bytes])));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
   const ended = once(stream, 'close').then(async () => ({
     stdout: printed.stdout.toString(),
     stderr: printed.stderr.toString(),
-    code: (await exitCode()).code,
+    code: (await readExitStatus()).code,
   }));
   return { stream, ended };
 }
 
 test('runs several commands at once, each with its own output, environment and exit code', async () => {
-  expect(await agent.started).toBe(true);
+  expect(await agent.hasStarted).toBe(true);
   const slow = shell('sleep 0.3; echo "$WHO"; exit 3', { WHO: 'slow = one' });
   const fast = shell('echo out; echo err >&2; kill -9 $$');
   expect(await fast.ended).toEqual({ stdout: 'out\n', stderr: 'err\n', code: 137 });
   expect(await slow.ended).toEqual({ stdout: 'slow = one\n', stderr: '', code: 3 });
-  expect(agent.idle).toBe(true);
+  expect(agent.isIdle).toBe(true);
 });
 
 test('does not block a command that writes a lot while it still reads', async () => {
@@ -53,7 +53,7 @@ test('does not block a command that writes a lot while it still reads', async ()
 });
 
 test('ends a command at once, without an exit code, if the program has ended before', async () => {
-  await agent.started;
+  await agent.hasStarted;
   const closed = once(local.stream, 'close');
   agent.close();
   await closed;
@@ -65,13 +65,13 @@ test('closes the input of a command that does not need it', async () => {
 });
 
 test('blocks a command while its output is not read', async () => {
-  const { stream, exitCode } = agent.start({
+  const { stream, readExitStatus } = agent.start({
     argv: ['sh', '-c', 'yes | head -c 3000000'],
     environment: {},
     readsStdin: false,
   });
   await shell('sleep 0.3').ended;
-  expect(await exitCode()).toEqual({ running: true, code: null });
+  expect(await readExitStatus()).toEqual({ running: true, code: null });
   let length = 0;
   const demux = new StreamDemultiplexer((_, bytes) => (length += bytes.length));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
@@ -85,12 +85,12 @@ test('ends a command although a daemon that it started still writes', async () =
 });
 
 test('reports a missing program with the exit code of a shell', async () => {
-  const { stream, exitCode } = agent.start({ argv: ['/no such program'], environment: {}, readsStdin: false });
+  const { stream, readExitStatus } = agent.start({ argv: ['/no such program'], environment: {}, readsStdin: false });
   let text = '';
   const demux = new StreamDemultiplexer((name, bytes) => (text += `${name}: ${bytes.toString()}`));
   stream.on('data', (chunk: Buffer) => demux.feed(chunk));
   await once(stream, 'close');
-  expect([text, (await exitCode()).code]).toEqual([
+  expect([text, (await readExitStatus()).code]).toEqual([
     'stderr: exec: "/no such program": No such file or directory\n',
     127,
   ]);
@@ -98,7 +98,7 @@ test('reports a missing program with the exit code of a shell', async () => {
 
 test('ends with its input, but not before its commands', async () => {
   const { ended } = shell('sleep 0.3; echo whole');
-  expect(await agent.started).toBe(true);
+  expect(await agent.hasStarted).toBe(true);
   agent.close();
   expect(await local.exited).toBe(0);
   // After the end of its input, the agent sends no more output.

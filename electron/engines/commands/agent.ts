@@ -30,7 +30,7 @@ const fileDescriptors = { stdout: 1, stderr: 2 } as const;
 
 interface RunningCommand {
   readonly stream: AgentStream;
-  code: number | null;
+  exitCode: number | null;
   outOfMemory?: true;
 }
 
@@ -81,25 +81,25 @@ export class NodeAgent {
   }
 
   /** Resolves to whether the agent started and sent its hello. */
-  get started(): Promise<boolean> {
+  get hasStarted(): Promise<boolean> {
     return this.#hello;
   }
 
   /** Whether the agent accepts no more commands. */
-  get ended(): boolean {
+  get hasEnded(): boolean {
     return this.#hasEnded;
   }
 
-  get idle(): boolean {
+  get isIdle(): boolean {
     return this.#commandsById.size === 0;
   }
 
   /** Starts a command. If the agent has exited, the command ends at once without an exit code. */
-  start({ argv, environment, readsStdin }: AgentCommand): Omit<NodeProcess, 'mark'> {
+  start({ argv, environment, readsStdin }: AgentCommand): Omit<NodeProcess, 'execTag'> {
     const id = this.#nextId++;
     const stream = new AgentStream((type, bytes) => this.#send(type, id, bytes));
-    const command: RunningCommand = { stream, code: null };
-    if (this.#hasEnded) stream.finish();
+    const command: RunningCommand = { stream, exitCode: null };
+    if (this.#hasEnded) stream.endOutput();
     else this.#commandsById.set(id, command);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
     const fields = [readsStdin ? '1' : '0', String(variables.length), ...variables, ...argv];
@@ -107,8 +107,12 @@ export class NodeAgent {
     this.#send(frameTypes.run, id, Buffer.from(fields.map((field) => `${field}\0`).join('')));
     return {
       stream,
-      exitCode: () =>
-        Promise.resolve({ running: this.#commandsById.has(id), code: command.code, outOfMemory: command.outOfMemory }),
+      readExitStatus: () =>
+        Promise.resolve({
+          running: this.#commandsById.has(id),
+          code: command.exitCode,
+          outOfMemory: command.outOfMemory,
+        }),
     };
   }
 
@@ -131,16 +135,16 @@ export class NodeAgent {
   #handleFrame(type: string, id: number, bytes: Buffer): void {
     const command = this.#commandsById.get(id);
     if (command === undefined) return;
-    if (type === frameTypes.stdout) return command.stream.deliver(fileDescriptors.stdout, bytes);
-    if (type === frameTypes.stderr) return command.stream.deliver(fileDescriptors.stderr, bytes);
+    if (type === frameTypes.stdout) return command.stream.pushOutput(fileDescriptors.stdout, bytes);
+    if (type === frameTypes.stderr) return command.stream.pushOutput(fileDescriptors.stderr, bytes);
     if (type === frameTypes.inputAcknowledged) return command.stream.acknowledge(Number(bytes.toString()));
     if (type === frameTypes.outOfMemory) {
       command.outOfMemory = true;
       return;
     }
-    command.code = Number(bytes.toString());
+    command.exitCode = Number(bytes.toString());
     this.#commandsById.delete(id);
-    command.stream.finish();
+    command.stream.endOutput();
     if (this.#commandsById.size === 0) this.onIdle();
   }
 
@@ -148,7 +152,7 @@ export class NodeAgent {
     this.#hasEnded = true;
     const unfinished = [...this.#commandsById.values()];
     this.#commandsById.clear();
-    for (const { stream } of unfinished) stream.finish();
+    for (const { stream } of unfinished) stream.endOutput();
     this.onIdle();
   }
 }

@@ -24,7 +24,7 @@ class LocalSessions implements NodeSessions {
     this.started.push(command[0] ?? '');
     const { stream } = startLocally(['sh', '-c', `${this.before}; exec "$@"`, 'sh', ...command]);
     const exitCode = () => Promise.resolve({ running: false, code: 127 });
-    return Promise.resolve({ mark: 'mark', stream, exitCode, resize: () => Promise.resolve() });
+    return Promise.resolve({ execTag: 'mark', stream, readExitStatus: exitCode, resize: () => Promise.resolve() });
   }
 
   inspectNode(): Promise<FoundNode> {
@@ -40,7 +40,7 @@ async function codeOf(line: string): Promise<number | null> {
   if (started === undefined) throw new Error('no agents');
   started.stream.resume();
   await once(started.stream, 'close');
-  return (await started.exitCode()).code;
+  return (await started.readExitStatus()).code;
 }
 
 test('starts one agent for all commands of a node, and another one after a pause', async () => {

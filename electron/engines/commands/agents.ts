@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { buildNodeProgramCommand } from './program.ts';
 import { NodeAgent } from './agent.ts';
 import type { ExecOptions } from '../node-access.ts';
-import { execMarkerVariable, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
+import { execMarkVariable, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
 
 /** How long an idle agent waits for the next command before it is closed. */
 const defaultIdleTimeoutMs = 2000;
@@ -31,8 +31,8 @@ export class NodeAgents {
     if (agent === null) return this.sessions.start(nodeId, argv, { ...options, tty: false });
     // The tag in the command's environment identifies its processes, so that they can be killed later.
     const execTag = randomUUID();
-    const environment = { ...options.environment, [execMarkerVariable]: execTag };
-    return { mark: execTag, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
+    const environment = { ...options.environment, [execMarkVariable]: execTag };
+    return { execTag, ...agent.start({ argv, environment, readsStdin: options.stdin }) };
   }
 
   close(): void {
@@ -48,7 +48,7 @@ export class NodeAgents {
     // command only after the node is resumed. A poll skips this check, because it is read-only and may simply time out.
     if (cached !== undefined && (isPoll || (await this.#isNodeRunning(nodeId)))) {
       const agent = await cached;
-      if (agent === null || !agent.ended) return agent;
+      if (agent === null || !agent.hasEnded) return agent;
     }
     if (cached !== undefined && this.#agentCache.get(nodeId) === cached) this.#agentCache.delete(nodeId);
     // A concurrent call may have started a new agent in the meantime.
@@ -85,7 +85,7 @@ export class NodeAgents {
     const startIdleTimer = () => {
       stopIdleTimer();
       const timer = setTimeout(() => {
-        if (!agent.idle || hasNoPerl) return;
+        if (!agent.isIdle || hasNoPerl) return;
         if (getCacheEntry() === ownCacheEntry) this.#agentCache.delete(nodeId);
         agent.close();
       }, this.idleTimeoutMs);
@@ -94,12 +94,12 @@ export class NodeAgents {
     };
     const agent = new NodeAgent(agentProcess.stream, startIdleTimer);
     if (this.#isClosed) agent.close();
-    if (await agent.started) {
+    if (await agent.hasStarted) {
       // Start the idle timer now. If the command that needed the agent was cancelled, nothing else would start it.
       startIdleTimer();
       return agent;
     }
-    const { code } = await agentProcess.exitCode();
+    const { code } = await agentProcess.readExitStatus();
     // 126 means "cannot execute", and 127 "command not found".
     hasNoPerl = code === 126 || code === 127;
     if (!hasNoPerl && getCacheEntry() === ownCacheEntry) this.#agentCache.delete(nodeId);

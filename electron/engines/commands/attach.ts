@@ -32,17 +32,19 @@ export async function attachToCommand(
       : await agents.start(nodeId, argv, { ...options, stdin: true });
   const attached = new AttachedStream(nodeProcess.stream, options.tty, {
     kill: async (hasEnded) =>
-      void (await killSession(sessions, nodeId, nodeProcess.mark, 'HUP', {
-        ended: hasEnded,
-        until: Date.now() + 5000,
+      void (await killSession(sessions, nodeId, nodeProcess.execTag, 'HUP', {
+        hasEnded,
+        deadlineAt: Date.now() + 5000,
       })),
-    exitCode: () => getFinalExitCode(sessions, nodeId, nodeProcess),
+    readExitCode: () => getFinalExitCode(sessions, nodeId, nodeProcess),
     resize: (cols, rows) => nodeProcess.resize?.(cols, rows),
   });
   if (options.cols !== undefined && options.rows !== undefined) await attached.resize(options.cols, options.rows);
   // The watchdog is a process in the node that kills the terminal session if Quorate dies. It fails to start if the
   // node has stopped in the meantime, and then there is no session to watch.
-  const watchdogStart = options.tty ? startSessionWatchdog(sessions, nodeId, nodeProcess.mark).catch(() => null) : null;
+  const watchdogStart = options.tty
+    ? startSessionWatchdog(sessions, nodeId, nodeProcess.execTag).catch(() => null)
+    : null;
   attached.onEnd(() => void watchdogStart?.then((stopWatchdog) => stopWatchdog?.()));
   const onAbort = () => void attached.kill();
   options.signal?.addEventListener('abort', onAbort, { once: true });
@@ -69,7 +71,7 @@ async function getFinalExitCode(
   try {
     const deadlineAt = Date.now() + 1000;
     for (;;) {
-      const { running, code } = await nodeProcess.exitCode();
+      const { running, code } = await nodeProcess.readExitStatus();
       if (!running || Date.now() > deadlineAt) {
         const diedWithNode = exitCodesAfterNodeDeath.has(code) && (await hasNodeDied(sessions, nodeId));
         return diedWithNode ? null : code;

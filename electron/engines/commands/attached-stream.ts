@@ -13,7 +13,7 @@ export interface StreamControl {
   /** Terminates the command. @param hasEnded returns whether its stream has closed */
   kill(hasEnded: () => boolean): Promise<void>;
   /** Called once the stream has closed, to get the exit code for `AttachedProcess.onEnd`. */
-  exitCode(): Promise<number | null>;
+  readExitCode(): Promise<number | null>;
   resize?(cols: number, rows: number): Promise<void> | undefined;
 }
 
@@ -29,7 +29,7 @@ export class AttachedStream implements AttachedProcess {
   private bufferedBytes = 0;
   private isPaused = false;
   private isClosed = false;
-  private killing: Promise<void> | null = null;
+  private pendingKill: Promise<void> | null = null;
   private exit: { readonly code: number | null } | null = null;
 
   constructor(
@@ -55,13 +55,13 @@ export class AttachedStream implements AttachedProcess {
   /** Adds a listener for stdout. */
   onData(listener: Listener): void {
     this.listeners.stdout.push(listener);
-    this.flush();
+    this.flushOnFirstListener();
   }
 
   /** Adds a listener for stderr. */
-  onError(listener: Listener): void {
+  onStderr(listener: Listener): void {
     this.listeners.stderr.push(listener);
-    this.flush();
+    this.flushOnFirstListener();
   }
 
   onEnd(listener: (exitCode: number | null) => void): void {
@@ -90,8 +90,8 @@ export class AttachedStream implements AttachedProcess {
   }
 
   kill(): Promise<void> {
-    this.killing ??= this.killOnce();
-    return this.killing;
+    this.pendingKill ??= this.killOnce();
+    return this.pendingKill;
   }
 
   private async killOnce(): Promise<void> {
@@ -120,7 +120,7 @@ export class AttachedStream implements AttachedProcess {
    * Delivers the buffered output when the first listener is added. It does so in a microtask, so that the caller can
    * first add the listener of the other stream.
    */
-  private flush(): void {
+  private flushOnFirstListener(): void {
     const isFirstListener = this.listeners.stdout.length + this.listeners.stderr.length <= 1;
     if (this.buffer === null || !isFirstListener) return;
     queueMicrotask(() => {
@@ -133,7 +133,7 @@ export class AttachedStream implements AttachedProcess {
 
   private async finish(): Promise<void> {
     this.isClosed = true;
-    this.exit = { code: await this.control.exitCode() };
+    this.exit = { code: await this.control.readExitCode() };
     for (const listener of this.endListeners.splice(0)) listener(this.exit.code);
   }
 }

@@ -34,7 +34,7 @@ export async function execInNode(
   options: ExecOptions,
 ): Promise<ExecResult> {
   const startedAt = Date.now();
-  const timeoutSeconds = Math.max(options.timeout, 1) / 1000;
+  const timeoutSeconds = Math.max(options.timeoutMs, 1) / 1000;
   const argvWithTimeout = ['timeout', '-k', String(killGraceSeconds), timeoutSeconds.toFixed(3), ...command];
   const nodeProcess = await agents.start(nodeId, argvWithTimeout, {
     stdin: options.stdin !== undefined,
@@ -42,7 +42,7 @@ export async function execInNode(
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     ...(options.signal === undefined ? {} : { signal: options.signal }),
   });
-  const { stream, mark } = nodeProcess;
+  const { stream, execTag } = nodeProcess;
   // A command may exit without reading its input, which is not an error.
   stream.on('error', () => stream.destroy());
   if (options.stdin !== undefined) stream.end(options.stdin);
@@ -50,18 +50,19 @@ export async function execInNode(
   const outcome = await waitForOutputEnd(collected.ended, options, exitAllowanceMs);
   if (outcome !== 'ended') {
     const killDeadlineAt = Date.now() + 5000;
-    await killSession(sessions, nodeId, mark, 'TERM', { ended: collected.hasEnded, until: killDeadlineAt }).catch(
-      ignoreUnavailableNode,
-    );
+    await killSession(sessions, nodeId, execTag, 'TERM', {
+      hasEnded: collected.hasEnded,
+      deadlineAt: killDeadlineAt,
+    }).catch(ignoreUnavailableNode);
     stream.destroy();
     if (outcome === 'aborted') throw new LabError('cancelled', 'Cancelled.');
-    return { exitCode: timeoutExitCode, ...collected.text(), timedOut: true };
+    return { exitCode: timeoutExitCode, ...collected.getText(), timedOut: true };
   }
-  const exit = await waitForExitCode(nodeProcess, startedAt + options.timeout + exitAllowanceMs);
-  const isPastDeadline = Date.now() - startedAt >= options.timeout;
+  const exit = await waitForExitCode(nodeProcess, startedAt + options.timeoutMs + exitAllowanceMs);
+  const isPastDeadline = Date.now() - startedAt >= options.timeoutMs;
   return {
     ...exit,
-    ...collected.text(),
+    ...collected.getText(),
     timedOut: isPastDeadline && [timeoutExitCode, sigkillExitCode].includes(exit.exitCode),
   };
 }
@@ -69,19 +70,19 @@ export async function execInNode(
 interface CollectedOutput {
   readonly ended: Promise<void>;
   readonly hasEnded: () => boolean;
-  readonly text: () => { readonly stdout: string; readonly stderr: string };
+  readonly getText: () => { readonly stdout: string; readonly stderr: string };
 }
 
 /** Decodes stdout and stderr from the stream as they arrive, and retains each up to the output limit. */
 function collectOutput(
   stream: Readable,
-  { onOutput, outputLimit = defaultMaxOutputChars }: ExecOptions,
+  { onOutput, maxOutputCharacters = defaultMaxOutputChars }: ExecOptions,
 ): CollectedOutput {
   const text = { stdout: '', stderr: '' };
   const decoders = { stdout: new StringDecoder('utf8'), stderr: new StringDecoder('utf8') };
   const demux = new StreamDemultiplexer((streamName, bytes) => {
     const piece = decoders[streamName].write(bytes);
-    if (text[streamName].length < outputLimit) text[streamName] += piece;
+    if (text[streamName].length < maxOutputCharacters) text[streamName] += piece;
     if (piece !== '') onOutput?.(piece);
   });
   let hasEnded = false;
@@ -95,7 +96,7 @@ function collectOutput(
     stream.once('close', end);
     stream.on('error', end);
   });
-  return { ended, hasEnded: () => hasEnded, text: () => ({ ...text }) };
+  return { ended, hasEnded: () => hasEnded, getText: () => ({ ...text }) };
 }
 
 /** Waits until the output ends, the signal aborts, or `extraMs` have passed after the deadline. */
@@ -111,7 +112,7 @@ async function waitForOutputEnd(
       resolve(outcome);
     };
     const onAbort = () => finish('aborted');
-    const timer = setTimeout(() => finish('overdue'), options.timeout + extraMs);
+    const timer = setTimeout(() => finish('overdue'), options.timeoutMs + extraMs);
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) finish('aborted');
     void ended.then(() => finish('ended'));
@@ -127,7 +128,7 @@ async function waitForExitCode(
   deadlineAt: number,
 ): Promise<Pick<ExecResult, 'exitCode' | 'outOfMemory'>> {
   for (let delayMs = 2; ; delayMs = Math.min(delayMs * 2, 100)) {
-    const { running, code, outOfMemory } = await nodeProcess.exitCode();
+    const { running, code, outOfMemory } = await nodeProcess.readExitStatus();
     if (code !== null) return { exitCode: code, ...(outOfMemory && { outOfMemory }) };
     if (!running || Date.now() > deadlineAt) return { exitCode: sigkillExitCode };
     await new Promise((resolve) => setTimeout(resolve, delayMs));

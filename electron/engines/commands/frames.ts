@@ -16,7 +16,7 @@ export function encodeFrame(type: string, id: number, bytes: Uint8Array = new Ui
 export class FrameReader {
   #unparsed: Buffer = Buffer.alloc(0);
   /** The frame that is being streamed in pieces. Between streamed frames, no bytes remain. */
-  #streamedFrame = { id: 0, missing: 0 };
+  #streamedFrame = { id: 0, remainingBytes: 0 };
 
   /**
    * @param streamedType a frame type whose payload is passed on in pieces as it arrives, which avoids copying it. The
@@ -35,10 +35,10 @@ export class FrameReader {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     this.#unparsed = this.#unparsed.length === 0 ? bytes : Buffer.concat([this.#unparsed, bytes]);
     for (;;) {
-      if (this.#streamedFrame.missing > 0 && this.#unparsed.length > 0) {
-        const piece = this.#unparsed.subarray(0, this.#streamedFrame.missing);
+      if (this.#streamedFrame.remainingBytes > 0 && this.#unparsed.length > 0) {
+        const piece = this.#unparsed.subarray(0, this.#streamedFrame.remainingBytes);
         this.#unparsed = this.#unparsed.subarray(piece.length);
-        this.#streamedFrame.missing -= piece.length;
+        this.#streamedFrame.remainingBytes -= piece.length;
         this.onFrame(this.streamedType, this.#streamedFrame.id, piece);
       }
       const headerEnd = this.#unparsed.indexOf(newlineByte);
@@ -51,7 +51,7 @@ export class FrameReader {
       const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(header) ?? [];
       if (type === undefined || Number(length) > maxPayloadBytes) return header;
       if (type === this.streamedType) {
-        this.#streamedFrame = { id: Number(id), missing: Number(length) };
+        this.#streamedFrame = { id: Number(id), remainingBytes: Number(length) };
         this.#unparsed = this.#unparsed.subarray(headerEnd + 1);
         continue;
       }

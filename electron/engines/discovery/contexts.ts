@@ -42,7 +42,7 @@ async function readContext(configFolder: string, id: string): Promise<DockerCont
   return {
     name,
     url: getString(endpoint, 'Host'),
-    ...(certificateFiles.length === 0 ? {} : { certificates: certificateFolder }),
+    ...(certificateFiles.length === 0 ? {} : { certificateFolder }),
     skipVerify: getField(endpoint, 'SkipTLSVerify') === true,
   };
 }

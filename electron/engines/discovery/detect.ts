@@ -122,16 +122,17 @@ async function createDetectedEngine(
 ): Promise<DetectedEngine> {
   // Podman can be behind a Docker socket (package podman-docker), so the kind is taken from the engine's own response.
   const kind = health.engine === 'podman' ? 'podman' : 'docker';
-  const cli = kind === 'podman' ? 'podman' : await getDockerCliCommand(host, candidate.text, candidate.targetName);
+  const cli =
+    kind === 'podman' ? 'podman' : await getDockerCliCommand(host, candidate.displayAddress, candidate.targetName);
   const engine = createDockerEngine({
     address,
-    text: candidate.text,
+    addressText: candidate.displayAddress,
     kind,
     cli,
     isLocal: isLocalCandidate(candidate),
     service: { version: apiVersion },
     unsupportedFeatures,
-    buildArguments: () => readProxyBuildArguments(host, candidate.text),
+    readBuildArguments: () => readProxyBuildArguments(host, candidate.displayAddress),
   });
   const close = () => {
     engine.close();
@@ -159,7 +160,7 @@ async function startPodman(
   host: HostEnvironment,
   earlierFailures: readonly string[],
 ): Promise<DetectedEngine | EngineProbeFailure> {
-  const childService = { kind: 'podman', targetName: 'podman', text: 'podman system service' } as const;
+  const childService = { kind: 'podman', targetName: 'podman', displayAddress: 'podman system service' } as const;
   try {
     const service = await startPodmanService(host.env);
     const candidate = { ...childService, endpoint: { socketPath: service.socketPath } };
@@ -189,5 +190,5 @@ function isProbeFailure(
 }
 
 function describeFailures(failures: readonly EngineProbeFailure[]): readonly string[] {
-  return failures.map(({ text, reason }) => `${text}: ${reason}`);
+  return failures.map(({ displayAddress, reason }) => `${displayAddress}: ${reason}`);
 }

@@ -16,15 +16,15 @@ export interface SshTarget {
   /** The engine's Unix socket on the remote machine; by default Docker's standard one. */
   readonly socketPath?: string;
   /** The path of the file with the private key. */
-  readonly key?: string;
+  readonly keyPath?: string;
 }
 
 /** Connection settings that are not part of an endpoint's URL. */
 export interface EndpointOptions {
   /** The folder with `ca.pem`, `cert.pem` and `key.pem`, if there is one. */
-  readonly certificates?: string | undefined;
+  readonly certificateFolder?: string | undefined;
   readonly skipVerify?: boolean;
-  readonly sshKey?: string | undefined;
+  readonly sshKeyPath?: string | undefined;
 }
 
 /**
@@ -43,7 +43,7 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
   const host = parsed.hostname.replace(/^\[|\]$/g, '');
   const explicitPort = parsed.port === '' ? {} : { port: Number(parsed.port) };
   if (/^(tcp|https?):/.test(url)) {
-    const usesTls = url.startsWith('https:') || options.certificates !== undefined || options.skipVerify === true;
+    const usesTls = url.startsWith('https:') || options.certificateFolder !== undefined || options.skipVerify === true;
     const defaultPort = usesTls ? 2376 : 2375;
     return { host, port: defaultPort, ...explicitPort, ...(usesTls ? { tls: await readTls(options) } : {}) };
   }
@@ -54,7 +54,7 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
       ...explicitPort,
       ...(parsed.username === '' ? {} : { user: decodeURIComponent(parsed.username) }),
       ...(parsed.pathname === '' || parsed.pathname === '/' ? {} : { socketPath: parsed.pathname }),
-      ...(options.sshKey === undefined ? {} : { key: options.sshKey }),
+      ...(options.sshKeyPath === undefined ? {} : { keyPath: options.sshKeyPath }),
     },
   };
 }
@@ -63,10 +63,10 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
 export const stripUrlPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
 
 /** Loads those of `ca.pem`, `cert.pem` and `key.pem` that exist in the certificate folder. */
-async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<DockerTls> {
+async function readTls({ certificateFolder, skipVerify }: EndpointOptions): Promise<DockerTls> {
   const readPemFile = async (name: keyof DockerTls) => {
-    if (certificates === undefined) return {};
-    const text = await readFile(join(certificates, `${name}.pem`), 'utf8').catch(() => null);
+    if (certificateFolder === undefined) return {};
+    const text = await readFile(join(certificateFolder, `${name}.pem`), 'utf8').catch(() => null);
     return text === null ? {} : { [name]: text };
   };
   const pemFields = await Promise.all([readPemFile('ca'), readPemFile('cert'), readPemFile('key')]);

@@ -7,7 +7,7 @@ import type { EngineProbeFailure } from './probe.ts';
 const unknownEngineFacts = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };
 
 /** The engine health that is reported until the first discovery has finished. */
-export const discoveryPendingHealth: EngineHealth = {
+export const detectionPendingHealth: EngineHealth = {
   ...unknownEngineFacts,
   state: 'looking',
   tried: [],
@@ -27,14 +27,14 @@ export async function explainDiscoveryFailure(
   failures: readonly EngineProbeFailure[],
   settingErrors: readonly string[],
 ): Promise<EngineHealth> {
-  const tried = [...settingErrors, ...failures.map(({ text, reason }) => `${text}: ${reason}`)];
+  const tried = [...settingErrors, ...failures.map(({ displayAddress, reason }) => `${displayAddress}: ${reason}`)];
   const deniedFailure = failures.find(({ outcome }) => outcome === 'denied');
   if (deniedFailure !== undefined)
     return { ...unknownEngineFacts, ...(await explainDenied(deniedFailure)), state: 'denied', tried };
   const unresponsiveFailure = failures.find(({ outcome }) => outcome === 'silent');
   if (unresponsiveFailure !== undefined) {
     const title = unresponsiveFailure.kind === 'podman' ? 'Podman' : 'Docker';
-    const message = `${title} is not responding. ${unresponsiveFailure.text}: ${unresponsiveFailure.reason}.${describeHostVariable(host)}`;
+    const message = `${title} is not responding. ${unresponsiveFailure.displayAddress}: ${unresponsiveFailure.reason}.${describeHostVariable(host)}`;
     return {
       ...unknownEngineFacts,
       engine: unresponsiveFailure.kind,
@@ -58,7 +58,7 @@ export async function explainDiscoveryFailure(
   const message =
     firstFailure === undefined
       ? 'No container engine found.'
-      : `No container engine found. Tried ${firstFailure.text} (${firstFailure.reason}).${describeHostVariable(host)}`;
+      : `No container engine found. Tried ${firstFailure.displayAddress} (${firstFailure.reason}).${describeHostVariable(host)}`;
   const wasOnlyPodmanTried = failures.length > 0 && failures.every(({ kind }) => kind === 'podman');
   return {
     ...unknownEngineFacts,
@@ -78,16 +78,16 @@ function describeHostVariable({ env }: HostEnvironment): string {
   return name === undefined ? '' : ` ${name} is set: unset it to look in the usual places.`;
 }
 
-async function explainDenied({ kind, text }: EngineProbeFailure): Promise<{ message: string; fix: string }> {
-  const group = await getSocketGroup(text);
+async function explainDenied({ kind, displayAddress }: EngineProbeFailure): Promise<{ message: string; fix: string }> {
+  const group = await getSocketGroup(displayAddress);
   if (kind === 'podman') {
     const message =
-      `You do not have permission to use this Podman. ${text} belongs to another user. ` +
+      `You do not have permission to use this Podman. ${displayAddress} belongs to another user. ` +
       'Your own Podman needs no permission.';
     return { message, fix: 'systemctl --user start podman.socket' };
   }
   const message =
-    `You do not have permission to use Docker. ${text} belongs to the group ${group}. ` +
+    `You do not have permission to use Docker. ${displayAddress} belongs to the group ${group}. ` +
     'Run the command, then log in again. Members of this group have root access.';
   return { message, fix: `sudo usermod -aG ${group} $USER` };
 }

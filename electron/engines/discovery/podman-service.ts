@@ -14,10 +14,10 @@ export function startPodmanService(
 ): Promise<SocketService> {
   return serveSocket({
     name: 'podman',
-    command: (socketPath) => ['podman', 'system', 'service', '--time=0', `unix://${socketPath}`],
+    buildArgv: (socketPath) => ['podman', 'system', 'service', '--time=0', `unix://${socketPath}`],
     env,
-    timeout: 6000,
-    failure: { message: 'Podman is installed, but its service does not start.', fix: 'See why: `podman info`' },
+    startTimeoutMs: 6000,
+    startError: { message: 'Podman is installed, but its service does not start.', fix: 'See why: `podman info`' },
   });
 }
 

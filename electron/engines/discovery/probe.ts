@@ -19,7 +19,7 @@ export interface EngineProbeSuccess extends EngineFacts {
 }
 
 /** The result of a probe that has found no usable engine. */
-export interface EngineProbeFailure extends Pick<EngineCandidate, 'text' | 'kind'> {
+export interface EngineProbeFailure extends Pick<EngineCandidate, 'displayAddress' | 'kind'> {
   /** `none`: no such file. `denied`: no permission. `silent`: unresponsive, or any other failure. */
   readonly outcome: 'none' | 'denied' | 'silent';
   /** The reason as shown in messages, e.g. `no such file`. */
@@ -98,7 +98,10 @@ async function queryEngine(
   const api = new DockerApi(address);
   try {
     return {
-      ...(await readEngineFacts(api, { tried: [`${candidate.text}: responds`], isLocal: isLocalCandidate(candidate) })),
+      ...(await readEngineFacts(api, {
+        triedAddresses: [`${candidate.displayAddress}: responds`],
+        isLocal: isLocalCandidate(candidate),
+      })),
       address,
       close: closeTunnel,
     };

@@ -13,10 +13,10 @@ it.skipIf(process.platform === 'win32')(
     const listen = 'require("net").createServer().listen(process.argv[1]); setTimeout(process.exit, 20_000)';
     const service = await serveSocket({
       name: 'test',
-      command: (socketPath) => ['sh', '-c', '"$@" & wait', 'sh', process.execPath, '-e', listen, socketPath],
+      buildArgv: (socketPath) => ['sh', '-c', '"$@" & wait', 'sh', process.execPath, '-e', listen, socketPath],
       env: { ...process.env, XDG_RUNTIME_DIR: folder },
-      timeout: 30_000,
-      failure: { message: 'It does not listen.', fix: '' },
+      startTimeoutMs: 30_000,
+      startError: { message: 'It does not listen.', fix: '' },
     });
     // Closing removes the socket's first name.
     const kept = join(folder, 'kept');

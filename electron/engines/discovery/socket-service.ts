@@ -32,16 +32,16 @@ const killOnStdinCloseScript =
 export async function serveSocket(options: {
   /** Becomes part of the names of the socket and its folder. */
   readonly name: string;
-  readonly command: (socketPath: string) => readonly string[];
+  readonly buildArgv: (socketPath: string) => readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly timeout: number;
-  readonly failure: { readonly message: string; readonly fix: string };
+  readonly startTimeoutMs: number;
+  readonly startError: { readonly message: string; readonly fix: string };
 }): Promise<SocketService> {
-  const { name, command, env, timeout, failure } = options;
+  const { name, buildArgv, env, startTimeoutMs, startError } = options;
   const removeFolder = (folder: string) => rm(folder, { recursive: true, force: true });
   const folder = await makeProcessFolder(env['XDG_RUNTIME_DIR'] ?? tmpdir(), `quorate-${name}-`, removeFolder);
   const socketPath = join(folder, `${name}.sock`);
-  const child = spawn('sh', ['-c', killOnStdinCloseScript, 'sh', ...command(socketPath)], {
+  const child = spawn('sh', ['-c', killOnStdinCloseScript, 'sh', ...buildArgv(socketPath)], {
     env: { ...env },
     // Give the child its own process group.
     detached: true,
@@ -70,9 +70,9 @@ export async function serveSocket(options: {
     process.removeListener('exit', removeFolderAtExit);
     await removeFolder(folder);
   };
-  if (!(await waitUntilListening(socketPath, exited, timeout))) {
+  if (!(await waitUntilListening(socketPath, exited, startTimeoutMs))) {
     await close();
-    throw new LabError('engine/unreachable', failure.message, { fix: failure.fix, detail: stderrTail.trim() });
+    throw new LabError('engine/unreachable', startError.message, { fix: startError.fix, detail: stderrTail.trim() });
   }
   return { socketPath, close };
 }

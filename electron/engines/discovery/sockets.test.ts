@@ -33,7 +33,7 @@ describe('findSockets', () => {
   };
   const places = async (change?: Partial<HostEnvironment>) =>
     (await findEngineCandidates(host(change))).candidates.map(
-      ({ targetName, text }) => `${targetName} ${text.replace(home, '~')}`,
+      ({ targetName, displayAddress }) => `${targetName} ${displayAddress.replace(home, '~')}`,
     );
 
   it('tries Docker before Podman, and engines of the system before those of the user', async () => {
@@ -94,7 +94,7 @@ describe('findSockets', () => {
       targetName: 'far',
       endpoint: { host: 'far', port: 2376, tls },
     });
-    expect((await findTargetCandidates(host(), 'own')).candidates[0]?.text).toBe('/run/user/1000/own.sock');
+    expect((await findTargetCandidates(host(), 'own')).candidates[0]?.displayAddress).toBe('/run/user/1000/own.sock');
     expect((await findTargetCandidates(host(), 'none')).settingErrors).toEqual([
       'Docker context none: has no endpoint',
     ]);

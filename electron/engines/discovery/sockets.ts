@@ -8,7 +8,7 @@ import { listKnownSockets } from './known-sockets.ts';
 export interface EngineCandidate {
   readonly endpoint: EngineEndpoint;
   /** The endpoint as messages show it: the path of a socket, or e.g. `ssh://me@example.com`. */
-  readonly text: string;
+  readonly displayAddress: string;
   readonly kind: 'docker' | 'podman';
   /**
    * The name of the engine target. For a program such as Docker Desktop, it is the name of the Docker context that the
@@ -55,8 +55,8 @@ export async function findEngineCandidates(host: HostEnvironment): Promise<Engin
   const settingErrors = isError ? [contextOrError] : [];
   const contextCandidates = contextOrError === null || isError ? [] : [contextOrError];
   const withDuplicates = [...contextCandidates, ...listDefaultCandidates(host)];
-  const candidates = withDuplicates.filter(({ text, kind }, index) => {
-    const isFirstOccurrence = withDuplicates.findIndex((other) => other.text === text) === index;
+  const candidates = withDuplicates.filter(({ displayAddress, kind }, index) => {
+    const isFirstOccurrence = withDuplicates.findIndex((other) => other.displayAddress === displayAddress) === index;
     return isAllowedKind(kind) && isFirstOccurrence;
   });
   return { candidates, settingErrors, isExplicit: false };
@@ -111,7 +111,7 @@ async function readCandidateFromVariable(
     url,
     name,
     { kind, targetName: kind },
-    { certificates: certificateFolder, skipVerify, sshKey },
+    { certificateFolder, skipVerify, sshKeyPath: sshKey },
   );
 }
 
@@ -132,13 +132,13 @@ async function readCandidateFromUrl(
   const endpoint = await readEndpoint(url, options);
   if (endpoint === null) return `${settingName} ${stripUrlPassword(url)}: ${formatHint}`;
   const text = 'socketPath' in endpoint ? endpoint.socketPath : stripUrlPassword(url);
-  return { endpoint, text, ...target };
+  return { endpoint, displayAddress: text, ...target };
 }
 
 const listDefaultCandidates = (host: HostEnvironment): readonly EngineCandidate[] =>
   listKnownSockets(host).map(({ kind, targetName, path }) => ({
     endpoint: { socketPath: path },
-    text: path,
+    displayAddress: path,
     kind,
     targetName,
   }));

@@ -20,14 +20,14 @@ export function openSshTunnel(target: SshTarget, env: Environment): Promise<Sock
   const { host, socketPath = dockerSocket } = target;
   return serveSocket({
     name: 'ssh',
-    command: (localSocketPath) => [
+    buildArgv: (localSocketPath) => [
       ...['ssh', '-N', '-T', ...buildSshOptions(target)],
       ...['-o', 'ExitOnForwardFailure=yes', '-o', 'ServerAliveInterval=15', '-L', `${localSocketPath}:${socketPath}`],
       ...['--', host],
     ],
     env,
-    timeout: loginTimeoutMs,
-    failure: { message: `SSH cannot log in to ${host}.`, fix: `See why: \`${loginCommand(target)}\`` },
+    startTimeoutMs: loginTimeoutMs,
+    startError: { message: `SSH cannot log in to ${host}.`, fix: `See why: \`${loginCommand(target)}\`` },
   });
 }
 
@@ -57,12 +57,12 @@ function loginCommand({ host, user, port }: SshTarget): string {
   ].join(' ');
 }
 
-function buildSshOptions({ user, port, key }: SshTarget): readonly string[] {
+function buildSshOptions({ user, port, keyPath }: SshTarget): readonly string[] {
   return [
     // `ControlPath=none` avoids the user's shared SSH connection, which could close at any time.
     ...['-o', 'BatchMode=yes', '-o', 'ConnectTimeout=5', '-o', 'ControlPath=none'],
     ...(user === undefined ? [] : ['-l', user]),
     ...(port === undefined ? [] : ['-p', String(port)]),
-    ...(key === undefined ? [] : ['-i', key]),
+    ...(keyPath === undefined ? [] : ['-i', keyPath]),
   ];
 }

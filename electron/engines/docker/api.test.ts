@@ -142,7 +142,7 @@ it('starts an engine of its own again, and repeats what did not reach it', async
     server.listen(join(folder, 'engine.sock'));
     return once(server, 'listening');
   };
-  const own = new DockerApi({ socketPath: join(folder, 'engine.sock') }, { revive: listen });
+  const own = new DockerApi({ socketPath: join(folder, 'engine.sock') }, { restart: listen });
   answer = (_request, response) => void response.end('{"n":1}');
   server.close();
   expect(await own.json({ ...call, method: 'POST' })).toEqual({ n: 1 });

@@ -41,7 +41,7 @@ export interface DockerServiceSettings {
   /** The API version, e.g. `1.41`. If absent, the engine uses its newest. */
   readonly version?: string | undefined;
   /** Restarts an engine that Quorate itself runs, when nothing listens on its socket any more. */
-  readonly revive?: () => Promise<unknown>;
+  readonly restart?: () => Promise<unknown>;
   /** All timeouts are multiplied by this. Default 1. */
   readonly timeoutFactor?: number;
 }
@@ -124,7 +124,7 @@ export class DockerApi {
    * Whether the address is a Windows named pipe, on which Node does not notice when Docker ends a stream (docker-modem
    * issue 83).
    */
-  get isPipe(): boolean {
+  get isNamedPipe(): boolean {
     return 'socketPath' in this.address && /^[\\/]{2}\.[\\/]pipe/.test(this.address.socketPath);
   }
 
@@ -133,7 +133,7 @@ export class DockerApi {
   }
 
   async #sendWithRetry(request: DockerRequest, responseMode: ResponseMode): Promise<unknown> {
-    const { revive } = this.settings;
+    const { restart } = this.settings;
     // A double slash comes from an empty id. The engine would redirect such a path, and dockerode then throws outside
     // the call, which crashes the process.
     if (request.path.includes('//'))
@@ -141,8 +141,8 @@ export class DockerApi {
     try {
       return await this.#sendOnce(request, responseMode);
     } catch (error) {
-      if (revive === undefined || !canRetry(request, error)) throw error;
-      await revive();
+      if (restart === undefined || !canRetry(request, error)) throw error;
+      await restart();
       // Idle keep-alive connections still lead to the process that has exited.
       for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
       return this.#sendOnce(request, responseMode);

@@ -21,7 +21,7 @@ export function createDockerCommandLines(
 ): ScriptCommandLines {
   const format = (...args: readonly string[]) => formatCommand(cli, args);
   return {
-    actions: {
+    nodeActionTemplates: {
       start: [`${cli} start {node}`],
       stop: [`${cli} stop -t ${stopGraceSeconds} {node}`],
       restart: [`${cli} restart -t ${stopGraceSeconds} {node}`],
@@ -43,11 +43,11 @@ export function createDockerCommandLines(
     removeVolume: (volume) => format('volume', 'rm', volume),
     copyVolume: (from, to, image) => formatCopyVolume(cli, from, to, image),
     saveDisk: ({ name, node }, snapshot) => format('commit', '--pause=false', name, getSavedImageTag(snapshot, node)),
-    record: (change, name) => format('volume', change === 'create' ? 'create' : 'rm', name),
+    changeSnapshotRecord: (change, name) => format('volume', change === 'create' ? 'create' : 'rm', name),
 
     loadImage: `${cli} load`,
     startAll: (nodes) => format('start', ...nodes),
-    exec: (node, hasInput) => format('exec', ...(hasInput ? ['-i'] : []), node),
+    execPrefix: (node, hasInput) => format('exec', ...(hasInput ? ['-i'] : []), node),
     removeLab: (lab, hasVolumes) => {
       const labFilter = `--quiet --filter label=${labelKeys.lab}=${lab}`;
       return [
@@ -85,7 +85,7 @@ function formatCreateNode(
   unsupportedFeatures: readonly UnsupportedFeature[],
 ): readonly string[] {
   const isSupported = (ability: EngineAbility) =>
-    !unsupportedFeatures.some(({ abilities }) => abilities.includes(ability));
+    !unsupportedFeatures.some(({ missingAbilities }) => missingAbilities.includes(ability));
   const [firstNetwork, ...otherNetworks] = node.networks;
   const volumes = node.volumes ?? [];
   const ownerLabels = toLabelArgs({ [labelKeys.lab]: node.lab, [labelKeys.node]: node.node });

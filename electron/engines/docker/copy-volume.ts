@@ -14,9 +14,9 @@ export interface VolumeCopy {
    * The image of the helper container that runs `cp`. It must have no labels of a lab, which the container would
    * inherit.
    */
-  readonly image: string;
-  readonly from: string;
-  readonly to: string;
+  readonly helperImage: string;
+  readonly sourceVolume: string;
+  readonly targetVolume: string;
   readonly snapshot: SnapshotId;
 }
 
@@ -26,7 +26,7 @@ export interface VolumeCopy {
  * @throws LabError 'engine/refused' with the output of `cp`
  */
 export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {
-  const purpose = `copy the volume ${copy.from}`;
+  const purpose = `copy the volume ${copy.sourceVolume}`;
   const buildMount = (name: string, path: string, isReadOnly: boolean) => ({
     Type: 'volume' as const,
     Source: name,
@@ -35,10 +35,10 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
   });
   const { id } = await api.withClient({ purpose, signal }, (docker) =>
     docker.createContainer({
-      Image: copy.image,
+      Image: copy.helperImage,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
       Cmd: [],
-      Labels: { [labelKeys.snapshotOf]: copy.snapshot.lab, [labelKeys.snapshot]: copy.snapshot.name },
+      Labels: { [labelKeys.snapshotLab]: copy.snapshot.lab, [labelKeys.snapshot]: copy.snapshot.name },
       HostConfig: {
         NetworkMode: 'none',
         CapDrop: ['ALL'],
@@ -46,8 +46,8 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         SecurityOpt: ['no-new-privileges'],
         Ulimits: [buildUlimit('nofile'), buildUlimit('nproc')],
         Mounts: [
-          buildMount(copy.from, '/from', /* isReadOnly */ true),
-          buildMount(copy.to, '/to', /* isReadOnly */ false),
+          buildMount(copy.sourceVolume, '/from', /* isReadOnly */ true),
+          buildMount(copy.targetVolume, '/to', /* isReadOnly */ false),
         ],
       },
     }),
@@ -58,7 +58,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
       docker.getContainer(id).wait(),
     );
     if (exitCode !== 0)
-      throw new LabError('engine/refused', `The data in ${copy.from} could not be copied.`, {
+      throw new LabError('engine/refused', `The data in ${copy.sourceVolume} could not be copied.`, {
         detail: await readLogTail(api, id),
       });
   } finally {

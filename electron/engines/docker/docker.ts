@@ -8,7 +8,7 @@ import { DockerApi, type DockerServiceSettings } from './api.ts';
 import { DockerEvents } from './events.ts';
 import { openImageFiles } from './export.ts';
 import { requireWholeFile, maxWholeFileBytes } from '../../lib/file-end.ts';
-import { copyEndFrom, copyFolderFrom, copyInto, listContainerFolder } from './files.ts';
+import { readContainerFileTail, readContainerFolder, copyIntoContainer, listContainerFolder } from './files.ts';
 import { copyLargeInto } from './large-file.ts';
 import { readEngineFacts, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
@@ -47,7 +47,7 @@ import { removeVolume, listLabVolumes } from './volumes.ts';
 export interface DockerEngineOptions {
   readonly address: DockerAddress;
   /** The address as shown in messages. Defaults to `kind`. */
-  readonly text?: string;
+  readonly addressText?: string;
   readonly kind: 'docker' | 'podman';
   /** The command line program that appears in commands shown to the user. Defaults to `kind`. */
   readonly cli?: string;
@@ -57,7 +57,7 @@ export interface DockerEngineOptions {
   /** The unsupported features that discovery found. Each health check refreshes them. */
   readonly unsupportedFeatures?: readonly UnsupportedFeature[];
   /** Reads the arguments for image builds, e.g. the proxies. */
-  readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
+  readonly readBuildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
 
 /**
@@ -80,7 +80,7 @@ const startGapMs = 50;
  * - tells the sidecars that apply link faults when a node starts or is removed
  */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
-  const { kind, buildArguments = () => Promise.resolve({}) } = options;
+  const { kind, readBuildArguments = () => Promise.resolve({}) } = options;
   const api = new DockerApi(options.address, options.service);
   const pauses = new PauseCoordinator(api);
   const sessions = createDockerSessions(api, pauses);
@@ -104,13 +104,13 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
 
     images: {
-      has: (tag) => hasImage(api, tag),
+      exists: (tag) => hasImage(api, tag),
       pull: (tag, onLine, signal) => pullImage(api, tag, onLine, signal),
       import: (source, signal) => importImage(api, source, signal),
-      build: async (source, onLine, signal) => buildImage(api, await buildArguments(), source, onLine, signal),
+      build: async (source, onLine, signal) => buildImage(api, await readBuildArguments(), source, onLine, signal),
       remove: (tag) => removeImage(api, tag),
       list: () => listImages(api),
-      files: (tag) => openImageFiles(api, tag),
+      openFiles: (tag) => openImageFiles(api, tag),
     },
     networks: {
       create: async (spec, signal) => {
@@ -118,7 +118,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
         return createNetwork(api, kind, spec, signal);
       },
       remove: (name) => removeNetwork(api, name),
-      subnets: () => listDockerSubnets(api),
+      listSubnets: () => listDockerSubnets(api),
       list: () => listNetworks(api),
     },
     nodes: {
@@ -161,14 +161,14 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
 
     exec: (id, command, execOptions) => execInNode({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attachToCommand({ sessions, agents }, id, command, attachOptions),
-    copyInto: (id, files) => copyInto(api, id, files),
+    copyInto: (id, files) => copyIntoContainer(api, id, files),
     // The result is false if the file was not uploaded, and the caller then sends it through a command in the node. A
     // remote engine always returns false, because the network to it is the bottleneck for both methods.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
-    copyFrom: async (id, path) => requireWholeFile(await copyEndFrom(api, id, path, maxWholeFileBytes), path),
-    copyEndFrom: (id, path, maxBytes) => copyEndFrom(api, id, path, maxBytes),
+    copyFrom: async (id, path) => requireWholeFile(await readContainerFileTail(api, id, path, maxWholeFileBytes), path),
+    copyTailFrom: (id, path, maxBytes) => readContainerFileTail(api, id, path, maxBytes),
     listFolder: (id, path) => listContainerFolder(api, id, path),
-    copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),
+    copyFolderFrom: (id, path) => readContainerFolder(api, id, path),
 
     list: (lab) => listDockerResources(api, kind, lab),
     inspectNode: (id) => inspectNode(api, id),
@@ -191,13 +191,15 @@ function buildTraits(
 ): EngineTraits {
   const commandLines = createDockerCommandLines(cli, unsupportedFeatures);
   // Exported scripts use the same command lines as the engine.
-  const traits = { kind, cli, lines: commandLines, script: commandLines, hasSidecars: true as const };
+  const traits = { kind, cli, commandLines, scriptCommandLines: commandLines, hasSidecars: true as const };
   if (unsupportedFeatures.length === 0) return traits;
-  const hasNoMemoryLimit = unsupportedFeatures.some(({ abilities }) => abilities.includes('memory-limit'));
+  const hasNoMemoryLimit = unsupportedFeatures.some(({ missingAbilities }) =>
+    missingAbilities.includes('memory-limit'),
+  );
   return {
     ...traits,
     unsupportedFeatures,
-    ...(hasNoMemoryLimit ? { note: 'no memory limit' } : {}),
+    ...(hasNoMemoryLimit ? { nodeStartNotice: 'no memory limit' } : {}),
   };
 }
 
@@ -207,14 +209,14 @@ function buildTraits(
  */
 async function checkHealth(
   api: DockerApi,
-  { kind, text = kind, isLocal = true }: DockerEngineOptions,
+  { kind, addressText = kind, isLocal = true }: DockerEngineOptions,
 ): Promise<Pick<EngineFacts, 'health' | 'unsupportedFeatures'>> {
   try {
-    const connectionAttempts = [`${text}: responds`];
-    return await readEngineFacts(api, { tried: connectionAttempts, isLocal });
+    const connectionAttempts = [`${addressText}: responds`];
+    return await readEngineFacts(api, { triedAddresses: connectionAttempts, isLocal });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    const connectionAttempts = [`${text}: ${error.message}`];
+    const connectionAttempts = [`${addressText}: ${error.message}`];
     const health: EngineFacts['health'] = {
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
       engine: kind,

@@ -46,7 +46,7 @@ interface Subscriber {
  */
 export class DockerEvents {
   readonly #subscribers = new Set<Subscriber>();
-  #stream: { readonly accepted: Promise<void>; readonly controller: AbortController } | null = null;
+  #stream: { readonly whenAccepted: Promise<void>; readonly controller: AbortController } | null = null;
 
   constructor(private readonly api: DockerApi) {}
 
@@ -68,7 +68,7 @@ export class DockerEvents {
   }
 
   #ensureStreamOpen(): Promise<void> {
-    if (this.#stream !== null) return this.#stream.accepted;
+    if (this.#stream !== null) return this.#stream.whenAccepted;
     const controller = new AbortController();
     const broadcast = (event: EngineEvent) => {
       for (const subscriber of [...this.#subscribers]) subscriber.onEvent(event);
@@ -79,8 +79,8 @@ export class DockerEvents {
       this.#subscribers.clear();
       for (const subscriber of subscribers) subscriber.onEnd();
     };
-    this.#stream = { accepted: followEvents(this.api, broadcast, endSubscriptions, controller.signal), controller };
-    return this.#stream.accepted;
+    this.#stream = { whenAccepted: followEvents(this.api, broadcast, endSubscriptions, controller.signal), controller };
+    return this.#stream.whenAccepted;
   }
 
   #unsubscribe(subscriber: Subscriber): void {
@@ -158,8 +158,8 @@ async function toEngineEvent(line: EventLine, labCache: LabLookupCache): Promise
   }
   // An event of a sidecar that applies link faults means that its lab's faults may have changed. `kill` and `stop` are
   // skipped, because the sidecar's exit has its own event.
-  const isLinkFaultSidecar = attributes[labelKeys.links] !== undefined;
-  const sidecarLab = isLinkFaultSidecar ? attributes[labelKeys.sidecarOf] : undefined;
+  const isLinkFaultSidecar = attributes[labelKeys.linkFaults] !== undefined;
+  const sidecarLab = isLinkFaultSidecar ? attributes[labelKeys.sidecarLab] : undefined;
   if (sidecarLab !== undefined && action !== 'kill' && action !== 'stop')
     return {
       at,
@@ -191,32 +191,32 @@ async function toEngineEvent(line: EventLine, labCache: LabLookupCache): Promise
  * from events, and from the engine on a miss.
  */
 class LabLookupCache {
-  private readonly nodes = new Map<string, { readonly lab: string; readonly name: string; readonly id: string }>();
-  private readonly networks = new Map<string, string>();
+  private readonly nodesById = new Map<string, { readonly lab: string; readonly name: string; readonly id: string }>();
+  private readonly labsByNetwork = new Map<string, string>();
 
   constructor(private readonly api: DockerApi) {}
 
   updateNode(id: string, lab: string, name: string, isDestroyed: boolean): void {
-    if (isDestroyed) this.nodes.delete(id);
-    else this.nodes.set(id, { lab, name, id });
+    if (isDestroyed) this.nodesById.delete(id);
+    else this.nodesById.set(id, { lab, name, id });
   }
 
   async findNode(id: string): Promise<{ readonly lab: string; readonly name: string; readonly id: string } | null> {
-    const cached = this.nodes.get(id);
+    const cached = this.nodesById.get(id);
     if (cached !== undefined || id === '') return cached ?? null;
     const node = await inspectNode(this.api, id).catch(() => null);
     if (node !== null) this.updateNode(node.id, node.lab, node.node, /* isDestroyed */ false);
-    return this.nodes.get(id) ?? null;
+    return this.nodesById.get(id) ?? null;
   }
 
   async loadNetworks(): Promise<void> {
-    for (const network of await listNetworks(this.api)) this.networks.set(network.name, network.lab);
+    for (const network of await listNetworks(this.api)) this.labsByNetwork.set(network.name, network.lab);
   }
 
   async findLabOfNetwork(name: string, isDestroyed: boolean): Promise<string | null> {
-    if (!this.networks.has(name) && !isDestroyed) await this.loadNetworks().catch(() => undefined);
-    const lab = this.networks.get(name) ?? null;
-    if (isDestroyed) this.networks.delete(name);
+    if (!this.labsByNetwork.has(name) && !isDestroyed) await this.loadNetworks().catch(() => undefined);
+    const lab = this.labsByNetwork.get(name) ?? null;
+    if (isDestroyed) this.labsByNetwork.delete(name);
     return lab;
   }
 }

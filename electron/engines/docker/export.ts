@@ -34,32 +34,27 @@ async function exportTo(
 ): Promise<void> {
   const purpose = `export the image ${tag}`;
   await removeStaleExportContainers(api);
-  const { id } = await api.withClient({ purpose: purpose, signal }, (docker) =>
+  const { id } = await api.withClient({ purpose, signal }, (docker) =>
     docker.createContainer({
       Image: tag,
       Cmd: ['true'],
-      Labels: { [labelKeys.exported]: tag },
+      Labels: { [labelKeys.exportedImage]: tag },
       HostConfig: { NetworkMode: 'none' },
     }),
   );
   try {
-    await pipeline(
-      await api.withClient({ purpose: purpose, signal }, (docker) => docker.getContainer(id).export()),
-      target,
-    );
+    await pipeline(await api.withClient({ purpose, signal }, (docker) => docker.getContainer(id).export()), target);
   } finally {
-    await api.withClient({ purpose: purpose, acceptedStatuses: [404] }, (docker) => docker.getContainer(id).remove());
+    await api.withClient({ purpose, acceptedStatuses: [404] }, (docker) => docker.getContainer(id).remove());
   }
 }
 
 async function removeStaleExportContainers(api: DockerApi): Promise<void> {
   const purpose = 'remove a container that was left behind';
-  const containers = await api.withClient({ purpose: purpose }, (docker) =>
-    docker.listContainers({ all: true, filters: { label: [labelKeys.exported] } }),
+  const containers = await api.withClient({ purpose }, (docker) =>
+    docker.listContainers({ all: true, filters: { label: [labelKeys.exportedImage] } }),
   );
   for (const { Id: id, Created: createdAtSeconds } of containers)
     if (Date.now() - createdAtSeconds * 1000 > staleAfterMs)
-      await api.withClient({ purpose: purpose, acceptedStatuses: [404, 409] }, (docker) =>
-        docker.getContainer(id).remove(),
-      );
+      await api.withClient({ purpose, acceptedStatuses: [404, 409] }, (docker) => docker.getContainer(id).remove());
 }

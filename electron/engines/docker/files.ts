@@ -1,14 +1,14 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
-import type { FileEnd } from '../../lib/file-end.ts';
-import { readFirstTarFile, packTar, readTarFolder, listTarFolder } from '../../lib/tar.ts';
+import type { FileTail } from '../../lib/file-end.ts';
+import { readFirstTarFileTail, packTar, readTarFolder, listTarFolder } from '../../lib/tar.ts';
 
 /**
  * Writes files owned by root into a container, and creates missing folders. Works even while the node is stopped.
  * @throws LabError 'input/invalid' for paths below `/run`, which is a tmpfs that the engine's archive API cannot write
  *   to
  */
-export async function copyInto(
+export async function copyIntoContainer(
   api: DockerApi,
   containerId: string,
   files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
@@ -34,18 +34,18 @@ export async function copyInto(
  * Returns the last `maxBytes` of a file in a container, or null if it does not exist. The engine transfers the whole
  * file.
  */
-export async function copyEndFrom(
+export async function readContainerFileTail(
   api: DockerApi,
   containerId: string,
   path: string,
   maxBytes: number,
-): Promise<FileEnd | null> {
+): Promise<FileTail | null> {
   const archive = await downloadArchive(api, containerId, path);
-  return archive === null ? null : readFirstTarFile(archive, maxBytes);
+  return archive === null ? null : readFirstTarFileTail(archive, maxBytes);
 }
 
 /** Reads the regular files directly in a container's folder, keyed by name. Returns null if the path does not exist. */
-export const copyFolderFrom = (
+export const readContainerFolder = (
   api: DockerApi,
   containerId: string,
   path: string,

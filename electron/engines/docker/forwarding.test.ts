@@ -4,7 +4,7 @@ import { detectForwardingProblems } from './forwarding.ts';
 const notes = (bridged: string | null, chain: string | null, nftables = false) =>
   detectForwardingProblems({
     readBridgeFilterSetting: () => Promise.resolve(bridged),
-    rules: () => Promise.resolve(chain),
+    readIptablesRules: () => Promise.resolve(chain),
     usesNftables: () => Promise.resolve(nftables),
   });
 /** The rules that Docker 20.10 and netavark 1.4 create. */
@@ -17,7 +17,7 @@ const dropping = `-P FORWARD DROP
 test('a policy that drops bridged packets is reported with its fix', async () => {
   expect(await notes('1\n', dropping)).toEqual([
     {
-      abilities: ['internal-traffic'],
+      missingAbilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
       why: expect.stringContaining('the policy of the FORWARD chain to DROP') as string,
       fix: expect.stringMatching(/^(sudo )?iptables -I FORWARD -i podman\+ -o podman\+ -j ACCEPT$/) as string,
@@ -40,15 +40,19 @@ test('a rule also counts with a comment, and in a chain that every packet passes
 
 test('a packet filter that cannot be read is reported without a fix', async () => {
   expect(await notes('1\n', null)).toMatchObject([
-    { abilities: [], message: expect.stringContaining('might drop traffic') as string, fix: '' },
+    { missingAbilities: [], message: expect.stringContaining('might drop traffic') as string, fix: '' },
   ]);
 });
 
 test('with nftables, the nodes have no way out until two rules accept their traffic', async () => {
   const [note] = await notes('0\n', dropping, true);
   expect(note?.message).toBe('The packet filter of this machine drops traffic of Podman nodes.');
-  expect(note?.abilities).toEqual(['downloads']);
-  expect((await notes('1\n', dropping, true))[0]?.abilities).toEqual(['downloads', 'traffic', 'internal-traffic']);
+  expect(note?.missingAbilities).toEqual(['downloads']);
+  expect((await notes('1\n', dropping, true))[0]?.missingAbilities).toEqual([
+    'downloads',
+    'traffic',
+    'internal-traffic',
+  ]);
   const rules = (note?.fix ?? '').split(' && ').map((command) => command.replace(/^(sudo )?iptables -I/, '-A'));
   expect(rules).toEqual([
     '-A FORWARD -i podman+ -j ACCEPT',

@@ -12,7 +12,7 @@ export interface PacketFilter {
    */
   readBridgeFilterSetting(): Promise<string | null>;
   /** Output of `iptables -S`; null without permission or without iptables. */
-  rules(): Promise<string | null>;
+  readIptablesRules(): Promise<string | null>;
   /** Checks whether Podman keeps its rules in an nftables table. It creates them along with its first network. */
   usesNftables(): Promise<boolean>;
 }
@@ -28,7 +28,7 @@ async function readCommandOutput(program: string, ...args: readonly string[]): P
 
 const localPacketFilter: PacketFilter = {
   readBridgeFilterSetting: () => readFile('/proc/sys/net/bridge/bridge-nf-call-iptables', 'utf8').catch(() => null),
-  rules: () => readCommandOutput('iptables', '-S'),
+  readIptablesRules: () => readCommandOutput('iptables', '-S'),
   usesNftables: async () =>
     (await readCommandOutput('nft', 'list', 'tables'))?.includes('table inet netavark') === true,
 };
@@ -72,10 +72,10 @@ export async function detectForwardingProblems(
   ]);
   const filtersBridges = bridgeFilterSetting?.trim() === '1';
   if (!filtersBridges && !usesNftables) return [];
-  const allRules = await filter.rules();
+  const allRules = await filter.readIptablesRules();
   if (allRules === null) {
     const message = 'The packet filter of this machine might drop traffic of Podman nodes.';
-    return [{ abilities: [], message, why: 'Only root can read its rules.', fix: '' }];
+    return [{ missingAbilities: [], message, why: 'Only root can read its rules.', fix: '' }];
   }
   if (!/^-P FORWARD DROP$/m.test(allRules)) return [];
   const forwardRules = collectChainRules(allRules, 'FORWARD');
@@ -88,7 +88,7 @@ export async function detectForwardingProblems(
   if (dropsOutgoing)
     return [
       {
-        abilities: dropsBetweenNodes ? ['downloads', 'traffic', 'internal-traffic'] : ['downloads'],
+        missingAbilities: dropsBetweenNodes ? ['downloads', 'traffic', 'internal-traffic'] : ['downloads'],
         message: 'The packet filter of this machine drops traffic of Podman nodes.',
         why: `${policyExplanation} Nodes cannot reach ${dropsBetweenNodes ? 'each other, or ' : ''}other networks, e.g. to download packages or images.`,
         fix: `${formatAcceptCommand('-i podman+')} && ${formatAcceptCommand('-o podman+ -m conntrack --ctstate RELATED,ESTABLISHED')}`,
@@ -96,7 +96,7 @@ export async function detectForwardingProblems(
     ];
   return [
     {
-      abilities: ['internal-traffic'],
+      missingAbilities: ['internal-traffic'],
       message: 'The packet filter of this machine drops traffic between Podman nodes.',
       why: `${policyExplanation} Tunnels between nodes carry no traffic, and in some clusters no second node can join.`,
       fix: formatAcceptCommand('-i podman+ -o podman+'),

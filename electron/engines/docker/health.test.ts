@@ -18,7 +18,7 @@ it.each([
   [['name=seccomp,profile=default'], undefined],
   [null, undefined],
 ])('reports whether the engine uses AppArmor, given the options %o', async (options, appArmor) => {
-  const { health } = await readEngineFacts(answers(options), { tried: [], isLocal: false });
+  const { health } = await readEngineFacts(answers(options), { triedAddresses: [], isLocal: false });
   expect(health).toMatchObject({ state: 'ready', engine: 'docker', cores: 2, memoryMiB: 2978 });
   expect(health.appArmor).toBe(appArmor);
 });
@@ -33,7 +33,7 @@ it.each([
     asked.push(path);
     return Promise.resolve((path === '/version' ? { Version: '1', ...version } : { NCPU: 1, MemTotal: 0 }) as T);
   };
-  expect((await readEngineFacts({ json }, { tried: [], isLocal: false })).apiVersion).toBe(expected);
+  expect((await readEngineFacts({ json }, { triedAddresses: [], isLocal: false })).apiVersion).toBe(expected);
   expect(asked).toEqual(['/version', `/v${expected}/info`]);
 });
 
@@ -42,7 +42,7 @@ const lacks = (value: string | null, enforce = '1') =>
 
 it('reports that SELinux keeps devices from containers, with the command that allows them', async () => {
   expect(await lacks('0 0')).toMatchObject([
-    { abilities: ['tun'], fix: 'sudo setsebool -P container_use_devices=true' },
+    { missingAbilities: ['tun'], fix: 'sudo setsebool -P container_use_devices=true' },
   ]);
   expect(await lacks('1 1')).toEqual([]);
   expect(await lacks(null)).toEqual([]);

@@ -72,7 +72,7 @@ const selinuxDeviceBoolean = 'container_use_devices';
  */
 export async function readEngineFacts(
   api: Pick<DockerApi, 'json'>,
-  { tried, isLocal }: { readonly tried: readonly string[]; readonly isLocal: boolean },
+  { triedAddresses, isLocal }: { readonly triedAddresses: readonly string[]; readonly isLocal: boolean },
 ): Promise<EngineFacts> {
   // dockerode's `version` and `info` cannot choose the API version, and their types lack Podman's fields.
   const versionResponse = await api.json<VersionResponse>({
@@ -105,9 +105,9 @@ export async function readEngineFacts(
     ...(sharesHostPolicies && hasSecurityOption('selinux') ? await detectSelinuxProblems() : []),
     ...(sharesHostPolicies ? await detectIpv6Problems() : []),
     ...listUnsupportedFeatures({
-      title: engineTitle,
+      engineTitle,
       rootless,
-      tun: tunProblem,
+      tunProblem,
       ...(podmanInfo === null ? readDockerSetup(info) : readPodmanSetup(podmanInfo, rootless)),
     }),
   ];
@@ -120,7 +120,7 @@ export async function readEngineFacts(
     cores: info.NCPU,
     memoryMiB: Math.round(info.MemTotal / (1024 * 1024)),
     ...(hasSecurityOption('apparmor') ? { appArmor: true as const } : {}),
-    tried,
+    tried: triedAddresses,
     message: `${engineTitle} ${versionResponse.Version} is ready.`,
     fix: '',
     ...buildHealthNotes(allUnsupportedFeatures),
@@ -128,13 +128,13 @@ export async function readEngineFacts(
   return { health, unsupportedFeatures: allUnsupportedFeatures, identity, apiVersion };
 }
 
-type EngineSpecificSetup = Omit<ContainerEngineSetup, 'title' | 'rootless' | 'tun'>;
+type EngineSpecificSetup = Omit<ContainerEngineSetup, 'engineTitle' | 'rootless' | 'tunProblem'>;
 
 const readDockerSetup = (info: InfoResponse): EngineSpecificSetup => ({
   hasCgroups: info.CgroupDriver !== 'none',
   limitsMemory: info.MemoryLimit !== false,
   limitsProcesses: info.PidsLimit !== false,
-  runtime: '',
+  runtimeVersion: '',
 });
 
 /**
@@ -144,7 +144,7 @@ const readPodmanSetup = ({ host }: PodmanInfoResponse, rootless: boolean): Engin
   hasCgroups: !rootless || host?.cgroupVersion !== 'v1',
   limitsMemory: host?.cgroupControllers?.includes('memory') ?? true,
   limitsProcesses: host?.cgroupControllers?.includes('pids') ?? true,
-  runtime: host?.ociRuntime.version ?? '',
+  runtimeVersion: host?.ociRuntime.version ?? '',
 });
 
 /**
@@ -184,7 +184,7 @@ export async function detectSelinuxProblems(
   if (onlyLogsDenials || !forbidsDevices) return [];
   return [
     {
-      abilities: ['tun'],
+      missingAbilities: ['tun'],
       message: 'SELinux does not let nodes use network devices.',
       why: 'The virtual switch in a node needs /dev/net/tun. Without it, the node has no chassis and no tunnels.',
       fix: `sudo setsebool -P ${selinuxDeviceBoolean}=true`,

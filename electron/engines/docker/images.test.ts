@@ -45,7 +45,10 @@ async function responding(line: object, proxies: Readonly<Record<string, string>
     await rm(folder, { recursive: true });
   });
   const buildArguments = () => Promise.resolve(proxies);
-  return { queries, podman: createDockerEngine({ address: { socketPath }, kind: 'podman', buildArguments }) };
+  return {
+    queries,
+    podman: createDockerEngine({ address: { socketPath }, kind: 'podman', readBuildArguments: buildArguments }),
+  };
 }
 
 test('sees a failed pull that Podman 6 reports in errorDetail alone', async () => {

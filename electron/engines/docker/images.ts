@@ -153,8 +153,8 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
   const isSavedDisk = ({ RepoTags: tags, Labels: labels }: ImageInfo) =>
     labels?.[labelKeys.snapshot] !== undefined && (tags ?? []).length > 0;
   const savedDisks = images.filter(isSavedDisk).map(({ Labels: labels }) => ({
-    baseTag: toQuorateTag(labels[labelKeys.image]),
-    snapshotName: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotOf]}`,
+    baseTag: toQuorateTag(labels[labelKeys.originalImage]),
+    snapshotName: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotLab]}`,
   }));
   return images
     .flatMap(({ Id: id, RepoTags: tags }) => {
@@ -163,7 +163,8 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
         // A restored node runs on its saved disk, so only its label shows that it is based on this image.
         const containersUsingImage = containers.filter(
           ({ ImageID: imageId, Labels: labels }) =>
-            stripDigestPrefix(imageId) === stripDigestPrefix(id) || toQuorateTag(labels?.[labelKeys.image]) === tag,
+            stripDigestPrefix(imageId) === stripDigestPrefix(id) ||
+            toQuorateTag(labels?.[labelKeys.originalImage]) === tag,
         );
         const containerNames = containersUsingImage.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
         const snapshotNames = savedDisks

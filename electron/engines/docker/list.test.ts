@@ -14,6 +14,6 @@ it('lists a node as unreachable if Docker hangs for its container', async () => 
   };
   expect(await listDockerResources(scriptedDocker(json), 'docker')).toMatchObject({
     nodes: [{ name: 'a-node-1', lab: 'a', node: 'node-1', state: 'unreachable', createdAt: 5000 }],
-    missing: [],
+    listingErrors: [],
   });
 });

@@ -38,10 +38,10 @@ export async function listDockerResources(api: DockerApi, engineName: string, la
       lab: sidecar.lab,
       links,
     }));
-    return { nodes, networks: addLinksToNetworks({ networks, nodes }, storedFaults), missing: [] };
+    return { nodes, networks: addLinksToNetworks({ networks, nodes }, storedFaults), listingErrors: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return { nodes: [], networks: [], missing: [`${engineName}: ${error.message}`] };
+    return { nodes: [], networks: [], listingErrors: [`${engineName}: ${error.message}`] };
   }
 }
 
@@ -98,7 +98,7 @@ function toFoundNode(container: InspectedContainer): FoundNode | null {
   const containerState = toNodeState(container.State.Status);
   // After a restore, a node that was stopped in the snapshot is reported as stopped, although its new container has
   // never run.
-  const wasStoppedInSnapshot = labels[labelKeys.idle] !== undefined;
+  const wasStoppedInSnapshot = labels[labelKeys.staysStopped] !== undefined;
   const state = containerState === 'created' && wasStoppedInSnapshot ? 'stopped' : containerState;
   const name = container.Name.replace(/^\//, '');
   const labelledAddresses = parseAddressLabel(labels);
@@ -125,7 +125,7 @@ function toFoundNode(container: InspectedContainer): FoundNode | null {
     createdAt: parseTime(container.Created) ?? 0,
     memoryMiB: Math.round((container.HostConfig.Memory ?? 0) / (1024 * 1024)),
     labels,
-    attached: networks
+    attachedNetworks: networks
       .filter(([network]) => network !== 'none')
       .map(([network, endpoint]) => ({
         network,

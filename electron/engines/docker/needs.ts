@@ -8,16 +8,16 @@ interface Grant {
   readonly capabilities: readonly string[];
   readonly device?: string;
   /** Device cgroup rules for devices that the node may use: type, major and minor number, access. */
-  readonly rules?: readonly string[];
+  readonly deviceCgroupRules?: readonly string[];
   /** Which part of `/proc` is writable: the settings of the node's own network, or all of it. */
-  readonly proc?: 'network' | 'all';
+  readonly writableProc?: 'network' | 'all';
   /**
    * Runs without an AppArmor profile. The engines' default profile forbids mounts and most writes to /proc/sys
    * (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if the kernel does not use
    * AppArmor.
    */
   readonly disablesAppArmor?: true;
-  readonly withoutFilter?: true;
+  readonly disablesSeccomp?: true;
   /** The size of /dev/shm. The engines' default is 64 MiB. */
   readonly sharedMemoryMiB?: number;
 }
@@ -30,7 +30,7 @@ const grants: Readonly<Record<NodeCapability, Grant>> = {
   'net-admin': { capabilities: ['NET_ADMIN'] },
   'net-raw': { capabilities: ['NET_RAW'] },
   tun: { capabilities: [], device: '/dev/net/tun' },
-  'net-settings': { capabilities: [], proc: 'network', disablesAppArmor: true },
+  'net-settings': { capabilities: [], writableProc: 'network', disablesAppArmor: true },
   'low-ports': { capabilities: ['NET_BIND_SERVICE'] },
   'all-files': { capabilities: ['CHOWN', 'DAC_OVERRIDE'] },
   'become-users': { capabilities: ['SETUID', 'SETGID'] },
@@ -42,10 +42,10 @@ const grants: Readonly<Record<NodeCapability, Grant>> = {
   containers: {
     capabilities: ['SYS_ADMIN', 'FOWNER', 'SYS_CHROOT'],
     // Loop devices, for storage pools with a file system of their own (linux/Documentation/admin-guide/devices.txt).
-    rules: ['b 7:* rw', 'c 10:237 rw'],
-    proc: 'all',
+    deviceCgroupRules: ['b 7:* rw', 'c 10:237 rw'],
+    writableProc: 'all',
     disablesAppArmor: true,
-    withoutFilter: true,
+    disablesSeccomp: true,
   },
   // Required since Linux 5.12 (user_namespaces(7), CAP_SETFCAP).
   'other-roots': { capabilities: ['SETFCAP'] },
@@ -69,21 +69,30 @@ const hostSysctlFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sun
  * part of /proc/sys read-only, so there the host's folders are masked instead.
  */
 export function buildCapabilityConfig(needs: readonly NodeCapability[], engineKind: 'docker' | 'podman'): HostConfig {
-  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
-  const securityOptions = ['no-new-privileges', ...unconfined];
+  const {
+    capabilities,
+    devices,
+    deviceCgroupRules,
+    writableProc,
+    unconfinedOptions,
+    disablesSeccomp,
+    sharedMemoryMiB,
+  } = mergeGrants(needs);
+  const securityOptions = ['no-new-privileges', ...unconfinedOptions];
   return {
     CapDrop: ['ALL'],
     CapAdd: capabilities,
     Devices: devices.map((path) => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rwm' })),
-    ...(rules.length === 0 ? {} : { DeviceCgroupRules: rules }),
-    SecurityOpt: engineKind === 'podman' ? [...securityOptions, ...buildPodmanMaskOptions(proc)] : securityOptions,
-    ...(engineKind === 'docker' && proc === 'network'
+    ...(deviceCgroupRules.length === 0 ? {} : { DeviceCgroupRules: deviceCgroupRules }),
+    SecurityOpt:
+      engineKind === 'podman' ? [...securityOptions, ...buildPodmanMaskOptions(writableProc)] : securityOptions,
+    ...(engineKind === 'docker' && writableProc === 'network'
       ? { ReadonlyPaths: [...protectedPaths, ...hostSysctlFolders] }
       : {}),
-    ...(engineKind === 'docker' && proc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
+    ...(engineKind === 'docker' && writableProc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
     // A node without seccomp is one that runs containers. A private cgroup namespace nests their cgroups below the
     // node's own. Without it, LXD finds no cgroup v1 controllers.
-    ...(withoutFilter ? { CgroupnsMode: 'private' } : {}),
+    ...(disablesSeccomp ? { CgroupnsMode: 'private' } : {}),
     ...(sharedMemoryMiB === 0 ? {} : { ShmSize: sharedMemoryMiB * 1024 * 1024 }),
   };
 }
@@ -94,17 +103,25 @@ export function buildCapabilityConfig(needs: readonly NodeCapability[], engineKi
  * /proc writable.
  */
 export function buildCapabilityArgs(needs: readonly NodeCapability[], cli: string): readonly string[] {
-  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemoryMiB } = mergeGrants(needs);
-  const dockerPathOptions = proc === undefined ? [] : ['systempaths=unconfined'];
-  const pathOptions = cli === 'podman' ? buildPodmanMaskOptions(proc) : dockerPathOptions;
-  const securityOptions = [...unconfined, ...pathOptions];
+  const {
+    capabilities,
+    devices,
+    deviceCgroupRules,
+    writableProc,
+    unconfinedOptions,
+    disablesSeccomp,
+    sharedMemoryMiB,
+  } = mergeGrants(needs);
+  const dockerPathOptions = writableProc === undefined ? [] : ['systempaths=unconfined'];
+  const pathOptions = cli === 'podman' ? buildPodmanMaskOptions(writableProc) : dockerPathOptions;
+  const securityOptions = [...unconfinedOptions, ...pathOptions];
   return [
     ...['--cap-drop', 'ALL'],
     ...capabilities.flatMap((name) => ['--cap-add', name]),
     ...devices.flatMap((path) => ['--device', path]),
-    ...rules.flatMap((rule) => ['--device-cgroup-rule', rule]),
+    ...deviceCgroupRules.flatMap((rule) => ['--device-cgroup-rule', rule]),
     ...['no-new-privileges', ...securityOptions].flatMap((option) => ['--security-opt', option]),
-    ...(withoutFilter ? ['--cgroupns', 'private'] : []),
+    ...(disablesSeccomp ? ['--cgroupns', 'private'] : []),
     ...(sharedMemoryMiB === 0 ? [] : ['--shm-size', `${sharedMemoryMiB}m`]),
     ...(needsExplicitRootUser(needs, cli) ? ['--user', 'root'] : []),
     ...buildMemlockUlimits(needs).flatMap(({ Name: name, Hard: bytes }) => ['--ulimit', `${name}=${bytes}`]),
@@ -136,7 +153,7 @@ export const buildNetworkSysctls = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: strin
     ? { 'net.ipv6.conf.default.disable_ipv6': '0', 'net.ipv6.conf.lo.disable_ipv6': '0' }
     : {};
 
-function buildPodmanMaskOptions(writableProc: Grant['proc']): readonly string[] {
+function buildPodmanMaskOptions(writableProc: Grant['writableProc']): readonly string[] {
   if (writableProc === undefined) return [];
   return writableProc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostSysctlFolders.join(':')}`];
 }
@@ -144,17 +161,17 @@ function buildPodmanMaskOptions(writableProc: Grant['proc']): readonly string[] 
 /** Combines the grants of all needs. */
 function mergeGrants(needs: readonly NodeCapability[]) {
   const selectedGrants = needs.map((need) => grants[need]);
-  const disablesSeccomp = selectedGrants.some((grant) => grant.withoutFilter);
+  const disablesSeccomp = selectedGrants.some((grant) => grant.disablesSeccomp);
   return {
     capabilities: selectedGrants.flatMap(({ capabilities }) => capabilities),
     devices: selectedGrants.flatMap(({ device }) => device ?? []),
-    rules: selectedGrants.flatMap(({ rules }) => rules ?? []),
+    deviceCgroupRules: selectedGrants.flatMap(({ deviceCgroupRules }) => deviceCgroupRules ?? []),
     // The widest access wins.
-    proc: selectedGrants.some(({ proc }) => proc === 'all')
+    writableProc: selectedGrants.some(({ writableProc }) => writableProc === 'all')
       ? ('all' as const)
-      : selectedGrants.find(({ proc }) => proc)?.proc,
-    withoutFilter: disablesSeccomp,
-    unconfined: [
+      : selectedGrants.find(({ writableProc }) => writableProc)?.writableProc,
+    disablesSeccomp,
+    unconfinedOptions: [
       ...(disablesSeccomp ? ['seccomp=unconfined'] : []),
       ...(selectedGrants.some(({ disablesAppArmor }) => disablesAppArmor) ? ['apparmor=unconfined'] : []),
     ],

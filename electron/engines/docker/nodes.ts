@@ -9,7 +9,7 @@ import {
   buildNetworkSysctls,
 } from './needs.ts';
 import { connectContainer, retryWhileAmbiguous } from './networks.ts';
-import { fillVolumes, removeUnusedDisk } from './snapshots.ts';
+import { restoreNodeVolumes, removeUnusedDisk } from './snapshots.ts';
 import { createNodeVolumes, removeVolume, listNodeVolumes } from './volumes.ts';
 import { labelKeys } from '../labels.ts';
 import { getSavedImageTag } from '../snapshot-names.ts';
@@ -87,10 +87,10 @@ export async function createNode(
   spec: NodeSpec,
   signal: AbortSignal,
 ): Promise<string> {
-  const { made: createdVolumes, labels: inheritedLabels } = await createNodeVolumes(api, spec);
+  const { createdNames: createdVolumes, inheritedLabels } = await createNodeVolumes(api, spec);
   let id: string | undefined;
   try {
-    if (spec.snapshot !== undefined) await fillVolumes(api, spec, signal);
+    if (spec.snapshot !== undefined) await restoreNodeVolumes(api, spec, signal);
     const body = buildContainerBody({ ...spec, labels: { ...spec.labels, ...inheritedLabels } }, engineKind);
     ({ id } = await api.withClient({ purpose: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
       docker.createContainer({ ...body, name: spec.name }),

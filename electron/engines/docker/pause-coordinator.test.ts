@@ -13,7 +13,7 @@ function nodeWith(states: object[], limits = {}): PauseCoordinator {
     if (path.startsWith('/containers')) return Promise.resolve({ ExecIDs: ['one'] });
     return Promise.resolve(states.length > 1 ? states.shift() : states[0]);
   };
-  return new PauseCoordinator(scriptedDocker(json), { all: 30_000, unstarted: 30_000, poll: 1, ...limits });
+  return new PauseCoordinator(scriptedDocker(json), { all: 30_000, unstarted: 30_000, pollInterval: 1, ...limits });
 }
 
 it('pauses a node only after the command of another program has started', async () => {

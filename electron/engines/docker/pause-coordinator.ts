@@ -7,7 +7,7 @@ const defaultDurationsMs = {
   all: 30_000,
   /** After this long, an exec that was created but not started counts as abandoned by its client. */
   unstarted: 500,
-  poll: 10,
+  pollInterval: 10,
 };
 
 /**
@@ -81,7 +81,7 @@ export class PauseCoordinator {
       const isOnlyCreated = isRunning !== true && exitCode === null;
       const isStarting = isRunningWithoutProcess || (isOnlyCreated && Date.now() < abandonedAt);
       if (!isStarting) return;
-      await setTimeout(this.durationsMs.poll);
+      await setTimeout(this.durationsMs.pollInterval);
     }
     throw new LabError(
       'engine/refused',

@@ -21,7 +21,7 @@ it('ends the output of a command on a named pipe of Windows, where the engine ne
   const hijack = () => Promise.resolve(connect((server.address() as AddressInfo).port, '127.0.0.1'));
   const options = { tty: true, stdin: false };
   const { stream } = await startSession(
-    { withClient: api.withClient.bind(api), hijack, isPipe: true },
+    { withClient: api.withClient.bind(api), hijack, isNamedPipe: true },
     'x',
     ['ls'],
     options,

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { DockerApi } from './api.ts';
 import { inspectNode } from './list.ts';
 import type { PauseCoordinator } from './pause-coordinator.ts';
-import { execMarkerVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
+import { execMarkVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 
 /** Creates the `NodeSessions` of a Docker-compatible engine, which starts commands with the exec API. */
 export const createDockerSessions = (api: DockerApi, pauses: PauseCoordinator): NodeSessions => ({
@@ -20,7 +20,7 @@ export const createDockerSessions = (api: DockerApi, pauses: PauseCoordinator): 
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
 /** The part of the API that sessions need. */
-type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'> & Partial<Pick<DockerApi, 'isPipe'>>;
+type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'> & Partial<Pick<DockerApi, 'isNamedPipe'>>;
 
 /**
  * Starts a command in a node: creates an exec, and then takes over the connection that starts it.
@@ -37,7 +37,7 @@ export async function startSession(
   const execMarker = randomUUID();
   const purpose = 'run a command in the node';
   const signalOption = signal === undefined ? {} : { signal };
-  const { id: execId } = await api.withClient({ purpose: purpose, ...signalOption }, (docker) =>
+  const { id: execId } = await api.withClient({ purpose, ...signalOption }, (docker) =>
     docker.getContainer(id).exec({
       Cmd: [...command],
       Tty: tty,
@@ -45,7 +45,7 @@ export async function startSession(
       AttachStdin: stdin,
       AttachStdout: true,
       AttachStderr: true,
-      Env: Object.entries({ ...environment, [execMarkerVariable]: execMarker }).map(
+      Env: Object.entries({ ...environment, [execMarkVariable]: execMarker }).map(
         ([name, value]) => `${name}=${value}`,
       ),
     }),
@@ -55,14 +55,14 @@ export async function startSession(
     method: 'POST',
     path: `/exec/${execId}/start`,
     body: { Detach: false, Tty: tty },
-    purpose: purpose,
+    purpose,
     ...signalOption,
   });
-  if (api.isPipe === true) void closeStreamOnExit(stream, () => getExecStatus(api, execId));
+  if (api.isNamedPipe === true) void closeStreamOnExit(stream, () => getExecStatus(api, execId));
   return {
-    mark: execMarker,
+    execTag: execMarker,
     stream,
-    exitCode: () => getExecStatus(api, execId),
+    readExitStatus: () => getExecStatus(api, execId),
     resize: async (columns, rows) => {
       await api.withClient({ purpose: 'resize a terminal' }, (docker) =>
         docker.getExec(execId).resize({ w: columns, h: rows }),
@@ -78,7 +78,7 @@ const pollIntervalMs = { min: 20, max: 500 };
  * Closes a stream once its command has exited and all output has been read. This is needed on Windows named pipes,
  * where Node does not notice that the engine has ended the stream.
  */
-export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['exitCode']): Promise<void> {
+export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['readExitStatus']): Promise<void> {
   let previousBytesRead = -1;
   for (let delayMs = pollIntervalMs.min; !stream.destroyed; delayMs = Math.min(delayMs * 2, pollIntervalMs.max)) {
     await setTimeout(delayMs);

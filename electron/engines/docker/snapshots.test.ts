@@ -5,8 +5,8 @@ import { EngineTimeoutError } from './errors.ts';
 import { listSnapshots } from './snapshots.ts';
 import { labelKeys } from '../labels.ts';
 
-const labels = { [labelKeys.snapshotOf]: 'a', [labelKeys.snapshot]: 'first' };
-const copy = { Name: 'copy', Labels: { ...labels, [labelKeys.node]: 'node-1', [labelKeys.copyOf]: 'data' } };
+const labels = { [labelKeys.snapshotLab]: 'a', [labelKeys.snapshot]: 'first' };
+const copy = { Name: 'copy', Labels: { ...labels, [labelKeys.node]: 'node-1', [labelKeys.originalVolume]: 'data' } };
 
 /** An engine with a saved node of 10 bytes, and a copy of its volume. */
 function engineThat(measures: (call: DockerRequest) => object): DockerApi {
@@ -19,7 +19,7 @@ function engineThat(measures: (call: DockerRequest) => object): DockerApi {
   return scriptedDocker(json);
 }
 
-const unmeasured = [{ saved: [{ node: 'node-1', bytes: 10, unmeasured: true }] }];
+const unmeasured = [{ savedNodes: [{ node: 'node-1', bytes: 10, hasUnmeasuredVolumes: true }] }];
 
 it('measures volumes, and nothing else, only if it is asked to', async () => {
   const queries: unknown[] = [];
@@ -28,7 +28,9 @@ it('measures volumes, and nothing else, only if it is asked to', async () => {
     return { Volumes: [{ Name: 'copy', UsageData: { Size: 5 } }] };
   });
   expect(await listSnapshots(api)).toMatchObject(unmeasured);
-  expect((await listSnapshots(api, 'a', { measure: true }))[0]?.saved).toEqual([{ node: 'node-1', bytes: 15 }]);
+  expect((await listSnapshots(api, 'a', { measuresVolumes: true }))[0]?.savedNodes).toEqual([
+    { node: 'node-1', bytes: 15 },
+  ]);
   expect(queries).toEqual([{ type: 'volume' }]);
 });
 
@@ -36,5 +38,5 @@ it('lists a snapshot that cannot be measured', async () => {
   const api = engineThat(({ purpose }) => {
     throw new EngineTimeoutError(purpose, 10_000);
   });
-  expect(await listSnapshots(api, 'a', { measure: true })).toMatchObject(unmeasured);
+  expect(await listSnapshots(api, 'a', { measuresVolumes: true })).toMatchObject(unmeasured);
 });

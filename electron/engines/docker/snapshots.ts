@@ -25,7 +25,7 @@ import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotM
 const commitTimeoutMs = 120_000;
 
 const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
-  [labelKeys.snapshotOf]: lab,
+  [labelKeys.snapshotLab]: lab,
   [labelKeys.snapshot]: name,
 });
 
@@ -39,7 +39,7 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
     throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
   await createVolume(api, getRecordVolumeName(snapshot), {
     ...buildSnapshotLabels(snapshot),
-    [labelKeys.record]: record,
+    [labelKeys.snapshotRecord]: record,
   });
 }
 
@@ -51,9 +51,9 @@ export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId,
     await createVolume(api, copy, {
       ...buildSnapshotLabels(snapshot),
       [labelKeys.node]: node,
-      [labelKeys.copyOf]: volume,
+      [labelKeys.originalVolume]: volume,
     });
-    await copyVolume(api, { image: originalImage, from: volume, to: copy, snapshot }, signal);
+    await copyVolume(api, { helperImage: originalImage, sourceVolume: volume, targetVolume: copy, snapshot }, signal);
   }
   signal.throwIfAborted();
   await saveDisk(api, id, snapshot, signal);
@@ -68,7 +68,10 @@ async function inspectNodeImage(
   const { Config: config } = await api.withClient({ purpose: 'inspect the node', signal }, (docker) =>
     docker.getContainer(id).inspect(),
   );
-  return { node: config.Labels?.[labelKeys.node] ?? '', image: config.Labels?.[labelKeys.image] ?? config.Image };
+  return {
+    node: config.Labels?.[labelKeys.node] ?? '',
+    image: config.Labels?.[labelKeys.originalImage] ?? config.Image,
+  };
 }
 
 /**
@@ -79,7 +82,7 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
   const { node, image } = await inspectNodeImage(api, id, signal);
   // The image inherits the labels of the container. The `lab` label is cleared so that a container started from it by
   // hand is not taken for a node of that lab.
-  const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.image]: image, [labelKeys.lab]: '' };
+  const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.originalImage]: image, [labelKeys.lab]: '' };
   const tag = getSavedImageTag(snapshot, node);
   const colonIndex = tag.lastIndexOf(':');
   // This call takes no signal: the engine would finish a cancelled commit and leave its image behind.
@@ -112,12 +115,15 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
 export async function listSnapshots(
   api: DockerApi,
   lab?: string,
-  { measure = false, onlyRecords = false }: { readonly measure?: boolean; readonly onlyRecords?: boolean } = {},
+  {
+    measuresVolumes = false,
+    skipsSavedNodes = false,
+  }: { readonly measuresVolumes?: boolean; readonly skipsSavedNodes?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
-  const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, /* withImages */ !onlyRecords);
-  const isVolumeCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.copyOf] !== undefined;
+  const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, /* withImages */ !skipsSavedNodes);
+  const isVolumeCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.originalVolume] !== undefined;
   const bytesByVolume =
-    measure && allVolumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
+    measuresVolumes && allVolumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
   const descriptions = listDistinctSnapshots([...allVolumes, ...images]).map(
     async (snapshot): Promise<FoundSnapshot> => {
       const snapshotVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
@@ -133,16 +139,21 @@ export async function listSnapshots(
           return {
             node,
             bytes: volumeBytes + (await getTopLayerBytes(api, image.Id)),
-            ...(hasUnmeasuredVolumes ? { unmeasured: hasUnmeasuredVolumes } : {}),
+            ...(hasUnmeasuredVolumes ? { hasUnmeasuredVolumes } : {}),
           };
         });
       const record = snapshotVolumes
-        .map(({ Labels: labels }) => labels?.[labelKeys.record])
+        .map(({ Labels: labels }) => labels?.[labelKeys.snapshotRecord])
         .find((label) => label !== undefined);
       const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
-      const operationLabel = markerVolume?.Labels?.[labelKeys.underWay];
+      const operationLabel = markerVolume?.Labels?.[labelKeys.snapshotOperation];
       const operation = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
-      return { ...snapshot, record: record ?? null, saved: await Promise.all(savedNodes), underWay: operation };
+      return {
+        ...snapshot,
+        record: record ?? null,
+        savedNodes: await Promise.all(savedNodes),
+        operationInProgress: operation,
+      };
     },
   );
   return Promise.all(descriptions);
@@ -180,7 +191,7 @@ async function listSnapshotParts(
   lab?: string,
   withImages = true,
 ): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
-  const filters = { label: [lab === undefined ? labelKeys.snapshotOf : `${labelKeys.snapshotOf}=${lab}`] };
+  const filters = { label: [lab === undefined ? labelKeys.snapshotLab : `${labelKeys.snapshotLab}=${lab}`] };
   const [{ Volumes: snapshotVolumes }, images] = await Promise.all([
     api.withClient({ purpose: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
     withImages ? listImagesWithRetry(api, filters) : [],
@@ -189,7 +200,7 @@ async function listSnapshotParts(
 }
 
 const readSnapshotId = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): SnapshotId => ({
-  lab: labels?.[labelKeys.snapshotOf] ?? '',
+  lab: labels?.[labelKeys.snapshotLab] ?? '',
   name: labels?.[labelKeys.snapshot] ?? '',
 });
 
@@ -215,7 +226,7 @@ export async function markSnapshotOperation(
   await createVolume(api, markerName, {
     ...buildSnapshotLabels(snapshot),
     [labelKeys.lab]: snapshot.lab,
-    [labelKeys.underWay]: operation,
+    [labelKeys.snapshotOperation]: operation,
   });
 }
 
@@ -223,7 +234,7 @@ export async function markSnapshotOperation(
  * Copies the saved data into the new volumes of a node.
  * @throws LabError 'engine/not-found' if the snapshot does not have this node
  */
-export async function fillVolumes(
+export async function restoreNodeVolumes(
   api: DockerApi,
   { lab, node, volumes: nodeVolumes = [], snapshot: name = '' }: NodeSpec,
   signal: AbortSignal,
@@ -235,11 +246,11 @@ export async function fillVolumes(
   );
   // Each volume is copied in a helper container. That container runs the original node image: from the saved disk, it
   // would inherit the labels of a node.
-  const originalImage = config.Labels?.[labelKeys.image] ?? '';
+  const originalImage = config.Labels?.[labelKeys.originalImage] ?? '';
   const copies = nodeVolumes.map((volume) => ({
-    image: originalImage,
-    from: getSavedVolumeName(volume.name, snapshot),
-    to: volume.name,
+    helperImage: originalImage,
+    sourceVolume: getSavedVolumeName(volume.name, snapshot),
+    targetVolume: volume.name,
     snapshot,
   }));
   await Promise.all(copies.map((copy) => copyVolume(api, copy, signal)));
@@ -275,19 +286,19 @@ async function untagImage(api: DockerApi, engineKind: 'docker' | 'podman', tag: 
     await api.json({
       method: 'POST',
       path: `/v4.0.0/libpod/images/${encodeURIComponent(tag)}/untag`,
-      purpose: purpose,
+      purpose,
       acceptedStatuses: [404],
     });
     return;
   }
   const removeTag = () =>
-    api.withClient({ purpose: purpose, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
+    api.withClient({ purpose, acceptedStatuses: [404] }, (docker) => docker.getImage(tag).remove());
   try {
     await removeTag();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
     // Docker refuses to remove the last tag of an image that is in use, so add another tag first.
-    await api.withClient({ purpose: purpose }, (docker) =>
+    await api.withClient({ purpose }, (docker) =>
       docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }),
     );
     await removeTag();

@@ -16,7 +16,7 @@ interface StatsResponse {
 }
 
 interface CpuSample {
-  readonly at: number;
+  readonly atMs: number;
   readonly cpuNanos: number;
 }
 
@@ -39,7 +39,7 @@ export class ContainerStatsReader {
     const response = await this.fetchStats(id);
     const current = toCpuSample(response);
     this.lastSamples.set(id, current);
-    const elapsedNanos = (current.at - previous.at) * 1e6;
+    const elapsedNanos = (current.atMs - previous.atMs) * 1e6;
     const memory = response.memory_stats;
     // The first key is that of cgroup v1, the second that of cgroup v2.
     const cacheBytes = memory?.stats?.['total_inactive_file'] ?? memory?.stats?.['inactive_file'] ?? 0;
@@ -62,5 +62,5 @@ function toCpuSample(response: StatsResponse): CpuSample {
   const hasSampleTime = atMs > 0;
   if (response.cpu_stats === undefined || !hasSampleTime)
     throw new LabError('node/not-running', 'The node is not running.');
-  return { at: atMs, cpuNanos: response.cpu_stats.cpu_usage.total_usage };
+  return { atMs, cpuNanos: response.cpu_stats.cpu_usage.total_usage };
 }

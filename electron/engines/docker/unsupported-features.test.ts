@@ -14,7 +14,7 @@ function read(info: object, own: object | null) {
   const version = { Version: '1', ApiVersion: '1.41', Components: [{ Name: own ? 'Podman Engine' : 'Engine' }] };
   const json = <T>({ path }: { readonly path: string }) =>
     Promise.resolve((path === '/version' ? version : path.includes('libpod') ? own : info) as T);
-  return readEngineFacts({ json }, { tried: [], isLocal: false });
+  return readEngineFacts({ json }, { triedAddresses: [], isLocal: false });
 }
 
 const withoutCgroups = ['pause', 'memory-limit', 'process-limit', 'containers'];
@@ -37,17 +37,17 @@ it.each([
   ['Podman with runc 1.4', {}, podman('v1', all, 'runc version 1.4.0\nspec: 1.3.0'), ['net-settings']],
 ])('knows what is beyond %s, and says so in its health', async (_name, info, own, abilities) => {
   const { unsupportedFeatures, health } = await read(info, own);
-  expect(unsupportedFeatures.flatMap((lack) => lack.abilities)).toEqual(abilities);
+  expect(unsupportedFeatures.flatMap((lack) => lack.missingAbilities)).toEqual(abilities);
   expect((health.notes ?? []).map(({ message }) => message)).toEqual(unsupportedFeatures.map(({ message }) => message));
 });
 
 it('refuses only what is lacking, with the reason and the fix', async () => {
-  const able = { hasCgroups: true, limitsMemory: true, limitsProcesses: true, runtime: crun };
+  const able = { hasCgroups: true, limitsMemory: true, limitsProcesses: true, runtimeVersion: crun };
   const lacks = listUnsupportedFeatures({
-    title: 'Podman',
+    engineTitle: 'Podman',
     rootless: true,
     ...able,
-    tun: await findTunProblem('/dev/net/no-such-device'),
+    tunProblem: await findTunProblem('/dev/net/no-such-device'),
   });
   const engine = { traits: { unsupportedFeatures: lacks } } as const;
   expect(() => assertEngineSupports(engine, ['pause', 'net-admin'])).not.toThrow();

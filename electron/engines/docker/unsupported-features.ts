@@ -3,16 +3,16 @@ import type { EngineAbility, UnsupportedFeature } from '../specs.ts';
 
 /** The configuration of a container engine that determines which features it supports. */
 export interface ContainerEngineSetup {
-  readonly title: 'Docker' | 'Podman';
+  readonly engineTitle: 'Docker' | 'Podman';
   readonly rootless: boolean;
   /** False for a rootless engine on cgroup v1, whose containers get no cgroups of their own. */
   readonly hasCgroups: boolean;
   readonly limitsMemory: boolean;
   readonly limitsProcesses: boolean;
   /** Output of `--version` of Podman's OCI runtime, e.g. `runc version 1.4.0`. Empty for Docker. */
-  readonly runtime: string;
+  readonly runtimeVersion: string;
   /** Why this user cannot open /dev/net/tun; null if they can, or if it does not matter. */
-  readonly tun: 'missing' | 'denied' | null;
+  readonly tunProblem: 'missing' | 'denied' | null;
 }
 
 /**
@@ -29,7 +29,7 @@ export function listUnsupportedFeatures(setup: ContainerEngineSetup): readonly U
 }
 
 /** Checks whether this user can open the tun device. Returns the problem, or null if there is none. */
-export const findTunProblem = (path = '/dev/net/tun'): Promise<ContainerEngineSetup['tun']> =>
+export const findTunProblem = (path = '/dev/net/tun'): Promise<ContainerEngineSetup['tunProblem']> =>
   access(path, constants.R_OK | constants.W_OK).then(
     () => null,
     ({ code }: NodeJS.ErrnoException) => (code === 'ENOENT' ? 'missing' : 'denied'),
@@ -44,7 +44,7 @@ export const detectIpv6Problems = (path = '/proc/sys/net/ipv6'): Promise<readonl
     () => [],
     () => [
       {
-        abilities: ['ipv6'],
+        missingAbilities: ['ipv6'],
         message: 'Nodes have no IPv6.',
         why: 'The kernel of this machine has none, e.g. because it was started with `ipv6.disable=1`. Labs work without it.',
         fix: '',
@@ -53,14 +53,14 @@ export const detectIpv6Problems = (path = '/proc/sys/net/ipv6'): Promise<readonl
   );
 
 /** A rootless engine connects its networks through pasta or slirp4netns, which need /dev/net/tun. */
-function listTunProblems({ title, tun }: ContainerEngineSetup): readonly UnsupportedFeature[] {
-  if (tun === null) return [];
+function listTunProblems({ engineTitle, tunProblem }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  if (tunProblem === null) return [];
   return [
     {
-      abilities: ['networks', 'tun'],
-      message: `Rootless ${title} cannot run labs on this machine.`,
-      why: `Their networks need /dev/net/tun, which ${tun === 'missing' ? 'does not exist' : 'you may not open'}.`,
-      fix: tun === 'missing' ? 'sudo modprobe tun' : 'sudo chmod 666 /dev/net/tun',
+      missingAbilities: ['networks', 'tun'],
+      message: `Rootless ${engineTitle} cannot run labs on this machine.`,
+      why: `Their networks need /dev/net/tun, which ${tunProblem === 'missing' ? 'does not exist' : 'you may not open'}.`,
+      fix: tunProblem === 'missing' ? 'sudo modprobe tun' : 'sudo chmod 666 /dev/net/tun',
     },
   ];
 }
@@ -69,7 +69,7 @@ function listTunProblems({ title, tun }: ContainerEngineSetup): readonly Unsuppo
  * Reports an engine whose containers get no cgroups at all, or else the resource limits whose controller is missing.
  */
 function listCgroupProblems({
-  title,
+  engineTitle,
   rootless,
   hasCgroups,
   limitsMemory,
@@ -78,8 +78,8 @@ function listCgroupProblems({
   if (!hasCgroups)
     return [
       {
-        abilities: ['pause', 'memory-limit', 'process-limit'],
-        message: `${title} cannot pause nodes, take snapshots of running labs, or limit and measure memory.`,
+        missingAbilities: ['pause', 'memory-limit', 'process-limit'],
+        message: `${engineTitle} cannot pause nodes, take snapshots of running labs, or limit and measure memory.`,
         why: 'A rootless engine needs cgroup v2 for that. Start this machine with `systemd.unified_cgroup_hierarchy=1`, or use an engine that runs as root.',
         fix: '',
       },
@@ -92,8 +92,8 @@ function listCgroupProblems({
   const controllers = missingLimits.map(({ controller }) => controller).join(' and ');
   return [
     {
-      abilities: missingLimits.map(({ ability }) => ability),
-      message: `${title} runs nodes without limits on ${missingLimits.map(({ noun }) => noun).join(' and ')}.`,
+      missingAbilities: missingLimits.map(({ ability }) => ability),
+      message: `${engineTitle} runs nodes without limits on ${missingLimits.map(({ noun }) => noun).join(' and ')}.`,
       why: rootless
         ? `Your user has no cgroup controller for ${controllers}. systemd passes them on with \`Delegate=\` in user@.service.`
         : `The kernel has no cgroup controller for ${controllers}.`,
@@ -106,14 +106,14 @@ function listCgroupProblems({
  * Reports runc 1.3 and later as incompatible with nodes that change their network settings. For such nodes, Podman
  * hides /proc/sys/kernel (see `docker/needs.ts`), but these versions of runc still need to read a file in it.
  */
-function listRuncProblems({ runtime }: ContainerEngineSetup): readonly UnsupportedFeature[] {
-  const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
+function listRuncProblems({ runtimeVersion }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+  const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtimeVersion) ?? [];
   // Any other runtime counts as version 0.0.
   const isUnaffected = Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3);
   if (isUnaffected) return [];
   return [
     {
-      abilities: ['net-settings'],
+      missingAbilities: ['net-settings'],
       message: `Podman with runc ${major}.${minor} cannot start nodes that change their network settings.`,
       why: 'That runc fails if /proc/sys/kernel is hidden from a node. Install crun, and set `runtime = "crun"` in containers.conf.',
       fix: '',
@@ -121,12 +121,12 @@ function listRuncProblems({ runtime }: ContainerEngineSetup): readonly Unsupport
   ];
 }
 
-function listRootlessProblems({ title, rootless }: ContainerEngineSetup): readonly UnsupportedFeature[] {
+function listRootlessProblems({ engineTitle, rootless }: ContainerEngineSetup): readonly UnsupportedFeature[] {
   if (!rootless) return [];
   return [
     {
-      abilities: ['containers'],
-      message: `Rootless ${title} cannot run instances inside nodes (instances=true).`,
+      missingAbilities: ['containers'],
+      message: `Rootless ${engineTitle} cannot run instances inside nodes (instances=true).`,
       why: 'Instances need loop devices and user ids that only root can give them. Clusters without instances work.',
       fix: '',
     },

@@ -51,7 +51,7 @@ async function removeLeftoverHelpers(api: DockerApi, volume: string): Promise<nu
   );
   // A helper container has the label of a snapshot but, unlike a restored node, belongs to no lab.
   const leftovers = containers.filter(
-    ({ Labels: labels }) => labels?.[labelKeys.snapshotOf] !== undefined && !labels[labelKeys.lab],
+    ({ Labels: labels }) => labels?.[labelKeys.snapshotLab] !== undefined && !labels[labelKeys.lab],
   );
   const removals = leftovers.map(({ Id: id }) =>
     api.withClient({ purpose: 'remove a container that copied a volume', acceptedStatuses: [404, 409] }, (docker) =>
@@ -70,7 +70,7 @@ async function removeLeftoverHelpers(api: DockerApi, volume: string): Promise<nu
 export async function createNodeVolumes(
   api: DockerApi,
   spec: NodeSpec,
-): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
+): Promise<{ readonly createdNames: readonly string[]; readonly inheritedLabels: Readonly<Record<string, string>> }> {
   const createdNames: string[] = [];
   let inheritedLabels = {};
   for (const { name } of spec.volumes ?? []) {
@@ -86,8 +86,8 @@ export async function createNodeVolumes(
       const replacesContainer = spec.takesOver === true;
       if (replacesContainer) {
         // This label marks a node that joined after the deploy.
-        const addedLabel = existingLabels[labelKeys.added];
-        if (addedLabel !== undefined) inheritedLabels = { [labelKeys.added]: addedLabel };
+        const addedLabel = existingLabels[labelKeys.isAddedLater];
+        if (addedLabel !== undefined) inheritedLabels = { [labelKeys.isAddedLater]: addedLabel };
         continue;
       }
       await removeVolume(api, name);
@@ -95,7 +95,7 @@ export async function createNodeVolumes(
     await createVolume(api, name, { ...spec.labels, [labelKeys.lab]: spec.lab, [labelKeys.node]: spec.node });
     createdNames.push(name);
   }
-  return { made: createdNames, labels: inheritedLabels };
+  return { createdNames, inheritedLabels };
 }
 
 /** Lists the names of a node's volumes. */

@@ -18,7 +18,7 @@ export interface BaseImageOptions {
 
 /** Returns the tag of a base image of this Debian suite if the engine has one, or else null. */
 export async function findBaseImage(engine: Engine, suite: DebianSuite): Promise<string | null> {
-  for (const tag of [`quorate/base:${suite}`, `debian:${suite}-slim`]) if (await engine.images.has(tag)) return tag;
+  for (const tag of [`quorate/base:${suite}`, `debian:${suite}-slim`]) if (await engine.images.exists(tag)) return tag;
   return null;
 }
 

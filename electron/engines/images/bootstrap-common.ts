@@ -34,8 +34,8 @@ export const slimConfigFiles: Readonly<Record<string, { readonly text: string; r
 };
 
 interface WaitOptions {
-  readonly name: string;
-  readonly output: readonly Readable[];
+  readonly programName: string;
+  readonly logStreams: readonly Readable[];
   readonly onLine?: (line: string) => void;
   readonly signal: AbortSignal;
   /** Stops the child when the signal aborts. The default sends SIGTERM. */
@@ -47,25 +47,29 @@ interface WaitOptions {
  * @throws LabError 'image/unavailable' with the last lines of output if the program fails; 'cancelled'
  */
 export async function waitForBootstrapProcess(child: ChildProcess, options: WaitOptions): Promise<void> {
-  const { name, output, onLine, signal, stop = () => child.kill('SIGTERM') } = options;
+  const { programName, logStreams, onLine, signal, stop = () => child.kill('SIGTERM') } = options;
   const lastLines: string[] = [];
   const recordLine = (line: string) => {
     lastLines.push(line);
     if (lastLines.length > 20) lastLines.shift();
     onLine?.(line);
   };
-  for (const input of output) createInterface({ input }).on('line', recordLine);
+  for (const input of logStreams) createInterface({ input }).on('line', recordLine);
   signal.addEventListener('abort', stop, { once: true });
   if (signal.aborted) stop();
   try {
     await new Promise<void>((resolve, reject) => {
-      child.once('error', (cause) => reject(new LabError('image/unavailable', `${name} is not installed.`, { cause })));
+      child.once('error', (cause) =>
+        reject(new LabError('image/unavailable', `${programName} is not installed.`, { cause })),
+      );
       child.once('close', (code, killedBy) => {
         if (code === 0) resolve();
         else {
           const exitReason = killedBy ?? `exit code ${code}`;
           reject(
-            new LabError('image/unavailable', `${name} failed with ${exitReason}.`, { detail: lastLines.join('\n') }),
+            new LabError('image/unavailable', `${programName} failed with ${exitReason}.`, {
+              detail: lastLines.join('\n'),
+            }),
           );
         }
       });

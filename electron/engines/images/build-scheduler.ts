@@ -6,7 +6,10 @@ import { EventEmitter, once } from 'node:events';
  */
 export class BuildScheduler {
   private readonly imagesByForegroundWork = new Set<readonly string[]>();
-  private readonly backgroundBuilds = new Set<{ readonly name: string; readonly abortController: AbortController }>();
+  private readonly backgroundBuilds = new Set<{
+    readonly imageName: string;
+    readonly abortController: AbortController;
+  }>();
   private readonly events = new EventEmitter().setMaxListeners(0);
 
   /**
@@ -17,8 +20,8 @@ export class BuildScheduler {
     // A copy, so that each call has its own entry in the set.
     const neededImages = [...imageNames];
     this.imagesByForegroundWork.add(neededImages);
-    for (const { name, abortController } of this.backgroundBuilds) {
-      const isNeededInForeground = [...this.imagesByForegroundWork].flat().includes(name);
+    for (const { imageName, abortController } of this.backgroundBuilds) {
+      const isNeededInForeground = [...this.imagesByForegroundWork].flat().includes(imageName);
       if (!isNeededInForeground) abortController.abort();
     }
     try {
@@ -40,7 +43,7 @@ export class BuildScheduler {
   ): Promise<void> {
     for (;;) {
       while (this.imagesByForegroundWork.size > 0) await once(this.events, 'ended', { signal });
-      const backgroundBuild = { name, abortController: new AbortController() };
+      const backgroundBuild = { imageName: name, abortController: new AbortController() };
       this.backgroundBuilds.add(backgroundBuild);
       try {
         await build(AbortSignal.any([signal, backgroundBuild.abortController.signal]));

@@ -15,7 +15,7 @@ export interface BuildSource {
 /** Provides the images that have no folder in `resources/images`, such as those of recipe folders. */
 export interface ExternalImageSources {
   /** Returns the source of an image, or undefined if it is not one of these. */
-  find(name: string): BuildSource | undefined;
+  findBuildSource(name: string): BuildSource | undefined;
   /** Lists the names of the images that are still current, and so must not be cleaned up. */
   listCurrentNames(): readonly string[];
 }

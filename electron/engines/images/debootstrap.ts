@@ -46,7 +46,12 @@ export async function debootstrap(
     // With `--pdeathsig`, debootstrap gets SIGTERM if this process is killed, and unmounts what it has mounted.
     const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, rootFolder];
     const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
-    await waitForBootstrapProcess(child, { name: 'debootstrap', output: [child.stdout, child.stderr], onLine, signal });
+    await waitForBootstrapProcess(child, {
+      programName: 'debootstrap',
+      logStreams: [child.stdout, child.stderr],
+      onLine,
+      signal,
+    });
     for (const [path, { text, mode }] of Object.entries(slimConfigFiles)) {
       await mkdir(join(rootFolder, path, '..'), { recursive: true });
       await writeFile(join(rootFolder, path), text, { mode });
@@ -62,7 +67,7 @@ export async function debootstrap(
     const tar = spawn('tar', tarArgs, { stdio: ['ignore', 'pipe', 'pipe'] });
     await Promise.all([
       consumeTar(tar.stdout),
-      waitForBootstrapProcess(tar, { name: 'tar', output: [tar.stderr], signal }),
+      waitForBootstrapProcess(tar, { programName: 'tar', logStreams: [tar.stderr], signal }),
     ]);
   } finally {
     await removeRootFolder(rootFolder);

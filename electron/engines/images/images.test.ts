@@ -22,7 +22,7 @@ describe('Images', () => {
       await writeFile(join(resources, name, 'Dockerfile'), text);
     }
     engine = new FakeEngine();
-    images = new Images({ engine, resources, platform: 'darwin', isRoot: false });
+    images = new Images({ engine, imagesFolder: resources, platform: 'darwin', isRoot: false });
   });
   afterEach(() => rm(resources, { recursive: true }));
   const built = () => engine.calls.filter((call) => call.startsWith('buildImage'));
@@ -91,7 +91,7 @@ describe('Images', () => {
     'on Linux without a program that builds the base image, says how to install one (root: %s)',
     async (isRoot, command) => {
       vi.stubEnv('PATH', '');
-      images = new Images({ engine, resources, platform: 'linux', isRoot });
+      images = new Images({ engine, imagesFolder: resources, platform: 'linux', isRoot });
       await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
         fix: expect.stringContaining(command) as string,
       });
@@ -106,16 +106,19 @@ describe('Images', () => {
     await expect(images.prebuild('ovn', quiet, signal)).rejects.toThrow('Not built.');
     await expect(images.prebuild('microovn', quiet, signal)).rejects.toThrow('Not built.');
     expect(built()).toHaveLength(1);
-    expect(await images.failure('microovn')).toMatchObject({ detail, fix: expect.stringContaining('DNS') as string });
+    expect(await images.findFailure('microovn')).toMatchObject({
+      detail,
+      fix: expect.stringContaining('DNS') as string,
+    });
     await images.ensure('ovn', quiet, signal);
-    expect([await images.failure('ovn'), await images.failure('microovn')]).toEqual([null, null]);
+    expect([await images.findFailure('ovn'), await images.findFailure('microovn')]).toEqual([null, null]);
   });
 
   it('forgets that the base image was unavailable when the user has loaded one', async () => {
     await expect(images.prebuild('ovn', quiet, signal)).rejects.toMatchObject({ code: 'image/unavailable' });
-    expect(await images.failure('microovn')).toMatchObject({ code: 'image/unavailable' });
+    expect(await images.findFailure('microovn')).toMatchObject({ code: 'image/unavailable' });
     engine.imageTags.add('quorate/base:trixie');
-    expect(await images.failure('microovn')).toBeNull();
+    expect(await images.findFailure('microovn')).toBeNull();
   });
 
   it('interrupts the background builds that a deploy does not need, and starts them again afterwards', async () => {
@@ -142,7 +145,7 @@ describe('Images', () => {
     }
     await Promise.all([deploy, ...background]);
     expect(started.slice(2)).toEqual(['microovn', 'lxd']);
-    expect(await images.failure('lxd')).toBeNull();
+    expect(await images.findFailure('lxd')).toBeNull();
   });
 
   it('builds only on the Debian release that an image names', async () => {
@@ -167,7 +170,7 @@ describe('Images', () => {
 
   it.each(['ovn', 'postgres', 'node', 'net', 'incus'])('never builds %s on an existing Debian 12', async (name) => {
     const shipped = join(import.meta.dirname, '..', '..', '..', 'resources', 'images');
-    images = new Images({ engine, resources: shipped, platform: 'darwin' });
+    images = new Images({ engine, imagesFolder: shipped, platform: 'darwin' });
     engine.imageTags.add('debian:bookworm-slim').add('quorate/base:bookworm');
     await expect(images.ensure(name, quiet, signal)).rejects.toMatchObject({
       code: 'image/unavailable',

@@ -15,12 +15,12 @@ import { SharedWork } from '../../lib/shared-work.ts';
 const builtTagPattern = /^quorate\/[a-z0-9-]+:([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 /** The name of the sidecar image, which has nftables, iproute2, tcpdump and Perl. It is built on first use. */
-export const netImage = 'net';
+export const sidecarImageName = 'net';
 
 export interface ImagesOptions {
   readonly engine: Engine;
   /** The folder with one build context per image: `resources/images`. */
-  readonly resources: string;
+  readonly imagesFolder: string;
   /** The images that have no folder in `imagesFolder`, such as those of recipe folders. */
   readonly externalSources?: ExternalImageSources;
   readonly platform?: NodeJS.Platform;
@@ -40,26 +40,26 @@ export interface ImagesOptions {
  */
 export class Images {
   private readonly engine: Engine;
-  private readonly resources: string;
+  private readonly imagesFolder: string;
   private readonly externalSources: ExternalImageSources | undefined;
   private readonly bootstrapOptions: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
   private readonly scheduler = new BuildScheduler();
   private readonly sharedBuildsByEngine = new Map<Engine, SharedWork<string>>();
   /** The names of the images that have the state `building`. A name appears once for each caller that builds it. */
-  private readonly building: string[] = [];
+  private readonly imagesBeingBuilt: string[] = [];
   /**
    * The error of the last failed build of each image. Only the image whose own build failed is recorded, not its
    * children.
    */
   private readonly failures = new Map<string, WireError>();
   /** The latest log line of each image that a caller of `ensure` waits for. */
-  private readonly latestLines = new Map<string, string>();
-  private readonly lineListeners = new Set<() => void>();
-  private readonly listeners = new Set<() => void>();
+  private readonly latestLogLines = new Map<string, string>();
+  private readonly logLineListeners = new Set<() => void>();
+  private readonly buildListeners = new Set<() => void>();
 
   constructor(options: ImagesOptions) {
     this.engine = options.engine;
-    this.resources = options.resources;
+    this.imagesFolder = options.imagesFolder;
     this.externalSources = options.externalSources;
     this.bootstrapOptions = {
       canBootstrap: (options.platform ?? process.platform) === 'linux',
@@ -86,11 +86,13 @@ export class Images {
    */
   async state(name: string): Promise<ImageState> {
     const tag = await this.tag(name);
-    if (this.building.includes(name)) return 'building';
+    if (this.imagesBeingBuilt.includes(name)) return 'building';
     const baseSuite = parseBaseSuite(name);
     try {
       const isPresent =
-        baseSuite === null ? await this.engine.images.has(tag) : (await findBaseImage(this.engine, baseSuite)) !== null;
+        baseSuite === null
+          ? await this.engine.images.exists(tag)
+          : (await findBaseImage(this.engine, baseSuite)) !== null;
       return isPresent ? 'ready' : 'to-build';
     } catch (error) {
       if (error instanceof LabError) return 'unknown';
@@ -103,11 +105,11 @@ export class Images {
    * build failed, or if the image exists by now.
    * @throws LabError 'input/unknown'
    */
-  async failure(name: string): Promise<WireError | null> {
+  async findFailure(name: string): Promise<WireError | null> {
     if (this.failures.size === 0) return null;
     // Walk from the image towards the base. Once an image exists or is being built, the failures of its ancestors no
     // longer matter.
-    for (const ancestor of (await this.lineage(name)).toReversed()) {
+    for (const ancestor of (await this.listLineage(name)).toReversed()) {
       if ((await this.state(ancestor)) !== 'to-build') return null;
       const failure = this.failures.get(ancestor);
       if (failure !== undefined) return failure;
@@ -117,8 +119,8 @@ export class Images {
 
   /** Calls the listener when a build starts or ends. Returns a function that removes the listener. */
   onChange(listener: () => void): () => void {
-    this.listeners.add(listener);
-    return () => this.listeners.delete(listener);
+    this.buildListeners.add(listener);
+    return () => this.buildListeners.delete(listener);
   }
 
   /**
@@ -136,18 +138,18 @@ export class Images {
   ): Promise<string> {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const tag = await this.tag(name);
-    if (await engine.images.has(tag)) return tag;
+    if (await engine.images.exists(tag)) return tag;
     const reportLine = (line: string) => {
       onLine(line);
-      this.showLine(name, line);
+      this.publishLogLine(name, line);
     };
     try {
-      this.showLine(name, `Build ${tag}`);
-      return await this.scheduler.runInForeground(await this.lineage(name), () =>
+      this.publishLogLine(name, `Build ${tag}`);
+      return await this.scheduler.runInForeground(await this.listLineage(name), () =>
         this.joinBuild(name, engine, reportLine, signal),
       );
     } finally {
-      this.showLine(name, null);
+      this.publishLogLine(name, null);
     }
   }
 
@@ -155,16 +157,16 @@ export class Images {
    * Subscribes to the latest log line of an image that `ensure` is building; the line is null while there is no such
    * build. The listener is called immediately and on each change. Returns a function that unsubscribes.
    */
-  watchLine(name: string, onLine: (line: string | null) => void): () => void {
-    let previousLine = this.latestLines.get(name) ?? null;
+  watchBuildLine(name: string, onLine: (line: string | null) => void): () => void {
+    let previousLine = this.latestLogLines.get(name) ?? null;
     const listener = () => {
-      const line = this.latestLines.get(name) ?? null;
+      const line = this.latestLogLines.get(name) ?? null;
       if (line !== previousLine) onLine(line);
       previousLine = line;
     };
-    this.lineListeners.add(listener);
+    this.logLineListeners.add(listener);
     onLine(previousLine);
-    return () => this.lineListeners.delete(listener);
+    return () => this.logLineListeners.delete(listener);
   }
 
   /**
@@ -174,11 +176,11 @@ export class Images {
    */
   async prebuild(name: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     if ((await this.state(name)) === 'ready') return;
-    for (const ancestor of await this.lineage(name)) {
-      const failure = await this.failure(ancestor);
+    for (const ancestor of await this.listLineage(name)) {
+      const failure = await this.findFailure(ancestor);
       if (failure !== null) throw fromWireError(failure);
       const build = (buildSignal: AbortSignal) =>
-        this.whileBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, buildSignal));
+        this.runMarkedAsBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, buildSignal));
       await this.scheduler.runInBackground(ancestor, build, signal);
     }
   }
@@ -189,7 +191,7 @@ export class Images {
    * @throws LabError 'engine/*'
    */
   async listOutdated(): Promise<readonly FoundImage[]> {
-    const folders = await readdir(this.resources, { withFileTypes: true });
+    const folders = await readdir(this.imagesFolder, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     const currentNames = [...names, ...(this.externalSources?.listCurrentNames() ?? [])];
     const currentTags = new Set(await Promise.all(currentNames.map((name) => this.tag(name))));
@@ -204,12 +206,12 @@ export class Images {
     const unused = (await this.listOutdated()).filter(({ usedBy }) => usedBy.length === 0);
     const results: RemovedImage[] = [];
     // One at a time: the engine refuses to remove an image while it is removing another one with the same layers.
-    for (const { tag } of unused) results.push({ tag, why: await this.remove(tag) });
+    for (const { tag } of unused) results.push({ tag, why: await this.tryRemove(tag) });
     return results;
   }
 
   /** Removes an image. Returns why that failed, e.g. because a container has started to use it, or `''` on success. */
-  private async remove(tag: string): Promise<string> {
+  private async tryRemove(tag: string): Promise<string> {
     try {
       await this.engine.images.remove(tag);
       return '';
@@ -220,9 +222,9 @@ export class Images {
   }
 
   /** Lists the image and its ancestors, starting with the base image. */
-  private async lineage(name: string): Promise<readonly string[]> {
+  private async listLineage(name: string): Promise<readonly string[]> {
     if (parseBaseSuite(name) !== null) return [name];
-    return [...(await this.lineage((await this.readSource(name)).parent)), name];
+    return [...(await this.listLineage((await this.readSource(name)).parent)), name];
   }
 
   /** Starts the build of an image on an engine, or joins the build that is already running there. */
@@ -263,7 +265,7 @@ export class Images {
       );
     }
     const tag = await this.tag(name);
-    if (await engine.images.has(tag)) return tag;
+    if (await engine.images.exists(tag)) return tag;
     const build = async () => {
       const source = await this.readSource(name);
       const parentTag = await this.joinBuild(source.parent, engine, onLine, signal);
@@ -272,7 +274,7 @@ export class Images {
       await this.buildRecordingFailure(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
       return tag;
     };
-    return engine === this.engine ? this.whileBuilding(name, build) : build();
+    return engine === this.engine ? this.runMarkedAsBuilding(name, build) : build();
   }
 
   /** Runs the build of one image, and records its error for `findFailure`. */
@@ -297,13 +299,13 @@ export class Images {
   }
 
   /** Runs `build`, during which the image has the state `building`. */
-  private async whileBuilding<T>(name: string, build: () => Promise<T>): Promise<T> {
-    this.building.push(name);
+  private async runMarkedAsBuilding<T>(name: string, build: () => Promise<T>): Promise<T> {
+    this.imagesBeingBuilt.push(name);
     this.notifyListeners();
     try {
       return await build();
     } finally {
-      this.building.splice(this.building.indexOf(name), 1);
+      this.imagesBeingBuilt.splice(this.imagesBeingBuilt.indexOf(name), 1);
       this.notifyListeners();
     }
   }
@@ -311,18 +313,18 @@ export class Images {
   /**
    * Publishes the latest log line of an image to the subscribers of `watchLogLine`. Null means that the build is over.
    */
-  private showLine(name: string, line: string | null): void {
-    if (line === null) this.latestLines.delete(name);
-    else this.latestLines.set(name, line);
-    for (const listener of this.lineListeners) listener();
+  private publishLogLine(name: string, line: string | null): void {
+    if (line === null) this.latestLogLines.delete(name);
+    else this.latestLogLines.set(name, line);
+    for (const listener of this.logLineListeners) listener();
   }
 
   private notifyListeners(): void {
-    for (const listener of this.listeners) listener();
+    for (const listener of this.buildListeners) listener();
   }
 
   private async readSource(name: string): Promise<BuildSource> {
-    return this.externalSources?.find(name) ?? readImageFolder(this.resources, name);
+    return this.externalSources?.findBuildSource(name) ?? readImageFolder(this.imagesFolder, name);
   }
 }
 

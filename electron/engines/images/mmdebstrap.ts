@@ -57,7 +57,13 @@ export async function mmdebstrap(
     if (child.pid !== undefined && child.exitCode === null) process.kill(-child.pid, 'SIGTERM');
   };
   try {
-    await waitForBootstrapProcess(child, { name: 'mmdebstrap', output: [child.stderr], onLine, signal, stop });
+    await waitForBootstrapProcess(child, {
+      programName: 'mmdebstrap',
+      logStreams: [child.stderr],
+      onLine,
+      signal,
+      stop,
+    });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const isUserNamespaceError = /unshare|newuidmap|sub[ug]id/.test(extractErrorLines(error));

@@ -16,13 +16,13 @@ const call = { method: 'GET', path: '/instances', purpose: 'list nodes' } as con
 
 it('asks in its project', async () => {
   incus.answer = () => ({ metadata: [{ name: 'a' }] });
-  expect(await api.json({ ...call, query: { recursion: 1 } })).toEqual([{ name: 'a' }]);
+  expect(await api.requestJson({ ...call, query: { recursion: 1 } })).toEqual([{ name: 'a' }]);
   expect([incus.lines, String(incus.requests[0]?.query)]).toEqual([['GET /1.0/instances'], 'project=anna&recursion=1']);
 });
 
 it('sends nothing to a server with another certificate', async () => {
   const other = new IncusApi({ ...incus.remote, fingerprint: '0'.repeat(64) });
-  await expect(other.json(call)).rejects.toMatchObject({ code: 'engine/denied' });
+  await expect(other.requestJson(call)).rejects.toMatchObject({ code: 'engine/denied' });
   expect(incus.lines).toEqual([]);
   other.close();
 });
@@ -31,7 +31,7 @@ it('asks the next host if one does not respond, and then asks that one first', a
   const away = '127.0.0.1:9';
   const [address = ''] = incus.remote.addresses;
   const both = new IncusApi({ ...incus.remote, addresses: [away, address] });
-  await both.json({ ...call, method: 'POST' });
+  await both.requestJson({ ...call, method: 'POST' });
   expect(both.addresses).toEqual([address, away]);
   both.close();
 });
@@ -40,11 +40,11 @@ it('gives up at its deadline, and only repeats on another host what changes noth
   incus.answer = () => 'silence';
   const [address = ''] = incus.remote.addresses;
   const twice = new IncusApi({ ...incus.remote, addresses: [address, `localhost:${address.split(':')[1]}`] });
-  await expect(twice.json({ ...call, method: 'POST', timeout: 500 })).rejects.toMatchObject({
+  await expect(twice.requestJson({ ...call, method: 'POST', timeout: 500 })).rejects.toMatchObject({
     code: 'engine/unreachable',
     message: 'The Incus cluster did not respond within 0.5 s (list nodes).',
   });
-  await expect(twice.json({ ...call, timeout: 500 })).rejects.toMatchObject({ code: 'engine/unreachable' });
+  await expect(twice.requestJson({ ...call, timeout: 500 })).rejects.toMatchObject({ code: 'engine/unreachable' });
   const asked = (line: string) => incus.lines.filter((one) => one === line).length;
   expect([asked('POST /1.0/instances'), asked('GET /1.0/instances')]).toEqual([1, 2]);
   twice.close();
@@ -54,7 +54,7 @@ it('asks no other host if this one responds, and only waits for a lost one', asy
   incus.answer = ({ line }) => (line === 'GET /1.0' ? { metadata: null } : 'silence');
   const [address = ''] = incus.remote.addresses;
   const twice = new IncusApi({ ...incus.remote, addresses: [address, `localhost:${address.split(':')[1]}`] });
-  await expect(twice.json({ ...call, timeout: 500 })).rejects.toMatchObject({ code: 'engine/unreachable' });
+  await expect(twice.requestJson({ ...call, timeout: 500 })).rejects.toMatchObject({ code: 'engine/unreachable' });
   expect(incus.lines).toEqual(['GET /1.0/instances', 'GET /1.0']);
   twice.close();
 });
@@ -63,7 +63,7 @@ it('waits for an operation, and reports its error', async () => {
   const operation = { id: 'one', status_code: 103, metadata: null, err: '' };
   const ends = (end: object) => {
     incus.answer = ({ line }) => ({ metadata: line.endsWith('/wait') ? { ...operation, ...end } : operation });
-    return api.operation({ ...call, method: 'PUT', purpose: 'start the node' });
+    return api.runOperation({ ...call, method: 'PUT', purpose: 'start the node' });
   };
   expect(await ends({ status_code: 200, metadata: { return: 0 } })).toMatchObject({ metadata: { return: 0 } });
   expect(incus.lines).toEqual(['PUT /1.0/instances', 'GET /1.0/operations/one/wait']);
@@ -75,7 +75,7 @@ it('waits for an operation, and reports its error', async () => {
 
 it('says which setting of the project an administrator has to change', async () => {
   incus.answer = () => ({ status: 403, error: "This project doesn't allow cluster member targeting" });
-  await expect(api.json(call)).rejects.toMatchObject({
+  await expect(api.requestJson(call)).rejects.toMatchObject({
     code: 'engine/refused',
     fix: expect.stringContaining('`incus project set anna restricted.cluster.target=allow`') as string,
   });
@@ -84,7 +84,7 @@ it('says which setting of the project an administrator has to change', async () 
 it('ends when its signal fires', async () => {
   incus.answer = () => 'silence';
   const abort = new AbortController();
-  const asked = api.json({ ...call, signal: abort.signal });
+  const asked = api.requestJson({ ...call, signal: abort.signal });
   setTimeout(() => abort.abort(), 20);
   await expect(asked).rejects.toMatchObject({ code: 'cancelled' });
 });

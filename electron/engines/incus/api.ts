@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
-import { readStreamTail, type FileEnd } from '../../lib/file-end.ts';
+import { readStreamTail, type FileTail } from '../../lib/file-end.ts';
 import { toIncusConnectionError, toIncusError } from './errors.ts';
 import { PinnedAgent } from './pinned-agent.ts';
 import type { IncusRemote } from './remotes.ts';
@@ -81,7 +81,7 @@ export class IncusApi {
   }
 
   /** Sends a request and returns the `metadata` of its response. */
-  async json<T>(apiRequest: IncusApiRequest): Promise<T> {
+  async requestJson<T>(apiRequest: IncusApiRequest): Promise<T> {
     return this.#request(
       apiRequest,
       async (response) => (await readResponse(response, apiRequest, this.project)).metadata as T,
@@ -89,24 +89,24 @@ export class IncusApi {
   }
 
   /** Sends a request that Incus runs asynchronously, as an "operation", and waits until that has finished. */
-  async operation(apiRequest: IncusApiRequest): Promise<IncusOperation> {
+  async runOperation(apiRequest: IncusApiRequest): Promise<IncusOperation> {
     const startedAt = Date.now();
     const { timeout = defaultTimeoutMs } = apiRequest;
-    const startedOperation = await this.json<IncusOperation | null>(apiRequest);
+    const startedOperation = await this.requestJson<IncusOperation | null>(apiRequest);
     // Incus completes some requests at once, without an operation.
     if (startedOperation?.id === undefined)
       return { id: '', status_code: operationStatus.succeeded, metadata: null, err: '' };
     // `waitForOperation` multiplies its timeout by the factor, so the elapsed time is divided by it first.
     const remainingMs = timeout - (Date.now() - startedAt) / this.timeoutFactor;
-    return this.wait(startedOperation.id, { ...apiRequest, timeout: Math.max(1000, remainingMs) });
+    return this.waitForOperation(startedOperation.id, { ...apiRequest, timeout: Math.max(1000, remainingMs) });
   }
 
   /** Waits until an operation has finished, and throws if it failed or timed out. */
-  async wait(
+  async waitForOperation(
     id: string,
     { purpose, signal, timeout = defaultTimeoutMs }: Omit<IncusApiRequest, 'method' | 'path'>,
   ): Promise<IncusOperation> {
-    const result = await this.json<IncusOperation>({
+    const result = await this.requestJson<IncusOperation>({
       method: 'GET',
       path: `/operations/${id}/wait`,
       query: { timeout: Math.ceil((timeout * this.timeoutFactor) / 1000) },
@@ -120,7 +120,7 @@ export class IncusApi {
   }
 
   /** Downloads the last `maxBytes` of a file. Returns null if the path is not a regular file. */
-  file(apiRequest: IncusApiRequest, maxBytes: number): Promise<FileEnd | null> {
+  requestFileTail(apiRequest: IncusApiRequest, maxBytes: number): Promise<FileTail | null> {
     return this.#request(apiRequest, async (response) => {
       // An error arrives as JSON, for which `readResponse` throws.
       if (response.statusCode !== 200) await readResponse(response, apiRequest, this.project);
@@ -130,7 +130,7 @@ export class IncusApi {
   }
 
   /** Lists the names in a folder of an instance. Returns null if the path is not a folder. */
-  folder(apiRequest: IncusApiRequest): Promise<readonly string[] | null> {
+  requestFolderListing(apiRequest: IncusApiRequest): Promise<readonly string[] | null> {
     return this.#request(apiRequest, async (response) => {
       // An error arrives as JSON, for which `readResponse` throws.
       if (response.statusCode !== 200) await readResponse(response, apiRequest, this.project);
@@ -145,7 +145,7 @@ export class IncusApi {
    * @param purpose what the websocket is for, for error messages
    * @throws LabError 'engine/*'
    */
-  socket(path: string, query: Readonly<Record<string, string>>, purpose: string): Promise<WebSocket> {
+  openSocket(path: string, query: Readonly<Record<string, string>>, purpose: string): Promise<WebSocket> {
     return this.#withFailover('GET', undefined, async (address) => {
       const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#formatQuery(query)}`, {
         agent: this.#websocketAgent,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { assertArchitectureSupported } from './architecture.ts';
 
-const cluster = { json: <T>() => Promise.resolve({ environment: { architectures: ['x86_64', 'i686'] } } as T) };
+const cluster = { requestJson: <T>() => Promise.resolve({ environment: { architectures: ['x86_64', 'i686'] } } as T) };
 
 it('refuses an image that the processors of the cluster cannot run', async () => {
   await expect(assertArchitectureSupported(cluster, 'quorate/ovn:1', 'amd64')).resolves.toBeUndefined();

@@ -18,11 +18,13 @@ export const toIncusArchitecture = (architecture: string): string =>
 
 /** Asserts that the cluster can run programs of an image's CPU architecture. @throws LabError 'image/unavailable' */
 export async function assertArchitectureSupported(
-  api: Pick<IncusApi, 'json'>,
+  api: Pick<IncusApi, 'requestJson'>,
   tag: string,
   architecture: string,
 ): Promise<void> {
-  const { environment } = await api.json<{ readonly environment?: { readonly architectures?: readonly string[] } }>({
+  const { environment } = await api.requestJson<{
+    readonly environment?: { readonly architectures?: readonly string[] };
+  }>({
     method: 'GET',
     path: '',
     purpose: 'read the architecture of the cluster',

@@ -25,7 +25,7 @@ const formatAttachCommand = (instance: string, network: string, mac: string): st
  * each node and network as an Incus profile (see `records.ts`), which is why these commands create and delete profiles.
  */
 export const incusCommandLines: EngineCommandLines = {
-  actions: {
+  nodeActionTemplates: {
     start: ['incus start {node}'],
     stop: [`incus stop --timeout ${stopGraceSeconds} {node}`],
     restart: [`incus restart --timeout ${stopGraceSeconds} {node}`],
@@ -46,7 +46,8 @@ export const incusCommandLines: EngineCommandLines = {
   copyVolume: (from, to) => `incus storage volume copy --volume-only ${poolExpression}/${from} ${poolExpression}/${to}`,
   saveDisk: ({ name }, snapshot) =>
     formatIncusCommand('copy', '--instance-only', name, getSavedInstanceName(getSavedVolumeName(name, snapshot))),
-  record: (change, name) => formatIncusCommand('profile', change === 'create' ? 'create' : 'delete', name),
+  changeSnapshotRecord: (change, name) =>
+    formatIncusCommand('profile', change === 'create' ? 'create' : 'delete', name),
 };
 
 function formatCreateNodeCommands({

@@ -7,11 +7,11 @@ import { getImageAlias, type ClusterImages } from './images.ts';
 import type { IncusApi } from './api.ts';
 import { buildInstanceBody, type NetworkAttachment } from './instance-body.ts';
 import { generateNodeId } from './instance.ts';
-import { listMachineCapableHosts } from './machines.ts';
+import { listVmCapableHosts } from './machines.ts';
 import {
   createRecord,
   findRecord,
-  ignoreMissing,
+  nullIfNotFound,
   isErrorWithCode,
   listRecords,
   removeRecord,
@@ -54,7 +54,7 @@ export class IncusNodeCreator {
       }),
       listHosts(api),
       listRecords(api),
-      volumes.pool(),
+      volumes.getPool(),
     ]);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const networks = await this.#buildAttachments(spec, records);
@@ -64,7 +64,7 @@ export class IncusNodeCreator {
     const pinnedHost = snapshotRecord?.facts['host'] ?? (await this.#findVolumeHost(spec));
     const role = spec.labels[labelKeys.role] ?? 'node';
     const eligibleHosts = spec.vm
-      ? await listMachineCapableHosts(api, hosts)
+      ? await listVmCapableHosts(api, hosts)
       : hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
     // There must be no await between choosing the host and reserving it, so that concurrent calls see each other's
     // choices.
@@ -78,12 +78,12 @@ export class IncusNodeCreator {
     let wasRecordCreated = false;
     try {
       const preparedVolumes = await volumes.prepare(spec, host);
-      createdVolumes = preparedVolumes.made;
+      createdVolumes = preparedVolumes.createdNames;
       if (spec.snapshot !== undefined) await this.#restoreVolumes(spec, spec.snapshot, host, signal);
       const id = generateNodeId(spec);
-      await this.#createNodeRecord(spec, { id, host }, preparedVolumes.labels, records);
+      await this.#createNodeRecord(spec, { id, host }, preparedVolumes.inheritedLabels, records);
       wasRecordCreated = true;
-      await api.operation({
+      await api.runOperation({
         method: 'POST',
         path: '/instances',
         query: { target: host },
@@ -117,7 +117,7 @@ export class IncusNodeCreator {
       const network = { ...getNetworkFromRecords(records, name), address };
       if (vm !== true) return network;
       const path = `/networks/${encodeURIComponent(network.bridge)}/state`;
-      const { mtu } = await this.api.json<{ readonly mtu: number }>({
+      const { mtu } = await this.api.requestJson<{ readonly mtu: number }>({
         method: 'GET',
         path,
         purpose: `read the MTU of ${name}`,
@@ -140,7 +140,7 @@ export class IncusNodeCreator {
     for (const volume of spec.volumes ?? []) {
       const savedVolumeName = getSavedVolumeName(volume.name, { lab: spec.lab, name: snapshotName });
       await this.volumes.copy(
-        { from: savedVolumeName, to: volume.name, host, isDisk: spec.vm === true },
+        { from: savedVolumeName, to: volume.name, host, isBlockDevice: spec.vm === true },
         labels,
         signal,
       );
@@ -169,7 +169,9 @@ export class IncusNodeCreator {
         ...inheritedLabels,
       },
     };
-    const isLeftover = records.some(({ name, kind, isUsed }) => name === spec.name && kind === 'node' && !isUsed);
+    const isLeftover = records.some(
+      ({ name, kind, isUsedByInstance }) => name === spec.name && kind === 'node' && !isUsedByInstance,
+    );
     // A record that no instance uses is left over from a process that was killed before it created the instance.
     if (isLeftover) await removeRecord(this.api, spec.name);
     await createRecord(this.api, record);
@@ -181,9 +183,9 @@ export class IncusNodeCreator {
    */
   async #removePartialNode(name: string): Promise<void> {
     const path = `/instances/${encodeURIComponent(name)}`;
-    const hasOwnInstance = (await findRecord(this.api, name))?.isUsed === true;
+    const hasOwnInstance = (await findRecord(this.api, name))?.isUsedByInstance === true;
     if (hasOwnInstance)
-      await ignoreMissing(this.api.operation({ method: 'DELETE', path, purpose: `remove the node ${name}` }));
+      await nullIfNotFound(this.api.runOperation({ method: 'DELETE', path, purpose: `remove the node ${name}` }));
     await removeRecord(this.api, name);
   }
 }
@@ -192,10 +194,10 @@ export class IncusNodeCreator {
 export function getNetworkFromRecords(
   records: readonly IncusRecord[],
   name: string,
-): { readonly name: string; readonly bridge: string; readonly prefix: string } {
+): { readonly name: string; readonly bridge: string; readonly prefixLength: string } {
   const facts = records.find((record) => record.kind === 'network' && record.name === name)?.facts;
   if (facts === undefined) throw new LabError('engine/not-found', `There is no network ${name}.`);
-  return { name, bridge: facts['bridge'] ?? '', prefix: (facts['subnet'] ?? '').replace(/^.*\//, '') };
+  return { name, bridge: facts['bridge'] ?? '', prefixLength: (facts['subnet'] ?? '').replace(/^.*\//, '') };
 }
 
 /**
@@ -210,7 +212,7 @@ function getSnapshotNodeRecord(
   const snapshotRecord = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
-      labels[labelKeys.snapshotOf] === lab &&
+      labels[labelKeys.snapshotLab] === lab &&
       labels[labelKeys.snapshot] === snapshotName &&
       labels[labelKeys.node] === node,
   );
@@ -220,7 +222,7 @@ function getSnapshotNodeRecord(
 
 function listPlacements(records: readonly IncusRecord[]): readonly NodePlacement[] {
   return records
-    .filter(({ kind, isUsed }) => kind === 'node' && isUsed)
+    .filter(({ kind, isUsedByInstance }) => kind === 'node' && isUsedByInstance)
     .map(({ labels, facts }) => ({
       lab: labels[labelKeys.lab] ?? '',
       role: labels[labelKeys.role] ?? 'node',

@@ -9,22 +9,27 @@ const node: IncusRecord = {
   kind: 'node',
   facts: { id: 'a-node-1.f00d', host: 'm1' },
   labels: { 'io.quorate.lab': 'a', 'io.quorate.node': 'node-1', 'io.quorate.addresses': '{"a-mgmt":"10.0.0.11"}' },
-  isUsed: true,
+  isUsedByInstance: true,
 };
 let attached: readonly string[];
 let reader: IncusEventTranslator;
 beforeEach(() => {
   attached = ['a-mgmt'];
   const profile = { name: 'a-node-1', config: { 'user.quorate.kind': 'node' } };
-  const api = { json: () => Promise.resolve(profile) } as unknown as IncusApi;
-  const look = () => Promise.resolve({ attached: attached.map((network) => ({ network })) } as unknown as FoundNode);
+  const api = { requestJson: () => Promise.resolve(profile) } as unknown as IncusApi;
+  const look = () =>
+    Promise.resolve({ attachedNetworks: attached.map((network) => ({ network })) } as unknown as FoundNode);
   reader = new IncusEventTranslator(api, new Map([[node.name, node]]), look);
 });
 
 async function actions(action: string, requestor?: object): Promise<readonly string[]> {
   const source = '/1.0/instances/a-node-1?project=anna';
   const metadata = { action, source, ...(requestor === undefined ? {} : { requestor }) };
-  const events = await reader.read({ type: 'lifecycle', timestamp: '2026-01-01T00:00:00Z', metadata });
+  const events = await reader.translateLifecycleEvent({
+    type: 'lifecycle',
+    timestamp: '2026-01-01T00:00:00Z',
+    metadata,
+  });
   return events.map((event) => event.action);
 }
 
@@ -46,9 +51,9 @@ it('finds out which network a node lost or got back', async () => {
 });
 
 it('reports the nodes of a host that was lost', () => {
-  expect(reader.readHost('m2', false)).toEqual([]);
-  expect(reader.readHost('m1', false)).toMatchObject([
+  expect(reader.translateHostChange('m2', false)).toEqual([]);
+  expect(reader.translateHostChange('m1', false)).toMatchObject([
     { kind: 'node', action: 'unreachable', lab: 'a', name: 'node-1', id: 'a-node-1.f00d' },
   ]);
-  expect(reader.readHost('m1', true)).toMatchObject([{ action: 'reachable' }]);
+  expect(reader.translateHostChange('m1', true)).toMatchObject([{ action: 'reachable' }]);
 });

@@ -4,7 +4,7 @@ import type { EngineEvent, FoundNode } from '../found-resources.ts';
 import { labelKeys } from '../labels.ts';
 import type { HostWatch } from './host-watch.ts';
 import type { IncusApi } from './api.ts';
-import { readAddresses } from './instance.ts';
+import { readAddressesByNetwork } from './instance.ts';
 import { findRecord, listRecords, type IncusRecord } from './records.ts';
 
 /**
@@ -61,7 +61,7 @@ export async function followIncusEvents(
   signal: AbortSignal,
 ): Promise<void> {
   if (signal.aborted) return;
-  const socket = await api.socket('/events', { type: 'lifecycle' }, 'follow events');
+  const socket = await api.openSocket('/events', { type: 'lifecycle' }, 'follow events');
   const records = new Map<string, IncusRecord>();
   for (const record of await listRecords(api)) records.set(record.name, record);
   const translator = new IncusEventTranslator(api, records, inspectNode);
@@ -79,9 +79,11 @@ export async function followIncusEvents(
       }
     });
   };
-  socket.on('message', (data: Buffer) => enqueue(() => translator.read(JSON.parse(data.toString()) as LifecycleEvent)));
+  socket.on('message', (data: Buffer) =>
+    enqueue(() => translator.translateLifecycleEvent(JSON.parse(data.toString()) as LifecycleEvent)),
+  );
   const unsubscribeHosts = hosts.follow((host, isOnline) =>
-    enqueue(() => Promise.resolve(translator.readHost(host, isOnline))),
+    enqueue(() => Promise.resolve(translator.translateHostChange(host, isOnline))),
   );
   const stop = () => socket.terminate();
   signal.addEventListener('abort', stop, { once: true });
@@ -111,7 +113,7 @@ export class IncusEventTranslator {
   ) {}
 
   /** Translates one event of an instance or a profile. Returns no events for objects that are not Quorate's. */
-  async read({ type, timestamp, metadata }: LifecycleEvent): Promise<readonly EngineEvent[]> {
+  async translateLifecycleEvent({ type, timestamp, metadata }: LifecycleEvent): Promise<readonly EngineEvent[]> {
     const [, collection, name = ''] = /^\/1\.0\/(instances|profiles)\/([^/?]+)/.exec(metadata?.source ?? '') ?? [];
     if (type !== 'lifecycle' || collection === undefined) return [];
     const { action, requestor } = metadata;
@@ -136,7 +138,7 @@ export class IncusEventTranslator {
   }
 
   /** Returns the events for the nodes of a host that was lost or is back. */
-  readHost(host: string, isOnline: boolean): readonly EngineEvent[] {
+  translateHostChange(host: string, isOnline: boolean): readonly EngineEvent[] {
     return [...this.records.values()]
       .filter(({ kind, facts }) => kind === 'node' && facts['host'] === host)
       .map((record) => buildNodeEvent(record, isOnline ? 'reachable' : 'unreachable', Date.now()));
@@ -148,9 +150,10 @@ export class IncusEventTranslator {
    */
   async #translateInstanceUpdate(record: IncusRecord, at: number): Promise<readonly EngineEvent[]> {
     const node = await this.inspectNode(record.facts['id'] ?? '');
-    const currentNetworks = node?.attached.map(({ network }) => network);
+    const currentNetworks = node?.attachedNetworks.map(({ network }) => network);
     if (currentNetworks === undefined) return [];
-    const previousNetworks = this.#networksByInstance.get(record.name) ?? Object.keys(readAddresses(record.labels));
+    const previousNetworks =
+      this.#networksByInstance.get(record.name) ?? Object.keys(readAddressesByNetwork(record.labels));
     this.#networksByInstance.set(record.name, currentNetworks);
     const leftNetworks = previousNetworks.filter((network) => !currentNetworks.includes(network));
     const joinedNetworks = currentNetworks.filter((network) => !previousNetworks.includes(network));

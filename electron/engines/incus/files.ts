@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path/posix';
 import { LabError } from '../../../shared/errors.ts';
-import { requireWholeFile, maxWholeFileBytes, type FileEnd } from '../../lib/file-end.ts';
+import { requireWholeFile, maxWholeFileBytes, type FileTail } from '../../lib/file-end.ts';
 import type { ClusterImages } from './images.ts';
 import { getImageAlias } from './images.ts';
 import type { IncusApi, IncusApiRequest } from './api.ts';
@@ -9,7 +9,7 @@ import { getInstanceType } from './instance-body.ts';
 import { findInstance, getInstancePath, isMachineId, type InstanceResponse } from './instance.ts';
 import { buildMachineConfig, getMachineVolumePaths, retryWhileBooting } from './machines.ts';
 import { readInstanceRecord } from './nodes.ts';
-import { ignoreMissing, isErrorWithCode } from './records.ts';
+import { nullIfNotFound, isErrorWithCode } from './records.ts';
 
 interface NewFile {
   readonly path: string;
@@ -56,7 +56,7 @@ export class IncusNodeFiles {
   }
 
   /** Reads the last `maxBytes` of a file. Returns null if there is no regular file at that path. */
-  readEnd(nodeId: string, path: string, maxBytes: number): Promise<FileEnd | null> {
+  readEnd(nodeId: string, path: string, maxBytes: number): Promise<FileTail | null> {
     return this.#withReadableInstance(nodeId, path, (instancePath) => this.#readEnd(instancePath, path, maxBytes));
   }
 
@@ -80,7 +80,7 @@ export class IncusNodeFiles {
   }
 
   async #listNames(instancePath: string, path: string): Promise<readonly string[] | null> {
-    const names = await this.#requestPath(instancePath, path, (request) => this.api.folder(request));
+    const names = await this.#requestPath(instancePath, path, (request) => this.api.requestFolderListing(request));
     const isNotFolder = names === null;
     if (isNotFolder) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
     return names ?? null;
@@ -140,7 +140,7 @@ export class IncusNodeFiles {
       'content-type': 'application/octet-stream',
       'content-length': String(content.length),
     };
-    await this.api.json({
+    await this.api.requestJson({
       method: 'POST',
       path: `${getInstancePath(nodeId)}/files`,
       query: { path },
@@ -151,8 +151,8 @@ export class IncusNodeFiles {
 
   async #remove(nodeId: string, path: string): Promise<void> {
     const requestPurpose = 'write files into the node';
-    await ignoreMissing(
-      this.api.json({
+    await nullIfNotFound(
+      this.api.requestJson({
         method: 'DELETE',
         path: `${getInstancePath(nodeId)}/files`,
         query: { path },
@@ -167,8 +167,10 @@ export class IncusNodeFiles {
     return requireWholeFile(await this.#readEnd(instancePath, path, maxWholeFileBytes), path);
   }
 
-  async #readEnd(instancePath: string, path: string, maxBytes: number): Promise<FileEnd | null> {
-    return (await this.#requestPath(instancePath, path, (request) => this.api.file(request, maxBytes))) ?? null;
+  async #readEnd(instancePath: string, path: string, maxBytes: number): Promise<FileTail | null> {
+    return (
+      (await this.#requestPath(instancePath, path, (request) => this.api.requestFileTail(request, maxBytes))) ?? null
+    );
   }
 
   /** Requests a path from the file API. Returns undefined if the path does not exist. */
@@ -208,7 +210,7 @@ export class IncusNodeFiles {
     const readerPath = `/instances/${name}`;
     const requestPurpose = 'read a volume of the node';
     const disks = Object.entries(instance.expanded_devices ?? {}).filter(([, { type }]) => type === 'disk');
-    await api.operation({
+    await api.runOperation({
       method: 'POST',
       path: '/instances',
       query: { target: instance.location },
@@ -228,7 +230,7 @@ export class IncusNodeFiles {
       },
     });
     try {
-      await api.operation({
+      await api.runOperation({
         method: 'PUT',
         path: `${readerPath}/state`,
         body: { action: 'start' },
@@ -243,7 +245,7 @@ export class IncusNodeFiles {
         body: { action: 'stop', force: true },
         purpose: requestPurpose,
       } as const;
-      await ignoreMissing(api.operation(stopRequest));
+      await nullIfNotFound(api.runOperation(stopRequest));
     }
   }
 }

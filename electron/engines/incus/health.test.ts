@@ -22,5 +22,5 @@ it.each([
   cluster.answer = ({ line }) => ({ metadata: line.endsWith('/members') ? members : { auth: 'trusted', config } });
   const { state, notes = [] } = await engine.health();
   expect([state, notes.length]).toEqual(['ready', abilities.length]);
-  expect(engine.traits.unsupportedFeatures?.map((lack) => lack.abilities)).toEqual(abilities);
+  expect(engine.traits.unsupportedFeatures?.map((lack) => lack.missingAbilities)).toEqual(abilities);
 });

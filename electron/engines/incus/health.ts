@@ -32,14 +32,14 @@ export interface ClusterFacts {
  */
 export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
   const purpose = 'read the version of Incus';
-  const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, purpose: purpose });
+  const server = await api.requestJson<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, purpose });
   if (server.auth !== 'trusted')
     throw new LabError('engine/denied', 'The Incus cluster does not know the certificate of this computer any more.', {
       fix: 'Remove the remote, and add it again with a new token.',
     });
   const [hosts, project] = await Promise.all([
     listHosts(api),
-    api.json<{ readonly config: Readonly<Record<string, string>> }>({
+    api.requestJson<{ readonly config: Readonly<Record<string, string>> }>({
       method: 'GET',
       path: `/projects/${encodeURIComponent(api.project)}`,
       timeout: timeoutMs,
@@ -64,7 +64,7 @@ export async function readClusterHealth(api: IncusApi): Promise<ClusterFacts> {
     fix: '',
     ...buildHealthNotes(unsupportedFeatures),
   };
-  return { health, unsupportedFeatures: unsupportedFeatures };
+  return { health, unsupportedFeatures };
 }
 
 /**
@@ -78,7 +78,7 @@ function checkHosts(hosts: readonly ClusterHost[]): readonly UnsupportedFeature[
   const missingAbilities = offlineHosts.length === hosts.length ? (['nodes'] as const) : [];
   return [
     {
-      abilities: missingAbilities,
+      missingAbilities,
       message,
       why: offlineHosts.map((host) => `${host.name}: ${host.message}`).join('\n'),
       fix: '',
@@ -99,7 +99,7 @@ function checkProject(project: string, config: Readonly<Record<string, string>>)
       ? []
       : [
           {
-            abilities: ['networks' as const],
+            missingAbilities: ['networks' as const],
             message: `The project ${project} has no networks for labs.`,
             why: 'Each network of a lab needs one that spans all hosts. An administrator of the cluster makes them.',
             fix: formatSetCommand('restricted.networks.access', 'NETWORK,NETWORK'),
@@ -109,7 +109,7 @@ function checkProject(project: string, config: Readonly<Record<string, string>>)
       ? []
       : [
           {
-            abilities: ['nodes' as const],
+            missingAbilities: ['nodes' as const],
             message: `In the project ${project}, Quorate cannot choose the hosts of nodes.`,
             why: 'Without this, all nodes of a lab could be on one host. An administrator of the cluster can allow it.',
             fix: formatSetCommand('restricted.cluster.target', 'allow'),

@@ -27,7 +27,7 @@ interface MemberResponse {
  */
 export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> {
   const call = { method: 'GET', path: '/cluster/members', query: { recursion: 1 }, timeout: 10_000 } as const;
-  const members = await api.json<readonly MemberResponse[]>({ ...call, purpose: 'list the hosts' });
+  const members = await api.requestJson<readonly MemberResponse[]>({ ...call, purpose: 'list the hosts' });
   const hosts = members.map(({ server_name: name, url, status, message }) => ({
     name,
     message,

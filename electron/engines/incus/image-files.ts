@@ -65,7 +65,7 @@ export interface ImageProperties {
 
 /** Opens an image in the local container engine for export. @throws LabError 'image/unavailable' */
 export async function getContainerImageFiles(containerImages: EngineImages, tag: string): Promise<ImageFiles> {
-  const files = await containerImages.files?.(tag);
+  const files = await containerImages.openFiles?.(tag);
   if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
   return files;
 }
@@ -92,8 +92,8 @@ export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): 
     tag,
     architecture: files.architecture,
     config: files.config,
-    field: 'rootfs',
-    write: writeRootfs,
+    rootfsPartName: 'rootfs',
+    writeRootfs,
   });
 }
 
@@ -103,8 +103,8 @@ interface ImageToUpload {
   readonly architecture: string;
   readonly config: ImageConfig;
   /** `rootfs`: a tar for containers. `rootfs.img`: a disk for virtual machines. */
-  readonly field: 'rootfs' | 'rootfs.img';
-  readonly write: (target: NodeJS.WritableStream) => Promise<void>;
+  readonly rootfsPartName: 'rootfs' | 'rootfs.img';
+  readonly writeRootfs: (target: NodeJS.WritableStream) => Promise<void>;
   readonly properties?: Readonly<Record<string, string>>;
   /** A template file that Incus renders into the instance at each start. */
   readonly template?: { readonly path: string; readonly name: string; readonly text: string };
@@ -116,7 +116,7 @@ interface ImageToUpload {
  * while the request is sent.
  */
 export async function packUpload(image: ImageToUpload): Promise<ImageUpload> {
-  const { tag, architecture, config, field, write, properties, template } = image;
+  const { tag, architecture, config, rootfsPartName, writeRootfs, properties, template } = image;
   // Incus expects YAML, of which JSON is a subset.
   const metadata = JSON.stringify({
     architecture: toIncusArchitecture(architecture),
@@ -138,7 +138,7 @@ export async function packUpload(image: ImageToUpload): Promise<ImageUpload> {
   const leadingPieces = [
     formatPartHeader('metadata'),
     await packTar([toTarEntry('metadata.yaml', metadata), ...templates]),
-    `\r\n${formatPartHeader(field)}`,
+    `\r\n${formatPartHeader(rootfsPartName)}`,
   ];
   const content = new PassThrough();
   for (const piece of leadingPieces) content.write(piece);
@@ -147,7 +147,7 @@ export async function packUpload(image: ImageToUpload): Promise<ImageUpload> {
   // Without a listener, an error before the HTTP client starts reading would be unhandled. The client still finds it in
   // `content.errored`.
   content.on('error', () => undefined);
-  const writeFinished = write(rootfsStream).catch((error: unknown) => void content.destroy(error as Error));
+  const writeFinished = writeRootfs(rootfsStream).catch((error: unknown) => void content.destroy(error as Error));
   const close = () => {
     rootfsStream.destroy();
     return writeFinished;

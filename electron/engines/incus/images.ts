@@ -5,8 +5,8 @@ import type { FoundImage } from '../found-resources.ts';
 import { assertArchitectureSupported } from './architecture.ts';
 import type { IncusApi } from './api.ts';
 import { getContainerImageFiles, packImage, type ImageProperties, type ImageUpload } from './image-files.ts';
-import { getDiskVersion, withMachineImage } from './machine-image.ts';
-import { ignoreMissing, listRecords } from './records.ts';
+import { getDiskVersion, withVirtualMachineImage } from './machine-image.ts';
+import { nullIfNotFound, listRecords } from './records.ts';
 
 /** How long uploading an image to the cluster may take. Most images have 200 to 400 MB. */
 const uploadTimeoutMs = 1_200_000;
@@ -25,7 +25,7 @@ export interface ClusterImage extends ImageProperties {
   /** In bytes. */
   readonly size: number;
   /** For a virtual machine image, the result of `getDiskVersion` when it was built; otherwise null. */
-  readonly disk: string | null;
+  readonly diskVersion: string | null;
 }
 
 /**
@@ -60,8 +60,8 @@ export class ClusterImages {
     private readonly localImages: EngineImages,
   ) {}
 
-  async has(tag: string): Promise<boolean> {
-    return isLocalOnly(tag) ? this.localImages.has(tag) : (await this.#fetchByAlias(getImageAlias(tag))) !== null;
+  async exists(tag: string): Promise<boolean> {
+    return isLocalOnly(tag) ? this.localImages.exists(tag) : (await this.#fetchByAlias(getImageAlias(tag))) !== null;
   }
 
   /** Returns an image that the cluster has. @throws LabError 'image/unavailable' */
@@ -83,7 +83,7 @@ export class ClusterImages {
   /** Builds an image in the container engine unless it exists there, and uploads it unless it is local only. */
   async build(source: ImageSource, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const { tag } = source;
-    if (!(await this.localImages.has(tag))) await this.localImages.build(source, onLine, signal);
+    if (!(await this.localImages.exists(tag))) await this.localImages.build(source, onLine, signal);
     const files = await getContainerImageFiles(this.localImages, tag);
     await assertArchitectureSupported(this.api, tag, files.architecture);
     if (isLocalOnly(tag)) return;
@@ -95,7 +95,7 @@ export class ClusterImages {
   prepareDisk(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     const alias = getImageAlias(tag, /* isVirtualMachine */ true);
     const buildDisk = async (reportLine: (line: string) => void, buildSignal: AbortSignal) => {
-      const isDiskCurrent = (await this.#fetchByAlias(alias))?.disk === (await getDiskVersion());
+      const isDiskCurrent = (await this.#fetchByAlias(alias))?.diskVersion === (await getDiskVersion());
       if (isDiskCurrent) return;
       await assertArchitectureSupported(
         this.api,
@@ -107,7 +107,7 @@ export class ClusterImages {
         reportLine(`Copy the disk of ${tag} to the cluster`);
         return this.#upload(alias, image, buildSignal);
       };
-      await withMachineImage({ containers: this.localImages, tag }, upload, reportLine, buildSignal);
+      await withVirtualMachineImage({ localImages: this.localImages, tag }, upload, reportLine, buildSignal);
     };
     return this.#diskBuilds.join(tag, buildDisk, onLine, signal);
   }
@@ -118,7 +118,10 @@ export class ClusterImages {
    */
   async list(): Promise<readonly FoundImage[]> {
     const call = { method: 'GET', path: '/images', query: { recursion: 1 }, purpose: 'list images' } as const;
-    const [images, records] = await Promise.all([this.api.json<readonly ImageResponse[]>(call), listRecords(this.api)]);
+    const [images, records] = await Promise.all([
+      this.api.requestJson<readonly ImageResponse[]>(call),
+      listRecords(this.api),
+    ]);
     return [...new Set(images.flatMap((image) => readImage(image)?.tag ?? []))]
       .toSorted((a, b) => a.localeCompare(b, 'en'))
       .map((tag) => {
@@ -155,9 +158,9 @@ export class ClusterImages {
         purpose: requestPurpose,
         signal,
       } as const;
-      const { metadata } = await this.api.operation(request);
+      const { metadata } = await this.api.runOperation(request);
       const body = { name: alias, target: String(metadata?.['fingerprint']) };
-      await this.api.json({ method: 'POST', path: '/images/aliases', body, purpose: requestPurpose, signal });
+      await this.api.requestJson({ method: 'POST', path: '/images/aliases', body, purpose: requestPurpose, signal });
     } finally {
       await upload.close();
     }
@@ -168,19 +171,19 @@ export class ClusterImages {
     this.#cache.delete(alias);
     if (image === null) return;
     const requestPurpose = `remove the image ${alias}`;
-    await ignoreMissing(
-      this.api.operation({ method: 'DELETE', path: `/images/${image.fingerprint}`, purpose: requestPurpose }),
+    await nullIfNotFound(
+      this.api.runOperation({ method: 'DELETE', path: `/images/${image.fingerprint}`, purpose: requestPurpose }),
     );
   }
 
   async #fetchByAlias(name: string): Promise<ClusterImage | null> {
     const requestPurpose = `look for the image ${name}`;
     const path = `/images/aliases/${encodeURIComponent(name)}`;
-    const aliasResponse = await ignoreMissing(
-      this.api.json<{ readonly target: string }>({ method: 'GET', path, purpose: requestPurpose }),
+    const aliasResponse = await nullIfNotFound(
+      this.api.requestJson<{ readonly target: string }>({ method: 'GET', path, purpose: requestPurpose }),
     );
     if (aliasResponse === null) return null;
-    const response = await this.api.json<ImageResponse>({
+    const response = await this.api.requestJson<ImageResponse>({
       method: 'GET',
       path: `/images/${aliasResponse.target}`,
       purpose: requestPurpose,
@@ -196,5 +199,5 @@ function readImage({ fingerprint, size, properties }: ImageResponse): ClusterIma
   const tag = properties?.['quorate.tag'];
   if (tag === undefined) return null;
   const environment = JSON.parse(properties?.['quorate.environment'] ?? '{}') as ImageProperties['environment'];
-  return { fingerprint, size, tag, environment, disk: properties?.['quorate.disk'] ?? null };
+  return { fingerprint, size, tag, environment, diskVersion: properties?.['quorate.disk'] ?? null };
 }

@@ -20,7 +20,7 @@ import { ClusterLinks } from './links.ts';
 import { NodeTools } from './node-tools.ts';
 import type { NodeAccess } from '../node-access.ts';
 import { listIncusResources } from './list.ts';
-import { listMachineCapableHosts } from './machines.ts';
+import { listVmCapableHosts } from './machines.ts';
 import { createIncusNetwork, listIncusNetworks, removeIncusNetwork } from './networks.ts';
 import { ClusterNodes } from './nodes.ts';
 import { listRecords } from './records.ts';
@@ -52,7 +52,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
   const volumes = new ClusterVolumes(api);
   // `nodes` and `sessions` need each other, so this callback uses `sessions` and `agents`, which are declared below.
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
-    execInNode({ sessions, agents }, id, command, { timeout: commandTimeoutMs * api.timeoutFactor }),
+    execInNode({ sessions, agents }, id, command, { timeoutMs: commandTimeoutMs * api.timeoutFactor }),
   );
   const nodeCreator = new IncusNodeCreator(api, images, volumes);
   const files = new IncusNodeFiles(api, images);
@@ -71,7 +71,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
   const listRunningAttachments = async (lab: string) =>
     (await listResources(lab)).nodes
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
-      .flatMap(({ node, attached }) => attached.map(({ network }) => ({ node, network })));
+      .flatMap(({ node, attachedNetworks }) => attachedNetworks.map(({ network }) => ({ node, network })));
 
   const commandAccess: Pick<NodeAccess, 'exec' | 'attach'> = {
     exec: (id, command, options) => execInNode({ sessions, agents }, id, command, options),
@@ -83,7 +83,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
     api,
     tools,
     nodes: commandAccess,
-    list: listResources,
+    listResources,
     inspectNode: (id) => nodes.inspectNode(id),
   });
 
@@ -94,8 +94,8 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
       return {
         kind: 'incus',
         cli: 'incus',
-        lines: incusCommandLines,
-        script: scriptCommandLines,
+        commandLines: incusCommandLines,
+        scriptCommandLines,
         hasSidecars: true,
         unsupportedFeatures,
         timeoutFactor: api.timeoutFactor,
@@ -112,7 +112,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
       create: (spec, signal) => createIncusNetwork(api, spec, signal),
       remove: (name) => removeIncusNetwork(api, name, listRunningAttachments),
       // Networks are read from the labs' records, which are stored as Incus profiles.
-      subnets: async () => listIncusNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
+      listSubnets: async () => listIncusNetworks(await listRecords(api)).map(({ subnet, name }) => ({ subnet, name })),
       list: async () => listIncusNetworks(await listRecords(api)),
     },
     links,
@@ -129,7 +129,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
       connect: (id, network, address) => nodes.connect(id, network, address),
       disconnect: (id, network) => nodes.disconnect(id, network),
       // Throws if no host can run virtual machines.
-      checkMachines: async () => void (await listMachineCapableHosts(api, await listHosts(api))),
+      checkVmSupport: async () => void (await listVmCapableHosts(api, await listHosts(api))),
     },
     volumes: {
       list: async (lab) => {
@@ -145,7 +145,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
     // False tells the caller to use another method.
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
-    copyEndFrom: (id, path, maxBytes) => files.readEnd(id, path, maxBytes),
+    copyTailFrom: (id, path, maxBytes) => files.readEnd(id, path, maxBytes),
     listFolder: (id, path) => files.listFolder(id, path),
     copyFolderFrom: (id, path) => files.readFolder(id, path),
 

@@ -10,7 +10,7 @@ export interface NetworkAttachment {
   readonly name: string;
   readonly address: string;
   readonly bridge: string;
-  readonly prefix: string;
+  readonly prefixLength: string;
   /** Only set for virtual machines; containers get their MTU from Incus. */
   readonly mtu?: number;
 }
@@ -91,7 +91,9 @@ function buildInitVariables(spec: NodeSpec, attachments: readonly NetworkAttachm
   );
   return {
     QUORATE_NODE: spec.hostname ?? spec.node,
-    QUORATE_ADDRESSES: attachments.map(({ address, prefix }, index) => `eth${index}=${address}/${prefix}`).join(' '),
+    QUORATE_ADDRESSES: attachments
+      .map(({ address, prefixLength }, index) => `eth${index}=${address}/${prefixLength}`)
+      .join(' '),
     QUORATE_HOSTS: Object.entries(buildStaticHosts(spec))
       .map(([name, address]) => `${name}=${address}`)
       .join(' '),

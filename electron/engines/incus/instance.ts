@@ -5,7 +5,7 @@ import type { FoundNode } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
 import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
-import { ignoreMissing, type IncusRecord } from './records.ts';
+import { nullIfNotFound, type IncusRecord } from './records.ts';
 
 /**
  * Part of `Instance` of Incus (shared/api/instance.go). The configuration is absent while the instance's host is
@@ -56,7 +56,7 @@ export function findInstance(api: IncusApi, id: string): Promise<InstanceRespons
     timeout: inspectTimeoutMs,
     purpose: 'look at the node',
   } as const;
-  return ignoreMissing(api.json<InstanceResponse>(call));
+  return nullIfNotFound(api.requestJson<InstanceResponse>(call));
 }
 
 /**
@@ -70,8 +70,8 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
   const startedAt = Date.parse(instance?.last_used_at ?? '');
   const hasRun = startedAt > 0;
   const instanceState = isReachable ? toNodeState(instance.status, hasRun) : 'unreachable';
-  const wasStoppedInSnapshot = labels[labelKeys.idle] !== undefined;
-  const addresses = readAddresses(labels);
+  const wasStoppedInSnapshot = labels[labelKeys.staysStopped] !== undefined;
+  const addresses = readAddressesByNetwork(labels);
   // If the devices are unknown, the node counts as attached to all its networks.
   const devices = isReachable ? instance.expanded_devices : undefined;
   // The time at which the node entered its state. It is only known for `running` and `created`.
@@ -98,7 +98,7 @@ export function toFoundNode(record: IncusRecord, instance: InstanceResponse | nu
     macs: Object.fromEntries(
       Object.entries(addresses).map(([network, address]) => [network, deriveMacAddress(address)]),
     ),
-    attached: Object.entries(addresses)
+    attachedNetworks: Object.entries(addresses)
       .filter(([network]) => devices === undefined || devices?.[network]?.['type'] === 'nic')
       .map(([network, address]) => ({ network, address }))
       .toSorted((a, b) => a.network.localeCompare(b.network)),
@@ -112,6 +112,6 @@ function toNodeState(status: string, hasRun: boolean): NodeState {
 }
 
 /** Parses a node's addresses by network, in the order of its interfaces. */
-export function readAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+export function readAddressesByNetwork(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return JSON.parse(labels[labelKeys.addresses] ?? '{}') as Record<string, string>;
 }

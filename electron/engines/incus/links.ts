@@ -4,8 +4,14 @@ import type { LabLink } from '../../../shared/model/link.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import type { FoundResources, FoundNode } from '../found-resources.ts';
-import { getFaultHolder, filterUnexpiredLinks, buildLinkProgram, waitForLinkProgram } from '../link-program.ts';
-import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit, type LinkChangeOptions } from '../links.ts';
+import { getNodeApplyingFault, filterUnexpiredLinks, buildLinkProgram, waitForLinkProgram } from '../link-program.ts';
+import {
+  listLinkFaultsOfResources,
+  withLinksLock,
+  type EngineLinks,
+  type LinkEdit,
+  type LinkChangeOptions,
+} from '../links.ts';
 import type { NodeAccess } from '../node-access.ts';
 import type { IncusApi } from './api.ts';
 import { readRecordedFaults, storeRecordedFaults, type RecordedFaults } from './recorded-faults.ts';
@@ -37,7 +43,7 @@ export interface ClusterLinksDependencies {
   readonly api: IncusApi;
   readonly tools: NodeTools;
   readonly nodes: Pick<NodeAccess, 'exec' | 'attach'>;
-  readonly list: (lab: string) => Promise<FoundResources>;
+  readonly listResources: (lab: string) => Promise<FoundResources>;
   readonly inspectNode: (id: string) => Promise<FoundNode | null>;
 }
 
@@ -69,8 +75,8 @@ export class ClusterLinks implements EngineLinks {
         ({ previousFaults, links }) => previousFaults === null && links.length > 0,
       );
       const imageForNewlyFaultedNodes =
-        (hasNewlyFaultedNode ? await options.image?.() : undefined) ?? preliminaryPlan.imageInUse;
-      const getImage = ({ previousFaults }: NodeChange) => previousFaults?.image ?? imageForNewlyFaultedNodes;
+        (hasNewlyFaultedNode ? await options.ensureImage?.() : undefined) ?? preliminaryPlan.imageInUse;
+      const getImage = ({ previousFaults }: NodeChange) => previousFaults?.netImageTag ?? imageForNewlyFaultedNodes;
       const changesOfRunningNodes = preliminaryPlan.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
         changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
@@ -79,14 +85,21 @@ export class ClusterLinks implements EngineLinks {
       const applyAll = (getLinks: (change: NodeChange) => readonly LabLink[]) =>
         waitForAll(
           changes.map((change) =>
-            this.#setFaults(resources, change.node, { links: getLinks(change), image: getImage(change) }, options),
+            this.#setFaults(
+              resources,
+              change.node,
+              { faults: getLinks(change), netImageTag: getImage(change) },
+              options,
+            ),
           ),
         );
       try {
         await applyAll(({ links }) => links);
       } catch (error) {
         // Roll back, but report the original error even if the rollback fails too.
-        await Promise.allSettled([applyAll(({ previousFaults }) => filterUnexpiredLinks(previousFaults?.links ?? []))]);
+        await Promise.allSettled([
+          applyAll(({ previousFaults }) => filterUnexpiredLinks(previousFaults?.faults ?? [])),
+        ]);
         throw error;
       }
       return desiredLinks;
@@ -97,7 +110,7 @@ export class ClusterLinks implements EngineLinks {
     const { resources, changes } = await this.#plan(lab, edit);
     return changes.flatMap(({ node, previousFaults, links }) =>
       node.state === 'running'
-        ? [formatCommand(resources, node, { links, image: previousFaults?.image ?? image })]
+        ? [formatCommand(resources, node, { faults: links, netImageTag: previousFaults?.netImageTag ?? image })]
         : [],
     );
   }
@@ -108,18 +121,23 @@ export class ClusterLinks implements EngineLinks {
     startOrResume: () => Promise<void>,
     onCommand?: LinkChangeOptions['onCommand'],
   ): Promise<void> {
-    const { api, inspectNode, list } = this.deps;
+    const { api, inspectNode, listResources } = this.deps;
     const [node, records] = await Promise.all([inspectNode(id), listRecords(api)]);
     if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return startOrResume();
     await withLinksLock(node.lab, /* signal */ null, async () => {
       const faults = readRecordedFaults(node, await listRecords(api));
       await startOrResume();
-      const resources = await list(node.lab);
+      const resources = await listResources(node.lab);
       const wokenNode = resources.nodes.find((candidate) => candidate.id === id);
       if (faults === null || wokenNode?.state !== 'running') return;
-      const links = filterUnexpiredLinks(faults.links).filter((link) => hasBothEnds(resources, link));
-      await this.deps.tools.ensure(wokenNode, faults.image, neverAborted);
-      await this.#setFaults(resources, wokenNode, { ...faults, links }, onCommand === undefined ? {} : { onCommand });
+      const links = filterUnexpiredLinks(faults.faults).filter((link) => hasBothEnds(resources, link));
+      await this.deps.tools.ensure(wokenNode, faults.netImageTag, neverAborted);
+      await this.#setFaults(
+        resources,
+        wokenNode,
+        { ...faults, faults: links },
+        onCommand === undefined ? {} : { onCommand },
+      );
     });
   }
 
@@ -129,24 +147,25 @@ export class ClusterLinks implements EngineLinks {
    * @throws LabError 'engine/unreachable'
    */
   async #plan(lab: string, edit: LinkEdit) {
-    const [resources, records] = await Promise.all([this.deps.list(lab), listRecords(this.deps.api)]);
-    const { missing: listingErrors } = resources;
+    const [resources, records] = await Promise.all([this.deps.listResources(lab), listRecords(this.deps.api)]);
+    const { listingErrors } = resources;
     if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join(' '));
-    const currentLinks = normaliseLinks(listFoundLinks(resources));
+    const currentLinks = normaliseLinks(listLinkFaultsOfResources(resources));
     const desiredLinks = normaliseLinks(edit(currentLinks)).filter((link) => hasBothEnds(resources, link));
     const faultsByNode: readonly NodeChange[] = resources.nodes.map((node) => ({
       node,
       previousFaults: readRecordedFaults(node, records),
-      links: desiredLinks.filter((link) => getFaultHolder(link) === node.node),
+      links: desiredLinks.filter((link) => getNodeApplyingFault(link) === node.node),
     }));
     const changes = faultsByNode.filter(({ previousFaults, links }) => {
-      const previousLinks = normaliseLinks(filterUnexpiredLinks(previousFaults?.links ?? []));
+      const previousLinks = normaliseLinks(filterUnexpiredLinks(previousFaults?.faults ?? []));
       return JSON.stringify(previousLinks) !== JSON.stringify(links);
     });
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
     // The sidecar image of a node that already has faults, or `''` if there is no such node.
-    const imageInUse = faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.image ?? '';
+    const imageInUse =
+      faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.netImageTag ?? '';
     return { resources, desiredLinks, changes, imageInUse };
   }
 
@@ -163,7 +182,7 @@ export class ClusterLinks implements EngineLinks {
   ): Promise<void> {
     const { api } = this.deps;
     if (node.state !== 'running') return storeRecordedFaults(api, node, faults);
-    const endsAllFaults = faults.links.length === 0;
+    const endsAllFaults = faults.faults.length === 0;
     const done = endsAllFaults
       ? this.#stopProgram(node, faults).then(() => storeRecordedFaults(api, node, faults))
       : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(resources, node, faults));
@@ -171,25 +190,29 @@ export class ClusterLinks implements EngineLinks {
     await done;
   }
 
-  async #startProgram(resources: FoundResources, node: FoundNode, { links, image }: RecordedFaults): Promise<void> {
+  async #startProgram(
+    resources: FoundResources,
+    node: FoundNode,
+    { faults, netImageTag }: RecordedFaults,
+  ): Promise<void> {
     const command = [
       'sh',
       '-c',
       detachScript,
       'sh',
-      ...wrapWithNodeTools(image, buildLinkProgram(links, resources).command),
+      ...wrapWithNodeTools(netImageTag, buildLinkProgram(faults, resources).command),
     ];
     const detachProcess = await this.deps.nodes.attach(node.id, command, { tty: false, bypassesAgent: true });
     try {
-      await waitForLinkProgram(detachProcess, node.node, links);
+      await waitForLinkProgram(detachProcess, node.node, faults);
     } finally {
       detachProcess.endInput();
     }
   }
 
-  async #stopProgram(node: FoundNode, { image }: RecordedFaults): Promise<void> {
-    const command = wrapWithNodeTools(image, ['quorate-links', '--end']);
-    const { exitCode, stderr } = await this.deps.nodes.exec(node.id, command, { timeout: endTimeoutMs });
+  async #stopProgram(node: FoundNode, { netImageTag }: RecordedFaults): Promise<void> {
+    const command = wrapWithNodeTools(netImageTag, ['quorate-links', '--end']);
+    const { exitCode, stderr } = await this.deps.nodes.exec(node.id, command, { timeoutMs: endTimeoutMs });
     if (exitCode !== 0)
       throw new LabError('engine/refused', `The faults of ${node.node} could not be ended.`, { detail: stderr });
   }
@@ -200,8 +223,8 @@ const hasBothEnds = ({ nodes }: FoundResources, { from, to }: LabLink): boolean 
   [from, to].every((name) => nodes.some(({ node }) => node === name));
 
 /** Formats the shell command with which a user would set a node's faults, or end them if there are none. */
-function formatCommand(resources: FoundResources, node: FoundNode, { links, image }: RecordedFaults): string {
-  const program = links.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(links, resources).command;
-  const detachArgs = links.length === 0 ? [] : ['setsid', '-f'];
-  return formatShellLine(['incus', 'exec', node.name, '--', ...detachArgs, ...wrapWithNodeTools(image, program)]);
+function formatCommand(resources: FoundResources, node: FoundNode, { faults, netImageTag }: RecordedFaults): string {
+  const program = faults.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(faults, resources).command;
+  const detachArgs = faults.length === 0 ? [] : ['setsid', '-f'];
+  return formatShellLine(['incus', 'exec', node.name, '--', ...detachArgs, ...wrapWithNodeTools(netImageTag, program)]);
 }

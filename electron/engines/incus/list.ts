@@ -21,15 +21,15 @@ export async function listIncusResources(api: IncusApi, targetName: string, lab?
   try {
     const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[labelKeys.lab] === lab);
     const nodes = await listNodes(api, records);
-    const faults = nodes.map((node) => ({ lab: node.lab, links: readRecordedFaults(node, records)?.links ?? [] }));
+    const faults = nodes.map((node) => ({ lab: node.lab, links: readRecordedFaults(node, records)?.faults ?? [] }));
     return {
       nodes,
       networks: addLinksToNetworks({ networks: listIncusNetworks(records), nodes }, faults),
-      missing: [],
+      listingErrors: [],
     };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return { nodes: [], networks: [], missing: [`${targetName}: ${error.message}`] };
+    return { nodes: [], networks: [], listingErrors: [`${targetName}: ${error.message}`] };
   }
 }
 
@@ -39,7 +39,7 @@ export async function listIncusResources(api: IncusApi, targetName: string, lab?
  */
 async function listNodes(api: IncusApi, records: readonly IncusRecord[]): Promise<readonly FoundNode[]> {
   // A record that no instance uses belongs to a node that does not exist.
-  const nodeRecords = records.filter(({ kind, isUsed }) => kind === 'node' && isUsed);
+  const nodeRecords = records.filter(({ kind, isUsedByInstance }) => kind === 'node' && isUsedByInstance);
   if (nodeRecords.length === 0) return [];
   const instances = await fetchInstances(api, nodeRecords);
   return nodeRecords
@@ -59,7 +59,7 @@ async function fetchInstances(
   const listRequest = { method: 'GET', path: '/instances', query: { recursion: 1 }, purpose: 'list nodes' } as const;
   try {
     // No filter is used, because with one Incus omits the instances of offline hosts.
-    const responses = await api.json<readonly InstanceResponse[]>({ ...listRequest, timeout: listTimeoutMs });
+    const responses = await api.requestJson<readonly InstanceResponse[]>({ ...listRequest, timeout: listTimeoutMs });
     return new Map(responses.map((instance) => [instance.name, instance]));
   } catch (error) {
     if (!isErrorWithCode(error, 'engine/unreachable')) throw error;

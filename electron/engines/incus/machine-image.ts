@@ -26,28 +26,28 @@ export async function getDiskVersion(): Promise<string> {
  * contains the file `disk.qcow2`, which is streamed into the upload.
  * @throws LabError 'image/unavailable' | 'image/build-failed'
  */
-export async function withMachineImage<T>(
-  { containers, tag }: { readonly containers: EngineImages; readonly tag: string },
+export async function withVirtualMachineImage<T>(
+  { localImages, tag }: { readonly localImages: EngineImages; readonly tag: string },
   upload: (image: ImageUpload) => Promise<T>,
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<T> {
-  const { architecture, config } = await getContainerImageFiles(containers, tag);
+  const { architecture, config } = await getContainerImageFiles(localImages, tag);
   const context = await readDiskContext();
   const files = [...context.files, { path: 'init-files.tar', content: await packInitFiles(config), mode: 0o644 }];
   // If this process is killed, the temporary image is left behind. The `quorate/` tag lets `quorate doctor` find it.
   const temporaryTag = `quorate/disk:${randomBytes(4).toString('hex')}`;
   try {
     const tar = Readable.from([await packBuildContext({ ...context, files }, tag)]);
-    await containers.build({ tag: temporaryTag, tar }, onLine, signal);
-    const diskImageFiles = await getContainerImageFiles(containers, temporaryTag);
+    await localImages.build({ tag: temporaryTag, tar }, onLine, signal);
+    const diskImageFiles = await getContainerImageFiles(localImages, temporaryTag);
     return await upload(
       await packUpload({
         tag,
         architecture,
         config,
-        field: 'rootfs.img',
-        write: (target) => writeDisk(diskImageFiles, target, signal),
+        rootfsPartName: 'rootfs.img',
+        writeRootfs: (target) => writeDisk(diskImageFiles, target, signal),
         properties: { 'quorate.disk': await getDiskVersion() },
         // Incus passes no environment variables to a virtual machine. So the node's configuration (`user.node`) reaches
         // the machine as a template file, which Incus renders.
@@ -55,7 +55,7 @@ export async function withMachineImage<T>(
       }),
     );
   } finally {
-    await containers.remove(temporaryTag);
+    await localImages.remove(temporaryTag);
   }
 }
 

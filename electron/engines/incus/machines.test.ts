@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { LabError } from '../../../shared/errors.ts';
 import type { IncusApi, IncusApiRequest } from './api.ts';
-import { listMachineCapableHosts, buildMachineConfig, retryWhileBooting } from './machines.ts';
+import { listVmCapableHosts, buildMachineConfig, retryWhileBooting } from './machines.ts';
 
 it('uses only hosts that respond and have QEMU', async () => {
   const json = ({ query }: IncusApiRequest) =>
     Promise.resolve({ environment: { driver: query?.['target'] === 'm1' ? 'lxc' : 'qemu | lxc' } });
   const hosts = ['m1', 'm2', 'm3'].map((name) => ({ name, isOnline: name !== 'm3', address: '', message: '' }));
-  expect(await listMachineCapableHosts({ json } as unknown as IncusApi, hosts)).toEqual(['m2']);
+  expect(await listVmCapableHosts({ requestJson: json } as unknown as IncusApi, hosts)).toEqual(['m2']);
 });
 
 it('passes variables to a machine as text', () => {

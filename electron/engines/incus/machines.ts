@@ -55,15 +55,12 @@ export const getMachineVolumePaths = ({ expanded_config: config }: InstanceRespo
  * Lists the online hosts that can run virtual machines.
  * @throws LabError 'input/invalid' with the field `vm` if there is none
  */
-export async function listMachineCapableHosts(
-  api: IncusApi,
-  hosts: readonly ClusterHost[],
-): Promise<readonly string[]> {
+export async function listVmCapableHosts(api: IncusApi, hosts: readonly ClusterHost[]): Promise<readonly string[]> {
   const onlineHosts = hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
   const hostInfos = await Promise.all(
     onlineHosts.map((host) =>
       // `driver` is e.g. `lxc | qemu`.
-      api.json<{ readonly environment: { readonly driver: string } }>({
+      api.requestJson<{ readonly environment: { readonly driver: string } }>({
         method: 'GET',
         path: '',
         query: { target: host },

@@ -9,7 +9,7 @@ class Profiles {
   readonly project = 'anna';
   readonly all = new Map<string, { readonly name: string; readonly config: Record<string, string> }>();
 
-  json({ method, path, body }: IncusApiRequest): Promise<unknown> {
+  requestJson({ method, path, body }: IncusApiRequest): Promise<unknown> {
     const name = path.replace('/profiles/', '');
     if (path.startsWith('/projects')) return Promise.resolve({ config: { 'restricted.networks.access': 'n1, n2' } });
     if (method === 'GET') return Promise.resolve([...this.all.values()]);

@@ -4,7 +4,7 @@ import type { FoundNetwork } from '../found-resources.ts';
 import type { NetworkSpec } from '../specs.ts';
 import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
-import { readAddresses } from './instance.ts';
+import { readAddressesByNetwork } from './instance.ts';
 import { createRecord, isErrorWithCode, listRecords, removeRecord, type IncusRecord } from './records.ts';
 
 /**
@@ -20,7 +20,7 @@ const getClaimName = (bridge: string) => `quorate-uses-${bridge}`;
  * that nodes can use.
  */
 async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
-  const { config } = await api.json<{ readonly config: Readonly<Record<string, string>> }>({
+  const { config } = await api.requestJson<{ readonly config: Readonly<Record<string, string>> }>({
     method: 'GET',
     path: `/projects/${encodeURIComponent(api.project)}`,
     purpose: 'read the project',
@@ -119,8 +119,8 @@ export async function removeIncusNetwork(
   await removeRecord(api, getClaimName(network.facts['bridge'] ?? ''));
   // Also remove leftover records: those of nodes in this network whose instance is gone, and those of the lab's link
   // faults.
-  const isOrphanedNodeRecord = ({ kind, isUsed, labels }: IncusRecord) =>
-    kind === 'node' && !isUsed && name in readAddresses(labels);
+  const isOrphanedNodeRecord = ({ kind, isUsedByInstance, labels }: IncusRecord) =>
+    kind === 'node' && !isUsedByInstance && name in readAddressesByNetwork(labels);
   const isLinkFaultRecord = ({ kind, labels }: IncusRecord) => kind === 'links' && labels[labelKeys.lab] === lab;
   const leftovers = records.filter((record) => isOrphanedNodeRecord(record) || isLinkFaultRecord(record));
   for (const record of leftovers) await removeRecord(api, record.name);

@@ -55,7 +55,7 @@ export class NodeTools implements EngineSidecars {
   /** @param containerImages the images of the container engine that built the sidecar image */
   constructor(
     private readonly nodes: Pick<NodeAccess, 'exec' | 'attach'>,
-    private readonly containers: EngineImages,
+    private readonly containerImages: EngineImages,
   ) {}
 
   async run({ node, image, command }: SidecarSpec, signal: AbortSignal): Promise<AttachedProcess> {
@@ -74,7 +74,10 @@ export class NodeTools implements EngineSidecars {
   ensure(node: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
     const copyIfMissing = async (_onLine: unknown, copySignal: AbortSignal) => {
       const checkCommand = ['test', '-d', getToolsFolder(image)];
-      const checkResult = await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: copySignal });
+      const checkResult = await this.nodes.exec(node.id, checkCommand, {
+        timeoutMs: checkTimeoutMs,
+        signal: copySignal,
+      });
       if (checkResult.exitCode !== 0)
         await this.#copy(node, image, AbortSignal.any([copySignal, AbortSignal.timeout(copyTimeoutMs)]));
     };
@@ -85,7 +88,7 @@ export class NodeTools implements EngineSidecars {
 
   /** Exports the image's files from the container engine, and pipes them into `unpackScript` in the node. */
   async #copy({ id, node }: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
-    const files = await getContainerImageFiles(this.containers, image);
+    const files = await getContainerImageFiles(this.containerImages, image);
     const unpackProcess = await this.nodes.attach(id, ['sh', '-fc', unpackScript, 'sh', getToolsFolder(image)], {
       tty: false,
       bypassesAgent: true,
@@ -94,7 +97,7 @@ export class NodeTools implements EngineSidecars {
     let output = '';
     const collectOutput = (bytes: Uint8Array) => (output += Buffer.from(bytes).toString());
     unpackProcess.onData(collectOutput);
-    unpackProcess.onError(collectOutput);
+    unpackProcess.onStderr(collectOutput);
     const exited = new Promise<number | null>((resolve) => unpackProcess.onEnd(resolve));
     const input = new Writable({
       write: (bytes: Uint8Array, _encoding, onWritten) => unpackProcess.write(bytes, () => onWritten()),

@@ -15,15 +15,15 @@ import {
   getInstancePath,
   isMachineId,
   getInstanceName,
-  readAddresses,
+  readAddressesByNetwork,
   type InstanceResponse,
 } from './instance.ts';
 import {
   findRecord,
-  ignoreMissing,
+  nullIfNotFound,
   isErrorWithCode,
   listRecords,
-  readRecord,
+  parseRecord,
   removeRecord,
   type IncusRecord,
 } from './records.ts';
@@ -49,7 +49,7 @@ export class ClusterNodes {
   constructor(
     private readonly api: IncusApi,
     private readonly volumes: ClusterVolumes,
-    private readonly run: NodeCommandRunner,
+    private readonly runInNode: NodeCommandRunner,
   ) {}
 
   /**
@@ -107,7 +107,7 @@ export class ClusterNodes {
     await this.#changeState(id, 'unfreeze', 'resume the node', ['running']);
     if (!isMachineId(id)) return;
     // The clock of a virtual machine does not advance while it is paused, so reset it from the hardware clock.
-    const { exitCode, stderr } = await this.run(id, ['busybox', 'hwclock', '--hctosys', '--utc']);
+    const { exitCode, stderr } = await this.runInNode(id, ['busybox', 'hwclock', '--hctosys', '--utc']);
     if (exitCode !== 0)
       throw new LabError('engine/refused', 'The node was resumed, but its clock could not be set.', { detail: stderr });
   }
@@ -120,7 +120,7 @@ export class ClusterNodes {
     const record = await findRecord(this.api, getInstanceName(id));
     if (record === null || record.facts['id'] !== id) return;
     // The record is in use if the node's instance exists.
-    if (record.isUsed) {
+    if (record.isUsedByInstance) {
       const { host = '' } = record.facts;
       // Fail early if the host is offline, because Incus would wait for it.
       if (await this.#isHostOffline(host)) throw createHostOfflineError(host, record.labels[labelKeys.node] ?? '');
@@ -133,7 +133,7 @@ export class ClusterNodes {
         purpose: 'remove the node',
         timeout: 60_000,
       } as const;
-      await ignoreMissing(this.#withHostInError(id, this.api.operation(request)));
+      await nullIfNotFound(this.#withHostInError(id, this.api.runOperation(request)));
     }
     await removeRecordedFaults(this.api, record);
     await removeRecord(this.api, record.name);
@@ -148,11 +148,11 @@ export class ClusterNodes {
   async connect(id: string, network: string, address: string): Promise<void> {
     const node = await this.inspectNode(id);
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
-    if (node.attached.some((attachment) => attachment.network === network)) return;
+    if (node.attachedNetworks.some((attachment) => attachment.network === network)) return;
     const { bridge } = getNetworkFromRecords(await listRecords(this.api), network);
-    const interfaceIndex = Object.keys(readAddresses(node.labels)).indexOf(network);
+    const interfaceIndex = Object.keys(readAddressesByNetwork(node.labels)).indexOf(network);
     // A node configures its own addresses, which are fixed at creation, so no other address can be attached.
-    if (interfaceIndex === -1 || readAddresses(node.labels)[network] !== address)
+    if (interfaceIndex === -1 || readAddressesByNetwork(node.labels)[network] !== address)
       throw new LabError('engine/refused', `${node.node} was not created with the address ${address} in ${network}.`);
     await this.#setDevice(
       id,
@@ -165,7 +165,7 @@ export class ClusterNodes {
     const setAddressCommand = isMachineId(id)
       ? ['sh', '-c', configureHotplugScript, 'sh', deriveMacAddress(address)]
       : ['init', 'address'];
-    const result = await this.run(id, setAddressCommand);
+    const result = await this.runInNode(id, setAddressCommand);
     if (result.exitCode !== 0)
       throw new LabError('engine/refused', `${node.node} did not get its address in ${network} back.`, {
         detail: result.stderr,
@@ -184,7 +184,7 @@ export class ClusterNodes {
       body: { devices: { [name]: device } },
       purpose,
     } as const;
-    await this.#withHostInError(id, this.api.json(request));
+    await this.#withHostInError(id, this.api.requestJson(request));
   }
 
   /** Returns the node's instance, null if there is none, or `away` if its host is unresponsive. */
@@ -233,7 +233,7 @@ export class ClusterNodes {
   async #putState(id: string, request: Omit<IncusApiRequest, 'method' | 'path'>): Promise<void> {
     await this.#withHostInError(
       id,
-      this.api.operation({ ...request, method: 'PUT', path: `${getInstancePath(id)}/state` }),
+      this.api.runOperation({ ...request, method: 'PUT', path: `${getInstancePath(id)}/state` }),
     );
   }
 
@@ -262,5 +262,5 @@ export class ClusterNodes {
  * the configuration is unavailable.
  */
 export function readInstanceRecord({ name, expanded_config: config }: InstanceResponse): IncusRecord | null {
-  return config == null ? null : readRecord({ name, config, used_by: [name] });
+  return config == null ? null : parseRecord({ name, config, used_by: [name] });
 }

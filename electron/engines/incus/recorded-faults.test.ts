@@ -9,7 +9,7 @@ const record: IncusRecord = {
   kind: 'links',
   facts: { id: node.id, since: '5', image: 'quorate/net:1', links: JSON.stringify(links) },
   labels: {},
-  isUsed: false,
+  isUsedByInstance: false,
 };
 
 test.each([
@@ -18,5 +18,5 @@ test.each([
   ['was restarted by hand', { since: 6 }, false],
   ['is another one with that name', { id: 'a-node-1.2' }, false],
 ] as const)('the faults of a node that %s', (_what, change, count) => {
-  expect(readRecordedFaults({ ...node, ...change }, [record])?.links).toEqual(count ? links : undefined);
+  expect(readRecordedFaults({ ...node, ...change }, [record])?.faults).toEqual(count ? links : undefined);
 });

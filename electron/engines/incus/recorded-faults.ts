@@ -11,9 +11,9 @@ import { createRecord, findRecord, removeRecord, updateRecordFacts, type IncusRe
  */
 export interface RecordedFaults {
   /** The recorded faults, including those that have expired. */
-  readonly links: readonly LabLink[];
+  readonly faults: readonly LabLink[];
   /** The tag of Quorate's `net` image, which provides `quorate-links`. */
-  readonly image: string;
+  readonly netImageTag: string;
 }
 
 type FaultedNode = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
@@ -35,7 +35,7 @@ export function readRecordedFaults(node: FaultedNode, records: readonly IncusRec
   if (facts === undefined || links === null || facts['id'] !== node.id) return null;
   const { since: startedAt } = node;
   const wasRestarted = node.state === 'running' && facts['since'] !== String(startedAt);
-  return wasRestarted ? null : { links, image: facts['image'] ?? '' };
+  return wasRestarted ? null : { faults: links, netImageTag: facts['image'] ?? '' };
 }
 
 /**
@@ -45,12 +45,12 @@ export function readRecordedFaults(node: FaultedNode, records: readonly IncusRec
 export async function storeRecordedFaults(
   api: IncusApi,
   node: FaultedNode,
-  { links, image }: RecordedFaults,
+  { faults, netImageTag }: RecordedFaults,
 ): Promise<void> {
   const name = getRecordName(node);
-  if (links.length === 0 && node.state !== 'paused') return removeRecord(api, name);
+  if (faults.length === 0 && node.state !== 'paused') return removeRecord(api, name);
   const startTimeFact = node.state === 'running' ? { since: String(node.since) } : {};
-  const facts = { id: node.id, links: JSON.stringify(links), image, ...startTimeFact };
+  const facts = { id: node.id, links: JSON.stringify(faults), image: netImageTag, ...startTimeFact };
   if ((await findRecord(api, name)) !== null) return updateRecordFacts(api, name, facts);
   return createRecord(api, { name, kind: 'links', facts, labels: { [labelKeys.lab]: node.lab } });
 }

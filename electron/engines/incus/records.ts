@@ -22,7 +22,7 @@ export interface IncusRecord {
   readonly facts: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
   /** Whether an instance uses this profile. Only the instance that the record describes ever does. */
-  readonly isUsed: boolean;
+  readonly isUsedByInstance: boolean;
 }
 
 /** Part of `Profile` of Incus (shared/api/profile.go). */
@@ -39,22 +39,22 @@ const recordKinds: readonly IncusRecord['kind'][] = ['node', 'network', 'claim',
 
 /** Lists all records of the project. */
 export async function listRecords(api: IncusApi): Promise<readonly IncusRecord[]> {
-  const profiles = await api.json<readonly ProfileResponse[]>({
+  const profiles = await api.requestJson<readonly ProfileResponse[]>({
     method: 'GET',
     path: '/profiles',
     query: { recursion: 1 },
     timeout: 10_000,
     purpose: 'list the labs',
   });
-  return profiles.map(readRecord).filter((record) => record !== null);
+  return profiles.map(parseRecord).filter((record) => record !== null);
 }
 
 /** Parses a profile into a record. Returns null for a profile that Quorate did not create. */
-export function readRecord({ name, config, used_by: usedBy }: ProfileResponse): IncusRecord | null {
+export function parseRecord({ name, config, used_by: usedBy }: ProfileResponse): IncusRecord | null {
   const { kind: storedKind, ...facts } = pickPrefixed(factPrefix, config);
   const kind = recordKinds.find((knownKind) => knownKind === storedKind);
   if (kind === undefined) return null;
-  return { name, kind, facts, labels: pickPrefixed(labelPrefix, config), isUsed: (usedBy ?? []).length > 0 };
+  return { name, kind, facts, labels: pickPrefixed(labelPrefix, config), isUsedByInstance: (usedBy ?? []).length > 0 };
 }
 
 /** Returns the entries whose keys have the prefix, with the prefix removed. */
@@ -66,12 +66,12 @@ function pickPrefixed(prefix: string, config: ProfileResponse['config']): Readon
 /** Stores a new record. @throws LabError 'engine/conflict' if a profile of that name exists */
 export async function createRecord(
   api: IncusApi,
-  { name, kind, facts, labels }: Omit<IncusRecord, 'isUsed'>,
+  { name, kind, facts, labels }: Omit<IncusRecord, 'isUsedByInstance'>,
   signal?: AbortSignal,
 ): Promise<void> {
   const withPrefix = (prefix: string, values: Readonly<Record<string, string>>) =>
     Object.entries(values).map(([key, value]) => [prefix + key, value]);
-  await api.json({
+  await api.requestJson({
     method: 'POST',
     path: '/profiles',
     purpose: `create the record of ${name}`,
@@ -88,26 +88,26 @@ export async function createRecord(
 export async function updateRecordFacts(api: IncusApi, name: string, facts: IncusRecord['facts']): Promise<void> {
   const config = Object.fromEntries(Object.entries(facts).map(([key, value]) => [factPrefix + key, value]));
   const path = `/profiles/${encodeURIComponent(name)}`;
-  await api.json({ method: 'PATCH', path, body: { config }, purpose: `change the record of ${name}` });
+  await api.requestJson({ method: 'PATCH', path, body: { config }, purpose: `change the record of ${name}` });
 }
 
 /** Removes a record. Succeeds if there is none. */
 export async function removeRecord(api: IncusApi, name: string): Promise<void> {
   const path = `/profiles/${encodeURIComponent(name)}`;
-  await ignoreMissing(api.json({ method: 'DELETE', path, purpose: `remove the record of ${name}` }));
+  await nullIfNotFound(api.requestJson({ method: 'DELETE', path, purpose: `remove the record of ${name}` }));
 }
 
 /** Fetches a record by name, or returns null if there is none. */
 export async function findRecord(api: IncusApi, name: string): Promise<IncusRecord | null> {
   const path = `/profiles/${encodeURIComponent(name)}`;
-  const profile = await ignoreMissing(
-    api.json<ProfileResponse>({ method: 'GET', path, timeout: 10_000, purpose: `look for ${name}` }),
+  const profile = await nullIfNotFound(
+    api.requestJson<ProfileResponse>({ method: 'GET', path, timeout: 10_000, purpose: `look for ${name}` }),
   );
-  return profile === null ? null : readRecord(profile);
+  return profile === null ? null : parseRecord(profile);
 }
 
 /** Awaits a request, and returns null if it fails with `engine/not-found`. */
-export async function ignoreMissing<T>(request: Promise<T>): Promise<T | null> {
+export async function nullIfNotFound<T>(request: Promise<T>): Promise<T | null> {
   try {
     return await request;
   } catch (error) {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { WebSocket } from 'ws';
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundNode } from '../found-resources.ts';
-import { execMarkerVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
+import { execMarkVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 import { ExecStream, type ExecSockets } from './exec-stream.ts';
 import type { IncusApi, IncusOperation } from './api.ts';
 import { getInstancePath, isMachineId } from './instance.ts';
@@ -65,7 +65,7 @@ export class IncusSessions implements NodeSessions {
     } as const;
     await retryWhileBooting(
       this.api,
-      () => this.api.file({ ...probeRequest, purpose: `reach ${node.node}` }, /* maxBytes */ 0),
+      () => this.api.requestFileTail({ ...probeRequest, purpose: `reach ${node.node}` }, /* maxBytes */ 0),
       signal,
     );
     this.#bootTimesByNodeId.set(id, node.since);
@@ -94,13 +94,13 @@ async function startExec(
 ): Promise<ExecSession & { readonly stream: ExecStream }> {
   const execTag = randomUUID();
   const purpose = 'run a command in the node';
-  const operation = await api.json<IncusOperation>({
+  const operation = await api.requestJson<IncusOperation>({
     method: 'POST',
     path: `${getInstancePath(id)}/exec`,
-    purpose: purpose,
+    purpose,
     body: {
-      command: tty ? argv : ['sh', '-c', newSessionScript, 'sh', `${execMarkerVariable}=${execTag}`, ...argv],
-      environment: { ...environment, ...(tty ? { [execMarkerVariable]: execTag } : {}) },
+      command: tty ? argv : ['sh', '-c', newSessionScript, 'sh', `${execMarkVariable}=${execTag}`, ...argv],
+      environment: { ...environment, ...(tty ? { [execMarkVariable]: execTag } : {}) },
       interactive: tty,
       'wait-for-websocket': true,
     },
@@ -108,14 +108,14 @@ async function startExec(
   });
   const secrets = operation.metadata?.['fds'] as Readonly<Record<string, string>>;
   const path = `/operations/${operation.id}/websocket`;
-  const sockets = await openSockets(secrets, (secret) => api.socket(path, { secret }, purpose));
+  const sockets = await openSockets(secrets, (secret) => api.openSocket(path, { secret }, purpose));
   const stream = new ExecStream(sockets);
   if (!stdin) stream.end();
   const getStatus = trackExitCode(api, operation.id, stream);
   return {
-    mark: execTag,
+    execTag,
     stream,
-    exitCode: () => Promise.resolve(getStatus()),
+    readExitStatus: () => Promise.resolve(getStatus()),
     resize: (cols, rows) => {
       const args = { width: String(cols), height: String(rows) };
       if (sockets.control.readyState === sockets.control.OPEN)
@@ -160,7 +160,7 @@ function trackExitCode(
     if (hasRequestedExitCode) return;
     hasRequestedExitCode = true;
     try {
-      const { metadata } = await api.wait(operationId, {
+      const { metadata } = await api.waitForOperation(operationId, {
         purpose: 'read the exit code of a command',
         timeout: exitCodeTimeoutMs,
       });

@@ -6,9 +6,9 @@ import { createHostOfflineError } from './hosts.ts';
 import type { ClusterImages } from './images.ts';
 import type { IncusApi } from './api.ts';
 import { getInstanceType } from './instance-body.ts';
-import { findInstance, isMachineId, getInstanceName, readAddresses } from './instance.ts';
+import { findInstance, isMachineId, getInstanceName, readAddressesByNetwork } from './instance.ts';
 import { getVolumeDeviceName } from './machines.ts';
-import { createRecord, findRecord, ignoreMissing, listRecords, removeRecord, type IncusRecord } from './records.ts';
+import { createRecord, findRecord, nullIfNotFound, listRecords, removeRecord, type IncusRecord } from './records.ts';
 import { getSavedInstanceName } from './saved-instance.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
@@ -18,7 +18,7 @@ import type { ClusterVolumes } from './volumes.ts';
 const copyTimeoutMs = 600_000;
 
 const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
-  [labelKeys.snapshotOf]: lab,
+  [labelKeys.snapshotLab]: lab,
   [labelKeys.snapshot]: name,
 });
 
@@ -62,9 +62,13 @@ export class ClusterSnapshots {
     const nodeName = nodeRecord.labels[labelKeys.node] ?? '';
     const volumes = JSON.parse(nodeRecord.labels[labelKeys.volumes] ?? '[]') as readonly string[];
     for (const volume of volumes) {
-      const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.node]: nodeName, [labelKeys.copyOf]: volume };
+      const labels = {
+        ...buildSnapshotLabels(snapshot),
+        [labelKeys.node]: nodeName,
+        [labelKeys.originalVolume]: volume,
+      };
       await this.volumes.copy(
-        { from: volume, to: getSavedVolumeName(volume, snapshot), host, isDisk: isVm },
+        { from: volume, to: getSavedVolumeName(volume, snapshot), host, isBlockDevice: isVm },
         labels,
         signal,
       );
@@ -76,11 +80,10 @@ export class ClusterSnapshots {
     // The copy gets neither the node's networks nor its volumes: a device of the type `none` disables the inherited
     // device with that name.
     const volumeDeviceNames = isVm ? volumes.map((_name, index) => getVolumeDeviceName(index)) : volumes;
-    const disabledDevices = [...Object.keys(readAddresses(nodeRecord.labels)), ...volumeDeviceNames].map((device) => [
-      device,
-      { type: 'none' },
-    ]);
-    await this.api.operation({
+    const disabledDevices = [...Object.keys(readAddressesByNetwork(nodeRecord.labels)), ...volumeDeviceNames].map(
+      (device) => [device, { type: 'none' }],
+    );
+    await this.api.runOperation({
       method: 'POST',
       path: '/instances',
       query: { target: host },
@@ -103,7 +106,7 @@ export class ClusterSnapshots {
   async list(lab?: string): Promise<readonly FoundSnapshot[]> {
     const snapshotRecords = (await listRecords(this.api)).filter(
       ({ labels }) =>
-        labels[labelKeys.snapshotOf] !== undefined && (lab === undefined || labels[labelKeys.snapshotOf] === lab),
+        labels[labelKeys.snapshotLab] !== undefined && (lab === undefined || labels[labelKeys.snapshotLab] === lab),
     );
     // The distinct snapshots. The key only serves to remove duplicates.
     const snapshotIds = new Map(
@@ -113,19 +116,19 @@ export class ClusterSnapshots {
       [...snapshotIds.values()].map(async (id): Promise<FoundSnapshot> => {
         const records = snapshotRecords.filter((record) => belongsToSnapshot(record, id));
         // A copied instance has its record as its profile, so a record that is in use proves that the copy exists.
-        const savedNodeRecords = records.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
+        const savedNodeRecords = records.filter(({ kind, isUsedByInstance }) => kind === 'saved' && isUsedByInstance);
         const operation = records.find(({ kind }) => kind === 'note')?.facts['work'];
         const description = records.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null;
         return {
           ...id,
           record: description,
-          saved: await Promise.all(
+          savedNodes: await Promise.all(
             savedNodeRecords.map(async (record) => ({
               node: record.labels[labelKeys.node] ?? '',
               bytes: await this.#measureBytes(record),
             })),
           ),
-          underWay: operation === 'take' || operation === 'restore' ? operation : null,
+          operationInProgress: operation === 'take' || operation === 'restore' ? operation : null,
         };
       }),
     );
@@ -136,7 +139,7 @@ export class ClusterSnapshots {
     const records = (await listRecords(this.api)).filter((record) => belongsToSnapshot(record, snapshot));
     for (const record of records.filter(({ kind }) => kind === 'saved')) await this.#removeSavedNode(record);
     const volumes = (await this.volumes.list()).filter(
-      ({ labels }) => labels[labelKeys.snapshotOf] === snapshot.lab && labels[labelKeys.snapshot] === snapshot.name,
+      ({ labels }) => labels[labelKeys.snapshotLab] === snapshot.lab && labels[labelKeys.snapshot] === snapshot.name,
     );
     for (const { name } of volumes) await this.volumes.remove(name);
     for (const { name } of records.filter(({ kind }) => kind !== 'saved')) await removeRecord(this.api, name);
@@ -151,17 +154,15 @@ export class ClusterSnapshots {
     await createRecord(this.api, { name, kind: 'note', facts: { work: operation }, labels });
   }
 
-  async #removeSavedNode({ name, facts, labels, isUsed }: IncusRecord): Promise<void> {
+  async #removeSavedNode({ name, facts, labels, isUsedByInstance }: IncusRecord): Promise<void> {
     const instanceName = getSavedInstanceName(name);
     const purpose = `remove the saved disk of ${labels[labelKeys.node]}`;
-    if (isUsed) {
+    if (isUsedByInstance) {
       const instance = await findInstance(this.api, instanceName);
       // Incus reports this status for an instance whose host is offline.
       if (instance?.status === 'Error')
         throw createHostOfflineError(facts['host'] ?? '', `the saved disk of ${labels[labelKeys.node]}`);
-      await ignoreMissing(
-        this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, purpose: purpose }),
-      );
+      await nullIfNotFound(this.api.runOperation({ method: 'DELETE', path: `/instances/${instanceName}`, purpose }));
     }
     await removeRecord(this.api, name);
   }
@@ -174,10 +175,10 @@ export class ClusterSnapshots {
     const path = `/instances/${getSavedInstanceName(name)}/state`;
     const purpose = 'measure a saved disk';
     const state = await this.api
-      .json<{ readonly disk: Readonly<Record<string, { readonly usage: number }>> | null }>({
+      .requestJson<{ readonly disk: Readonly<Record<string, { readonly usage: number }>> | null }>({
         method: 'GET',
         path,
-        purpose: purpose,
+        purpose,
       })
       .catch(() => null);
     const usage = state?.disk?.['root']?.usage ?? 0;
@@ -189,7 +190,7 @@ export class ClusterSnapshots {
 }
 
 const readSnapshotId = ({ labels }: IncusRecord): SnapshotId => ({
-  lab: labels[labelKeys.snapshotOf] ?? '',
+  lab: labels[labelKeys.snapshotLab] ?? '',
   name: labels[labelKeys.snapshot] ?? '',
 });
 

@@ -13,7 +13,7 @@ const encode = (value: object) => Buffer.from(JSON.stringify(value)).toString('b
 
 it('reads a token, also with the line that Incus prints before it', () => {
   const text = encode(content);
-  const read = { text, fingerprint, addresses: ['10.98.30.229:8443'] };
+  const read = { encoded: text, fingerprint, addresses: ['10.98.30.229:8443'] };
   expect(parseTrustToken(text)).toEqual(read);
   expect(parseTrustToken(`Client anna certificate add token:\n${text}\n`)).toEqual(read);
 });

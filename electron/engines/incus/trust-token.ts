@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 
 /** A parsed token from `incus config trust add`, which lets one client add its certificate to the cluster, once. */
 export interface TrustToken {
-  readonly text: string;
+  readonly encoded: string;
   /** E.g. `10.0.0.11:8443`. */
   readonly addresses: readonly string[];
   /** SHA-256 of the cluster's certificate, as 64 hexadecimal digits. */
@@ -43,7 +43,7 @@ export function parseTrustToken(input: string, now = Date.now()): TrustToken {
       field: 'token',
       fix: newTokenHint,
     });
-  return { text: encoded, addresses: fields.addresses, fingerprint: fields.fingerprint };
+  return { encoded, addresses: fields.addresses, fingerprint: fields.fingerprint };
 }
 
 function decode(encoded: string): unknown {

@@ -40,7 +40,7 @@ export async function addRemote(
       field: 'name',
       fix: `Choose another name, or remove it first: \`quorate remote remove ${name}\``,
     });
-  const { text: tokenText, addresses, fingerprint } = parseTrustToken(request.token);
+  const { encoded: tokenText, addresses, fingerprint } = parseTrustToken(request.token);
   // The real project is known only once the cluster has accepted the certificate.
   const provisionalRemote = { name, project: 'default', addresses, fingerprint, ...createClientCertificate('quorate') };
   const api = new IncusApi(provisionalRemote);
@@ -96,7 +96,12 @@ export const getCertificateFingerprint = ({ certificate }: Pick<IncusRemote, 'ce
 async function sendToken(api: IncusApi, token: string): Promise<void> {
   const body = { type: 'client', trust_token: token };
   try {
-    await api.json({ method: 'POST', path: '/certificates', body, purpose: 'add the certificate of this computer' });
+    await api.requestJson({
+      method: 'POST',
+      path: '/certificates',
+      body,
+      purpose: 'add the certificate of this computer',
+    });
   } catch (error) {
     const detail = error instanceof LabError ? (error.detail ?? '') : '';
     let message: string | null = null;
@@ -110,12 +115,17 @@ async function sendToken(api: IncusApi, token: string): Promise<void> {
 
 function fetchOwnCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certificate'>): Promise<CertificateResponse> {
   const path = `/certificates/${getCertificateFingerprint(remote)}`;
-  return api.json({ method: 'GET', path, purpose: 'read the rights of this computer' });
+  return api.requestJson({ method: 'GET', path, purpose: 'read the rights of this computer' });
 }
 
 async function revokeCertificate(api: IncusApi, remote: Pick<IncusRemote, 'certificate'>): Promise<void> {
   const path = `/certificates/${getCertificateFingerprint(remote)}`;
-  await api.json({ method: 'DELETE', path, timeout: 10_000, purpose: 'remove the certificate of this computer' });
+  await api.requestJson({
+    method: 'DELETE',
+    path,
+    timeout: 10_000,
+    purpose: 'remove the certificate of this computer',
+  });
 }
 
 /** Returns the requested project, or else the certificate's only one. Throws if the certificate is unrestricted. */

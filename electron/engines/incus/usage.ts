@@ -16,7 +16,7 @@ interface StateResponse {
  * the first call, over one second.
  */
 export class ClusterUsage {
-  readonly #lastSamples = new Map<string, { readonly at: number; readonly nanos: number }>();
+  readonly #lastSamples = new Map<string, { readonly takenAtMs: number; readonly cpuNanos: number }>();
 
   constructor(private readonly api: IncusApi) {}
 
@@ -27,22 +27,26 @@ export class ClusterUsage {
   async read(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
     let previous = this.#lastSamples.get(id);
     if (previous === undefined) {
-      previous = { at: performance.now(), nanos: (await this.#fetchState(id)).cpu.usage };
+      previous = { takenAtMs: performance.now(), cpuNanos: (await this.#fetchState(id)).cpu.usage };
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
     const { cpu, memory } = await this.#fetchState(id);
-    const current = { at: performance.now(), nanos: cpu.usage };
+    const current = { takenAtMs: performance.now(), cpuNanos: cpu.usage };
     this.#lastSamples.set(id, current);
-    const elapsedNanos = (current.at - previous.at) * 1e6;
+    const elapsedNanos = (current.takenAtMs - previous.takenAtMs) * 1e6;
     return {
-      cpuPercent: (Math.max(0, current.nanos - previous.nanos) / elapsedNanos) * 100,
+      cpuPercent: (Math.max(0, current.cpuNanos - previous.cpuNanos) / elapsedNanos) * 100,
       memoryMiB: Math.max(0, memory.usage) / (1024 * 1024),
     };
   }
 
   async #fetchState(id: string): Promise<StateResponse> {
     const path = `${getInstancePath(id)}/state`;
-    const state = await this.api.json<StateResponse>({ method: 'GET', path, purpose: 'read the usage of the node' });
+    const state = await this.api.requestJson<StateResponse>({
+      method: 'GET',
+      path,
+      purpose: 'read the usage of the node',
+    });
     if (state.status === 'Running' || state.status === 'Frozen') return state;
     throw new LabError('node/not-running', 'The node is not running.');
   }

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { NodeSpec } from '../specs.ts';
 import { labelKeys } from '../labels.ts';
 import type { IncusApi } from './api.ts';
-import { ignoreMissing } from './records.ts';
+import { nullIfNotFound } from './records.ts';
 
 /** How long copying the data of one node may take. */
 const copyTimeoutMs = 600_000;
@@ -30,7 +30,7 @@ export class ClusterVolumes {
    * Returns the storage pool for disks and volumes. It is read from the project's default profile, because users of a
    * project cannot list the pools.
    */
-  pool(): Promise<string> {
+  getPool(): Promise<string> {
     this.#pool ??= this.#findPool().catch((error: unknown) => {
       this.#pool = null;
       throw error;
@@ -40,7 +40,7 @@ export class ClusterVolumes {
 
   async #findPool(): Promise<string> {
     const { project } = this.api;
-    const { devices } = await this.api.json<{
+    const { devices } = await this.api.requestJson<{
       readonly devices: Readonly<Record<string, Readonly<Record<string, string>>>>;
     }>({ method: 'GET', path: '/profiles/default', purpose: 'find the storage pool' });
     const pool = Object.values(devices).find(({ path }) => path === '/')?.['pool'];
@@ -53,7 +53,7 @@ export class ClusterVolumes {
   /** Lists the volumes that Quorate created, with their labels. */
   async list(): Promise<readonly (VolumeResponse & { readonly labels: Readonly<Record<string, string>> })[]> {
     const path = `${await this.#getVolumesPath()}`;
-    const volumes = await this.api.json<readonly VolumeResponse[]>({
+    const volumes = await this.api.requestJson<readonly VolumeResponse[]>({
       method: 'GET',
       path,
       query: { recursion: 1 },
@@ -74,7 +74,7 @@ export class ClusterVolumes {
     labels: Readonly<Record<string, string>>,
     isBlockDevice: boolean,
   ): Promise<void> {
-    await this.api.operation({
+    await this.api.runOperation({
       method: 'POST',
       path: await this.#getVolumesPath(),
       query: { target: host },
@@ -85,13 +85,13 @@ export class ClusterVolumes {
 
   /** Copies a volume on the same host. */
   async copy(
-    request: { readonly from: string; readonly to: string; readonly host: string; readonly isDisk: boolean },
+    request: { readonly from: string; readonly to: string; readonly host: string; readonly isBlockDevice: boolean },
     labels: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { from, to, host, isDisk: isBlockDevice } = request;
-    const source = { type: 'copy', name: from, pool: await this.pool(), volume_only: true, location: host };
-    await this.api.operation({
+    const { from, to, host, isBlockDevice } = request;
+    const source = { type: 'copy', name: from, pool: await this.getPool(), volume_only: true, location: host };
+    await this.api.runOperation({
       method: 'POST',
       path: await this.#getVolumesPath(),
       query: { target: host },
@@ -107,8 +107,8 @@ export class ClusterVolumes {
     const existingVolume = (await this.list()).find((volume) => volume.name === name);
     if (existingVolume === undefined) return;
     const path = `${await this.#getVolumesPath()}/${encodeURIComponent(name)}`;
-    await ignoreMissing(
-      this.api.operation({
+    await nullIfNotFound(
+      this.api.runOperation({
         method: 'DELETE',
         path,
         query: { target: existingVolume.location },
@@ -126,7 +126,7 @@ export class ClusterVolumes {
   async prepare(
     spec: NodeSpec,
     host: string,
-  ): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
+  ): Promise<{ readonly createdNames: readonly string[]; readonly inheritedLabels: Readonly<Record<string, string>> }> {
     const volumeSpecs = spec.volumes ?? [];
     const existingVolumes = volumeSpecs.length === 0 ? [] : await this.list();
     const createdNames: string[] = [];
@@ -144,8 +144,8 @@ export class ClusterVolumes {
       const replacesPreviousInstance = spec.takesOver === true;
       if (existingVolume !== undefined && replacesPreviousInstance) {
         // This label marks a node that joined after the deploy.
-        const addedLabel = existingVolume.labels[labelKeys.added];
-        if (addedLabel !== undefined) inheritedLabels = { [labelKeys.added]: addedLabel };
+        const addedLabel = existingVolume.labels[labelKeys.isAddedLater];
+        if (addedLabel !== undefined) inheritedLabels = { [labelKeys.isAddedLater]: addedLabel };
         continue;
       }
       if (existingVolume !== undefined) await this.remove(name);
@@ -159,11 +159,11 @@ export class ClusterVolumes {
         );
       createdNames.push(name);
     }
-    return { made: createdNames, labels: inheritedLabels };
+    return { createdNames, inheritedLabels };
   }
 
   async #getVolumesPath(): Promise<string> {
-    return `/storage-pools/${encodeURIComponent(await this.pool())}/volumes/custom`;
+    return `/storage-pools/${encodeURIComponent(await this.getPool())}/volumes/custom`;
   }
 }
 

@@ -24,7 +24,7 @@ export function findNodeAddress(node: FoundNode | undefined, role: string): stri
 
 /** Lists a node's addresses on the networks from which it is currently disconnected. */
 export function listDetachedAddresses(node: FoundNode): readonly string[] {
-  const attachedNetworks = new Set(node.attached.map(({ network }) => network));
+  const attachedNetworks = new Set(node.attachedNetworks.map(({ network }) => network));
   return [...getLabelledAddresses(node)].flatMap(([network, address]) =>
     attachedNetworks.has(network) ? [] : [address],
   );

@@ -5,11 +5,11 @@ import type { Millis } from '../../../shared/model/observed.ts';
 /** Receives the events of a socket in a node. */
 export interface SocketListener {
   /** @param arrivedAt when the data arrived in the node, or null if the relay did not measure it */
-  data(bytes: Uint8Array, arrivedAt: Millis | null): void;
+  onData(bytes: Uint8Array, arrivedAt: Millis | null): void;
   /** Called if a process listens on the socket's path. */
   onListening?(): void;
   /** Called if no process listens there yet. */
-  onAbsent(): void;
+  onNoListener(): void;
   /** Called last, when the socket has closed. */
   close(closeReason: string): void;
 }
@@ -30,10 +30,10 @@ class SocketError extends LabError {
   /** @param causeText the error as given by the node's kernel or by the relay */
   constructor(
     path: string,
-    readonly why: string,
+    readonly causeText: string,
     reason: ErrorReason | undefined,
   ) {
-    super('source/silent', `${path} in the node: ${why}`, { reason });
+    super('source/silent', `${path} in the node: ${causeText}`, { reason });
   }
 }
 
@@ -42,7 +42,9 @@ class SocketError extends LabError {
  * unchanged.
  */
 export const stripSocketPath = (error: LabError): LabError =>
-  error instanceof SocketError ? new LabError(error.code, error.why, { cause: error, reason: error.reason }) : error;
+  error instanceof SocketError
+    ? new LabError(error.code, error.causeText, { cause: error, reason: error.reason })
+    : error;
 
 /**
  * Wraps a socket in a node, which is reached through `relay.pl`, as a Node.js stream.
@@ -65,8 +67,8 @@ export function createSocketStream(path: string, open: (listener: SocketListener
     },
   });
   const input = open({
-    data: (bytes) => void stream.push(bytes.slice()),
-    onAbsent: () => stream.destroy(new SocketError(path, 'nobody listens', 'no-listener')),
+    onData: (bytes) => void stream.push(bytes.slice()),
+    onNoListener: () => stream.destroy(new SocketError(path, 'nobody listens', 'no-listener')),
     close: (closeReason) => {
       if (closeReason === endOfFile) stream.push(null);
       else if (!stream.destroyed)

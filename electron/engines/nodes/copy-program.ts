@@ -18,7 +18,7 @@ export interface CopyEndpoint {
 export interface CopyProgram {
   readonly attached: AttachedProcess;
   /** Resolves when the program exits successfully. Otherwise rejects with a LabError that contains its stderr. */
-  readonly ended: Promise<void>;
+  readonly completion: Promise<void>;
   /** Stops the program, and waits a few seconds for it to clean up. Never fails. */
   readonly stop: () => Promise<void>;
 }
@@ -42,7 +42,7 @@ export async function startCopyProgram(
   const attached = await engine.attach(node.id, command, { tty: false, bypassesAgent: true });
   let stderrTail = '';
   addOutputListener(attached);
-  attached.onError((bytes) => {
+  attached.onStderr((bytes) => {
     stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-maxStderrLength);
   });
   const exitCodePromise = new Promise<number | null>((resolve) => attached.onEnd(resolve));
@@ -59,7 +59,7 @@ export async function startCopyProgram(
     const hasTimedOut = (await withFallback(exitCodePromise, stopTimeoutMs, 'late')) === 'late';
     if (hasTimedOut) await attached.kill();
   };
-  return { attached, ended: completion, stop };
+  return { attached, completion, stop };
 }
 
 function createCopyError({ node }: FoundNode, exitCode: number, stderr: string): LabError {

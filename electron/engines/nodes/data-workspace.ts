@@ -53,7 +53,7 @@ export class DataWorkspace {
   #exited!: Promise<number | null>;
   #stderr = '';
 
-  private constructor(readonly place: CopyEndpoint) {}
+  private constructor(readonly endpoint: CopyEndpoint) {}
 
   /** Creates a workspace in a node. @throws LabError 'node/not-running' | 'command/*' | 'engine/*' */
   static async open(endpoint: CopyEndpoint, setup: WorkspaceSetup): Promise<DataWorkspace> {
@@ -64,7 +64,7 @@ export class DataWorkspace {
 
   /** The short name of its node. */
   get node(): string {
-    return this.place.node.node;
+    return this.endpoint.node.node;
   }
 
   /**
@@ -81,13 +81,13 @@ export class DataWorkspace {
   }
 
   /** Runs a script and streams its output. @throws LabError */
-  read(script: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
-    return streamOutput(this.place, this.scriptCommand('run', script), signal);
+  streamScriptOutput(script: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
+    return streamOutput(this.endpoint, this.scriptCommand('run', script), signal);
   }
 
   /** Uploads the workspace's single input file. @throws LabError */
-  receive(content: ByteChunks): Promise<void> {
-    return streamIntoNode(this.place, `${this.folder}/in/0`, content);
+  uploadInput(content: ByteChunks): Promise<void> {
+    return streamIntoNode(this.endpoint, `${this.folder}/in/0`, content);
   }
 
   /**
@@ -96,7 +96,7 @@ export class DataWorkspace {
    * @throws LabError 'command/*'
    */
   async close(): Promise<void> {
-    const { engine, node } = this.place;
+    const { engine, node } = this.endpoint;
     this.#holder.endInput();
     if ((await engine.inspectNode(node.id))?.state !== 'running') return;
     const exitCode = await withTimeout(this.#exited, openOrCloseTimeoutMs, () =>
@@ -107,12 +107,12 @@ export class DataWorkspace {
 
   /** Starts the holder and sends it the tar of programs. Its first output, the free space, shows that it is ready. */
   async #start(programsTar: Buffer): Promise<void> {
-    const { engine, node } = this.place;
+    const { engine, node } = this.endpoint;
     const command = ['sh', '-c', bootstrapScript, this.folder, String(programsTar.length)];
     const holder = await engine.attach(node.id, command, { tty: false });
     this.#holder = holder;
     const firstOutput = new Promise<Uint8Array>((resolve) => holder.onData(resolve));
-    holder.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
+    holder.onStderr((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
     this.#exited = new Promise((resolve) => holder.onEnd(resolve));
     holder.write(programsTar);
     const outputOrExitCode = await withTimeout(Promise.race([firstOutput, this.#exited]), openOrCloseTimeoutMs, () => {

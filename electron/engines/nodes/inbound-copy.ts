@@ -38,7 +38,7 @@ const frameTypes = {
  * A transfer of files into a node, where `resources/node-programs/receive-files.pl` receives them. The destination is
  * not changed until {@link end}.
  * Files normally travel as frames over the program's stdin (`send`). A large file can instead be uploaded in parts
- * through the engine (`sendLarge`), and the program then appends each part.
+ * through the engine (`uploadStartIfLarge`), and the program then appends each part.
  */
 export class InboundCopy {
   /** `starting` until the node's first frame; `over` once the program refuses input, exits or is cancelled. */
@@ -84,7 +84,7 @@ export class InboundCopy {
    * @returns how many bytes were transferred. The caller must send the rest as frames
    * @throws LabError
    */
-  async sendLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
+  async uploadStartIfLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
     if (size < partSizing.minBytes) return 0;
     // The owner, group, mode and folder for the parts, e.g. `0 0 384 /path/to/folder`.
     const location = await this.#requestUploadLocation();
@@ -124,7 +124,7 @@ export class InboundCopy {
   async end(): Promise<void> {
     await this.#waitForReceiver();
     await this.#write(encodeCopyFrame(frameTypes.end));
-    await this.#program.ended;
+    await this.#program.completion;
   }
 
   /** Cancels the copy; the node removes what it has received. Never fails. */
@@ -137,7 +137,7 @@ export class InboundCopy {
   async #waitForReceiver(): Promise<void> {
     if (this.#state === 'starting') await new Promise<void>((resolve) => (this.#resolvePendingWait = resolve));
     if (this.#state !== 'over') return;
-    await this.#program.ended;
+    await this.#program.completion;
     throw new LabError('command/failed', 'The copy has ended early.');
   }
 

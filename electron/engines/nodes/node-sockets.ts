@@ -29,14 +29,14 @@ export interface NodeSocket extends TextStream {
  * state. None of its strings may contain a newline.
  */
 export interface RequestOnDisconnect {
-  readonly text: string;
+  readonly requestText: string;
   /**
    * The `peer:` paths to which the request is sent in turn, until a response contains `successText` but not
    * `errorText`.
    */
   readonly paths: readonly string[];
-  readonly done: string;
-  readonly refused: string;
+  readonly successText: string;
+  readonly errorText: string;
 }
 
 const newlineByte = 10;
@@ -98,9 +98,9 @@ export class NodeSockets {
     let onAbsent = () => {};
     const closeListeners: ((reason: string) => void)[] = [];
     const input = this.#connect(path, {
-      data: (bytes, arrivedAt) => onText(decoder.decode(bytes, { stream: true }), arrivedAt),
+      onData: (bytes, arrivedAt) => onText(decoder.decode(bytes, { stream: true }), arrivedAt),
       onListening: () => onListening(),
-      onAbsent: () => onAbsent(),
+      onNoListener: () => onAbsent(),
       close: (reason) => {
         closeReason = reason;
         for (const listener of closeListeners.splice(0)) listener(reason);
@@ -129,9 +129,9 @@ export class NodeSockets {
     return createSocketStream(path, (listener) =>
       this.#connect(path, {
         ...listener,
-        data: (bytes, arrivedAt) => {
+        onData: (bytes, arrivedAt) => {
           onArrival(arrivedAt);
-          listener.data(bytes, arrivedAt);
+          listener.onData(bytes, arrivedAt);
         },
       }),
     );
@@ -140,7 +140,9 @@ export class NodeSockets {
   /** Sets the request that the relay sends if this process exits without calling {@link close}. Null clears it. */
   setRequestOnDisconnect(request: RequestOnDisconnect | null): void {
     this.#encodedRequestOnDisconnect =
-      request === null ? '' : [request.text, request.done, request.refused, ...request.paths].join('\n');
+      request === null
+        ? ''
+        : [request.requestText, request.successText, request.errorText, ...request.paths].join('\n');
     this.#sendRequestOnDisconnect();
   }
 
@@ -149,7 +151,7 @@ export class NodeSockets {
    * @returns a function that stops listening
    */
   listen(path: string, onBytes: (bytes: Uint8Array, arrivedAt: Millis | null) => void): () => void {
-    const input = this.#connect(path, { data: onBytes, onAbsent: () => undefined, close: () => undefined });
+    const input = this.#connect(path, { onData: onBytes, onNoListener: () => undefined, close: () => undefined });
     return () => input.close();
   }
 
@@ -224,7 +226,7 @@ export class NodeSockets {
       if (this.#encodedRequestOnDisconnect !== '') this.#sendRequestOnDisconnect();
       let stderrTail = '';
       const decoder = new TextDecoder();
-      attached.onError((bytes) => (stderrTail = (stderrTail + decoder.decode(bytes)).slice(-500)));
+      attached.onStderr((bytes) => (stderrTail = (stderrTail + decoder.decode(bytes)).slice(-500)));
       attached.onData((bytes) => {
         const unexpectedText = reader.feed(bytes);
         if (unexpectedText !== null) this.#handleStartFailure(unexpectedText);
@@ -263,7 +265,7 @@ export class NodeSockets {
     const newlineIndex = bytes.indexOf(newlineByte);
     const uptimeMs = Number(new TextDecoder().decode(bytes.subarray(0, newlineIndex)));
     this.#clockOffsetMs = Math.min(this.#clockOffsetMs, Date.now() - uptimeMs);
-    connection.data(bytes.subarray(newlineIndex + 1), uptimeMs + this.#clockOffsetMs);
+    connection.onData(bytes.subarray(newlineIndex + 1), uptimeMs + this.#clockOffsetMs);
   }
 
   /**
@@ -287,10 +289,10 @@ export class NodeSockets {
     if (type === frameType.hello) return this.#send(frameType.hello, noConnectionId, new Uint8Array(0));
     const connection = this.#connections.get(id);
     if (connection === undefined) return;
-    if (type === frameType.data) connection.data(bytes, null);
+    if (type === frameType.data) connection.onData(bytes, null);
     else if (type === frameType.timestampedData) this.#deliverTimestampedData(connection, bytes);
     else if (type === frameType.listening) connection.onListening?.();
-    else if (type === frameType.absent) connection.onAbsent();
+    else if (type === frameType.absent) connection.onNoListener();
     else connection.close(new TextDecoder().decode(bytes));
   }
 }

@@ -7,7 +7,12 @@ it('closes the socket as soon as a response has more than 4 MiB', async () => {
   const onText = (listener: typeof send) => (send = listener);
   const stream = { onText, onAbsent: vi.fn(), onClose: vi.fn(), write: vi.fn(), close: vi.fn() };
   const sockets = { open: () => stream, timeoutFactor: 1 } as unknown as NodeSockets;
-  const asking = querySocket(sockets, { node: 'node-1', socket: '/stats.sock', line: 'show stat', timeout: 1000 });
+  const asking = querySocket(sockets, {
+    node: 'node-1',
+    socketPath: '/stats.sock',
+    line: 'show stat',
+    timeoutMs: 1000,
+  });
   send('x'.repeat(4 * 1024 * 1024));
   expect(stream.close).not.toHaveBeenCalled();
   send('x');

@@ -8,13 +8,13 @@ const maxResponseChars = 4 * 1024 * 1024;
 /** A one-line request to a Unix socket in a node. */
 export interface SocketRequest {
   readonly node: string;
-  readonly socket: string;
+  readonly socketPath: string;
   /** The request, without its trailing newline. */
   readonly line: string;
   /** The timeout for the whole response. It is multiplied by the node's timeout factor. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
   /** Called if nothing listens on the socket yet. The request still waits until its timeout. */
-  readonly onAbsent?: () => void;
+  readonly onNoListener?: () => void;
 }
 
 /**
@@ -24,17 +24,17 @@ export interface SocketRequest {
  *   'source/unreadable' as soon as the response exceeds 4 MiB
  */
 export function querySocket(sockets: NodeSockets, request: SocketRequest): Promise<string> {
-  const { node, socket, line, onAbsent = () => {} } = request;
-  const timeoutMs = request.timeout * sockets.timeoutFactor;
+  const { node, socketPath, line, onNoListener = () => {} } = request;
+  const timeoutMs = request.timeoutMs * sockets.timeoutFactor;
   return new Promise((resolve, reject) => {
-    const stream = sockets.open(socket);
+    const stream = sockets.open(socketPath);
     let response = '';
-    const unresponsiveError = (reason: string) => new LabError('source/silent', `${node}: ${socket}: ${reason}`);
+    const unresponsiveError = (reason: string) => new LabError('source/silent', `${node}: ${socketPath}: ${reason}`);
     const cancelTimer = nodeTimers.after(timeoutMs, () => {
       reject(unresponsiveError(`no answer within ${timeoutMs / 1000} s`));
       stream.close();
     });
-    stream.onAbsent(onAbsent);
+    stream.onAbsent(onNoListener);
     stream.onText((piece) => {
       if (response.length + piece.length <= maxResponseChars) response += piece;
       else {
@@ -42,7 +42,7 @@ export function querySocket(sockets: NodeSockets, request: SocketRequest): Promi
         reject(
           new LabError(
             'source/unreadable',
-            `${node}: ${socket}: the response has more than ${maxResponseChars / 1024 / 1024} MiB`,
+            `${node}: ${socketPath}: the response has more than ${maxResponseChars / 1024 / 1024} MiB`,
           ),
         );
         stream.close();

@@ -9,7 +9,7 @@ export interface NodeFolder {
   /** The free inodes, or null if the file system does not count them. */
   readonly freeInodes: number | null;
   /** Why root cannot write to the folder, e.g. `Read-only file system`. Null if root can. */
-  readonly refusal: string | null;
+  readonly unwritableReason: string | null;
 }
 
 /**
@@ -30,6 +30,6 @@ export async function readNodeFolder(
     names,
     freeBytes: Number(bytes),
     freeInodes: inodes === '' ? null : Number(inodes),
-    refusal: unwritableReason === '' ? null : unwritableReason,
+    unwritableReason: unwritableReason === '' ? null : unwritableReason,
   };
 }

@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { quoteRemedy } from '../../../shared/verdict/remedy.ts';
 import type { LabListing } from '../engine.ts';
 import type { FoundNode } from '../found-resources.ts';
-import { createUnknownLabError, unknownNode } from '../../lib/unknown-errors.ts';
+import { createUnknownLabError, createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 
 /**
  * Works out why a command ended without an exit code, and returns the matching error. Its node may still be running,
@@ -14,9 +14,7 @@ export async function explainLostCommand(
   { lab, node, id }: FoundNode,
   whenText: string,
 ): Promise<LabError> {
-  const { nodes, missing: listingErrors } = await engine
-    .list(lab)
-    .catch(() => ({ nodes: [], missing: ['no response'] }));
+  const { nodes, listingErrors } = await engine.list(lab).catch(() => ({ nodes: [], listingErrors: ['no response'] }));
   const state = nodes.find((candidate) => candidate.id === id)?.state;
   if (state === undefined && listingErrors.length > 0)
     return new LabError('engine/unreachable', `The engine of ${node} stopped responding ${whenText}.`);
@@ -29,7 +27,7 @@ export async function explainLostCommand(
 
 /** Lists the nodes of a lab in any state. The result is never empty. @throws LabError 'input/unknown' | 'engine/*' */
 export async function requireLabNodes(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
-  const { nodes, missing: listingErrors } = await engine.list(lab);
+  const { nodes, listingErrors } = await engine.list(lab);
   if (nodes.length === 0 && listingErrors.length > 0)
     throw new LabError('engine/unreachable', listingErrors.join('\n'));
   if (nodes.length === 0) throw createUnknownLabError(lab);
@@ -43,7 +41,7 @@ export async function requireLabNodes(engine: LabListing, lab: string): Promise<
 export async function requireRunningNode(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
   const nodes = await requireLabNodes(engine, lab);
   const node = nodes.find((candidate) => candidate.node === name);
-  if (!node) throw unknownNode(lab, name, nodes);
+  if (!node) throw createNoSuchNodeError(lab, name, nodes);
   if (node.state === 'running') return node;
   const fix = quoteRemedy(lab, { do: node.state === 'paused' ? 'resume' : 'start', nodes: [name] });
   throw new LabError('node/not-running', `${name} is ${node.state}.`, { fix });

@@ -35,7 +35,7 @@ export async function* streamOutput(
       attachedProcess.resume();
     },
   });
-  attachedProcess.onError((bytes) => (stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-4000)));
+  attachedProcess.onStderr((bytes) => (stderrTail = (stderrTail + Buffer.from(bytes).toString()).slice(-4000)));
   attachedProcess.onData((bytes) => {
     clearTimeout(stallTimer);
     const readerWantsMore = output.push(Buffer.from(bytes));

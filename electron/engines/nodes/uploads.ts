@@ -45,7 +45,7 @@ export class Uploads {
   async findExistingNames({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {
     const { id } = await requireRunningNode(this.engine, lab, node);
     const argv = ['sh', '-c', findExistingScript, 'sh', folder, ...names];
-    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: nameCheckTimeoutMs, signal });
+    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeoutMs: nameCheckTimeoutMs, signal });
     const isFolderMissing = exitCode === 3;
     if (isFolderMissing) throw new LabError('input/invalid', `${node} has no folder ${folder}.`, { field: 'folder' });
     if (exitCode !== 0)

@@ -23,15 +23,15 @@ async function besideDocker(env: HostEnvironment['env'] = {}) {
   const all = () => Promise.resolve([target('docker', docker), target('far', runningEngine('far'))]);
   const host: HostEnvironment = { platform: 'linux', env: { PATH: home, ...env }, home, uid: 0 };
   const targets = new EngineTargets({
-    main: new EngineWatch(() => detectFakeEngine(podman, 'podman')),
+    mainWatch: new EngineWatch(() => detectFakeEngine(podman, 'podman')),
     host,
-    targets: all,
+    listTargets: all,
   });
   onTestFinished(() => targets.close());
   await targets.checkAll();
   const alternatives = async () => {
-    const { others, dockerFix } = await targets.alternatives();
-    return [others.map(({ traits }) => traits.cli), dockerFix];
+    const { respondingEngines, dockerFix } = await targets.findAlternatives();
+    return [respondingEngines.map(({ traits }) => traits.cli), dockerFix];
   };
   return { docker, targets, alternatives };
 }

@@ -6,7 +6,7 @@ import { createRoutedNodeAccess, createForwardingProxy } from './forward.ts';
 import type { LabStore } from './lab-store.ts';
 import type { EngineTarget } from '../target.ts';
 
-const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
+const emptyListing: FoundResources = { nodes: [], networks: [], listingErrors: [] };
 
 /**
  * How many nodes are created, started, stopped or removed concurrently. With fifty at once, every call would time out.
@@ -52,7 +52,7 @@ export class ConnectedEngine {
   }
 
   get isReady(): boolean {
-    return this.watch.current().state === 'ready';
+    return this.watch.getHealth().state === 'ready';
   }
 
   /** The nodes and networks that the engine had when it last responded. */
@@ -75,12 +75,12 @@ export class ConnectedEngine {
   }
 
   /** Clears the stored listing, so that the next process does not query this engine. */
-  forget(): void {
+  clearStoredListing(): void {
     if (this.target !== null) this.labStore?.write(this.target.name, emptyListing, Date.now());
   }
 
   /** Checks whether both connections lead to the same engine. */
-  isSame({ watch, target }: ConnectedEngine): boolean {
+  isSameEngine({ watch, target }: ConnectedEngine): boolean {
     const identity = this.watch.lastDetected?.identity;
     if (target === null || this.target === null) return false;
     return target.name === this.target.name || (identity !== undefined && watch.lastDetected?.identity === identity);
@@ -88,7 +88,7 @@ export class ConnectedEngine {
 
   #createReconnectingProxy(): Engine {
     const { watch } = this;
-    const currentEngine = () => watch.engine();
+    const currentEngine = () => watch.requireEngine();
     const limitConcurrency = pLimit(maxConcurrentNodeCalls);
     return {
       get traits() {
@@ -96,7 +96,7 @@ export class ConnectedEngine {
       },
       health: () => watch.check(),
       list: async (lab) =>
-        this.isReady ? currentEngine().list(lab) : { ...emptyListing, missing: [watch.current().message] },
+        this.isReady ? currentEngine().list(lab) : { ...emptyListing, listingErrors: [watch.getHealth().message] },
       inspectNode: async (id) => currentEngine().inspectNode(id),
       events: async (onEvent, onEnd, signal) => (await watch.whenReady(signal)).events(onEvent, onEnd, signal),
       ...createRoutedNodeAccess(currentEngine),

@@ -9,7 +9,7 @@ import type { FoundResources } from '../found-resources.ts';
 import { isContainerEngine } from '../traits.ts';
 import { EngineWatch } from './engine-watch.ts';
 import { listKnownSockets } from '../discovery/known-sockets.ts';
-import { hasDockerDaemon, discoveryPendingHealth } from '../discovery/explain-failure.ts';
+import { hasDockerDaemon, detectionPendingHealth } from '../discovery/explain-failure.ts';
 import { thisHost, type HostEnvironment } from '../../lib/host.ts';
 import type { LabStore } from './lab-store.ts';
 import { ConnectedEngine } from './connected-engine.ts';
@@ -43,21 +43,26 @@ export class EngineTargets {
 
   constructor(
     options: {
-      readonly main?: EngineWatch | undefined;
+      readonly mainWatch?: EngineWatch | undefined;
       /** Remembers which engines had labs in earlier processes. */
       readonly labStore?: LabStore | undefined;
       readonly host?: HostEnvironment;
-      readonly targets?: TargetSource;
+      readonly listTargets?: TargetSource;
     } = {},
   ) {
-    const { main = new EngineWatch(), labStore = null, host = thisHost(), targets = listEngineTargets } = options;
+    const {
+      mainWatch = new EngineWatch(),
+      labStore = null,
+      host = thisHost(),
+      listTargets = listEngineTargets,
+    } = options;
     this.#host = host;
-    this.#listAllTargets = () => targets(host);
+    this.#listAllTargets = () => listTargets(host);
     this.#labStore = labStore;
-    this.#main = new ConnectedEngine(main, labStore);
+    this.#main = new ConnectedEngine(mainWatch, labStore);
     let previousDetection: DetectedEngine | null = null;
-    main.onChange(() => {
-      const { lastDetected: detection } = main;
+    mainWatch.onChange(() => {
+      const { lastDetected: detection } = mainWatch;
       // After each new detection, also use the other engines that responded to it.
       if (detection !== previousDetection)
         for (const other of detection?.otherEngines ?? []) this.#addUnlessDuplicate(other);
@@ -90,15 +95,15 @@ export class EngineTargets {
    * chosen an engine. If Podman is preferred, Docker is probed again, since it may have been started after detection.
    * If Docker is installed but unusable, `dockerFix` says how to make it usable.
    */
-  async alternatives(): Promise<AlternativeEngines> {
-    if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
+  async findAlternatives(): Promise<AlternativeEngines> {
+    if (await hasChosenEngine(this.#host)) return { respondingEngines: [], dockerFix: null };
     const { preferred } = this;
     const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#connectDockerOrFindFix() : null;
     // Remote engines may be in use because they have labs, but they are not offered as alternatives.
     const isLocal = ({ target }: ConnectedEngine) =>
       listKnownSockets(this.#host).some((other) => other.targetName === target?.name);
     const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
-    return { others: others.map(({ engine }) => engine), dockerFix };
+    return { respondingEngines: others.map(({ engine }) => engine), dockerFix };
   }
 
   /** Tries to connect to Docker. @returns the fix if Docker is installed but unusable, or else null */
@@ -113,8 +118,8 @@ export class EngineTargets {
   }
 
   /** Returns the health of the preferred engine, with notes about hidden labs. */
-  current(): EngineHealth {
-    const health = this.preferred.watch.current();
+  getHealth(): EngineHealth {
+    const health = this.preferred.watch.getHealth();
     const notes = [...(health.notes ?? []), ...this.inUse.flatMap(describeHiddenLabs)];
     return notes.length === 0 ? health : { ...health, notes };
   }
@@ -134,7 +139,7 @@ export class EngineTargets {
   async #checkEngines(engines: readonly ConnectedEngine[]): Promise<EngineHealth> {
     await Promise.all(engines.map(({ watch }) => watch.check()));
     await (this.#connectingStoredEngines ??= this.#connectStoredEngines());
-    return this.current();
+    return this.getHealth();
   }
 
   /** Resolves once the stored engines have been queried, or immediately if no health check has started that yet. */
@@ -235,7 +240,7 @@ export class EngineTargets {
     const labs = removedEngines.flatMap(({ lastListing }) =>
       [...lastListing.nodes, ...lastListing.networks].map(({ lab }) => lab),
     );
-    for (const connected of removedEngines) connected.forget();
+    for (const connected of removedEngines) connected.clearStoredListing();
     this.#otherEngines = this.#otherEngines.filter((connected) => !removedEngines.includes(connected));
     await Promise.all(removedEngines.map(({ watch }) => watch.close()));
     return [...new Set(labs)];
@@ -249,7 +254,7 @@ export class EngineTargets {
 
   /** Waits for the first detection, before which the target of the main engine is unknown. */
   async #waitForMainEngine(): Promise<void> {
-    if (this.#main.watch.current().state === 'looking') await this.#main.watch.check();
+    if (this.#main.watch.getHealth().state === 'looking') await this.#main.watch.check();
   }
 
   /**
@@ -268,7 +273,7 @@ export class EngineTargets {
       const connect = () => this.#connectTo(target);
       // A placeholder result, so that the engine has a target before it has ever responded.
       const pendingDetection = {
-        health: discoveryPendingHealth,
+        health: detectionPendingHealth,
         engine: null,
         target,
         redetect: connect,
@@ -310,7 +315,7 @@ export class EngineTargets {
   /** Adds a detected engine. If it is another route to an engine already in use, returns that one instead. */
   #addUnlessDuplicate(detected: DetectedEngine): ConnectedEngine {
     const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
-    const existing = this.inUse.find((other) => other.isSame(connected));
+    const existing = this.inUse.find((other) => other.isSameEngine(connected));
     if (existing === undefined) this.#startUsing(connected);
     else void connected.watch.close();
     return existing ?? connected;
@@ -326,7 +331,7 @@ export class EngineTargets {
   #onEnginesChanged(): void {
     // An engine is a duplicate if an earlier entry leads to the same engine.
     const duplicates = this.#otherEngines.filter(
-      (other) => this.inUse.find((connected) => connected.isSame(other)) !== other,
+      (other) => this.inUse.find((connected) => connected.isSameEngine(other)) !== other,
     );
     this.#otherEngines = this.#otherEngines.filter((other) => !duplicates.includes(other));
     for (const { watch } of duplicates) void watch.close();
@@ -337,7 +342,7 @@ export class EngineTargets {
     );
     // Notify these listeners first, so that a health listener that lists all labs gets those of the new engine.
     if (hasNewlyAvailableEngine) for (const listener of [...this.#availabilityListeners]) listener();
-    for (const listener of [...this.#healthListeners]) listener(this.current());
+    for (const listener of [...this.#healthListeners]) listener(this.getHealth());
   }
 }
 
@@ -358,7 +363,7 @@ function describeHiddenLabs({ hiddenLabs, target }: ConnectedEngine): readonly E
 /** Creates a placeholder for a target that had labs but no longer exists, e.g. a deleted Docker context. */
 function createRemovedTarget(name: string): EngineTarget {
   const message = `There is no engine named ${name} any more.`;
-  const health: EngineHealth = { ...discoveryPendingHealth, state: 'missing', message };
+  const health: EngineHealth = { ...detectionPendingHealth, state: 'missing', message };
   return {
     name,
     title: name,

@@ -42,10 +42,10 @@ const changeTo = (watch: EngineWatch, wanted: EngineHealth['state']) =>
 describe('EngineWatch', () => {
   it('does not search before the initial poll, and shares one search between calls', async () => {
     const { state, watch } = machine();
-    expect([watch.current().state, state.looks]).toEqual(['looking', 0]);
+    expect([watch.getHealth().state, state.looks]).toEqual(['looking', 0]);
     await Promise.all([watch.check(), watch.check()]);
-    expect([watch.current(), state.looks]).toEqual([missing, 1]);
-    expect(() => watch.engine()).toThrowError(
+    expect([watch.getHealth(), state.looks]).toEqual([missing, 1]);
+    expect(() => watch.requireEngine()).toThrowError(
       expect.objectContaining({ code: 'engine/unreachable', fix: '`sudo systemctl start docker`' }) as Error,
     );
   });
@@ -58,7 +58,7 @@ describe('EngineWatch', () => {
     const undo = watch.onChange((health) => seen.push(health.state));
     await watch.check();
     undo();
-    expect([seen, watch.engine()]).toEqual([['ready'], state.engine]);
+    expect([seen, watch.requireEngine()]).toEqual([['ready'], state.engine]);
     await watch.close();
     expect(state.closed).toBe(1);
   });
@@ -73,7 +73,7 @@ describe('EngineWatch', () => {
     const back = changeTo(watch, 'ready');
     state.engine.comeBack();
     await back;
-    expect(watch.engine()).toBe(state.engine);
+    expect(watch.requireEngine()).toBe(state.engine);
     await watch.close();
   });
 });
@@ -83,7 +83,7 @@ describe('a connected engine', () => {
     const { watch } = machine();
     await watch.check();
     const engine = new ConnectedEngine(watch).engine;
-    expect(await engine.list()).toEqual({ nodes: [], networks: [], missing: ['No container engine found.'] });
+    expect(await engine.list()).toEqual({ nodes: [], networks: [], listingErrors: ['No container engine found.'] });
     await expect(engine.nodes.start('x')).rejects.toMatchObject({ code: 'engine/unreachable' });
     expect(() => engine.traits).toThrow('No container engine found.');
   });
@@ -114,9 +114,9 @@ describe('a connected engine', () => {
     state.engine = new FakeEngine();
     await watch.check();
     const engine = new ConnectedEngine(watch).engine;
-    expect((await engine.list()).missing).toEqual([]);
+    expect((await engine.list()).listingErrors).toEqual([]);
     await watch.close();
-    expect((await engine.list()).missing).toHaveLength(1);
+    expect((await engine.list()).listingErrors).toHaveLength(1);
   });
 
   it('stops waiting for events when the signal fires', async () => {

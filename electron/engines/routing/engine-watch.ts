@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { detectEngine, createNotReadyError } from '../discovery/detect.ts';
 import type { Engine } from '../engine.ts';
-import { discoveryPendingHealth } from '../discovery/explain-failure.ts';
+import { detectionPendingHealth } from '../discovery/explain-failure.ts';
 import type { DetectedEngine } from '../target.ts';
 
 /**
@@ -17,9 +17,9 @@ const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_0
  * closes, the engine may be lost, so it is checked again, with retries for some minutes.
  */
 export class EngineWatch {
-  private health: EngineHealth = discoveryPendingHealth;
+  private health: EngineHealth = detectionPendingHealth;
   private detection: DetectedEngine | null = null;
-  private lastFound: DetectedEngine | null = null;
+  private lastSuccessfulDetection: DetectedEngine | null = null;
   private pendingCheck: Promise<EngineHealth> | null = null;
   private retryTimer: NodeJS.Timeout | null = null;
   private isClosed = false;
@@ -36,27 +36,27 @@ export class EngineWatch {
     if (initialDetection !== undefined) this.adopt(initialDetection);
   }
 
-  current(): EngineHealth {
+  getHealth(): EngineHealth {
     return this.health;
   }
 
   /** The last detection that found an engine, even if that engine has since been lost. Null if none was ever found. */
   get lastDetected(): DetectedEngine | null {
-    return this.lastFound;
+    return this.lastSuccessfulDetection;
   }
 
   /**
    * Returns the current engine.
    * @throws LabError 'engine/unreachable' | 'engine/denied' if no engine is ready
    */
-  engine(): Engine {
+  requireEngine(): Engine {
     if (this.detection?.engine) return this.detection.engine;
     throw createNotReadyError(this.health);
   }
 
   /** Checks the health of the current engine, or runs detection if there is none. Concurrent calls share one check. */
   check(): Promise<EngineHealth> {
-    this.pendingCheck ??= this.checkOrDiscover().finally(() => {
+    this.pendingCheck ??= this.checkOrDetect().finally(() => {
       this.pendingCheck = null;
     });
     return this.pendingCheck;
@@ -105,21 +105,21 @@ export class EngineWatch {
     if (this.retryTimer !== null) clearTimeout(this.retryTimer);
     await this.pendingCheck?.catch(() => undefined);
     // Reset the health first, because callers expect an engine for as long as the health is `ready`.
-    this.health = discoveryPendingHealth;
+    this.health = detectionPendingHealth;
     await this.closeEngine();
   }
 
   /** Checks the current engine. If there is none, or it is no longer ready, closes it and runs detection. */
-  private async checkOrDiscover(): Promise<EngineHealth> {
+  private async checkOrDetect(): Promise<EngineHealth> {
     if (this.detection?.engine) {
       const health = await this.detection.engine.health();
       if (health.state === 'ready') return this.setHealth({ ...health, tried: this.health.tried });
       // There is no engine during detection, so the health must not stay `ready`.
-      this.setHealth(discoveryPendingHealth);
+      this.setHealth(detectionPendingHealth);
       await this.closeEngine();
     }
     // Search for the same engine again, since a different one would not have the same labs.
-    const detection = await (this.lastFound?.redetect ?? this.detect)();
+    const detection = await (this.lastSuccessfulDetection?.redetect ?? this.detect)();
     if (this.isClosed) {
       await detection.close();
       return this.health;
@@ -131,7 +131,7 @@ export class EngineWatch {
   private adopt(detection: DetectedEngine): void {
     this.detection = detection;
     this.health = detection.health;
-    if (detection.target !== undefined) this.lastFound = detection;
+    if (detection.target !== undefined) this.lastSuccessfulDetection = detection;
     if (detection.engine !== null) this.watchForLoss(detection.engine);
   }
 

@@ -30,7 +30,7 @@ export const createRoutedNodeAccess = (getEngine: (id: string) => NodeAccess | P
   copyInto: async (id, files) => (await getEngine(id)).copyInto(id, files),
   copyLargeInto: async (id, file, signal) => (await getEngine(id)).copyLargeInto(id, file, signal),
   copyFrom: async (id, path) => (await getEngine(id)).copyFrom(id, path),
-  copyEndFrom: async (id, path, maxBytes) => (await getEngine(id)).copyEndFrom(id, path, maxBytes),
+  copyTailFrom: async (id, path, maxBytes) => (await getEngine(id)).copyTailFrom(id, path, maxBytes),
   listFolder: async (id, path) => (await getEngine(id)).listFolder(id, path),
   copyFolderFrom: async (id, path) => (await getEngine(id)).copyFolderFrom(id, path),
   stats: async (id) => (await getEngine(id)).stats(id),

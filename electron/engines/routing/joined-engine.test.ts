@@ -21,45 +21,45 @@ beforeEach(async () => {
   podman = runningEngine('podman');
   ids = { a: await createSingleNodeLab(docker, 'a'), b: await createSingleNodeLab(podman, 'b') };
   const other = await detectFakeEngine(podman, 'podman');
-  targets = new EngineTargets({ main: new EngineWatch(() => detectFakeEngine(docker, 'docker', [other])) });
+  targets = new EngineTargets({ mainWatch: new EngineWatch(() => detectFakeEngine(docker, 'docker', [other])) });
   engine = joinEngines(targets);
   await targets.checkAll();
 });
 
 it('lists the labs of all engines with their targets, and passes each call to the engine that has the lab or node', async () => {
-  const { nodes, missing } = await engine.list();
+  const { nodes, listingErrors } = await engine.list();
   expect(nodes.map(({ name, place }) => [name, place?.name])).toEqual([
     ['a-node-1', 'docker'],
     ['b-node-1', 'podman'],
   ]);
-  expect(missing).toEqual([]);
+  expect(listingErrors).toEqual([]);
   await (await engine.getForLab('b')).nodes.pause(ids.b);
   expect((await engine.inspectNode(ids.b))?.state).toBe('paused');
-  await engine.exec(ids.a, ['true'], { timeout: 1000 });
+  await engine.exec(ids.a, ['true'], { timeoutMs: 1000 });
   await engine.copyFrom(ids.b, '/a');
   expect([docker.calls.at(-1), podman.calls.at(-1)]).toEqual(['exec a-node-1 true', 'copyFrom b-node-1 /a']);
   expect(docker.calls).not.toContain('pause b-node-1');
   expect((await engine.getForLab('b')).traits.cli).toBe('podman');
   expect((await engine.getForLab('new')).traits.cli).toBe('docker');
   expect((await engine.getByTarget('podman')).traits.cli).toBe('podman');
-  expect((await engine.networks.subnets()).map(({ name }) => name)).toEqual(['a-mgmt', 'b-mgmt']);
+  expect((await engine.networks.listSubnets()).map(({ name }) => name)).toEqual(['a-mgmt', 'b-mgmt']);
 });
 
 it('shows the nodes of an engine that went away as unreachable, and those of the others as they are', async () => {
   await engine.list();
   podman.goAway();
   await targets.checkAll();
-  const { nodes, missing } = await engine.list();
+  const { nodes, listingErrors } = await engine.list();
   expect(nodes.map(({ name, state }) => [name, state])).toEqual([
     ['a-node-1', 'running'],
     ['b-node-1', 'unreachable'],
   ]);
-  expect(missing).toEqual([]);
-  expect((await engine.list('b')).missing).toEqual(['The engine is away.']);
+  expect(listingErrors).toEqual([]);
+  expect((await engine.list('b')).listingErrors).toEqual(['The engine is away.']);
   await expect((await engine.getForLab('b')).nodes.start(ids.b)).rejects.toMatchObject({ code: 'engine/unreachable' });
   docker.goAway();
   await targets.checkAll();
-  expect((await engine.list()).missing).toHaveLength(2);
+  expect((await engine.list()).listingErrors).toHaveLength(2);
 });
 
 it('uses the next container engine for new labs while the main one does not respond', async () => {
@@ -94,7 +94,7 @@ it('leaves out a lab whose name another engine already has, and says so', async 
     ['a-node-1', 'docker'],
     ['b-node-1', 'podman'],
   ]);
-  expect(targets.current().notes).toMatchObject([{ fix: 'QUORATE_ENGINE=podman quorate list' }]);
+  expect(targets.getHealth().notes).toMatchObject([{ fix: 'QUORATE_ENGINE=podman quorate list' }]);
 });
 
 it('names the engines that there are if one is unknown', async () => {

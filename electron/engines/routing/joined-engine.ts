@@ -22,7 +22,7 @@ export function joinEngines(targets: EngineTargets): Engines {
   // Remembers which engine has each lab and node. Its `record…` methods take what an engine reported, and return the
   // visible part: a lab is hidden if an earlier engine has one of the same name.
   const labIndex = new LabEngineIndex(shouldAnnotate);
-  const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
+  const emptyListing: FoundResources = { nodes: [], networks: [], listingErrors: [] };
 
   const listAll = async (): Promise<FoundResources> => {
     const requestedAt = Date.now();
@@ -33,8 +33,9 @@ export function joinEngines(targets: EngineTargets): Engines {
       })),
     );
     // `missing` has the error messages of a listing that failed.
-    const haveAllFailed = responses.every(({ listing }) => listing.missing.length > 0);
-    if (haveAllFailed) return { ...emptyListing, missing: responses.flatMap(({ listing }) => listing.missing) };
+    const haveAllFailed = responses.every(({ listing }) => listing.listingErrors.length > 0);
+    if (haveAllFailed)
+      return { ...emptyListing, listingErrors: responses.flatMap(({ listing }) => listing.listingErrors) };
     // Order matters: if two engines have a lab of the same name, the first one wins.
     const listings = responses.map(({ connected: connectedEngine, listing }) =>
       labIndex.recordAll(connectedEngine, listing, requestedAt),
@@ -54,7 +55,7 @@ export function joinEngines(targets: EngineTargets): Engines {
     if (labIndex.findByLab(lab) === undefined) await listAll();
     const connectedEngine = labIndex.findByLab(lab) ?? null;
     // The lab's engine may still be starting, e.g. Podman's service.
-    const isStarting = connectedEngine?.watch.current().state === 'looking';
+    const isStarting = connectedEngine?.watch.getHealth().state === 'looking';
     if (isStarting) await connectedEngine.watch.check();
     return connectedEngine;
   };
@@ -130,7 +131,7 @@ export function joinEngines(targets: EngineTargets): Engines {
   return {
     getByTarget: async (target) =>
       (target === undefined ? targets.preferred : await targets.getByTarget(target)).engine,
-    alternatives: () => targets.alternatives(),
+    findAlternatives: () => targets.findAlternatives(),
     getForLab,
     health: () => targets.checkAll(),
     list: async (lab) => {
@@ -150,7 +151,7 @@ export function joinEngines(targets: EngineTargets): Engines {
     events,
     ...createRoutedNodeAccess(async (nodeId) => (await findEngineOfNode(nodeId)).engine),
     networks: {
-      subnets: () => queryAllEngines(({ networks }) => networks.subnets()),
+      listSubnets: () => queryAllEngines(({ networks }) => networks.listSubnets()),
       list: () => queryAllEngines(({ networks }) => networks.list()),
     },
     snapshots: {

@@ -15,7 +15,7 @@ export class LabEngineIndex {
    * @param shouldAddTarget whether returned nodes and networks name their engine target, which they do while several
    *   engines are in use
    */
-  constructor(private readonly shouldAnnotate: () => boolean) {}
+  constructor(private readonly shouldAddTarget: () => boolean) {}
 
   findByLab(lab: string): ConnectedEngine | undefined {
     return this.#enginesByLab.get(lab);
@@ -33,7 +33,7 @@ export class LabEngineIndex {
     if (isFromUnreachableEngine(listing)) return listing;
     const isLabGone = listing.nodes.length + listing.networks.length === 0;
     if (isLabGone) this.#enginesByLab.delete(lab);
-    else if (!this.#tryClaimLabName(connectedEngine, lab)) return { nodes: [], networks: [], missing: [] };
+    else if (!this.#tryClaimLabName(connectedEngine, lab)) return { nodes: [], networks: [], listingErrors: [] };
     const ofOtherLabs = <T extends { readonly lab: string }>(items: readonly T[]) =>
       items.filter((item) => item.lab !== lab);
     const { nodes, networks } = connectedEngine.lastListing;
@@ -42,7 +42,7 @@ export class LabEngineIndex {
       {
         nodes: [...ofOtherLabs(nodes), ...listing.nodes],
         networks: [...ofOtherLabs(networks), ...listing.networks],
-        missing: [],
+        listingErrors: [],
       },
       queriedAt,
     );
@@ -68,7 +68,7 @@ export class LabEngineIndex {
     const visibleListing = {
       nodes: newestListing.nodes.filter(isVisible),
       networks: newestListing.networks.filter(isVisible),
-      missing: [],
+      listingErrors: [],
     };
     if (!isUnreachable) this.#storeListing(connectedEngine, visibleListing, queriedAt, /* isFullListing */ true);
     const nodes = isUnreachable
@@ -100,7 +100,7 @@ export class LabEngineIndex {
       const { nodes, networks } = connectedEngine.lastListing;
       this.#storeListing(
         connectedEngine,
-        { nodes: nodes.filter(isNotDestroyed), networks: networks.filter(isNotDestroyed), missing: [] },
+        { nodes: nodes.filter(isNotDestroyed), networks: networks.filter(isNotDestroyed), listingErrors: [] },
         Date.now(),
       );
     }
@@ -138,12 +138,12 @@ export class LabEngineIndex {
   });
 
   #getTargetField({ target, isReady, engine }: ConnectedEngine): { readonly place?: TargetInUse } {
-    if (target === null || !this.shouldAnnotate()) return {};
+    if (target === null || !this.shouldAddTarget()) return {};
     return { place: { name: target.name, cli: isReady ? engine.traits.cli : null } };
   }
 }
 
 /** A listing's `missing` holds a reason for each engine that could not be queried. */
-function isFromUnreachableEngine({ missing }: FoundResources): boolean {
-  return missing.length > 0;
+function isFromUnreachableEngine({ listingErrors }: FoundResources): boolean {
+  return listingErrors.length > 0;
 }

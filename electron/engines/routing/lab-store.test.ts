@@ -19,20 +19,20 @@ it('shows the labs of an engine that no longer responds in the next process, too
   await createSingleNodeLab(far, 'b');
   const main = () => new EngineWatch(() => detectFakeEngine(docker, 'docker'));
   const first = new EngineTargets({
-    main: new EngineWatch(async () => detectFakeEngine(docker, 'docker', [await detectFakeEngine(far, 'far')])),
+    mainWatch: new EngineWatch(async () => detectFakeEngine(docker, 'docker', [await detectFakeEngine(far, 'far')])),
     labStore: new LabStore(folder),
   });
   await first.checkAll();
   await joinEngines(first).list();
   await first.close();
 
-  const next = new EngineTargets({ main: main(), labStore: new LabStore(folder) });
+  const next = new EngineTargets({ mainWatch: main(), labStore: new LabStore(folder) });
   await next.checkAll();
   const engine = joinEngines(next);
   expect((await engine.list()).nodes).toMatchObject([
     { name: 'b-node-1', state: 'unreachable', place: { name: 'far', cli: null } },
   ]);
-  expect((await engine.list('b')).missing).toEqual(['There is no engine named far any more.']);
+  expect((await engine.list('b')).listingErrors).toEqual(['There is no engine named far any more.']);
   expect(await next.forgetRemoved()).toEqual(['b']);
   expect((await engine.list()).nodes).toEqual([]);
   await next.close();
@@ -47,7 +47,7 @@ it('forgets an engine without labs, and ignores files that it cannot read', asyn
   await kept.flush();
   await writeFile(join(folder, 'odd.json'), '{"version": 2}');
   expect([...(await kept.read()).keys()]).toEqual(['docker']);
-  kept.write('docker', { nodes: [], networks: [], missing: [] }, Date.now());
+  kept.write('docker', { nodes: [], networks: [], listingErrors: [] }, Date.now());
   await kept.flush();
   expect([...(await kept.read()).keys()]).toEqual([]);
 });
@@ -67,7 +67,7 @@ it('keeps what another process has written since the engine was asked', async ()
 
 it('records an engine before its first lab, in case this process is killed', async () => {
   const targets = new EngineTargets({
-    main: new EngineWatch(() => detectFakeEngine(runningEngine('f'), 'far')),
+    mainWatch: new EngineWatch(() => detectFakeEngine(runningEngine('f'), 'far')),
     labStore: new LabStore(folder),
   });
   await targets.checkAll();
@@ -82,7 +82,7 @@ it.each(['a', 'misspelt'])('keeps the other labs of an engine if a process only 
   for (const name of ['a', 'b']) await createSingleNodeLab(docker, name);
   for (const asked of [undefined, lab]) {
     const targets = new EngineTargets({
-      main: new EngineWatch(() => detectFakeEngine(docker, 'docker')),
+      mainWatch: new EngineWatch(() => detectFakeEngine(docker, 'docker')),
       labStore: new LabStore(folder),
     });
     await targets.checkAll();

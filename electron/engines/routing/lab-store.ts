@@ -26,7 +26,7 @@ const fileSchema = v.object({
  */
 export class LabStore {
   /** What this process last wrote, by target name. `ids` has the ids of the nodes and networks, separated by spaces. */
-  readonly #lastWrites = new Map<string, { readonly ids: string; readonly at: number }>();
+  readonly #lastWrites = new Map<string, { readonly ids: string; readonly modifiedAt: number }>();
   /** The end of the queue of writes, which run one after the other. */
   #writeQueue: Promise<void> = Promise.resolve();
 
@@ -60,7 +60,7 @@ export class LabStore {
       const lastWrite = this.#lastWrites.get(targetName);
       const modifiedAt = await getModifiedAt(path);
       const isUnchanged = lastWrite?.ids === ids;
-      const hasNewerFile = modifiedAt > requestedAt && modifiedAt !== lastWrite?.at;
+      const hasNewerFile = modifiedAt > requestedAt && modifiedAt !== lastWrite?.modifiedAt;
       if (isUnchanged || hasNewerFile) return;
       const hasLabs = ids !== '';
       const hasFile = modifiedAt !== 0;
@@ -79,7 +79,7 @@ export class LabStore {
         // Skip the write if nothing changed, since most commands change no lab and need not wait for the disk.
         if ((await stateFile.read()) !== text) await stateFile.write(text);
       }
-      this.#lastWrites.set(targetName, { ids, at: await getModifiedAt(path) });
+      this.#lastWrites.set(targetName, { ids, modifiedAt: await getModifiedAt(path) });
     };
     // Write errors are ignored: this is only a cache, and the labs are still in their engines.
     this.#writeQueue = this.#writeQueue.then(updateFile).catch(() => undefined);
@@ -89,7 +89,9 @@ export class LabStore {
   expectLab(targetName: string): Promise<void> {
     const createEmptyFile = async () => {
       const path = this.#getPath(targetName);
-      await new StateFile(path).create(JSON.stringify({ version: 1, place: targetName, nodes: [], networks: [] }));
+      await new StateFile(path).writeIfMissing(
+        JSON.stringify({ version: 1, place: targetName, nodes: [], networks: [] }),
+      );
     };
     this.#writeQueue = this.#writeQueue.then(createEmptyFile).catch(() => undefined);
     return this.#writeQueue;
@@ -117,7 +119,7 @@ export class LabStore {
         nodes,
         networks,
       } = v.parse(fileSchema, await new StateFile(join(this.folder, name)).readJson());
-      const unreachableFields = { state: 'unreachable', since: null, exitCode: null, attached: [] } as const;
+      const unreachableFields = { state: 'unreachable', since: null, exitCode: null, attachedNetworks: [] } as const;
       return [
         targetName,
         {
@@ -127,7 +129,7 @@ export class LabStore {
             ...(host === undefined ? {} : { host }),
           })),
           networks,
-          missing: [],
+          listingErrors: [],
         },
       ];
     } catch {

@@ -7,15 +7,15 @@ import { runKernel, type AcceleratorOptions } from './run-kernel.ts';
 export interface Accelerator extends AcceleratorOptions {
   readonly kind: 'kvm' | 'emulated';
   /** The memory that QEMU itself uses for each machine. */
-  readonly memoryMiB: number;
+  readonly overheadMiB: number;
   /** How much slower than containers the machines can be. All timeouts are multiplied by this. */
   readonly timeoutFactor: number;
   /** Why machines are emulated; empty with KVM. */
-  readonly why: string;
+  readonly emulationReason: string;
   /** KVM exists, but the user has no permission to use it. */
-  readonly isDenied?: true;
+  readonly isKvmAccessDenied?: true;
   /** KVM exists, but there is no kernel yet to test it with, so machines may turn out to be emulated. */
-  readonly isUntried?: true;
+  readonly isKvmUntested?: true;
 }
 
 const kvm: Accelerator = {
@@ -23,9 +23,9 @@ const kvm: Accelerator = {
   qemuArgs: ['-accel', 'kvm'],
   kernelArgs: '',
   cpu: 'host',
-  memoryMiB: 40,
+  overheadMiB: 40,
   timeoutFactor: 1.5,
-  why: '',
+  emulationReason: '',
 };
 
 /**
@@ -40,7 +40,7 @@ const emulated = {
   kernelArgs: 'norandmaps cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
   // On newer CPU models, programs copy memory with `rep movsb`, which QEMU emulates byte by byte.
   cpu: 'Westmere',
-  memoryMiB: 240,
+  overheadMiB: 240,
   timeoutFactor: 5,
 } as const;
 
@@ -71,14 +71,15 @@ export async function findAccelerator(kitFolder: string, device = '/dev/kvm'): P
     () => null,
     ({ code }: NodeJS.ErrnoException) => code,
   );
-  if (accessErrorCode === 'ENOENT') return { ...emulated, why: 'this computer has no /dev/kvm' };
-  if (accessErrorCode !== null) return { ...emulated, why: 'you have no permission to use /dev/kvm', isDenied: true };
+  if (accessErrorCode === 'ENOENT') return { ...emulated, emulationReason: 'this computer has no /dev/kvm' };
+  if (accessErrorCode !== null)
+    return { ...emulated, emulationReason: 'you have no permission to use /dev/kvm', isKvmAccessDenied: true };
   const hasKernel = await access(join(kitFolder, 'vmlinuz')).then(
     () => true,
     () => false,
   );
   // Without a kernel to test with, assume KVM, but allow for the timeouts of emulation.
-  if (!hasKernel) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isUntried: true };
+  if (!hasKernel) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isKvmUntested: true };
   // The cache file holds the id of this computer's current boot, followed by `works` or `fails`.
   const cacheFile = join(kitFolder, 'kvm');
   const bootId = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
@@ -86,11 +87,17 @@ export async function findAccelerator(kitFolder: string, device = '/dev/kvm'): P
   const isCacheCurrent = cachedResult.startsWith(bootId);
   const doesKvmWork = isCacheCurrent ? cachedResult.endsWith('works') : await bootsKernel(kitFolder, kvm);
   if (!isCacheCurrent) await writeFile(cacheFile, `${bootId}${doesKvmWork ? 'works' : 'fails'}`);
-  return doesKvmWork ? kvm : { ...emulated, why: 'a virtual machine with KVM does not start here' };
+  return doesKvmWork ? kvm : { ...emulated, emulationReason: 'a virtual machine with KVM does not start here' };
 }
 
 /** Boots a kernel without a disk, and checks that its init program prints its first line. */
 async function bootsKernel(kitFolder: string, accelerator: Accelerator): Promise<boolean> {
-  const options = { kit: kitFolder, accelerator, task: 'quorate.probe', extraArgs: [], timeout: probeTimeoutMs };
+  const options = {
+    kernelFolder: kitFolder,
+    accelerator,
+    taskKernelArg: 'quorate.probe',
+    extraQemuArgs: [],
+    timeoutMs: probeTimeoutMs,
+  };
   return (await runKernel(options)).includes('quorate: boots');
 }

@@ -34,16 +34,16 @@ export async function listImagesWithDisks({ cache }: VmFolders): Promise<readonl
 }
 
 /** The folder with the sources of the boot kit: the kernel, modules and agent with which every machine boots. */
-export const kitSources = join(packageRoot, 'resources', 'vm');
+export const bootKitSourcesFolder = join(packageRoot, 'resources', 'vm');
 
 let bootKitHash: string | null = null;
 
 /** Returns the folder of the boot kit. Its name contains a hash of the kit's sources. */
-export function getKitFolder({ cache }: VmFolders): string {
+export function getBootKitFolder({ cache }: VmFolders): string {
   if (bootKitHash === null) {
     const hash = createHash('sha256');
-    for (const name of readdirSync(kitSources).toSorted())
-      hash.update(`${name}\0`).update(readFileSync(join(kitSources, name)));
+    for (const name of readdirSync(bootKitSourcesFolder).toSorted())
+      hash.update(`${name}\0`).update(readFileSync(join(bootKitSourcesFolder, name)));
     bootKitHash = hash.digest('hex').slice(0, 12);
   }
   return join(cache, `kit-${bootKitHash}`);

@@ -29,7 +29,7 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('QEMU', (
     expect((await healthWith('8.2.2')).message).not.toContain('with KVM');
     await writeFile(join(home, 'kvm'), '');
     expect(await findAccelerator(join(home, 'kit'), join(home, 'kvm'))).toMatchObject({
-      isUntried: true,
+      isKvmUntested: true,
       timeoutFactor: 5,
     });
   });

@@ -8,7 +8,7 @@ import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import { buildHealthNotes } from '../unsupported-features.ts';
 import type { UnsupportedFeature } from '../specs.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
-import { getKitFolder, getVmFolders } from './folders.ts';
+import { getBootKitFolder, getVmFolders } from './folders.ts';
 import { fileExists } from './owner/json-file.ts';
 
 /** The programs that have to be installed. `flock` belongs to util-linux, which every distribution has. */
@@ -53,7 +53,7 @@ export async function checkQemuHealth(
     return { health: { ...defaultFacts, state: 'missing', version, message, fix: '' }, accelerator: null };
   }
   // The boot kit (kernel, modules and agent) is built from apt packages. Without apt, the user has to download it.
-  const bootKitFolder = getKitFolder(getVmFolders(host));
+  const bootKitFolder = getBootKitFolder(getVmFolders(host));
   if (!(await fileExists(bootKitFolder)) && !(await hasProgram(host, 'apt-get'))) {
     const archive = `quorate-${basename(bootKitFolder)}.tar.gz`;
     const message = `Virtual machines need a kernel. Download ${archive} from the release of this version of Quorate.`;
@@ -74,16 +74,16 @@ export async function checkQemuHealth(
   return { health, accelerator };
 }
 
-function describeSpeed({ kind, isUntried }: Accelerator): string {
-  if (isUntried) return '. The first lab tries whether KVM works';
+function describeSpeed({ kind, isKvmUntested }: Accelerator): string {
+  if (isKvmUntested) return '. The first lab tries whether KVM works';
   return kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor';
 }
 
-function describeEmulation({ why, isDenied }: Accelerator): UnsupportedFeature {
+function describeEmulation({ emulationReason, isKvmAccessDenied }: Accelerator): UnsupportedFeature {
   return {
-    abilities: [],
+    missingAbilities: [],
     message: 'Virtual machines are emulated: slow.',
-    why: `KVM does not work: ${why}. Labs take several times as long, and their time limits are longer.`,
-    fix: isDenied ? 'sudo usermod -aG kvm $USER' : '',
+    why: `KVM does not work: ${emulationReason}. Labs take several times as long, and their time limits are longer.`,
+    fix: isKvmAccessDenied ? 'sudo usermod -aG kvm $USER' : '',
   };
 }

@@ -26,7 +26,7 @@ export async function ensureImageDisk(
   signal: AbortSignal,
 ): Promise<void> {
   const folder = getImageDiskFolder(folders, tag);
-  const image = await containerImages.files?.(tag);
+  const image = await containerImages.openFiles?.(tag);
   if (image === undefined)
     throw new LabError('image/unavailable', `There is no container engine with the image ${tag}.`);
   if (image.architecture !== 'amd64')
@@ -47,12 +47,12 @@ export async function ensureImageDisk(
     await image.writeTo(createWriteStream(`${buildFolder}/files.tar`), signal);
     await copyFile(`${kitFolder}/empty.qcow2`, `${buildFolder}/disk.qcow2`);
     const output = await runKernel({
-      kit: kitFolder,
+      kernelFolder: kitFolder,
       accelerator: await findAccelerator(kitFolder),
-      task: 'quorate.unpack',
-      timeout: unpackTimeoutMs,
+      taskKernelArg: 'quorate.unpack',
+      timeoutMs: unpackTimeoutMs,
       signal,
-      extraArgs: [
+      extraQemuArgs: [
         ...driveArgs(`${buildFolder}/disk.qcow2`, 'format=qcow2,cache=unsafe'),
         ...driveArgs(`${kitFolder}/kit.img`, 'format=raw,readonly=on'),
         ...driveArgs(`${buildFolder}/files.tar`, 'format=raw,readonly=on'),
@@ -75,7 +75,8 @@ export async function ensureImageDisk(
 /** Removes the disks of images that no longer exist. Nodes keep their own disks. */
 async function removeUnusedDisks(containerImages: EngineImages, folders: VmFolders): Promise<void> {
   for (const tag of await listImagesWithDisks(folders))
-    if (!(await containerImages.has(tag))) await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
+    if (!(await containerImages.exists(tag)))
+      await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
 }
 
 /** Builds the QEMU arguments for a disk. QEMU requires commas in paths to be doubled. */

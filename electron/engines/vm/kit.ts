@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { LabError } from '../../../shared/errors.ts';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
-import { getKitFolder, kitSources, type VmFolders } from './folders.ts';
+import { getBootKitFolder, bootKitSourcesFolder, type VmFolders } from './folders.ts';
 import { fileExists } from './owner/json-file.ts';
 
 /** The timeout for downloading 28 MB of packages and building the kit, which takes 15 s without the download. */
@@ -17,7 +17,7 @@ const timeoutMs = 600_000;
  * @throws LabError 'engine/refused' with the output of the build script
  */
 export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promise<string> {
-  const kitFolder = getKitFolder(folders);
+  const kitFolder = getBootKitFolder(folders);
   if (await fileExists(kitFolder)) return kitFolder;
   await mkdir(folders.cache, { recursive: true });
   // Copy the sources out first: they can be inside the packaged app's archive, which only this process can read.
@@ -25,8 +25,8 @@ export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promis
     rm(staleFolder, { recursive: true, force: true }),
   );
   try {
-    for (const name of await readdir(kitSources))
-      await writeFile(join(copiedSourcesFolder, name), await readFile(join(kitSources, name)));
+    for (const name of await readdir(bootKitSourcesFolder))
+      await writeFile(join(copiedSourcesFolder, name), await readFile(join(bootKitSourcesFolder, name)));
     const child = spawn('sh', [join(copiedSourcesFolder, 'kit.sh'), kitFolder], {
       stdio: ['ignore', 'pipe', 'pipe'],
       signal,

@@ -5,7 +5,7 @@ import { waitForAll } from '../../lib/wait-for-all.ts';
 import type { DockerApi } from '../docker/api.ts';
 import { listNetworks } from '../docker/networks.ts';
 import { labelKeys } from '../labels.ts';
-import { listFoundLinks, withLinksLock, type EngineLinks, type LinkEdit } from '../links.ts';
+import { listLinkFaultsOfResources, withLinksLock, type EngineLinks, type LinkEdit } from '../links.ts';
 
 /**
  * Implements link faults for virtual machines. The faults are applied by the software switches in the owner process
@@ -19,7 +19,7 @@ export function createSwitchLinks(api: DockerApi, socketPath: string): EngineLin
    */
   const planCalls = async (lab: string, edit: LinkEdit) => {
     const networks = await listNetworks(api, lab);
-    const oldFaults = normaliseLinks(listFoundLinks({ networks }));
+    const oldFaults = normaliseLinks(listLinkFaultsOfResources({ networks }));
     const newFaults = normaliseLinks(edit(oldFaults));
     const calls = networks.flatMap(({ name, labels }) => {
       // Link faults refer to a network by its role in the lab, not by its full name.

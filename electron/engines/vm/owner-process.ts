@@ -7,7 +7,7 @@ import { packageRoot } from '../../lib/package-root.ts';
 import { isSocketListening } from '../../lib/socket-listening.ts';
 import { buildDetachedCommand } from '../../lib/detached-command.ts';
 import { DockerApi } from '../docker/api.ts';
-import { getKitFolder, ownerSocketName, type VmFolders } from './folders.ts';
+import { getBootKitFolder, ownerSocketName, type VmFolders } from './folders.ts';
 import { isOwnerOutdated, readOwnerVersion, type OwnerVersion } from './owner-program.ts';
 
 /** How long the owner process may take to start listening. It first reconnects to running machines. */
@@ -26,7 +26,7 @@ const ownerScript = join(packageRoot, 'dist', 'vm-owner.js');
  */
 export async function ensureOwner(folders: VmFolders): Promise<string> {
   const socketPath = join(folders.state, ownerSocketName);
-  const installedVersion = await readOwnerVersion(ownerScript, getKitFolder(folders));
+  const installedVersion = await readOwnerVersion(ownerScript, getBootKitFolder(folders));
   if (await isSocketListening(socketPath)) {
     const wasStopped = await stopIfOutdated(socketPath, installedVersion);
     if (!wasStopped) return socketPath;

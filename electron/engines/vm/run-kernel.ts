@@ -12,14 +12,14 @@ export interface AcceleratorOptions {
   readonly cpu: string;
 }
 
-export interface KernelRun {
-  readonly kit: string;
+export interface RunKernelOptions {
+  readonly kernelFolder: string;
   readonly accelerator: AcceleratorOptions;
   /** Tells `resources/vm/boot` which task to perform. */
-  readonly task: string;
-  readonly extraArgs: readonly string[];
+  readonly taskKernelArg: string;
+  readonly extraQemuArgs: readonly string[];
   /** The machine is killed after this time. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
   readonly signal?: AbortSignal;
 }
 
@@ -27,21 +27,26 @@ export interface KernelRun {
  * Boots a temporary virtual machine that performs one task and exits, such as testing KVM or unpacking an image.
  * @returns its serial console output, followed by QEMU's stderr
  */
-export async function runKernel(options: KernelRun): Promise<string> {
-  const { kit, accelerator, task, extraArgs, timeout, signal } = options;
+export async function runKernel(options: RunKernelOptions): Promise<string> {
+  const { kernelFolder, accelerator, taskKernelArg, extraQemuArgs, timeoutMs, signal } = options;
   const child = spawn(
     'qemu-system-x86_64',
     [
       ...['-nodefaults', '-no-user-config', '-display', 'none', '-no-reboot', '-serial', 'stdio', '-m', '512'],
       ...['-machine', 'q35', '-bios', 'qboot.rom', ...accelerator.qemuArgs, '-cpu', accelerator.cpu],
-      ...['-kernel', join(kit, 'vmlinuz'), '-initrd', join(kit, 'boot.cpio')],
+      ...['-kernel', join(kernelFolder, 'vmlinuz'), '-initrd', join(kernelFolder, 'boot.cpio')],
       ...[
         '-append',
-        `console=ttyS0 quiet panic=-1 mitigations=off no_timer_check ${accelerator.kernelArgs} ${task}`,
-        ...extraArgs,
+        `console=ttyS0 quiet panic=-1 mitigations=off no_timer_check ${accelerator.kernelArgs} ${taskKernelArg}`,
+        ...extraQemuArgs,
       ],
     ],
-    { stdio: ['ignore', 'pipe', 'pipe'], timeout, killSignal: 'SIGKILL', ...(signal === undefined ? {} : { signal }) },
+    {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      timeout: timeoutMs,
+      killSignal: 'SIGKILL',
+      ...(signal === undefined ? {} : { signal }),
+    },
   );
   const exited = new Promise<void>((resolve, reject) => child.once('error', reject).once('close', () => resolve()));
   const [consoleOutput, stderr] = await Promise.all([text(child.stdout), text(child.stderr), exited]);

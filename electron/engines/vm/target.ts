@@ -16,7 +16,7 @@ export function createVmTarget(host: HostEnvironment): EngineTarget {
       const { health, accelerator } = await checkQemuHealth(host);
       const canRunMachines = accelerator !== null;
       if (!canRunMachines) return { health, engine: null, close: () => Promise.resolve() };
-      const engine = await openVmEngine({ host, accelerator, containers });
+      const engine = await openVmEngine({ host, accelerator, containerImages: containers });
       const close = () => {
         engine.close();
         return Promise.resolve();

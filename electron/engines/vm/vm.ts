@@ -26,7 +26,7 @@ export interface VmEngineOptions {
   readonly host: HostEnvironment;
   readonly accelerator: Accelerator;
   /** The images of the local container engine. Calls to them can fail while that engine is unresponsive. */
-  readonly containers: EngineImages;
+  readonly containerImages: EngineImages;
 }
 
 /**
@@ -35,13 +35,13 @@ export interface VmEngineOptions {
  * differs. Images stay in the container engine, and are converted into disks when a node needs them. Link faults and
  * packet captures use the owner's software switches instead of sidecars.
  */
-export async function openVmEngine({ host, containers, ...options }: VmEngineOptions): Promise<Engine> {
+export async function openVmEngine({ host, containerImages, ...options }: VmEngineOptions): Promise<Engine> {
   let { accelerator } = options;
   const folders = getVmFolders(host);
   const socketPath = await ensureOwner(folders);
   // Lets the API clients restart the owner process, and read the current timeout factor.
   const ownerService = {
-    revive: () => ensureOwner(folders),
+    restart: () => ensureOwner(folders),
     get timeoutFactor() {
       return accelerator.timeoutFactor;
     },
@@ -57,7 +57,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
    * machines).
    */
   const testKvmOnce = async (signal: AbortSignal) => {
-    if (accelerator.isUntried) accelerator = await findAccelerator(await ensureKit(folders, signal));
+    if (accelerator.isKvmUntested) accelerator = await findAccelerator(await ensureKit(folders, signal));
   };
   return {
     ...dockerClient,
@@ -69,10 +69,10 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
       return {
         kind: 'vm' as const,
         cli,
-        lines: commandLines,
-        script: commandLines,
+        commandLines,
+        scriptCommandLines: commandLines,
         timeoutFactor,
-        ...(kind === 'emulated' ? { note: 'emulated: slow' } : {}),
+        ...(kind === 'emulated' ? { nodeStartNotice: 'emulated: slow' } : {}),
       };
     },
     health: async () => {
@@ -82,11 +82,11 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
     },
 
     images: {
-      has: (tag) => containers.has(tag),
-      pull: (tag, onLine, signal) => containers.pull(tag, onLine, signal),
-      import: (source, signal) => containers.import(source, signal),
-      build: (source, onLine, signal) => containers.build(source, onLine, signal),
-      list: async () => addMachinesUsingImages(await containers.list(), await listImages(api)),
+      exists: (tag) => containerImages.exists(tag),
+      pull: (tag, onLine, signal) => containerImages.pull(tag, onLine, signal),
+      import: (source, signal) => containerImages.import(source, signal),
+      build: (source, onLine, signal) => containerImages.build(source, onLine, signal),
+      list: async () => addMachinesUsingImages(await containerImages.list(), await listImages(api)),
       remove: async (tag) => {
         const machineNames = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
         if (machineNames.length > 0)
@@ -94,7 +94,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
             'engine/conflict',
             `The image ${tag} is used by virtual machines: ${machineNames.join(', ')}.`,
           );
-        await containers.remove(tag);
+        await containerImages.remove(tag);
         await rm(getImageDiskFolder(folders, tag), { recursive: true, force: true });
       },
     },
@@ -123,7 +123,7 @@ export async function openVmEngine({ host, containers, ...options }: VmEngineOpt
           return dockerClient.nodes.create({ ...spec, image }, signal);
         }
         const buildDisk = (_onLine: unknown, buildSignal: AbortSignal) =>
-          ensureImageDisk(containers, folders, spec.image, buildSignal);
+          ensureImageDisk(containerImages, folders, spec.image, buildSignal);
         const ignoreProgress = () => undefined;
         // Nodes with the same image share one build of its disk.
         await diskBuilds.join(spec.image, buildDisk, ignoreProgress, signal);

@@ -6,9 +6,9 @@ import { describeLostCapturePoint, type CapturePoint } from './capture-points.ts
 import type { PacketTap } from './taps/tap.ts';
 
 export interface CapturePollOptions {
-  readonly lab: string;
+  readonly labName: string;
   /** Lists the lab's nodes and networks. @throws LabError 'input/unknown' if the lab is gone | 'engine/*' */
-  readonly find: () => Promise<FoundResources>;
+  readonly listResources: () => Promise<FoundResources>;
   readonly points: readonly CapturePoint[];
   /** The interval between two polls. */
   readonly intervalMs: number;
@@ -50,7 +50,7 @@ export class CaptureLabPoller {
   }
 
   /** The names of all nodes at the last poll. */
-  get nodes(): readonly string[] {
+  get nodeNames(): readonly string[] {
     return this.#resources.nodes.map(({ node }) => node);
   }
 
@@ -59,9 +59,9 @@ export class CaptureLabPoller {
 
   #recordPoll(resources: FoundResources, queriedAt: number): void {
     this.#resources = resources;
-    this.cuts.recordPoll(resources, { from: queriedAt, to: Date.now() });
-    for (const { node, attached, macs = {} } of resources.nodes) {
-      const ipAddresses = attached.map(({ address }) => address);
+    this.cuts.recordPoll(resources, { queriedAt, respondedAt: Date.now() });
+    for (const { node, attachedNetworks, macs = {} } of resources.nodes) {
+      const ipAddresses = attachedNetworks.map(({ address }) => address);
       for (const address of [...ipAddresses, ...Object.values(macs)]) this.#nodesByAddress.set(address, node);
     }
   }
@@ -70,12 +70,12 @@ export class CaptureLabPoller {
    * Starts polling. It stops the tap of each lost point, and calls `onEnd` when no tap is left.
    * @param taps one for each of `options.points`, in the same order
    */
-  follow(taps: readonly PacketTap[], listeners: Listeners): void {
+  start(taps: readonly PacketTap[], listeners: Listeners): void {
     this.#pollUntilAllPointsAreLost(taps, listeners).catch((thrown: unknown) => {
       if (this.#closing.signal.aborted) return;
       const { code, message } = toWireError(thrown);
       const isLabGone = code === 'input/unknown';
-      if (isLabGone) listeners.onEnd('gone', `${this.options.lab} was destroyed.`);
+      if (isLabGone) listeners.onEnd('gone', `${this.options.labName} was destroyed.`);
       else listeners.onEnd('failed', message);
     });
   }
@@ -113,7 +113,7 @@ export class CaptureLabPoller {
       }
     }
     for (let count = 0; count < pollsAfterLastLoss; count++) await this.#poll(taps);
-    if (this.#resources.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
+    if (this.#resources.nodes.length === 0) return onEnd('gone', `${this.options.labName} was destroyed.`);
     const finalReasons = [...lossReasons].map(
       ([point, reason]) => describeLostCapturePoint(point, this.#resources) ?? reason,
     );
@@ -124,7 +124,7 @@ export class CaptureLabPoller {
     const { signal } = this.#closing;
     await sleep(this.options.intervalMs, undefined, { signal });
     const queriedAt = Date.now();
-    const resources = await this.options.find().catch((thrown: unknown) => {
+    const resources = await this.options.listResources().catch((thrown: unknown) => {
       // A busy engine can fail a poll while its streams continue, so ignore that as long as a tap is running.
       const isLabGone = toWireError(thrown).code === 'input/unknown';
       if (isLabGone || taps.every(({ hasEnded }) => hasEnded)) throw thrown;

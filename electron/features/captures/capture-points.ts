@@ -3,14 +3,14 @@ import { captureLimits, type CaptureRequest } from '../../../shared/model/captur
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { FoundResources, FoundNode } from '../../engines/found-resources.ts';
 import { labelKeys } from '../../engines/labels.ts';
-import { unknownNode } from '../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import type { TapPoint } from './taps/tap.ts';
 
 /** A node's network interface on which a packet capture listens, as it was when the capture began. */
 export interface CapturePoint extends TapPoint {
   /** The node as the engine listed it when the capture began. */
   readonly foundNode: FoundNode;
-  readonly fullName: string;
+  readonly engineNetworkName: string;
 }
 
 const maxFilterLength = 4000;
@@ -33,17 +33,15 @@ export function selectCapturePoints(
   const rolesByEngineName = selectNetworks(lab, resources, request.network);
   const requestedNodes = [...new Set(request.nodes)].map((name) => {
     const node = resources.nodes.find((one) => one.node === name);
-    if (node === undefined) throw unknownNode(lab, name, resources.nodes);
+    if (node === undefined) throw createNoSuchNodeError(lab, name, resources.nodes);
     return node;
   });
   const nodes =
     requestedNodes.length > 0 ? requestedNodes : resources.nodes.toSorted((a, b) => compareNames(a.node, b.node));
   const points = nodes.filter(canReceivePackets).flatMap((node) =>
-    node.attached.flatMap(({ network: engineNetworkName }) => {
+    node.attachedNetworks.flatMap(({ network: engineNetworkName }) => {
       const role = rolesByEngineName.get(engineNetworkName);
-      return role === undefined
-        ? []
-        : [{ node: node.node, network: role, foundNode: node, fullName: engineNetworkName }];
+      return role === undefined ? [] : [{ node: node.node, network: role, foundNode: node, engineNetworkName }];
     }),
   );
   const uncapturedNodes = nodes.filter((node) => !points.some((point) => point.foundNode === node));
@@ -63,10 +61,10 @@ export function selectCapturePoints(
       },
     );
   }
-  if (points.length > captureLimits.interfaces)
+  if (points.length > captureLimits.maxInterfaces)
     throw new LabError(
       'input/invalid',
-      `A capture can listen on ${captureLimits.interfaces} interfaces, and these are ${points.length}.`,
+      `A capture can listen on ${captureLimits.maxInterfaces} interfaces, and these are ${points.length}.`,
       { field: 'nodes', fix: 'Choose fewer nodes, or one network.' },
     );
   return {
@@ -115,6 +113,6 @@ export function describeLostCapturePoint(point: CapturePoint, currentResources: 
   if (!canReceivePackets(node)) return `${name} has stopped`;
   const hasNewStartTime = node.state === 'running' && original.state === 'running' && node.since !== original.since;
   if (hasNewStartTime) return `${name} was restarted`;
-  const isAttached = node.attached.some(({ network }) => network === point.fullName);
+  const isAttached = node.attachedNetworks.some(({ network }) => network === point.engineNetworkName);
   return isAttached ? null : `${name} was disconnected`;
 }

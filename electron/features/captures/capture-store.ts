@@ -39,10 +39,10 @@ export class CaptureStore {
   /** @param description its `notes` grow while the capture runs */
   constructor(
     private readonly capture: Capture,
-    private readonly about: { readonly request: CaptureRequest; readonly notes: readonly string[] },
+    private readonly description: { readonly request: CaptureRequest; readonly notes: readonly string[] },
     private readonly onChange: () => void,
   ) {
-    this.#decoder = new PacketDecoder(capture.facts);
+    this.#decoder = new PacketDecoder(capture.labFacts);
     this.ended = this.#readUntilEnd()
       .catch((thrown: unknown): CaptureEnd => ({ reason: 'failed', text: toWireError(thrown).message, dropped: null }))
       .then((end) => {
@@ -56,7 +56,7 @@ export class CaptureStore {
     for await (const batch of this.capture.batches()) {
       this.#fileChunks.push(buildPcapRecords(batch));
       for (const packet of batch) {
-        const { row, messages } = this.#decoder.push(packet);
+        const { row, messages } = this.#decoder.decode(packet);
         this.#rows.push(row);
         for (const message of messages) this.#addMessage(message);
       }
@@ -81,15 +81,15 @@ export class CaptureStore {
   }
 
   get view(): CaptureView {
-    const serviceNames = this.capture.facts.ports.map(({ name }) => name);
+    const serviceNames = this.capture.labFacts.ports.map(({ name }) => name);
     return {
       id: this.id,
-      request: this.about.request,
+      request: this.description.request,
       end: this.#end,
       packets: this.#rows.length,
-      bytes: this.capture.bytes,
+      bytes: this.capture.pcapFileBytes,
       firstMicros: this.#rows[0]?.micros ?? null,
-      notes: [...this.about.notes],
+      notes: [...this.description.notes],
       conversations: this.#decoder.conversations,
       decoded: serviceNames.filter((service) => this.#messagesByService.has(service)),
       revision: this.#revision,
@@ -97,12 +97,12 @@ export class CaptureStore {
   }
 
   /** Returns up to `count` rows of the packet list. */
-  rows(startIndex: number, count: number): readonly PacketRow[] {
+  getRows(startIndex: number, count: number): readonly PacketRow[] {
     return this.#rows.slice(startIndex, startIndex + count);
   }
 
   /** Builds the sequence diagram of one service's protocol messages. */
-  sequence(service: string, options: Parameters<typeof buildSequenceDiagram>[2]): SequenceDiagram {
+  getSequenceDiagram(service: string, options: Parameters<typeof buildSequenceDiagram>[2]): SequenceDiagram {
     return buildSequenceDiagram(this.#messagesByService.get(service) ?? [], this.capture.cuts, options);
   }
 
@@ -110,7 +110,7 @@ export class CaptureStore {
    * Returns the next part of the pcap file, which ends at a packet boundary.
    * @param startIndex 0 for the first part, and then `next` of the previous part
    */
-  file(startIndex: number): PcapChunk {
+  readFilePart(startIndex: number): PcapChunk {
     let endIndex = startIndex;
     let sizeBytes = 0;
     while (endIndex < this.#fileChunks.length && sizeBytes < filePartBytes) {
@@ -118,7 +118,7 @@ export class CaptureStore {
       endIndex++;
     }
     const base64 = Buffer.concat(this.#fileChunks.slice(startIndex, endIndex)).toString('base64');
-    return { base64, next: endIndex < this.#fileChunks.length ? endIndex : null };
+    return { base64, nextOffsetBytes: endIndex < this.#fileChunks.length ? endIndex : null };
   }
 
   get wholeFile(): Buffer {

@@ -45,7 +45,7 @@ describe('it ends, and leaves no tcpdump', () => {
     lab.sees('node-2', 4, frame(2, 1));
     const end = { reason: 'limit', text: 'The size limit of 1.0 kB was reached.', dropped: 14 };
     expect(await readCaptureToEnd(capture)).toEqual({ times: [1, 2], ...end });
-    expect([capture.bytes, await lab.engine.sidecars.list('a')]).toEqual([24 + 2 * (16 + 442), []]);
+    expect([capture.pcapFileBytes, await lab.engine.sidecars.list('a')]).toEqual([24 + 2 * (16 + 442), []]);
   });
 
   it('at its time limit', async () => {

@@ -32,10 +32,10 @@ type EndCause = Omit<CaptureEnd, 'dropped'>;
  * duplicates that two nodes saw, and ends at the limit of time, size or packets.
  */
 export class Capture {
-  readonly facts: CaptureLabFacts;
+  readonly labFacts: CaptureLabFacts;
   readonly cuts: CutHistory;
   #packetCount = 0;
-  #pcapFileBytes: number = pcapSizes.header;
+  #pcapFileBytes: number = pcapSizes.fileHeader;
   #isLimitReached = false;
   #endCause: EndCause | null = null;
   #endResult: Promise<CaptureEnd> | null = null;
@@ -44,22 +44,22 @@ export class Capture {
 
   constructor(private readonly deps: RunningCaptureDependencies) {
     const { request, taps, poller, onNote } = deps;
-    this.facts = deps.facts;
+    this.labFacts = deps.facts;
     this.cuts = poller.cuts;
     const hasSeveralNodes = new Set(taps.map(({ point }) => point.node)).size > 1;
     this.#deduplicator = hasSeveralNodes ? new FrameDeduplicator() : null;
-    const { seconds = captureLimits.seconds.usual } = request;
+    const { seconds = captureLimits.seconds.default } = request;
     const endAtTimeLimit = () =>
       this.#endInBackground({ reason: 'limit', text: `The time limit of ${seconds} s was reached.` });
     this.#timeLimitTimer = setTimeout(endAtTimeLimit, seconds * 1000);
-    poller.follow(taps, { onNote, onEnd: (reason, text) => this.#endInBackground({ reason, text }) });
+    poller.start(taps, { onNote, onEnd: (reason, text) => this.#endInBackground({ reason, text }) });
   }
 
-  get packets(): number {
+  get packetCount(): number {
     return this.#packetCount;
   }
   /** The size of a pcap file with the packets so far. */
-  get bytes(): number {
+  get pcapFileBytes(): number {
     return this.#pcapFileBytes;
   }
 
@@ -88,7 +88,7 @@ export class Capture {
     poller.close();
     const results = await Promise.allSettled(taps.map((tap) => tap.stop()));
     const failure = results.find((result) => result.status === 'rejected');
-    const dropCounts = taps.flatMap(({ dropped }) => dropped ?? []);
+    const dropCounts = taps.flatMap(({ droppedCount }) => droppedCount ?? []);
     const totalDropped = dropCounts.reduce((a, b) => a + b, 0);
     // A sum of zero only proves that nothing was dropped if every tap has reported its count.
     const isDropCountUnknown = totalDropped === 0 && dropCounts.length < taps.length;
@@ -107,13 +107,13 @@ export class Capture {
       while (!this.#isLimitReached) {
         const haveAllTapsEnded = this.#endCause !== null && taps.every(({ hasEnded }) => hasEnded);
         // `nextDueInMs` is null if no packet is queued.
-        const { packets, dueIn } = takeOldestPackets(taps, performance.now());
+        const { packets, nextDueInMs } = takeOldestPackets(taps, performance.now());
         const batch: TappedPacket[] = [];
         for (const packet of packets) if (this.#isWanted(packet) && this.#countIfFits(packet)) batch.push(packet);
         if (batch.length > 0) yield batch;
-        if (dueIn === null && haveAllTapsEnded) return;
-        const isIdle = dueIn !== 0 && packets.length === 0;
-        if (isIdle) await waitForTaps(dueIn ?? emptyQueueWaitMs);
+        if (nextDueInMs === null && haveAllTapsEnded) return;
+        const isIdle = nextDueInMs !== 0 && packets.length === 0;
+        if (isIdle) await waitForTaps(nextDueInMs ?? emptyQueueWaitMs);
         // Yield to the event loop, so that every tap can read its pending output. Otherwise, after a stall of this
         // process, a packet could be taken before an older one from another tap.
         await setImmediate();
@@ -128,21 +128,21 @@ export class Capture {
     const { request, facts, poller } = this.deps;
     // A capture of links only wants packets that go from one of the chosen nodes to another.
     if (request.link === true) {
-      const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.nodeAt);
-      const nodes = request.nodes.length > 0 ? request.nodes : poller.nodes;
+      const { from, to } = resolveFrameEndpoints(parseFrameHeaders(packet.bytes), facts.findNodeByAddress);
+      const nodes = request.nodes.length > 0 ? request.nodes : poller.nodeNames;
       if (from === to || !nodes.includes(from) || !nodes.includes(to)) return false;
     }
-    return this.#deduplicator?.isFirst(packet) ?? true;
+    return this.#deduplicator?.recordAndCheckIfNew(packet) ?? true;
   }
 
   /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
   #countIfFits({ bytes: { length } }: TappedPacket): boolean {
     if (this.#isLimitReached) return false;
     const { bytes: maxBytes = captureLimits.bytes.usual, packets: maxPackets = Infinity } = this.deps.request;
-    const fits = this.#pcapFileBytes + pcapSizes.record + length <= maxBytes;
+    const fits = this.#pcapFileBytes + pcapSizes.recordHeader + length <= maxBytes;
     if (fits) {
       this.#packetCount++;
-      this.#pcapFileBytes += pcapSizes.record + length;
+      this.#pcapFileBytes += pcapSizes.recordHeader + length;
     }
     this.#isLimitReached = !fits || this.#packetCount === maxPackets;
     const limitText = fits

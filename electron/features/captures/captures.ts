@@ -27,7 +27,7 @@ export class Captures {
   readonly #failedToArchive = new WeakSet<CaptureStore>();
   /** The progress text of each capture that is still starting. */
   readonly #startProgressByLab = new Map<string, string>();
-  readonly #listeners = new Set<{ readonly lab: string; readonly push: (state: CaptureState) => void }>();
+  readonly #listeners = new Set<{ readonly lab: string; readonly onState: (state: CaptureState) => void }>();
   readonly #notificationTimers = new Map<string, NodeJS.Timeout>();
   readonly #closing = new AbortController();
   #whenAllArchived: Promise<unknown> = Promise.resolve();
@@ -167,7 +167,7 @@ export class Captures {
 
   /** Sends a lab's capture state at once, and after each change. Returns a function that unsubscribes. */
   watch(lab: string, onState: (state: CaptureState) => void): () => void {
-    const listener = { lab, push: onState };
+    const listener = { lab, onState };
     this.#listeners.add(listener);
     onState(this.#getState(lab));
     return () => this.#listeners.delete(listener);
@@ -185,7 +185,7 @@ export class Captures {
   #notifyListeners(lab: string): void {
     clearTimeout(this.#notificationTimers.get(lab));
     this.#notificationTimers.delete(lab);
-    for (const listener of this.#listeners) if (listener.lab === lab) listener.push(this.#getState(lab));
+    for (const listener of this.#listeners) if (listener.lab === lab) listener.onState(this.#getState(lab));
   }
 
   async close(): Promise<void> {

@@ -41,7 +41,7 @@ export class CutHistory {
   #lastQueriedAt = -Infinity;
 
   /** Records the cuts that a poll of the engine found. */
-  recordPoll(found: FoundResources, poll: { readonly from: Millis; readonly to: Millis }): void {
+  recordPoll(found: FoundResources, poll: { readonly queriedAt: Millis; readonly respondedAt: Millis }): void {
     const ongoingPeriods = new Map<string, CutPeriod>();
     for (const cut of listCuts(found)) {
       const key = JSON.stringify(cut);
@@ -51,24 +51,25 @@ export class CutHistory {
       const period = knownPeriod ?? {
         cut,
         absentBeforeAt: this.#lastQueriedAt,
-        firstSeenAt: poll.to,
-        lastSeenAt: poll.from,
+        firstSeenAt: poll.respondedAt,
+        lastSeenAt: poll.queriedAt,
         absentAfterAt: Infinity,
       };
-      period.lastSeenAt = poll.from;
+      period.lastSeenAt = poll.queriedAt;
       if (knownPeriod === undefined) {
         this.#periods.push(period);
         if (this.#periods.length > maxPeriods) this.#periods.shift();
       }
       ongoingPeriods.set(key, period);
     }
-    for (const [key, period] of this.#ongoingPeriods) if (!ongoingPeriods.has(key)) period.absentAfterAt = poll.to;
+    for (const [key, period] of this.#ongoingPeriods)
+      if (!ongoingPeriods.has(key)) period.absentAfterAt = poll.respondedAt;
     this.#ongoingPeriods = ongoingPeriods;
-    this.#lastQueriedAt = poll.from;
+    this.#lastQueriedAt = poll.queriedAt;
   }
 
   /** Whether a packet was sent into a cut. Returns `maybe` near the cut's beginning or end. */
-  covers({ micros, network, from, to, ports }: MessageOrigin): 'yes' | 'maybe' | 'no' {
+  wasSentIntoCut({ micros, network, from, to, ports }: MessageOrigin): 'yes' | 'maybe' | 'no' {
     const sentAt = micros / 1000;
     const matchingPeriods = this.#periods.filter(({ cut, absentBeforeAt, absentAfterAt }) => {
       const mayHaveExisted = sentAt >= absentBeforeAt - listingDelayMs && sentAt <= absentAfterAt + listingDelayMs;
@@ -91,7 +92,10 @@ function listCuts({ nodes, networks: found }: FoundResources): readonly Cut[] {
   const cutLinks = listLabLinks({ networks }).filter(({ loss }) => loss === 100);
   const disconnectedNodes = networks.flatMap(({ name, role }) =>
     nodes
-      .filter(({ state, attached }) => state === 'running' && attached.every(({ network }) => network !== name))
+      .filter(
+        ({ state, attachedNetworks }) =>
+          state === 'running' && attachedNetworks.every(({ network }) => network !== name),
+      )
       .map(({ node }) => ({ network: role, to: node })),
   );
   return [...cutLinks.map(({ network, from, to, port }) => ({ network, from, to, port })), ...disconnectedNodes];

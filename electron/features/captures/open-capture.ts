@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import { captureLimits, type CaptureRequest } from '../../../shared/model/capture.ts';
 import type { Engine, Engines } from '../../engines/engine.ts';
-import { netImage, type Images } from '../../engines/images/images.ts';
+import { sidecarImageName, type Images } from '../../engines/images/images.ts';
 import type { Labs } from '../../core/labs/labs.ts';
 import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { deferred } from '../../lib/deferred.ts';
@@ -17,9 +17,9 @@ import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 export interface CaptureDependencies {
   readonly engine: Pick<Engines, 'getForLab'>;
-  readonly labs: Pick<Labs, 'find'>;
+  readonly labs: Pick<Labs, 'requireResources'>;
   readonly images: Pick<Images, 'ensure'>;
-  readonly recipes: Catalogue<Pick<Recipe, 'ports' | 'version'>>;
+  readonly recipes: Catalogue<Pick<Recipe, 'listKnownPorts' | 'version'>>;
   /** The interval between two polls of the lab. Default: 1000. */
   readonly pollIntervalMs?: number;
 }
@@ -50,11 +50,11 @@ export async function openCapture(
   deps: CaptureDependencies,
   ...[lab, request, options]: Parameters<OpenCapture>
 ): Promise<Capture> {
-  const findResources = () => deps.labs.find(lab);
+  const findResources = () => deps.labs.requireResources(lab);
   const resources = await findResources();
   const { points, notes } = selectCapturePoints(lab, resources, request);
   const labRequest = readLabRequest(lab, resources);
-  const ports = findLabRecipe(deps.recipes, labRequest, resources)?.ports?.(labRequest) ?? [];
+  const ports = findLabRecipe(deps.recipes, labRequest, resources)?.listKnownPorts?.(labRequest) ?? [];
   const openSource = await createSourceOpener(await deps.engine.getForLab(lab), deps, request, options);
   // Each tap calls `wake` when it has new packets or has ended. That ends the current call of `waitForTaps` below.
   let wake = () => {};
@@ -74,7 +74,7 @@ export async function openCapture(
   }
   for (const note of notes) options.onNote(note);
   const poller = new CaptureLabPoller(
-    { lab, find: findResources, points, intervalMs: deps.pollIntervalMs ?? 1000 },
+    { labName: lab, listResources: findResources, points, intervalMs: deps.pollIntervalMs ?? 1000 },
     resources,
   );
   const waitForTaps = async (timeoutMs: number) => {
@@ -84,7 +84,7 @@ export async function openCapture(
   };
   return new Capture({
     request,
-    facts: { nodeAt: poller.findNodeByAddress, ports },
+    facts: { findNodeByAddress: poller.findNodeByAddress, ports },
     taps,
     poller,
     waitForTaps,
@@ -99,23 +99,23 @@ export async function openCapture(
 async function createSourceOpener(
   engine: Engine,
   { images }: CaptureDependencies,
-  { filter = '', seconds = captureLimits.seconds.usual }: CaptureRequest,
+  { filter = '', seconds = captureLimits.seconds.default }: CaptureRequest,
   { onProgress = () => {}, signal }: CaptureStartOptions,
 ): Promise<(point: CapturePoint) => Promise<TapSource>> {
   if (engine.traits.hasSidecars !== true)
-    return async ({ node, fullName }) => {
-      const stream = await engine.networks.tap?.(fullName, node);
+    return async ({ node, engineNetworkName }) => {
+      const stream = await engine.networks.tap?.(engineNetworkName, node);
       if (stream === undefined) throw createUnsupportedError();
       if (filter.trim() === '') return createSwitchTapSource(stream);
       stream.destroy();
       throw createNoFiltersError();
     };
-  const image = await images.ensure(netImage, onProgress, signal, engine);
-  return ({ foundNode: node, fullName }) => {
+  const image = await images.ensure(sidecarImageName, onProgress, signal, engine);
+  return ({ foundNode: node, engineNetworkName }) => {
     // The command finds the interface by its MAC address. If that is `unknown`, the command fails with a message that
     // says so.
     const command = buildTcpdumpCommand(
-      node.macs?.[fullName] ?? 'unknown',
+      node.macs?.[engineNetworkName] ?? 'unknown',
       Math.ceil(seconds) + startTimeoutSeconds,
       filter,
     );
@@ -142,7 +142,7 @@ async function waitUntilListening(taps: readonly PacketTap[], signal: AbortSigna
   const createTimeoutError = () =>
     new LabError('command/timeout', `tcpdump did not listen within ${startTimeoutSeconds} s.`);
   const requireListening = async (tap: PacketTap) => {
-    if (!(await tap.listening)) throw createStartError(tap);
+    if (!(await tap.whenListening)) throw createStartError(tap);
   };
   await withTimeout(Promise.all(taps.map(requireListening)), startTimeoutSeconds * 1000, createTimeoutError, {
     signal,

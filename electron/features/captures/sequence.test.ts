@@ -55,7 +55,7 @@ it('calls nothing lost without a known cut, or that was acknowledged at once', (
   const fates = (cuts: CutHistory, shown = messages) =>
     new Set(arrows(buildSequenceDiagram(shown, cuts, all)).map(({ fate }) => fate));
   expect(fates(new CutHistory())).toEqual(new Set([null, 'resent']));
-  const start = (frames[0]?.micros ?? 0) / 1000;
+  const start = (frames[0]?.epochMicros ?? 0) / 1000;
   expect(fates(buildIsolationCuts('node-2', start - 5000, start + 5000), messages.slice(0, 40))).toEqual(
     new Set([null]),
   );

@@ -16,13 +16,13 @@ const stuckMicros = 500_000;
  * - Retransmitted: lost if certainly sent into a cut, or possibly so and stuck. Otherwise resent.
  */
 function classifyDelivery(
-  { origin, resentMicros, ackedMicros }: CapturedMessage,
-  cuts: Pick<CutHistory, 'covers'>,
+  { origin, retransmittedAtMicros, ackedAtMicros }: CapturedMessage,
+  cuts: Pick<CutHistory, 'wasSentIntoCut'>,
 ): MessageRow['fate'] {
-  if (resentMicros === null && ackedMicros !== null) return null;
-  const wasSentIntoCut = cuts.covers(origin);
-  if (resentMicros === null) return wasSentIntoCut === 'yes' ? 'lost' : null;
-  const isStuck = (ackedMicros ?? Infinity) - origin.micros > stuckMicros;
+  if (retransmittedAtMicros === null && ackedAtMicros !== null) return null;
+  const wasSentIntoCut = cuts.wasSentIntoCut(origin);
+  if (retransmittedAtMicros === null) return wasSentIntoCut === 'yes' ? 'lost' : null;
+  const isStuck = (ackedAtMicros ?? Infinity) - origin.micros > stuckMicros;
   const isLost = wasSentIntoCut === 'yes' || (wasSentIntoCut === 'maybe' && isStuck);
   return isLost ? 'lost' : 'resent';
 }
@@ -33,7 +33,7 @@ function classifyDelivery(
  */
 export function buildSequenceDiagram(
   messages: readonly CapturedMessage[],
-  cuts: Pick<CutHistory, 'covers'>,
+  cuts: Pick<CutHistory, 'wasSentIntoCut'>,
   options: {
     /** Whether consecutive routine messages, such as heartbeats, collapse into one row (a fold). */
     readonly folds: boolean;
@@ -65,7 +65,7 @@ export function buildSequenceDiagram(
       to,
       packet,
       fate,
-      ackedMicros: captured.ackedMicros,
+      ackedMicros: captured.ackedAtMicros,
     };
     const previousRow = rows.at(-1);
     if (options.folds && previousRow !== undefined && isRoutine(previousRow) && isRoutine(row))
@@ -87,14 +87,14 @@ function isRoutine(row: MessageRow | FoldRow): boolean {
 
 /** Merges a routine message into the previous row. */
 function foldRows(previousRow: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
-  const { count, among: parties } =
-    previousRow.type === 'fold' ? previousRow : { count: 1, among: [previousRow.from, previousRow.to] };
+  const { count, participants: parties } =
+    previousRow.type === 'fold' ? previousRow : { count: 1, participants: [previousRow.from, previousRow.to] };
   const newParties = [from, to].filter((party) => !parties.includes(party));
   return {
     type: 'fold',
     micros: previousRow.micros,
     untilMicros,
     count: count + 1,
-    among: [...parties, ...newParties],
+    participants: [...parties, ...newParties],
   };
 }

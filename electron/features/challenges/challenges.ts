@@ -2,7 +2,7 @@ import { LabError, toWireError } from '../../../shared/errors.ts';
 import {
   hintKinds,
   type ChallengeInput,
-  type ChallengeOffer,
+  type RecipeChallengeCounts,
   type ChallengeView,
 } from '../../../shared/model/challenge.ts';
 import type { Engines } from '../../engines/engine.ts';
@@ -16,7 +16,7 @@ import { redactCommand } from '../terminals/command-event.ts';
 import { readCommandsTypedSince } from '../terminals/shell-history.ts';
 import { createRecipeTestBackend } from '../trials/scripted/create-backend.ts';
 import { waitForRunSteps, type RecipeTestBackend } from '../trials/scripted/backend.ts';
-import { getLabShape } from '../trials/scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../trials/scripted/lab-shape.ts';
 import { TestedLab } from '../trials/scripted/tested-lab.ts';
 import type { Results } from '../trials/results.ts';
 import { checkChallengeGoals, buildChallengeGoals } from './check.ts';
@@ -36,7 +36,7 @@ export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' 
   readonly results: Results;
   readonly history: Pick<CommandHistory, 'read'>;
   /** Calls {@link Challenges.waitForWarning} in a process that outlives this one. */
-  readonly noticeLater: (lab: string) => Promise<void>;
+  readonly startNoticeJob: (lab: string) => Promise<void>;
 }
 
 type StartedChallenge = { readonly lab: string; readonly runId: string };
@@ -52,12 +52,12 @@ export class Challenges {
   readonly #pendingSetUps = new Set<Promise<void>>();
   readonly #store: ChallengeStore;
 
-  constructor(private readonly parts: ChallengeDependencies) {
-    this.#store = new ChallengeStore(parts.records);
+  constructor(private readonly dependencies: ChallengeDependencies) {
+    this.#store = new ChallengeStore(dependencies.records);
   }
 
-  list(): readonly ChallengeOffer[] {
-    const { recipes } = this.parts;
+  list(): readonly RecipeChallengeCounts[] {
+    const { recipes } = this.dependencies;
     return recipes.values().flatMap((recipe) => {
       const { easy, medium, hard } = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
       const counts = { easy: easy.length, medium: medium.length, hard: hard.length };
@@ -93,10 +93,10 @@ export class Challenges {
     seed: requestedSeed,
     ...deployInput
   }: ChallengeInput): Promise<StartedChallenge> {
-    const { client, recipes, records, results } = this.parts;
+    const { client, recipes, records, results } = this.dependencies;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
-    const solvedResults = results.lines.challenge
+    const solvedResults = results.summariesByKind.challenge
       .list()
       .filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = chooseChallenge(
@@ -113,7 +113,7 @@ export class Challenges {
     const { nodes, settings } = firstTrouble;
     const { lab, runId } = await client.call('lab.deploy', {
       ...deployInput,
-      ...getLabShape(challengeRecipe.recipeUnderTest, nodes, settings),
+      ...getLabSizeAndSettings(challengeRecipe.recipeUnderTest, nodes, settings),
     });
     await records.add({
       lab,
@@ -146,7 +146,7 @@ export class Challenges {
    * @throws LabError 'input/*' | 'engine/*' | 'lab/busy'
    */
   async restart(lab: string, signal: AbortSignal): Promise<StartedChallenge> {
-    const { client, engine } = this.parts;
+    const { client, engine } = this.dependencies;
     const record = this.#store.require(lab);
     if (isChallengeStarting(record)) throw createChallengeNotReadyError(record);
     const { recipe, recipeVersion, on, level, seed } = record;
@@ -163,7 +163,7 @@ export class Challenges {
     if (labResources.nodes.length + labResources.networks.length > 0) {
       await this.storeTypedCommands(lab);
       const { runId } = await client.call('lab.destroy', { lab });
-      const backend = createRecipeTestBackend(/* recipe file */ null, this.parts);
+      const backend = createRecipeTestBackend(/* recipe file */ null, this.dependencies);
       await waitForRunSteps(backend, runId, signal);
     }
     await this.leave(lab);
@@ -182,7 +182,7 @@ export class Challenges {
    * has finished the wait.
    * @throws LabError as {@link checkChallengeGoals}
    */
-  async waitUntilNoticed(lab: string, signal: AbortSignal): Promise<void> {
+  async waitForWarning(lab: string, signal: AbortSignal): Promise<void> {
     const record = this.#store.requireSetUp(lab);
     // `setUp` describes what was staged. Its `noticeBy` is the deadline for the warning, and is cleared after the wait.
     const { setUp } = record;
@@ -208,7 +208,7 @@ export class Challenges {
    * @throws LabError 'input/*' if the lab has no challenge that is set up; 'engine/*'
    */
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    await this.waitUntilNoticed(lab, signal);
+    await this.waitForWarning(lab, signal);
     const record = this.#store.requireSetUp(lab);
     const goals = await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
       checkChallengeGoals(challengeRecipe, testedLab, record.setUp),
@@ -227,10 +227,10 @@ export class Challenges {
    * Reveals the next hint. The last hint lists the repairs for the lab's current state.
    * @throws LabError as {@link checkChallengeGoals}
    */
-  async hint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
+  async revealNextHint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     // The first hint is known from the start. The later ones come from the warning.
     const isFirstHintRevealed = this.#store.require(lab).hints > 0;
-    if (isFirstHintRevealed) await this.waitUntilNoticed(lab, signal);
+    if (isFirstHintRevealed) await this.waitForWarning(lab, signal);
     const record = this.#store.requireSetUp(lab);
     const revealedHintCount = Math.min(record.hints + 1, hintKinds.length);
     const needsFreshRepairHints = revealedHintCount === hintKinds.length && record.state === 'running';
@@ -249,7 +249,7 @@ export class Challenges {
 
   /** Ends the challenge unsolved. @throws LabError as {@link checkChallengeGoals} */
   async giveUp(lab: string, signal: AbortSignal): Promise<ChallengeView> {
-    await this.waitUntilNoticed(lab, signal);
+    await this.waitForWarning(lab, signal);
     this.#store.requireSetUp(lab);
     await this.#end(lab, 'given-up');
     return buildChallengeView(this.#store.require(lab));
@@ -260,7 +260,7 @@ export class Challenges {
    * cause.
    */
   async leave(lab: string): Promise<void> {
-    const { records, results } = this.parts;
+    const { records, results } = this.dependencies;
     const record = this.#store.find(lab);
     if (record === undefined) return;
     if (record.state === 'running')
@@ -269,8 +269,8 @@ export class Challenges {
   }
 
   /** Like {@link leave}, but reports a failure instead of throwing, so that it cannot stop a destroy or a deploy. */
-  leaveOrReport(lab: string): Promise<void> {
-    return this.leave(lab).catch((error: unknown) => this.parts.results.reportStoreFailure(error));
+  endChallengeWithoutThrowing(lab: string): Promise<void> {
+    return this.leave(lab).catch((error: unknown) => this.dependencies.results.reportStoreFailure(error));
   }
 
   /**
@@ -278,11 +278,11 @@ export class Challenges {
    * is reported, not thrown.
    */
   storeTypedCommands(lab: string): Promise<void> {
-    return this.#storeTypedCommands(lab).catch((error: unknown) => this.parts.results.reportStoreFailure(error));
+    return this.#storeTypedCommands(lab).catch((error: unknown) => this.dependencies.results.reportStoreFailure(error));
   }
 
   async #storeTypedCommands(lab: string): Promise<void> {
-    const { engine, history } = this.parts;
+    const { engine, history } = this.dependencies;
     const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
     const [shellCommands, { entries }] = await Promise.all([
@@ -313,7 +313,7 @@ export class Challenges {
     const record = this.#store.require(lab);
     const updateRecord = (changes: Partial<ChallengeRecord>) =>
       this.#store.update(record, (stored) => ({ ...stored, ...changes }));
-    const backend = createRecipeTestBackend(challengeRecipe.file, this.parts);
+    const backend = createRecipeTestBackend(challengeRecipe.file, this.dependencies);
     // Ignore the error of a failed deploy: its run shows the cause, and what can be done.
     const isDeployed = await waitForRunSteps(backend, runId, signal).then(
       () => true,
@@ -327,7 +327,7 @@ export class Challenges {
       );
       await updateRecord({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
       const isWarningPending = setUp.noticeBy !== undefined;
-      if (isWarningPending) await this.parts.noticeLater(lab);
+      if (isWarningPending) await this.dependencies.startNoticeJob(lab);
     } catch (error) {
       await updateRecord(toFailedState(error));
     }
@@ -340,7 +340,9 @@ export class Challenges {
     if (record.state !== 'running') return;
     const endedRecord = { ...record, state, endedAt: Date.now() };
     // Store the result first: if the process is killed in between, the challenge is still running and can end again.
-    await this.parts.results.store('challenge', buildChallengeResult(endedRecord, state), { typed: endedRecord.typed });
+    await this.dependencies.results.store('challenge', buildChallengeResult(endedRecord, state), {
+      typed: endedRecord.typed,
+    });
     await this.#store.update(record, () => endedRecord);
   }
 
@@ -353,10 +355,14 @@ export class Challenges {
     signal: AbortSignal,
     work: (challengeRecipe: ChallengeRecipe, lab: TestedLab) => Promise<T>,
   ): Promise<T> {
-    const { engine, recipes } = this.parts;
+    const { engine, recipes } = this.dependencies;
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, record, await engine.list(record.lab)));
     if (challengeRecipe === null) throw new LabError('internal', `${record.recipe} has no client.`);
-    const lab = await TestedLab.open(createRecipeTestBackend(challengeRecipe.file, this.parts), record.lab, signal);
+    const lab = await TestedLab.open(
+      createRecipeTestBackend(challengeRecipe.file, this.dependencies),
+      record.lab,
+      signal,
+    );
     try {
       return await work(challengeRecipe, lab);
     } finally {

@@ -77,18 +77,18 @@ async function judgeGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient
     describeLostRedundancy(lab.view, redundancyBefore) ?? describeRemainingTrouble(challengeRecipe, lab, setUp);
   const [workedAtOnce] = await Promise.all([
     doClientsWorkImmediately(client),
-    lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isSteady && describeMarginProblem() === null),
+    lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isHeadlineStable && describeMarginProblem() === null),
   ]);
   // Retry after a first failure, because a client can need a moment to find a server that has just returned.
   const clientsWork =
     workedAtOnce || (describeMarginProblem() === null && (await describeClientFailure(client)) === null);
   const writeAbility = canWrite(lab.view, /* lostNodes */ []);
-  const isSplit = !writeAbility.can && writeAbility.cause === 'split';
+  const isSplit = !writeAbility.canWrite && writeAbility.cause === 'split';
   const dataFinding = await checkEarlierData(client, setUp, clientsWork);
   let clientProblem: string | null = null;
   if (isSplit) clientProblem = 'Clients do not all write to the same copy.';
   else if (!clientsWork) clientProblem = 'At least one fails.';
-  const unsteadyProblem = lab.isSteady ? null : 'The cluster has not come to rest yet.';
+  const unsteadyProblem = lab.isHeadlineStable ? null : 'The cluster has not come to rest yet.';
   const goals = buildChallengeGoals(redundancyBefore, {
     client: toFinding(clientProblem),
     margin: toFinding(describeMarginProblem() ?? unsteadyProblem),
@@ -123,15 +123,15 @@ function describeRemainingTrouble(
  * accepts writes.
  */
 async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
-  const { members } = client.lab;
-  const [firstMember] = members;
+  const { clientNodes } = client.lab;
+  const [firstMember] = clientNodes;
   if (firstMember === undefined) return false;
   // If the learner has dropped the table, `prepare` recreates it. The data then counts as erased, and not as unknown.
   await client.run('prepare', firstMember);
   const worksOn = async (node: string) =>
     (await client.run('write', node, { n: client.nextWriteNumber() })).exitCode === 0 &&
     (await client.run('works', node)).exitCode === 0;
-  return (await Promise.all(members.map(worksOn))).every(Boolean) && waitUntilWritesWork(client);
+  return (await Promise.all(clientNodes.map(worksOn))).every(Boolean) && waitUntilWritesWork(client);
 }
 
 /**
@@ -143,7 +143,7 @@ async function checkEarlierData(
   { series, rows: earlierWriteNumbers }: ChallengeSetUp,
   clientsWork: boolean,
 ): Promise<Finding> {
-  const results = await Promise.all(client.lab.members.map((node) => client.run('list', node)));
+  const results = await Promise.all(client.lab.clientNodes.map((node) => client.run('list', node)));
   // For each node whose listing succeeded, the number of earlier rows that the listing lacks.
   const missingCounts = results
     .filter(({ exitCode }) => exitCode === 0)

@@ -69,7 +69,7 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
         await calls['lab.inspect']({ lab: input.lab, usage: false, warnings: false }, signal),
       );
       return input.words.map((word) =>
-        isNumberedNodeName(word) ? { node: word, says: null } : resolveNode(view, word),
+        isNumberedNodeName(word) ? { node: word, explanation: null } : resolveNode(view, word),
       );
     },
     'lab.drill': refuseWhileConcealed(calls['lab.drill']),
@@ -85,13 +85,13 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
     'snapshot.restore': afterStoringCommands(calls['snapshot.restore']),
     'lab.destroy': afterStoringCommands(async (input, signal) => {
       const startedRun = await calls['lab.destroy'](input, signal);
-      await challenges.leaveOrReport(input.lab);
+      await challenges.endChallengeWithoutThrowing(input.lab);
       return startedRun;
     }),
     'lab.deploy': async (input, signal) => {
       const startedRun = await calls['lab.deploy'](input, signal);
       // Forget the challenge of an earlier lab with this name, which was removed without Quorate.
-      await challenges.leaveOrReport(startedRun.lab);
+      await challenges.endChallengeWithoutThrowing(startedRun.lab);
       return startedRun;
     },
   };

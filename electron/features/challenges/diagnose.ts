@@ -56,7 +56,7 @@ export function buildInitialHints(
     cause: { name, title, warning: '', repair: manualRepair },
     about: affectedNodes,
     mend: manualRepair,
-    where: substituteVariables(customWhereHint ?? defaultWhereHint, roles.values),
+    where: substituteVariables(customWhereHint ?? defaultWhereHint, roles.scriptVariables),
     line: 'Quorate saw no warning about this trouble. You may have repaired it already.',
     repair: manualRepair,
   };
@@ -107,7 +107,7 @@ function buildEvidenceLine(warnings: readonly Warning[]): string {
 
 /** Returns the nodes that the trouble's warning is expected to name. */
 const listAffectedNodes = ({ says: expectedWarning }: Trouble, roles: RoleAssignment): readonly string[] =>
-  expectedWarning?.about === undefined ? [] : roles.nodes(expectedWarning.about);
+  expectedWarning?.about === undefined ? [] : roles.requireNodes(expectedWarning.about);
 
 /**
  * Returns the commands that repair what these warnings are about: the manual repair, and the first remedy of each
@@ -144,9 +144,9 @@ export function buildSymptomReport(
   roles: RoleAssignment,
   redundancyBefore: LabRedundancy,
 ): string {
-  if (challenge?.report != null) return substituteVariables(challenge.report, roles.values);
+  if (challenge?.report != null) return substituteVariables(challenge.report, roles.scriptVariables);
   const writability = canWrite(view, /* further lost nodes */ []);
-  if (!writability.can) return writability.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
+  if (!writability.canWrite) return writability.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
   return describeLostRedundancy(view, redundancyBefore) === null
     ? 'Writes work, but one of the nodes does not do its job.'
     : 'Writes work, but the cluster has lost some of its redundancy.';
@@ -165,7 +165,7 @@ function toUserCommands(
   const toRemedies = (node: string): readonly Remedy[] => {
     if ('run' in step) {
       const address = nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
-      const script = substituteVariables(step.run.trim(), { ...roles.values, node, address });
+      const script = substituteVariables(step.run.trim(), { ...roles.scriptVariables, node, address });
       const command =
         step.user == null ? script : formatShellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
       return [{ do: 'type', node, command }];
@@ -179,7 +179,7 @@ function toUserCommands(
     return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(actionNeedsNode ? { node } : {}) }];
   };
   return roles
-    .nodes(step.on)
+    .requireNodes(step.on)
     .flatMap(toRemedies)
     .map((remedy) => formatRemedyCommand(labName, remedy));
 }

@@ -59,7 +59,7 @@ export async function stageChallenge(
       const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
         report: `${buildSymptomReport(lab.view, lastTrouble, roles, initialRedundancy)}${secondTroubleNote}`,
-        series: client.drill,
+        series: client.series,
         rows: rowNumbers,
         before: initialRedundancy,
         troubles: stagedTroubles,
@@ -82,7 +82,7 @@ export const createNoEffectError = (): LabError =>
 async function writeData(client: CanaryClient): Promise<readonly number[]> {
   const createFailure = () =>
     new LabError('command/failed', 'The data of the challenge could not be written.', {
-      detail: client.lastFailure.join('\n'),
+      detail: client.lastFailureOutput.join('\n'),
     });
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure();
   const rowNumbers: number[] = [];
@@ -91,7 +91,7 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
     if (rowNumber === null) throw createFailure();
     rowNumbers.push(rowNumber);
   };
-  await waitForAll(client.lab.members.map(writeOn));
+  await waitForAll(client.lab.clientNodes.map(writeOn));
   if ((await client.findNodesMissingWrite(rowNumbers.at(-1) ?? 0)).length > 0) throw createFailure();
   return rowNumbers;
 }
@@ -101,8 +101,8 @@ async function writeData(client: CanaryClient): Promise<readonly number[]> {
  */
 const hasFixedReport = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
 
-const getWarningTimeoutMs = ({ lab, failoverMs }: CanaryClient): number =>
-  failoverMs + warningTimeoutMs * lab.timeoutFactor;
+const getWarningTimeoutMs = ({ lab, failoverTimeoutMs }: CanaryClient): number =>
+  failoverTimeoutMs + warningTimeoutMs * lab.timeoutFactor;
 
 /**
  * Stages one trouble, and returns its hints for the learner. Returns null if it has no effect in this lab, or no repair
@@ -127,7 +127,7 @@ async function stageTrouble(
   const startedAt = Date.now();
   const findHintsIfWarned = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);
   const hasHealed = () =>
-    mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > harmlessAfterMs * lab.timeoutFactor;
+    mayHeal === true && lab.headline.healthy && Date.now() - startedAt > harmlessAfterMs * lab.timeoutFactor;
   await lab.waitUntil(getWarningTimeoutMs(client), () => findHintsIfWarned() !== null || hasHealed());
   return findHintsIfWarned();
 }

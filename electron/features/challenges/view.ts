@@ -1,4 +1,4 @@
-import { hasErased, hintKinds, type ChallengeView, type StoredChallenge } from '../../../shared/model/challenge.ts';
+import { hasErasedData, hintKinds, type ChallengeView, type StoredChallenge } from '../../../shared/model/challenge.ts';
 import { isOwnerRunning } from '../../lib/process-liveness.ts';
 import type { ChallengeRecord } from './record.ts';
 
@@ -80,7 +80,7 @@ export function buildChallengeResult(record: ChallengeRecord, outcome: StoredCha
     checks,
     until: endedAt ?? Date.now(),
     report: setUp?.report ?? '',
-    hasErased: hasErased(goals),
+    hasErased: hasErasedData(goals),
     causes: wasAbandoned ? [] : (setUp?.troubles.map(({ cause }) => cause) ?? []),
   };
 }

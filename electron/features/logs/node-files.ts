@@ -15,7 +15,7 @@ export interface NodeLogFile {
   readonly read: (startOffset: number) => Promise<string>;
 }
 
-type LogEngine = Pick<Engine, 'exec' | 'copyEndFrom'>;
+type LogEngine = Pick<Engine, 'exec' | 'copyTailFrom'>;
 
 /** The timeout for a command that only reads a file. */
 const readTimeoutMs = 10_000;
@@ -31,7 +31,7 @@ export async function listLogsOfRunningNode(
   signal: AbortSignal,
 ): Promise<readonly NodeLogFile[]> {
   const run = async (...command: readonly string[]) => {
-    const result = await engine.exec(id, command, { timeout: readTimeoutMs * timeoutFactor, signal });
+    const result = await engine.exec(id, command, { timeoutMs: readTimeoutMs * timeoutFactor, signal });
     if (result.timedOut)
       throw new LabError('command/failed', `No response within ${(readTimeoutMs * timeoutFactor) / 1000} s.`);
     return result;
@@ -76,13 +76,13 @@ export async function copyLogsOfStoppedNode(
 ): Promise<readonly NodeLogFile[]> {
   const files: NodeLogFile[] = [];
   for (const log of logs) {
-    const tail = await engine.copyEndFrom(id, log.path, maxBytes);
+    const tail = await engine.copyTailFrom(id, log.path, maxBytes);
     if (tail === null) continue;
     // `size` is that of the whole file, whereas `bytes` holds only its end.
-    const { size, bytes } = tail;
+    const { fileSize, bytes } = tail;
     const read = (startOffset: number) =>
-      Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (size - startOffset))));
-    files.push({ log, inode: null, size, changedAt: stoppedAt ?? Date.now(), read });
+      Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (fileSize - startOffset))));
+    files.push({ log, inode: null, size: fileSize, changedAt: stoppedAt ?? Date.now(), read });
   }
   return files;
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import type { FoundNode } from '../../engines/found-resources.ts';
-import { readStreamTail, type FileEnd } from '../../lib/file-end.ts';
+import { readStreamTail, type FileTail } from '../../lib/file-end.ts';
 import { NodeLogReader } from './node-log-reader.ts';
 
 let path = '';
@@ -29,12 +29,12 @@ function open(mostBytes = 1000) {
       });
       return Promise.resolve({ exitCode: status ?? 1, stdout, stderr, timedOut: false });
     },
-    copyEndFrom: (_id: string, file: string, most: number): Promise<FileEnd | null> => {
+    copyTailFrom: (_id: string, file: string, most: number): Promise<FileTail | null> => {
       calls.push('copy');
       return existsSync(file) ? readStreamTail(createReadStream(file), most) : Promise.resolve(null);
     },
   };
-  const format = { time: /^(\S+Z) / };
+  const format = { timestampPattern: /^(\S+Z) / };
   const logs = new NodeLogReader(
     engine,
     [
@@ -101,7 +101,7 @@ it.each(['running', 'paused', 'stopped'] as const)(
 it('tells a node without logs from one whose logs cannot be read', async () => {
   const { engine, look } = open();
   expect((await look()).notes).toEqual([{ node: 'node-1', text: 'node-1 has no log files.', failed: false }]);
-  engine.copyEndFrom = () => Promise.reject(new Error('The machine is off.'));
+  engine.copyTailFrom = () => Promise.reject(new Error('The machine is off.'));
   expect((await look({ state: 'stopped' })).notes).toEqual([
     { node: 'node-1', text: 'Cannot read the logs of node-1: The machine is off.', failed: true },
   ]);

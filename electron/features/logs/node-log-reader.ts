@@ -3,7 +3,7 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import { getLaterTime, type LogBatch, type LogLine, type LogNote } from '../../../shared/model/logs.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
-import { parseLogLines, type LogFile, type LogMark } from '../../core/recipes/log-file.ts';
+import { parseLogLines, type LogFile, type LogTimeAndLevel } from '../../core/recipes/log-file.ts';
 import { listLogsOfRunningNode, copyLogsOfStoppedNode, type NodeLogFile } from './node-files.ts';
 
 /**
@@ -14,11 +14,11 @@ export type NewLogLines = Omit<LogBatch, 'first' | 'files'>;
 
 /** How far a file has been read. */
 interface Position {
-  readonly container: string;
+  readonly containerId: string;
   readonly inode: string | null;
   /** The byte offset of the first unread line. */
   readonly offset: number;
-  readonly last: LogMark | null;
+  readonly lastLine: LogTimeAndLevel | null;
 }
 
 /**
@@ -36,7 +36,7 @@ export class NodeLogReader {
 
   /** @param maxBytesPerFile the most that one poll reads of each file, from its end */
   constructor(
-    private readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>,
+    private readonly engine: Pick<Engine, 'exec' | 'copyTailFrom'>,
     private readonly logs: readonly LogFile[],
     private readonly maxBytesPerFile: number,
   ) {}
@@ -83,7 +83,7 @@ export class NodeLogReader {
     const position = this.#positions.get(log.name);
     // An unknown inode matches any inode.
     const isSameInode = inode === null || position?.inode === null || position?.inode === inode;
-    const isSameFile = position?.container === containerId && isSameInode && position.offset <= size;
+    const isSameFile = position?.containerId === containerId && isSameInode && position.offset <= size;
     const resumeOffset = isSameFile ? position.offset : 0;
     if (isSameFile && resumeOffset === size) return { lines: [], hasGap: false };
     const startOffset = Math.max(resumeOffset, size - this.maxBytesPerFile);
@@ -98,20 +98,20 @@ export class NodeLogReader {
     const completeLines = text.slice(firstLineStart, text.length - heldBackLine.length);
     const parsedLines = parseLogLines(completeLines, log, {
       node,
-      before: isSameFile ? position.last : null,
-      changedAt,
+      previousLine: isSameFile ? position.lastLine : null,
+      modifiedAt: changedAt,
     });
     // A file that was restored or copied with its node begins with lines that were already read, so skip them by their
     // time.
-    const lastSeenAt = isSameFile ? -Infinity : (position?.last?.at ?? -Infinity);
+    const lastSeenAt = isSameFile ? -Infinity : (position?.lastLine?.at ?? -Infinity);
     const lines = parsedLines.filter(({ at }) => at > lastSeenAt);
-    const lastLine = lines.at(-1) ?? position?.last ?? null;
+    const lastLine = lines.at(-1) ?? position?.lastLine ?? null;
     const offset = size - Buffer.byteLength(heldBackLine);
     this.#positions.set(log.name, {
-      container: containerId,
+      containerId,
       inode: inode ?? (isSameFile ? position.inode : null),
       offset,
-      last: lastLine,
+      lastLine,
     });
     // If any of these lines was seen before, the skipped bytes were too, and there is no gap.
     const areAllLinesNew = lines.length === parsedLines.length;

@@ -9,14 +9,21 @@ import { watchLogs } from './watch-logs.ts';
 /** Watches a lab of one node without logs until it ends. @param looks what each look meets; then the lab is gone */
 async function watched(looks: readonly ('well' | 'silent')[], node?: string) {
   const left = [...looks];
-  const nodes = [{ id: '1', node: 'node-1', state: 'running', labels: { [labelKeys.spec]: '{"recipe":"postgres"}' } }];
+  const nodes = [
+    { id: '1', node: 'node-1', state: 'running', labels: { [labelKeys.request]: '{"recipe":"postgres"}' } },
+  ];
   const find = () => {
     const next = left.shift();
-    if (next === 'well') return Promise.resolve({ nodes, networks: [], missing: [] } as unknown as FoundResources);
+    if (next === 'well')
+      return Promise.resolve({ nodes, networks: [], listingErrors: [] } as unknown as FoundResources);
     return Promise.reject(new LabError(next === 'silent' ? 'engine/unreachable' : 'input/unknown', next ?? 'gone'));
   };
   const exec = () => Promise.resolve({ exitCode: 1, stdout: '', stderr: '', timedOut: false });
-  const deps = { engine: { exec, copyEndFrom: () => Promise.resolve(null) }, labs: { find }, recipes };
+  const deps = {
+    engine: { exec, copyTailFrom: () => Promise.resolve(null) },
+    labs: { requireResources: find },
+    recipes,
+  };
   const batches: LogBatch[] = [];
   const error = await new Promise<WireError | null>((end) =>
     watchLogs(deps, { lab: 'a', ...(node === undefined ? {} : { node }) }, (batch) => batches.push(batch), end),

@@ -7,13 +7,13 @@ import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import type { Labs } from '../../core/labs/labs.ts';
 import { readLabRequest } from '../../core/labs/read-lab-request.ts';
-import { unknownNode } from '../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import { NodeLogReader, type NewLogLines } from './node-log-reader.ts';
 import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 export interface LogDependencies {
-  readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>;
-  readonly labs: Pick<Labs, 'find'>;
+  readonly engine: Pick<Engine, 'exec' | 'copyTailFrom'>;
+  readonly labs: Pick<Labs, 'requireResources'>;
   readonly recipes: Catalogue;
 }
 
@@ -88,14 +88,14 @@ export class LabLogReader {
   /** Returns the lines that were added since the last poll. @throws LabError 'input/unknown' | 'engine/unreachable' */
   async poll(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
     const { lab, node: onlyNode, long: wantsOlderLines } = this.input;
-    const found = await this.deps.labs.find(lab);
+    const found = await this.deps.labs.requireResources(lab);
     const { logs: logFiles = [] } = getLabRecipe(this.deps.recipes, readLabRequest(lab, found), found);
     const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
     const nodes = allNodes.filter(({ node }) => onlyNode === undefined || node === onlyNode);
     // A node that existed at an earlier poll is no error, because it can be missing briefly while a snapshot is
     // restored.
     if (onlyNode !== undefined && nodes.length === 0 && !this.#readersByNode.has(onlyNode))
-      throw unknownNode(lab, onlyNode, allNodes);
+      throw createNoSuchNodeError(lab, onlyNode, allNodes);
     const bytesPerFile = Math.floor(
       Math.min(budgetBytes.perFile, budgetBytes.total / (nodes.length * logFiles.length)),
     );

@@ -11,15 +11,15 @@ const lineFeed = 0x0a;
 
 interface Piece {
   readonly bytes: Uint8Array;
-  readonly lines: number;
+  readonly lineCount: number;
   /**
    * Whether the piece has only text, line ends and colours, and nothing that changes other modes or moves the cursor.
    */
   readonly isPlain: boolean;
   /** The piece's colour sequences (SGR), in order. Those before its last reset are left out. */
-  readonly colours: readonly Uint8Array[];
+  readonly colourSequences: readonly Uint8Array[];
   /** Whether the piece resets the colours, which makes all earlier colour sequences irrelevant. */
-  readonly resets: boolean;
+  readonly hasColourReset: boolean;
 }
 
 /**
@@ -37,7 +37,7 @@ export class OutputBacklog {
   }
 
   /** Whether the oldest piece is plain, so that it could be dropped. */
-  get beginsPlain(): boolean {
+  get isOldestPiecePlain(): boolean {
     return this.#pieces[0]?.isPlain === true;
   }
 
@@ -55,7 +55,7 @@ export class OutputBacklog {
   }
 
   /** Removes and returns the oldest piece; null if there is none. */
-  take(): Uint8Array | null {
+  takeOldest(): Uint8Array | null {
     const piece = this.#pieces.shift();
     if (piece) this.#updateTotals(piece, -1);
     return piece?.bytes ?? null;
@@ -65,13 +65,15 @@ export class OutputBacklog {
    * Drops the oldest plain pieces as long as `linesToKeep` lines follow them, but retains their colour sequences. This
    * matters most for a flood of short lines, which are the slowest for a screen to process.
    */
-  dropOld(linesToKeep: number): void {
+  dropScrolledOut(linesToKeep: number): void {
     let colourSequences: readonly Uint8Array[] = [];
     for (let oldest = this.#pieces[0]; oldest?.isPlain === true; oldest = this.#pieces[0]) {
-      const wouldScrollOut = this.#totalLines - oldest.lines >= linesToKeep;
+      const wouldScrollOut = this.#totalLines - oldest.lineCount >= linesToKeep;
       if (!wouldScrollOut || colourSequences.length > maxColourSequences) break;
-      this.take();
-      colourSequences = oldest.resets ? oldest.colours : [...colourSequences, ...oldest.colours];
+      this.takeOldest();
+      colourSequences = oldest.hasColourReset
+        ? oldest.colourSequences
+        : [...colourSequences, ...oldest.colourSequences];
     }
     if (colourSequences.length === 0) return;
     // Put the dropped pieces' colour sequences back at the front, so that the remaining text has the right colours.
@@ -87,7 +89,7 @@ export class OutputBacklog {
 
   #updateTotals(piece: Piece, sign: 1 | -1): void {
     this.#totalBytes += sign * piece.bytes.length;
-    this.#totalLines += sign * piece.lines;
+    this.#totalLines += sign * piece.lineCount;
   }
 
   /**
@@ -104,7 +106,7 @@ export class OutputBacklog {
     const completeLines = newestPiece.bytes.subarray(0, lastLineStart);
     // The line count is unchanged, so a plain piece without colours need not be analysed again.
     this.#append(
-      newestPiece.isPlain && newestPiece.colours.length === 0
+      newestPiece.isPlain && newestPiece.colourSequences.length === 0
         ? { ...newestPiece, bytes: completeLines }
         : buildPiece(completeLines),
     );
@@ -139,7 +141,7 @@ function buildPiece(bytes: Uint8Array): Piece {
       }
     } else if (!isPlainControl) isPlain = false;
   }
-  return { bytes, lines: lineCount, isPlain, colours: colourSequences, resets: hasColourReset };
+  return { bytes, lineCount, isPlain, colourSequences, hasColourReset };
 }
 
 /** Returns the end of the colour sequence at `index`, e.g. `ESC [ 1 ; 31 m`; -1 if there is no complete one. */

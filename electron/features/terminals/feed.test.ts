@@ -5,8 +5,8 @@ import { TerminalFeed } from './feed.ts';
 function feed() {
   const got: string[] = [];
   const made = new TerminalFeed({
-    data: (bytes) => got.push(Buffer.from(bytes).toString()),
-    end: (error) => got.push(`end ${error?.code ?? 'well'}`),
+    onOutput: (bytes) => got.push(Buffer.from(bytes).toString()),
+    onEnd: (error) => got.push(`end ${error?.code ?? 'well'}`),
   });
   return { feed: made, got };
 }

@@ -68,10 +68,10 @@ export class TerminalFeed {
       this.#queuedBytes -= sendableBytes.length;
       if (sendableBytes.length === 0) continue;
       this.#unackedBytes += sendableBytes.length;
-      this.#sink.data(sendableBytes);
+      this.#sink.onOutput(sendableBytes);
     }
     if (!this.#canSend || !this.#requestedEnd) return;
     this.#canSend = false;
-    this.#sink.end(this.#requestedEnd.error);
+    this.#sink.onEnd(this.#requestedEnd.error);
   }
 }

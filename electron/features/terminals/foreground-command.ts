@@ -30,6 +30,6 @@ export async function getForegroundCommand(
   terminalId: string,
 ): Promise<string> {
   const argv = ['sh', '-c', printForegroundCommandScript, 'sh', `${terminalVariable}=${terminalId}`];
-  const { stdout } = await engine.exec(nodeId, argv, { timeout: 3000 });
+  const { stdout } = await engine.exec(nodeId, argv, { timeoutMs: 3000 });
   return stdout.trim();
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findIncompleteTail } from './incomplete-tail.ts';
+import { findIncompleteSequenceStart } from './incomplete-tail.ts';
 
 it.each([
   ['', ''],
@@ -23,7 +23,7 @@ it.each([
   ['price \u00e9', ''],
 ])('finds the incomplete escape sequence at the end of %j', (text, tail) => {
   const bytes = Buffer.from(text);
-  expect(Buffer.from(bytes.subarray(findIncompleteTail(bytes))).toString()).toBe(tail);
+  expect(Buffer.from(bytes.subarray(findIncompleteSequenceStart(bytes))).toString()).toBe(tail);
 });
 
 it.each([
@@ -35,6 +35,6 @@ it.each([
 ])('finds %s cut after %d bytes, also after a complete escape sequence', (character, length) => {
   for (const before of ['ab', 'a\x1b[0m']) {
     const bytes = Buffer.concat([Buffer.from(before), Buffer.from(character).subarray(0, length)]);
-    expect(findIncompleteTail(bytes)).toBe(before.length);
+    expect(findIncompleteSequenceStart(bytes)).toBe(before.length);
   }
 });

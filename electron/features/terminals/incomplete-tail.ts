@@ -6,7 +6,7 @@ const bellByte = 0x07;
  * `bytes.length` if there is none. A terminal has not drawn these bytes yet, so a copy of its screen lacks them.
  * A *control string* (ECMA-48, section 5.6) is an escape sequence that carries text. It ends with `ESC \` or BEL.
  */
-export function findIncompleteTail(bytes: Uint8Array): number {
+export function findIncompleteSequenceStart(bytes: Uint8Array): number {
   // Check for a control string first, because the last ESC may be the start of its terminator.
   const lastEscapeIndex = bytes.lastIndexOf(escapeByte);
   if (lastEscapeIndex === -1) return findIncompleteCharacter(bytes);

@@ -101,7 +101,7 @@ export class LabShells {
    */
   listBusyTerminalKeys(lab: string, node: string): readonly string[] {
     const busy = this.listTerminals(lab).filter(
-      (terminal) => terminal.node === node && terminal.typist.commands.isOccupied,
+      (terminal) => terminal.node === node && terminal.typist.commandTracker.isUnwatchedCommandRunning,
     );
     return busy.map(({ key }) => key);
   }
@@ -120,14 +120,14 @@ export class LabShells {
   }
 
   /** Called when any shell shows its prompt. */
-  becameIdle(): void {
+  onShellIdle(): void {
     for (const checkIdle of [...this.#idleWaiters]) checkIdle();
   }
 
   /** Starts writing the shared variables into a terminal's node. A failure is printed in the terminal. */
   #writeVariables(terminal: Terminal): void {
     const writing = this.#sharedVariables
-      .write(terminal.lab, this.#nodeIds.get(terminal) ?? '')
+      .writeToNode(terminal.lab, this.#nodeIds.get(terminal) ?? '')
       .catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
         // A node that has just stopped needs no notice, because its next shell gets the variables.

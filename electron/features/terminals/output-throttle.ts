@@ -1,5 +1,5 @@
 /** The token bucket. Its refill rate amounts to about two screens of text per frame. */
-const tokenBucket = { atOnce: 256 * 1024, perMs: 1024 } as const;
+const tokenBucket = { capacityBytes: 256 * 1024, refillBytesPerMs: 1024 } as const;
 
 /** The duration of one display frame. Throttling ends after a frame without output. */
 const frameMs = 16;
@@ -10,7 +10,7 @@ const frameMs = 16;
  * processor time than producing it does.
  */
 export class OutputThrottle {
-  #remainingBytes: number = tokenBucket.atOnce;
+  #remainingBytes: number = tokenBucket.capacityBytes;
   #refilledAt = performance.now();
   #frameTimer: NodeJS.Timeout | null = null;
   #hasNewOutput = false;
@@ -32,7 +32,7 @@ export class OutputThrottle {
   recordShown(byteCount: number): void {
     // A chunk can exceed the remaining bytes. The debt is capped at one frame's refill, so that a burst does not delay
     // later output.
-    this.#remainingBytes = Math.max(-frameMs * tokenBucket.perMs, this.#remainingBytes - byteCount);
+    this.#remainingBytes = Math.max(-frameMs * tokenBucket.refillBytesPerMs, this.#remainingBytes - byteCount);
   }
 
   /**
@@ -41,8 +41,8 @@ export class OutputThrottle {
   #startFrame(): void {
     const now = performance.now();
     this.#remainingBytes = Math.min(
-      tokenBucket.atOnce,
-      this.#remainingBytes + (now - this.#refilledAt) * tokenBucket.perMs,
+      tokenBucket.capacityBytes,
+      this.#remainingBytes + (now - this.#refilledAt) * tokenBucket.refillBytesPerMs,
     );
     this.#refilledAt = now;
     this.#hasNewOutput = false;

@@ -7,7 +7,7 @@ function screen(): HeadlessScreen {
   return made;
 }
 
-const bytesOf = (of: HeadlessScreen) => new Promise<Uint8Array>((resolve) => of.snapshot(resolve));
+const bytesOf = (of: HeadlessScreen) => new Promise<Uint8Array>((resolve) => of.serialise(resolve));
 const snapshot = async (of: HeadlessScreen) => Buffer.from(await bytesOf(of)).toString();
 
 /** Snapshots of a page that attached after `before` and then got `after`, and of the screen in the backend. */

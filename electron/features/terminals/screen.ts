@@ -1,7 +1,7 @@
 import { SerializeAddon } from '@xterm/addon-serialize';
 import { Unicode11Addon } from '@xterm/addon-unicode11';
 import { Terminal } from '@xterm/headless';
-import { findIncompleteTail } from './incomplete-tail.ts';
+import { findIncompleteSequenceStart } from './incomplete-tail.ts';
 
 /** Lines of scrollback that survive a reload of the page. */
 const scrollbackLines = 10_000;
@@ -78,18 +78,18 @@ export class HeadlessScreen {
    * many lines, since it would scroll away anyway. Returns Infinity while dropping text is not safe.
    */
   get capacityInLines(): number {
-    const endsInsideSequence = findIncompleteTail(this.#tail) < this.#tail.length;
+    const endsInsideSequence = findIncompleteSequenceStart(this.#tail) < this.#tail.length;
     const isDroppingSafe = this.#pendingBytes === 0 && !endsInsideSequence && this.scrollsWholeScreen;
     return isDroppingSafe ? scrollbackLines + this.#terminal.rows : Infinity;
   }
 
   /** Whether new lines move the whole screen into the scrollback, as far as the output has been processed. */
   get scrollsWholeScreen(): boolean {
-    return !this.isAlternate && !this.#hasScrollRegion;
+    return !this.usesAlternateBuffer && !this.#hasScrollRegion;
   }
 
   /** Whether a full-screen program uses the screen. */
-  get isAlternate(): boolean {
+  get usesAlternateBuffer(): boolean {
     return this.#terminal.buffer.active.type === 'alternate';
   }
 
@@ -120,13 +120,13 @@ export class HeadlessScreen {
    * Once everything written so far has been processed, calls back with bytes that redraw it: scrollback, screen, modes,
    * and the beginning of an incomplete escape sequence. The caller has to send any later output after these bytes.
    */
-  snapshot(onSerialised: (bytes: Uint8Array) => void): void {
+  serialise(onSerialised: (bytes: Uint8Array) => void): void {
     // The callback of an empty write runs after all earlier writes have been processed.
     this.#terminal.write('', () => {
       const changedModes = [...this.#extraModeStates].filter(([mode, isSet]) => extraModes.get(mode) !== isSet);
       const modeSequences = changedModes.map(([mode, isSet]) => `\x1b[?${mode}${isSet ? 'h' : 'l'}`).join('');
       const redrawBytes = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + modeSequences);
-      onSerialised(Buffer.concat([redrawBytes, this.#tail.subarray(findIncompleteTail(this.#tail))]));
+      onSerialised(Buffer.concat([redrawBytes, this.#tail.subarray(findIncompleteSequenceStart(this.#tail))]));
     });
   }
 

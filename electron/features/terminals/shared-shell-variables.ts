@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../../engines/engine.ts';
-import { buildValuesScript, writeValuesCommand } from './shell-hooks.ts';
+import { buildSharedVariablesScript, writeSharedVariablesCommand } from './shell-hooks.ts';
 
 /**
  * Variables that mean something to the shell. They are never shared, because overwriting one would break every later
@@ -33,12 +33,15 @@ export class SharedShellVariables {
   }
 
   /** Writes the lab's current variables into a node, if there are any. @throws LabError if they cannot be written */
-  write(lab: string, nodeId: string): Promise<void> {
+  writeToNode(lab: string, nodeId: string): Promise<void> {
     const writeNow = async () => {
       const values = this.#variablesByLab.get(lab);
       if (values === undefined || values.size === 0) return;
-      const stdin = buildValuesScript(values, randomUUID());
-      const { exitCode, stderr } = await this.engine.exec(nodeId, writeValuesCommand, { timeout: 10_000, stdin });
+      const stdin = buildSharedVariablesScript(values, randomUUID());
+      const { exitCode, stderr } = await this.engine.exec(nodeId, writeSharedVariablesCommand, {
+        timeoutMs: 10_000,
+        stdin,
+      });
       if (exitCode !== 0) throw new LabError('command/failed', stderr.trim() || `Exit code ${exitCode}.`);
     };
     const queuedWrite = (this.#lastWriteByLab.get(lab) ?? Promise.resolve()).then(writeNow, writeNow);

@@ -17,7 +17,7 @@ it('finds the same commands wherever the output is split', () => {
   const bytes = Buffer.from(`${prompt('0;0')}${start('a; b | c')}10%\r\x1b[1mgrün\x1b[0m\r\n${prompt('0;2 0')}`);
   for (let size = 1; size <= bytes.length; size += 1) {
     const { commands, ended } = shell();
-    for (let at = 0; at < bytes.length; at += size) commands.output(bytes.subarray(at, at + size));
+    for (let at = 0; at < bytes.length; at += size) commands.handleOutput(bytes.subarray(at, at + size));
     expect(ended).toEqual([{ text: 'a; b | c', exitCode: 2, output: 'grün' }]);
     expect(commands.isIdle).toBe(true);
   }
@@ -25,13 +25,13 @@ it('finds the same commands wherever the output is split', () => {
 
 it('is not idle after Enter, and has no exit code for a command whose shell ended', () => {
   const { commands, ended } = shell();
-  commands.output(Buffer.from(prompt('0;0')));
-  commands.input(Buffer.from('\x1b[200~sleep 9\ntrue\x1b[201~'));
+  commands.handleOutput(Buffer.from(prompt('0;0')));
+  commands.handleInput(Buffer.from('\x1b[200~sleep 9\ntrue\x1b[201~'));
   expect(commands.isIdle).toBe(true);
-  commands.input(Buffer.from('\r'));
+  commands.handleInput(Buffer.from('\r'));
   expect(commands.isIdle).toBe(false);
-  commands.output(Buffer.from(start('sleep 9')));
-  commands.end();
+  commands.handleOutput(Buffer.from(start('sleep 9')));
+  commands.handleShellExit();
   expect(ended).toEqual([{ text: 'sleep 9', exitCode: null, output: '' }]);
 });
 
@@ -41,8 +41,8 @@ it('is occupied by a program only if nobody waits for its end', () => {
     () => undefined,
   );
   const occupied = [prompt('0;0'), start('psql'), prompt('0;0'), start('of the step')].map((text) => {
-    commands.output(Buffer.from(text));
-    return commands.isOccupied;
+    commands.handleOutput(Buffer.from(text));
+    return commands.isUnwatchedCommandRunning;
   });
   expect(occupied).toEqual([false, true, false, false]);
 });

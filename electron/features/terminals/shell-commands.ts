@@ -29,8 +29,8 @@ const markPrefix = Buffer.from(markStart);
 
 interface RunningCommand {
   readonly onEnd: (end: CommandEnd) => void;
-  readonly output: Buffer[];
-  bytes: number;
+  readonly outputChunks: Buffer[];
+  outputBytes: number;
   /** The exit code of the first part that has failed, or 0 so far. */
   firstFailureCode: number;
 }
@@ -67,12 +67,12 @@ export class ShellCommands {
   }
 
   /** Whether a program is running whose end nobody waits for, e.g. an editor. It would receive the next keys. */
-  get isOccupied(): boolean {
+  get isUnwatchedCommandRunning(): boolean {
     return this.#isCommandRunning && this.#watchedCommand === null;
   }
 
   /** Processes the keys that are sent to the shell. */
-  input(bytes: Uint8Array): void {
+  handleInput(bytes: Uint8Array): void {
     const text = Buffer.from(bytes).toString();
     if (this.#state === 'busy') {
       if (this.#typedAhead.length < maxCaptureBytes) this.#typedAhead += text;
@@ -87,7 +87,7 @@ export class ShellCommands {
   }
 
   /** Processes the shell's output. */
-  output(bytes: Uint8Array): void {
+  handleOutput(bytes: Uint8Array): void {
     const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let rest = this.#partialMark.length === 0 ? chunk : Buffer.concat([this.#partialMark, chunk]);
     for (let index = rest.indexOf(markPrefix); index !== -1; index = rest.indexOf(markPrefix)) {
@@ -103,7 +103,7 @@ export class ShellCommands {
   }
 
   /** Call this when the shell has exited. */
-  end(): void {
+  handleShellExit(): void {
     this.#finishCommand(/* exit code */ null);
     this.#isCommandRunning = false;
     this.#state = 'busy';
@@ -118,8 +118,8 @@ export class ShellCommands {
       this.onPrompt(this.#lastExitCode);
     }
     if (this.#watchedCommand === null) return;
-    this.#watchedCommand.bytes += bytes.length;
-    if (this.#watchedCommand.bytes <= maxCaptureBytes) this.#watchedCommand.output.push(Buffer.from(bytes));
+    this.#watchedCommand.outputBytes += bytes.length;
+    if (this.#watchedCommand.outputBytes <= maxCaptureBytes) this.#watchedCommand.outputChunks.push(Buffer.from(bytes));
   }
 
   /** Applies a mark: records a failure, or ends the previous command and, for `start`, begins the next. */
@@ -143,18 +143,21 @@ export class ShellCommands {
       .replace(/^ *\d+[* ] /, '')
       .replaceAll('\r', '');
     const onEnd = this.onCommand(commandText);
-    if (onEnd !== null) this.#watchedCommand = { onEnd, output: [], bytes: 0, firstFailureCode: 0 };
+    if (onEnd !== null) this.#watchedCommand = { onEnd, outputChunks: [], outputBytes: 0, firstFailureCode: 0 };
   }
 
   /** Reports the end of the watched command, if any. An earlier failure within it replaces the exit code. */
   #finishCommand(exitCode: number | null): void {
     if (this.#watchedCommand === null) return;
-    const { onEnd, output, bytes, firstFailureCode } = this.#watchedCommand;
+    const { onEnd, outputChunks, outputBytes, firstFailureCode } = this.#watchedCommand;
     this.#watchedCommand = null;
     const hasEarlierFailure = exitCode !== null && firstFailureCode !== 0;
     onEnd({
       exitCode: hasEarlierFailure ? firstFailureCode : exitCode,
-      output: bytes > maxCaptureBytes ? null : extractPrintedText(Buffer.concat(output).toString(), this.#typedAhead),
+      output:
+        outputBytes > maxCaptureBytes
+          ? null
+          : extractPrintedText(Buffer.concat(outputChunks).toString(), this.#typedAhead),
     });
   }
 }

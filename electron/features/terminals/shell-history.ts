@@ -38,13 +38,13 @@ export function parseBashHistory(text: string, node: string): readonly ShellHist
  * @param since in milliseconds since 1970
  */
 export async function readCommandsTypedSince(
-  engine: Pick<Engine, 'list' | 'copyEndFrom'>,
+  engine: Pick<Engine, 'list' | 'copyTailFrom'>,
   lab: string,
   since: number,
 ): Promise<readonly ShellHistoryEntry[]> {
   const { nodes } = await engine.list(lab);
   const reads = nodes.map(async ({ id, node }) => {
-    const tail = await engine.copyEndFrom(id, historyFile, 4 * 2 ** 20);
+    const tail = await engine.copyTailFrom(id, historyFile, 4 * 2 ** 20);
     return tail === null ? [] : parseBashHistory(Buffer.from(tail.bytes).toString(), node);
   });
   // Round down, because times in the history have no fraction of a second.

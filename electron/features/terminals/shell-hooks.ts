@@ -61,7 +61,7 @@ export const hookEnvironment = {
 } as const;
 
 /** The command that atomically replaces the file of shared variables with its standard input. */
-export const writeValuesCommand = [
+export const writeSharedVariablesCommand = [
   'sh',
   '-c',
   'umask 077; mkdir -p "${1%/*}" && cat >"$1.$$" && mv "$1.$$" "$1"',
@@ -83,6 +83,6 @@ export function formatShellAssignments(variables: ReadonlyMap<string, string | n
  * Builds the content of the file of shared variables. A shell applies each version only once, so that it does not
  * overwrite the user's own assignments at every prompt.
  */
-export function buildValuesScript(variables: ReadonlyMap<string, string | null>, version: string): string {
+export function buildSharedVariablesScript(variables: ReadonlyMap<string, string | null>, version: string): string {
   return `[ "\${__quorate_version-}" != ${version} ] || return 0\n__quorate_version=${version}\n${formatShellAssignments(variables)}`;
 }

@@ -12,12 +12,12 @@ function terminal() {
   onTestFinished(() => made.close(null));
   let print: (bytes: Uint8Array) => void = () => undefined;
   const held: boolean[] = [];
-  made.run(
+  made.connectShell(
     {
       write: () => undefined,
       endInput: () => undefined,
       onData: (listener) => (print = listener),
-      onError: () => undefined,
+      onStderr: () => undefined,
       onEnd: () => undefined,
       pause: () => held.push(true),
       resume: () => held.push(false),
@@ -36,13 +36,13 @@ function page(of: Terminal, options: { readonly acks: boolean } = { acks: true }
   let bytes = 0;
   let tail = '';
   const source = of.attach({
-    data: (piece) => {
+    onOutput: (piece) => {
       bytes += piece.length;
       tail = (tail + Buffer.from(piece).toString()).slice(-200);
       screen.write(piece);
       if (options.acks) source.ack(piece.length);
     },
-    end: () => undefined,
+    onEnd: () => undefined,
   });
   return {
     source,
@@ -53,7 +53,7 @@ function page(of: Terminal, options: { readonly acks: boolean } = { acks: true }
   };
 }
 const drawn = (screen: HeadlessScreen) =>
-  new Promise<string>((resolve) => screen.snapshot((bytes) => resolve(Buffer.from(bytes).toString())));
+  new Promise<string>((resolve) => screen.serialise((bytes) => resolve(Buffer.from(bytes).toString())));
 
 it.each([
   ['short lines', (line: number) => `${String(line)}\r\n`],

@@ -121,18 +121,18 @@ export class Terminal {
    * Connects a shell to the screen.
    * @param onEnd called with the exit code when the shell exits by itself, or with null if the connection broke
    */
-  run(shell: AttachedProcess, onEnd: (exitCode: number | null) => void): void {
+  connectShell(shell: AttachedProcess, onEnd: (exitCode: number | null) => void): void {
     this.#shell = shell;
     this.#isPaused = false;
     this.#state = 'open';
     shell.onData((bytes) => {
       this.#enqueueOutput(bytes);
-      if (this.#shell === shell) this.typist.commands.output(bytes);
+      if (this.#shell === shell) this.typist.commandTracker.handleOutput(bytes);
     });
     shell.onEnd((exitCode) => {
       if (this.#shell !== shell) return;
       this.#shell = null;
-      this.typist.end();
+      this.typist.onShellExit();
       onEnd(exitCode);
     });
     this.#notifyWatchers();
@@ -143,7 +143,7 @@ export class Terminal {
    * attribute, because terminals adjust the contrast of colours to keep them readable, but not that of dim text.
    */
   printNotice(line: string): void {
-    const leaveSequence = this.#screen.isAlternate ? leaveAlternateScreenSequence : '';
+    const leaveSequence = this.#screen.usesAlternateBuffer ? leaveAlternateScreenSequence : '';
     this.#enqueueOutput(Buffer.from(`${leaveSequence}${resetModesSequence}\r\n\x1b[90m${line}\x1b[0m\r\n`));
   }
 
@@ -157,7 +157,7 @@ export class Terminal {
   attach(sink: TerminalSink): TerminalSource {
     const feed = new TerminalFeed(sink);
     this.#feeds.add(feed);
-    this.#screen.snapshot((snapshot) => {
+    this.#screen.serialise((snapshot) => {
       feed.begin(snapshot);
       this.#flush();
     });
@@ -187,7 +187,7 @@ export class Terminal {
     this.#state = 'closed';
     const shell = this.#shell;
     this.#shell = null;
-    this.typist.end();
+    this.typist.onShellExit();
     this.#notifyWatchers();
     // Send the whole backlog without throttling, and block any further `#flush`.
     this.#isFlushing = true;
@@ -198,12 +198,12 @@ export class Terminal {
     this.#watchers.clear();
     // Newly attached pages may still be waiting for the screen's content. Requests for it are served in order, so this
     // last one closes the screen only after them.
-    this.#screen.snapshot(() => this.#screen.close());
+    this.#screen.serialise(() => this.#screen.close());
     await shell?.kill();
   }
 
   #sendKeys(keys: Uint8Array): void {
-    this.typist.commands.input(keys);
+    this.typist.commandTracker.handleInput(keys);
     this.#shell?.write(keys);
   }
 
@@ -222,7 +222,7 @@ export class Terminal {
     this.#isFlushing = true;
     const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes;
     while (!this.#isAnyFeedLagging && canScreenTakeMore()) {
-      this.#backlog.dropOld(this.#screen.capacityInLines);
+      this.#backlog.dropScrolledOut(this.#screen.capacityInLines);
       if (this.#shouldHoldBackOutput) break;
       const hasSentPiece = this.#flushPiece();
       if (!hasSentPiece) break;
@@ -233,7 +233,7 @@ export class Terminal {
 
   /** Sends one piece of output to the screen and all pages. Returns false if there is none. */
   #flushPiece(): boolean {
-    const piece = this.#backlog.take();
+    const piece = this.#backlog.takeOldest();
     if (!piece) return false;
     this.#throttle.recordShown(piece.length);
     this.#screen.write(piece, () => this.#flush());
@@ -251,7 +251,7 @@ export class Terminal {
   }
 
   get #canDropOldOutput(): boolean {
-    return this.#backlog.beginsPlain && this.#screen.scrollsWholeScreen;
+    return this.#backlog.isOldestPiecePlain && this.#screen.scrollsWholeScreen;
   }
 
   get #isAnyFeedLagging(): boolean {

@@ -5,7 +5,7 @@ import type { Engine } from '../../engines/engine.ts';
 import type { EngineEvent, FoundNode } from '../../engines/found-resources.ts';
 import type { AttachedProcess } from '../../engines/node-access.ts';
 import type { TerminalSink, TerminalSource } from '../../lib/rpc/handlers.ts';
-import { createUnknownLabError, unknownNode } from '../../lib/unknown-errors.ts';
+import { createUnknownLabError, createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 import { getForegroundCommand, terminalVariable } from './foreground-command.ts';
 import { LabShells } from './lab-shells.ts';
 import type { ScreenSize } from './screen.ts';
@@ -54,8 +54,8 @@ export class Terminals {
   readonly #labsBeingReplaced = new Set<string>();
   #eventSubscription: AbortController | null = null;
 
-  constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnCommandEntered }) {
-    this.#onCommandEntered = deps.onEntered;
+  constructor(deps: { readonly engine: TerminalEngine; readonly onCommandEntered?: OnCommandEntered }) {
+    this.#onCommandEntered = deps.onCommandEntered;
     this.#engine = deps.engine;
     this.shells = new LabShells(deps.engine, (lab) => this.#listByLab(lab));
   }
@@ -97,7 +97,7 @@ export class Terminals {
   }
 
   /** Returns whether a command is running in the foreground of a terminal, and which. */
-  async busy(terminalId: string): Promise<{ busy: boolean; command: string }> {
+  async getForegroundCommand(terminalId: string): Promise<{ busy: boolean; command: string }> {
     const terminal = this.#requireTerminal(terminalId);
     if (terminal.state !== 'open') return { busy: false, command: '' };
     const node = await this.#requireNode(terminal.lab, terminal.node);
@@ -123,7 +123,7 @@ export class Terminals {
    * Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. Returns a function
    * that releases the hold.
    */
-  hold(lab: string): () => void {
+  keepOpenDuringReplacement(lab: string): () => void {
     this.#labsBeingReplaced.add(lab);
     return () => {
       this.#labsBeingReplaced.delete(lab);
@@ -135,7 +135,7 @@ export class Terminals {
    * Call this when an engine was found. It subscribes to the engine's events, and starts shells in the waiting
    * terminals.
    */
-  engineReady(): void {
+  handleEngineReady(): void {
     if (this.#byId.size === 0) return;
     // The previous engine is gone, so its events have ended or are about to.
     this.#eventSubscription?.abort();
@@ -162,7 +162,7 @@ export class Terminals {
         this.#onCommandEntered?.(lab, node, text);
         return this.shells.onCommandStarted(terminal, text);
       },
-      onIdle: () => this.shells.becameIdle(),
+      onIdle: () => this.shells.onShellIdle(),
     });
     this.#byId.set(terminal.terminalId, terminal);
     this.#onceClosed(terminal, () => {
@@ -198,7 +198,7 @@ export class Terminals {
     }
     // In the meantime the terminal was closed, or another event has started a shell.
     if (terminal.state !== 'waiting') return await attached.kill();
-    terminal.run(attached, (exitCode) => void this.#onShellExit(terminal, node.since, exitCode));
+    terminal.connectShell(attached, (exitCode) => void this.#onShellExit(terminal, node.since, exitCode));
     this.shells.onShellOpened(terminal, node.id);
     // The page may have resized the terminal while the shell was starting.
     if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
@@ -210,7 +210,7 @@ export class Terminals {
    * @param nodeStartedAt the start time of the node when the shell was started
    */
   async #onShellExit(terminal: Terminal, nodeStartedAt: number | null, exitCode: number | null): Promise<void> {
-    const { nodes, missing: listingErrors } = await this.#engine.list(terminal.lab);
+    const { nodes, listingErrors } = await this.#engine.list(terminal.lab);
     const node = nodes.find((candidate) => candidate.node === terminal.node);
     const isGone = node === undefined && listingErrors.length === 0 && !this.#labsBeingReplaced.has(terminal.lab);
     // `since` is when the node last changed its state, so it differs after a restart.
@@ -226,7 +226,7 @@ export class Terminals {
   }
 
   async #isNodeResponding(nodeId: string): Promise<boolean> {
-    return await this.#engine.exec(nodeId, ['true'], { timeout: 10_000 }).then(
+    return await this.#engine.exec(nodeId, ['true'], { timeoutMs: 10_000 }).then(
       ({ exitCode }) => exitCode === 0,
       () => false,
     );
@@ -289,11 +289,11 @@ export class Terminals {
   }
 
   async #requireNode(lab: string, node: string): Promise<FoundNode> {
-    const { nodes, missing: listingErrors } = await this.#engine.list(lab);
+    const { nodes, listingErrors } = await this.#engine.list(lab);
     const found = nodes.find((candidate) => candidate.node === node);
     if (found) return found;
     if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
-    throw nodes.length === 0 ? createUnknownLabError(lab) : unknownNode(lab, node, nodes);
+    throw nodes.length === 0 ? createUnknownLabError(lab) : createNoSuchNodeError(lab, node, nodes);
   }
 }
 

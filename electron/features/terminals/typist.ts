@@ -4,7 +4,7 @@ import { ShellCommands, type CommandEnd, type OnCommand } from './shell-commands
 
 export interface TypeOptions {
   /** The milliseconds after which the command is interrupted with Ctrl-C. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -14,7 +14,7 @@ export interface TypedResult extends CommandEnd {
 
 /** The typist's input that the shell is still running. */
 interface RunningInput {
-  readonly ends: CommandEnd[];
+  readonly commandResults: CommandEnd[];
   readonly finish: (shellStatus: number | null) => void;
 }
 
@@ -22,7 +22,7 @@ interface RunningInput {
  * Types commands into one shell on the user's behalf, for walkthroughs, and reports the commands that the user types.
  */
 export class TerminalTypist {
-  readonly commands: ShellCommands;
+  readonly commandTracker: ShellCommands;
   #runningInput: RunningInput | null = null;
 
   /** @param write sends keys to the shell, and reports them to `commandTracker` */
@@ -31,11 +31,11 @@ export class TerminalTypist {
     onCommand: OnCommand,
     onIdle: () => void,
   ) {
-    this.commands = new ShellCommands(
+    this.commandTracker = new ShellCommands(
       (text) => {
         const runningInput = this.#runningInput;
         // A command of the user is reported. A command of the typist is only collected.
-        return runningInput === null ? onCommand(text) : (end) => runningInput.ends.push(end);
+        return runningInput === null ? onCommand(text) : (end) => runningInput.commandResults.push(end);
       },
       (shellStatus) => {
         this.#runningInput?.finish(shellStatus);
@@ -45,11 +45,11 @@ export class TerminalTypist {
   }
 
   get isIdle(): boolean {
-    return this.#runningInput === null && this.commands.isIdle;
+    return this.#runningInput === null && this.commandTracker.isIdle;
   }
 
   /** Types lines at the prompt, and resolves with their result at the next prompt. @throws LabError 'cancelled' */
-  type(text: string, { timeout: timeoutMs, signal }: TypeOptions): Promise<TypedResult> {
+  type(text: string, { timeoutMs, signal }: TypeOptions): Promise<TypedResult> {
     return new Promise((resolve, reject) => {
       const cancellationError = new LabError('cancelled', 'Cancelled.');
       if (signal.aborted) return reject(cancellationError);
@@ -71,14 +71,14 @@ export class TerminalTypist {
         cleanUp();
         resolve({ ...combineCommandEnds(ends, shellStatus), timedOut: false });
       };
-      this.#runningInput = { ends, finish };
+      this.#runningInput = { commandResults: ends, finish };
       const pressesEnter = true;
       this.write(Buffer.from(buildKeystrokes(text, pressesEnter)));
     });
   }
 
-  end(): void {
-    this.commands.end();
+  onShellExit(): void {
+    this.commandTracker.handleShellExit();
     this.#runningInput?.finish(null);
   }
 }

@@ -32,17 +32,17 @@ export class CaptureResults {
    * @throws Error of the file system
    */
   async store(lab: string, capture: Pick<CaptureStore, 'view' | 'startedAt' | 'wholeFile'>): Promise<void> {
-    const { view, startedAt: at } = capture;
+    const { view, startedAt } = capture;
     const { packets, bytes, request, end, conversations } = view;
     const texts = { place: describeCaptureRequest(request), notes: formatCaptureNotes(view) };
-    const summary = { lab, at, packets, bytes, hasFailed: end?.reason === 'failed', ...texts };
-    const { idOf } = resultKinds.capture;
+    const summary = { lab, at: startedAt, packets, bytes, hasFailed: end?.reason === 'failed', ...texts };
+    const { buildId } = resultKinds.capture;
     await this.results.store('capture', summary, { traffic: conversations.slice(0, maxConversations) });
-    await new StateFile(this.#getPcapPath(idOf(summary))).write(capture.wholeFile);
-    const listNewestCaptures = () => this.results.lines.capture.list().slice(0, maxPcapFiles);
+    await new StateFile(this.#getPcapPath(buildId(summary))).write(capture.wholeFile);
+    const listNewestCaptures = () => this.results.summariesByKind.capture.list().slice(0, maxPcapFiles);
     await removeUnlistedFiles(
       this.#folder,
-      () => listNewestCaptures().map((one) => toSafeFileName(idOf(one))),
+      () => listNewestCaptures().map((one) => toSafeFileName(buildId(one))),
       '.pcap',
     );
   }
@@ -62,7 +62,7 @@ export class CaptureResults {
       const isLastChunk = bytesRead < chunkBytes;
       return {
         base64: buffer.toString('base64', 0, bytesRead),
-        next: isLastChunk ? null : offsetBytes + chunkBytes,
+        nextOffsetBytes: isLastChunk ? null : offsetBytes + chunkBytes,
       };
     } finally {
       await file.close();

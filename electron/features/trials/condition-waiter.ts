@@ -36,7 +36,7 @@ export class ConditionWaiter {
   }
 
   /** Makes all current and future waits fail with this error. */
-  end(error: LabError): void {
+  abortAll(error: LabError): void {
     this.#abortError = error;
     this.notify();
   }

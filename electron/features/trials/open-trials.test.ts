@@ -30,9 +30,9 @@ test('tells a running trial from an interrupted one, and ignores that of an earl
 
 test('does not forget the trial that has replaced one', async () => {
   await open.write('a', createTrialRecord('drill', labWith('c1')));
-  await open.forget('a', 'another');
+  await open.removeRecord('a', 'another');
   expect(await trialIn('c1')).toMatchObject({ isRunning: true });
-  await open.forget('a');
+  await open.removeRecord('a');
   expect(await files()).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import { isOwnerRunning, thisProcess } from '../../lib/process-liveness.ts';
-import { createSeriesName } from '../../core/recipes/series.ts';
+import { createSeriesPrefix } from '../../core/recipes/series.ts';
 import { createLabRecordFiles, type LabRecords } from '../../lib/state/lab-records.ts';
 
 const stringList = v.pipe(v.array(v.string()), v.readonly());
@@ -79,7 +79,7 @@ export const createTrialRecord = (
   { clients = [], leaders = [] }: Partial<Pick<TrialRecord, 'clients' | 'leaders'>> = {},
 ): TrialRecord => ({
   kind,
-  id: createSeriesName(),
+  id: createSeriesPrefix(),
   process: thisProcess(),
   containers: resources?.nodes.map(({ id }) => id) ?? null,
   clients,
@@ -124,7 +124,7 @@ export class OpenTrials {
    * Whether a record exists for this lab name. It does not query the engine, so the record may belong to an earlier
    * lab.
    */
-  async has(lab: string): Promise<boolean> {
+  async hasRecord(lab: string): Promise<boolean> {
     return (await this.files.read(lab)) !== undefined;
   }
 
@@ -151,7 +151,7 @@ export class OpenTrials {
   }
 
   /** Removes the record of a lab. @param trialId if given, the record is only removed if it belongs to this trial */
-  async forget(lab: string, trialId?: string): Promise<void> {
+  async removeRecord(lab: string, trialId?: string): Promise<void> {
     const storedRecord = await this.files.read(lab);
     // Only the id is checked, so that a record that does not fit the full schema can be removed too.
     const shouldRemove =

@@ -37,7 +37,7 @@ test('shows a drill that another process saved', async () => {
   const file = join(folder, 'state', 'drills.jsonl');
   const [app, commandLine] = [new Results(dirname(file)), new Results(dirname(file))];
   let received: readonly StoredDrill[] | null = null;
-  const undo = app.lines.drill.watch((drills) => (received = drills));
+  const undo = app.summariesByKind.drill.watch((drills) => (received = drills));
   await vi.waitFor(() => expect(received).toEqual([]));
   await commandLine.storeDrill(drill('pair', 1));
   await commandLine.storeDrill(drill('raft', 2));
@@ -45,21 +45,21 @@ test('shows a drill that another process saved', async () => {
   const both = ['raft', 'pair'].map((lab, index) => ({ ...kept, lab, at: 2 - index, leader: 1300, write: 1340 }));
   await vi.waitFor(() => expect(received).toEqual(both));
   undo();
-  expect(new Results(dirname(file)).lines.drill.list()).toEqual(both);
+  expect(new Results(dirname(file)).summariesByKind.drill.list()).toEqual(both);
 });
 
 test('does not save unfinished drills, skips unreadable lines, and limits the size of the file', async () => {
   const file = join(folder, 'drills.jsonl');
   const kept = new Results(dirname(file));
   await kept.storeDrill({ ...drill('a', 1), outcome: null });
-  expect(kept.lines.drill.list()).toEqual([]);
+  expect(kept.summariesByKind.drill.list()).toEqual([]);
   await kept.storeDrill({ ...drill('a', 1), way: 'vip' });
-  expect(kept.lines.drill.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
+  expect(kept.summariesByKind.drill.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
   const known = JSON.stringify({ ...(await one()), at: 5 });
   writeFileSync(file, ['{"lab":', '{}', known, known].map((line) => `${line}\n`).join(''));
-  expect(kept.lines.drill.list().map(({ at }) => at)).toEqual([5]);
+  expect(kept.summariesByKind.drill.list().map(({ at }) => at)).toEqual([5]);
   for (let at = 10; at < 20 + maxResults; at++) await kept.storeDrill(drill('a', at));
-  const list = kept.lines.drill.list();
+  const list = kept.summariesByKind.drill.list();
   expect(list).toHaveLength(maxResults);
   expect(list[0]?.at).toBe(19 + maxResults);
   expect(readFileSync(file, 'utf8').split('\n').length).toBe(maxResults + 2);
@@ -71,7 +71,7 @@ test('keeps the next result after a torn line, and never deletes lines of a late
   writeFileSync(file, `${later.join('\n')}\n{"lab":"torn`);
   const kept = new Results(dirname(file));
   await kept.storeDrill(drill('next', 2));
-  expect(kept.lines.drill.list()[0]?.lab).toBe('next');
+  expect(kept.summariesByKind.drill.list()[0]?.lab).toBe('next');
   expect(readFileSync((await listDamagedFiles(folder))[0] ?? '', 'utf8')).toContain('torn');
   for (let at = 10; at < 10 + maxResults; at++) await kept.storeDrill(drill('a', at));
   expect(readFileSync(file, 'utf8').split('\n').slice(0, 2)).toEqual(later);
@@ -81,7 +81,7 @@ test('keeps the next result after a torn line, and never deletes lines of a late
 async function one(): Promise<StoredDrill> {
   const other = new Results(join(folder, 'one'));
   await other.storeDrill(drill('a', 1));
-  return other.lines.drill.list()[0] ?? expect.fail('nothing kept');
+  return other.summariesByKind.drill.list()[0] ?? expect.fail('nothing kept');
 }
 
 test('uses the state folder of each operating system', () => {
@@ -119,11 +119,13 @@ test('has the results of all kinds in one file, and each kind only lists its own
   await results.storeExperiment(sampleExperimentReport());
   await results.storeProof(proof, { recipe: 'ovn-raft', at: 1 });
   expect(readFileSync(getResultsFilePath(folder), 'utf8').trim().split('\n')).toHaveLength(3);
-  expect(results.lines.drill.list()).toMatchObject([{ fault: 'kill' }]);
-  expect(results.lines.proof.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
-  expect(results.lines.experiment.list()).toMatchObject([{ id: 'e1', lost: 1, withoutWrites: 9999, maxAge: 2500 }]);
-  expect(await results.experiment('e1')).toEqual(sampleExperimentReport());
-  await expect(results.experiment('../drills')).rejects.toMatchObject({ code: 'input/unknown' });
+  expect(results.summariesByKind.drill.list()).toMatchObject([{ fault: 'kill' }]);
+  expect(results.summariesByKind.proof.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
+  expect(results.summariesByKind.experiment.list()).toMatchObject([
+    { id: 'e1', lost: 1, withoutWrites: 9999, maxAge: 2500 },
+  ]);
+  expect(await results.readExperimentReport('e1')).toEqual(sampleExperimentReport());
+  await expect(results.readExperimentReport('../drills')).rejects.toMatchObject({ code: 'input/unknown' });
 });
 
 test('removes the report of an experiment together with its line', async () => {
@@ -144,7 +146,7 @@ test('a damaged report hides no result, and a new lab does not inherit those of 
   await results.storeDrill(drill('b', 2));
   writeFileSync(join(folder, 'results', 'drill', 'drill-a-1.json'), '{"drill":');
   await results.recordDeploy('a', 5);
-  expect(await results.report('drill', 'drill-a-1')).toBeNull();
+  expect(await results.readReport('drill', 'drill-a-1')).toBeNull();
   expect(results.list().map(({ id, ofEarlierLab }) => [id, ofEarlierLab])).toEqual([
     ['drill-b-2', undefined],
     ['drill-a-1', true],
@@ -155,9 +157,9 @@ test('a run without an answer is listed with its cause once it has failed, or it
   const results = new Results(folder);
   const run = { of: 'drill', lab: 'a', at: 1, title: 'Drill', cause: null, process: thisProcess() } as const;
   const gone = { ...run.process, pid: spawnSync('true').pid };
-  await results.unfinished.add({ ...run, run: 'r1', result: 'r1', state: 'running' });
-  await results.unfinished.add({ ...run, run: 'r2', result: 'r2', at: 2, state: 'running', process: gone });
-  await results.unfinished.add({ ...run, run: 'r3', result: 'r3', at: 3, state: 'failed', cause: 'No leader.' });
+  await results.unfinishedRuns.add({ ...run, run: 'r1', result: 'r1', state: 'running' });
+  await results.unfinishedRuns.add({ ...run, run: 'r2', result: 'r2', at: 2, state: 'running', process: gone });
+  await results.unfinishedRuns.add({ ...run, run: 'r3', result: 'r3', at: 3, state: 'failed', cause: 'No leader.' });
   expect(results.list().map(({ id, stop }) => [id, stop?.how, stop?.cause])).toEqual([
     ['r3', 'failed', 'No leader.'],
     ['r2', 'interrupted', null],
@@ -170,7 +172,7 @@ test('Keep writing is interrupted if the process that has stored its counts is g
   const running = { lab: 'a', at: 3, until: 4, hasEnded: false, ...counts };
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
   await results.storeWriting(running);
-  await results.lines.writing.add({ ...running, at: 2, process: gone });
+  await results.summariesByKind.writing.add({ ...running, at: 2, process: gone });
   await results.storeWriting({ ...running, at: 1, hasEnded: true });
   expect(results.list().map(({ stop }) => stop?.how)).toEqual([undefined, 'interrupted', undefined]);
 });

@@ -13,14 +13,14 @@ import { storedProof, type ProofView, type StoredProof } from '../../../shared/m
 import { resultReport, type ResultReport } from '../../../shared/model/result-report.ts';
 import {
   maxResults,
-  resultKind,
+  resultKindSchema,
   resultKinds,
   trialKinds,
   type ResultWithFigures,
   type ResultFigures,
   type ResultEntry,
   type ResultKind,
-  type RunStop,
+  type RunEarlyEnd,
 } from '../../../shared/model/result.ts';
 import type { StoredWriting } from '../../../shared/model/writing.ts';
 import { isOwnerRunning, thisProcess } from '../../lib/process-liveness.ts';
@@ -55,7 +55,7 @@ const deploySchema = v.object({
   at: v.number(),
 });
 
-const allKinds = resultKind.options;
+const allKinds = resultKindSchema.options;
 
 /** The interval for checking whether the process of a run still exists. */
 const livenessPollIntervalMs = 2000;
@@ -68,8 +68,8 @@ const livenessPollIntervalMs = 2000;
  * outlive their labs.
  */
 export class Results {
-  readonly lines: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
-  readonly unfinished: ResultLines<UnfinishedRun>;
+  readonly summariesByKind: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
+  readonly unfinishedRuns: ResultLines<UnfinishedRun>;
   readonly #deploys: ResultLines<v.InferOutput<typeof deploySchema>>;
   readonly #failureListeners = new Set<(cause: string) => void>();
 
@@ -77,11 +77,11 @@ export class Results {
   constructor(private readonly stateFolder: string) {
     const file = getResultsFilePath(stateFolder);
     const createSummariesEntry = <K extends ResultKind>(kind: K) => {
-      const { schema, idOf } = resultKinds[kind];
-      return [kind, new ResultLines<ResultFigures<K>>(file, { schema, maxCount: maxResults, keyOf: idOf })] as const;
+      const { schema, buildId } = resultKinds[kind];
+      return [kind, new ResultLines<ResultFigures<K>>(file, { schema, maxCount: maxResults, keyOf: buildId })] as const;
     };
-    this.lines = Object.fromEntries(allKinds.map(createSummariesEntry)) as Results['lines'];
-    this.unfinished = new ResultLines(file, {
+    this.summariesByKind = Object.fromEntries(allKinds.map(createSummariesEntry)) as Results['summariesByKind'];
+    this.unfinishedRuns = new ResultLines(file, {
       schema: unfinishedRunSchema,
       maxCount: maxResults,
       keyOf: ({ run }) => run,
@@ -101,7 +101,7 @@ export class Results {
    * `ofEarlierLab`.
    */
   list(): readonly ResultEntry[] {
-    const unmatchedRunsByResultId = new Map(this.unfinished.list().map((run) => [run.result, run]));
+    const unmatchedRunsByResultId = new Map(this.unfinishedRuns.list().map((run) => [run.result, run]));
     const storedResults = allKinds.flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[]);
     const withFigures = storedResults.map((result) => {
       const earlyStop =
@@ -137,15 +137,15 @@ export class Results {
       clearTimeout(pollTimer);
       // A killed process changes no file, so poll for as long as any run or session is in progress.
       const hasLiveProcess =
-        this.unfinished.list().some((run) => findEarlyStop(run) === null) ||
-        this.lines.writing.list().some(isSessionAlive);
+        this.unfinishedRuns.list().some((run) => findEarlyStop(run) === null) ||
+        this.summariesByKind.writing.list().some(isSessionAlive);
       if (hasLiveProcess) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
       const results = this.list();
       const previousJson = lastJson;
       lastJson = JSON.stringify(results);
       if (lastJson !== previousJson) onList(results);
     };
-    const unsubscribers = [...Object.values(this.lines), this.unfinished, this.#deploys].map((store) =>
+    const unsubscribers = [...Object.values(this.summariesByKind), this.unfinishedRuns, this.#deploys].map((store) =>
       store.onChange(poll),
     );
     poll();
@@ -179,8 +179,8 @@ export class Results {
   async store<K extends ResultKind>(kind: K, figures: ResultFigures<K>, report: ResultReport): Promise<void> {
     // Write the summary before the report. Otherwise another process that prunes reports would delete this one as an
     // orphan.
-    await this.lines[kind].add(figures);
-    await this.storeReport(kind, resultKinds[kind].idOf(figures), report);
+    await this.summariesByKind[kind].add(figures);
+    await this.storeReport(kind, resultKinds[kind].buildId(figures), report);
   }
 
   /**
@@ -191,7 +191,7 @@ export class Results {
     await this.#getReportFile(kind, id).write(JSON.stringify(report));
     await removeUnlistedFiles(this.#getReportFolder(kind), () => [
       ...this.#listWithFigures(kind).map((result) => toSafeFileName(result.id)),
-      ...this.unfinished.list().map(({ result }) => toSafeFileName(result)),
+      ...this.unfinishedRuns.list().map(({ result }) => toSafeFileName(result)),
     ]);
   }
 
@@ -210,16 +210,16 @@ export class Results {
   async storeExperiment(report: ExperimentReport): Promise<void> {
     const figures = toStoredExperiment(report);
     if (figures === null) return;
-    await this.lines.experiment.add(figures);
+    await this.summariesByKind.experiment.add(figures);
     await this.#getExperimentFile(report.id).write(JSON.stringify(report));
-    const listIds = () => this.lines.experiment.list().map(({ id }) => id);
+    const listIds = () => this.summariesByKind.experiment.list().map(({ id }) => id);
     // Old results are only dropped from a full list, so only then can there be orphaned reports.
     if (listIds().length === maxResults) await removeUnlistedFiles(join(this.stateFolder, 'experiments'), listIds);
   }
 
   /** Stores the interim or final counts of Keep writing. @throws Error of the file system */
   storeWriting(counts: StoredWriting): Promise<void> {
-    return this.lines.writing.add(counts.hasEnded ? counts : { ...counts, process: thisProcess() });
+    return this.summariesByKind.writing.add(counts.hasEnded ? counts : { ...counts, process: thisProcess() });
   }
 
   /**
@@ -234,13 +234,13 @@ export class Results {
    * Reads a result's report. Returns null if the file is damaged, or if an earlier version stored only the figures.
    * @throws Error of the file system
    */
-  async report(kind: ResultKind, id: string): Promise<ResultReport | null> {
+  async readReport(kind: ResultKind, id: string): Promise<ResultReport | null> {
     const parsed = v.safeParse(resultReport, await this.#getReportFile(kind, id).readJson());
     return parsed.success ? parsed.output : null;
   }
 
   /** Reads the report of an experiment. @throws LabError 'input/unknown' */
-  async experiment(id: string): Promise<ExperimentReport> {
+  async readExperimentReport(id: string): Promise<ExperimentReport> {
     const stored = v.is(storedExperiment.entries.id, id) ? await this.#getExperimentFile(id).readJson() : undefined;
     const parsed = v.safeParse(experimentReport, stored);
     if (parsed.success) return parsed.output;
@@ -251,10 +251,10 @@ export class Results {
   }
 
   #listWithFigures<K extends ResultKind>(kind: K) {
-    const { idOf } = resultKinds[kind];
-    return this.lines[kind]
+    const { buildId } = resultKinds[kind];
+    return this.summariesByKind[kind]
       .list()
-      .map((figures) => ({ kind, id: idOf(figures), lab: figures.lab, at: figures.at, figures }));
+      .map((figures) => ({ kind, id: buildId(figures), lab: figures.lab, at: figures.at, figures }));
   }
 
   #getReportFolder(kind: ResultKind): string {
@@ -275,7 +275,7 @@ export class Results {
 export const toSafeFileName = (id: string): string => id.replaceAll(/[^\w-]/g, '_');
 
 /** Returns how a run stopped early, or null if it is still running or has completed. */
-function findEarlyStop(run: UnfinishedRun | undefined): RunStop | null {
+function findEarlyStop(run: UnfinishedRun | undefined): RunEarlyEnd | null {
   if (run === undefined || (run.state === 'running' && isOwnerRunning(run.process))) return null;
   return { how: run.state === 'running' ? 'interrupted' : run.state, title: run.title, cause: run.cause };
 }
@@ -284,7 +284,7 @@ function findEarlyStop(run: UnfinishedRun | undefined): RunStop | null {
 const isSessionAlive = ({ process: writingProcess }: StoredWriting): boolean =>
   writingProcess !== undefined && isOwnerRunning(writingProcess);
 
-const findWritingInterruption = (counts: StoredWriting): RunStop | null =>
+const findWritingInterruption = (counts: StoredWriting): RunEarlyEnd | null =>
   counts.hasEnded || isSessionAlive(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };
 
 /**

@@ -33,10 +33,10 @@ test('keeps the whole report of a drill, and a damaged one hides nothing else', 
   await new Results(folder).storeDrill(drill);
   const results = await after(beginning, done);
   expect(results.list()).toEqual([expect.not.objectContaining({ stop: expect.anything() as unknown })]);
-  expect(await results.report('drill', id)).toEqual({ drill, steps: [] });
+  expect(await results.readReport('drill', id)).toEqual({ drill, steps: [] });
   writeFileSync(join(folder, 'results', 'drill', `${id}.json`), '{"drill":7}');
   writeFileSync(getResultsFilePath(folder), '{"run":"torn', { flag: 'a' });
-  expect(await results.report('drill', id)).toBeNull();
+  expect(await results.readReport('drill', id)).toBeNull();
   expect(results.list()).toMatchObject([{ id, figures: { gap: 1360 } }]);
 });
 
@@ -51,8 +51,8 @@ test.each([
 test('lists a run that has not ended only when its process is gone', async () => {
   const results = await after(beginning);
   expect(results.list()).toEqual([]);
-  for (const run of results.unfinished.list())
-    await results.unfinished.add({ ...run, process: { ...run.process, pid: 2 ** 30 } });
+  for (const run of results.unfinishedRuns.list())
+    await results.unfinishedRuns.add({ ...run, process: { ...run.process, pid: 2 ** 30 } });
   expect(results.list()).toMatchObject([{ stop: { how: 'interrupted' } }]);
 });
 

@@ -37,13 +37,13 @@ export class RunResults {
     const onView = (view: RunView) => {
       const resultRef = getRunResultRef(view);
       if (resultRef === null || !this.#listenerByRun.has(run)) return;
-      const { id, lab, startedAt: at, title, error, endedAt } = view;
+      const { id, lab, startedAt, title, error, endedAt } = view;
       const unfinishedEntry = {
         run: id,
         result: resultRef.id,
         of: resultRef.kind,
         lab,
-        at,
+        at: startedAt,
         title,
         cause: error?.message ?? null,
         process,
@@ -56,7 +56,7 @@ export class RunResults {
       } else if (!isRepair && listedResultId !== resultRef.id) {
         // List the run as unfinished, once for each result.
         listedResultId = resultRef.id;
-        this.#enqueueWrite(() => this.results.unfinished.add({ ...unfinishedEntry, state: 'running' }));
+        this.#enqueueWrite(() => this.results.unfinishedRuns.add({ ...unfinishedEntry, state: 'running' }));
       }
     };
     this.#listenerByRun.set(run, onView);
@@ -77,15 +77,15 @@ export class RunResults {
     await results.storeReport(kind, resultId, { ...pickDrillAndProof(view), steps: listExecutedSteps(view) });
     // A complete run with figures needs no entry. Every other run stays listed, with the reason why it did not
     // complete.
-    if (view.state === 'done' && hasFigures) return results.unfinished.remove(unfinishedEntry.run);
+    if (view.state === 'done' && hasFigures) return results.unfinishedRuns.remove(unfinishedEntry.run);
     const isCancelled = view.state !== 'done' && view.error === undefined;
     const cause = view.state === 'done' ? describeMissingFigures(view) : unfinishedEntry.cause;
-    await results.unfinished.add({ ...unfinishedEntry, state: isCancelled ? 'cancelled' : 'failed', cause });
+    await results.unfinishedRuns.add({ ...unfinishedEntry, state: isCancelled ? 'cancelled' : 'failed', cause });
   }
 
   /** Appends the steps of a later repair run to the report of its drill. */
   async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
-    const drillSteps = (await this.results.report(kind, id))?.steps ?? [];
+    const drillSteps = (await this.results.readReport(kind, id))?.steps ?? [];
     await this.results.storeReport(kind, id, {
       ...pickDrillAndProof(view),
       steps: [...drillSteps, ...listExecutedSteps(view)],

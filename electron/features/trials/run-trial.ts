@@ -19,12 +19,12 @@ export type RollbackAttempt = (failureSummary: string, part: () => Promise<unkno
  */
 export interface TrialSubject {
   /** The failures of the rollback: what is left to clean up. */
-  readonly cleanupFailures: RollbackFailure[];
+  readonly rollbackFailures: RollbackFailure[];
   /**
    * Stores the record from which `quorate finish` can roll back if this process is killed. Absent for a lab that is
    * deployed only for trials, since such a lab has one record for its whole life.
    */
-  begin?(): Promise<void>;
+  storeRollbackRecord?(): Promise<void>;
   /**
    * Stops the clients and waits for their pending writes.
    * @returns whether the lab still exists. If not, there is nothing to roll back
@@ -33,7 +33,7 @@ export interface TrialSubject {
   /** Deletes the rows that the clients wrote. @throws LabError if some may remain */
   removeRows(task: Cancellable): Promise<void>;
   /** Removes the record after a complete rollback, and otherwise leaves it for `quorate finish`. */
-  end?(isRolledBack: boolean): Promise<void>;
+  finishRollbackRecord?(isRolledBack: boolean): Promise<void>;
   close?(): void;
 }
 
@@ -45,14 +45,14 @@ export interface TrialSteps extends Pick<TrialStage, 'runUncancellable'> {
 /** The parts that differ between kinds of trial, in the order in which {@link runTrial} calls them. */
 export interface TrialPlan {
   /** Starts the clients and injects the faults. @throws LabError */
-  schedule(): Promise<void>;
+  runSchedule(): Promise<void>;
   /**
    * Ends the faults, after the clients have stopped.
    * @returns whether all faults have ended. Any others are left to `quorate finish`
    */
-  undo(attempt: RollbackAttempt, isScheduleComplete: boolean): Promise<boolean>;
+  endFaults(attempt: RollbackAttempt, isScheduleComplete: boolean): Promise<boolean>;
   /** Compares the rows with the write history, before the rows are removed. */
-  check?(): Promise<void>;
+  checkRows?(): Promise<void>;
   /**
    * Whether the rollback counts as complete even if rows remain. That is so if the lab stays broken on purpose; the
    * next trial then removes the rows.
@@ -75,9 +75,9 @@ export interface TrialPlan {
 export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {
   let isScheduleComplete = false;
   try {
-    await trial.begin?.();
+    await trial.storeRollbackRecord?.();
     try {
-      await plan.schedule();
+      await plan.runSchedule();
       isScheduleComplete = true;
     } finally {
       await stage.runUncancellable(() => rollBack(stage, trial, plan, isScheduleComplete));
@@ -100,12 +100,12 @@ async function rollBack(
   const attempt = (
     failureSummary: string,
     part: () => Promise<unknown>,
-    extraFields: Pick<RollbackFailure, 'isRowRemoval'> = {},
+    extraFields: Pick<RollbackFailure, 'isOnlyRowRemoval'> = {},
   ) =>
     part().then(
       () => true,
       (error: unknown) => {
-        trial.cleanupFailures.push({ summary: failureSummary, error: toWireError(error), ...extraFields });
+        trial.rollbackFailures.push({ summary: failureSummary, error: toWireError(error), ...extraFields });
         return false;
       },
     );
@@ -113,14 +113,14 @@ async function rollBack(
     stage.runStep('remove', 'Remove the rows of the clients', (task) => plan.removeRows?.() ?? trial.removeRows(task));
   // Stop the clients first, because ending a fault could let a pending write succeed.
   const labExists = await trial.stopClients();
-  if (!labExists) return trial.end?.(/* isRolledBack */ true);
-  const areFaultsEnded = await plan.undo(attempt, isScheduleComplete);
-  if (plan.check !== undefined) await attempt('The rows could not be read', plan.check.bind(plan));
+  if (!labExists) return trial.finishRollbackRecord?.(/* isRolledBack */ true);
+  const areFaultsEnded = await plan.endFaults(attempt, isScheduleComplete);
+  if (plan.checkRows !== undefined) await attempt('The rows could not be read', plan.checkRows.bind(plan));
   const skipsRowRemoval = plan.shouldRemoveRows?.() === false;
   const areRowsDealtWith =
-    skipsRowRemoval || (await attempt('Rows of the clients may be left', removeRows, { isRowRemoval: true }));
+    skipsRowRemoval || (await attempt('Rows of the clients may be left', removeRows, { isOnlyRowRemoval: true }));
   const isRolledBack = areFaultsEnded && (areRowsDealtWith || plan.mayLeaveRows?.() === true);
-  await trial.end?.(isRolledBack);
+  await trial.finishRollbackRecord?.(isRolledBack);
 }
 
 /** The body of a run that consists of trials. */
@@ -143,7 +143,7 @@ export function buildTrialRunPlan(
     replan: () => Promise.resolve(null),
     conductedRun: {
       conduct: (conductor) => trials.conduct(new TrialStage(deps, run.lab, conductor)),
-      isRestored: () => trials.isRolledBack(),
+      isRolledBack: () => trials.isRolledBack(),
     },
     // Terminals stay open, because the nodes come back.
     closeTerminals: () => 0,

@@ -11,7 +11,7 @@ import { readTrialLab } from './trial-lab.ts';
 import { describeRollbackFailure, Trial } from './trial.ts';
 import { waitUntilSafeToEndFaults } from './faults/guard.ts';
 import { isProofSnapshot, needsSnapshotRestore } from '../../core/runs/snapshots/proof-snapshots.ts';
-import { removeProofSnapshotStep } from '../../core/runs/snapshots/restore.ts';
+import { buildRemoveProofSnapshotStep } from '../../core/runs/snapshots/restore.ts';
 import { recreateMissingNodes } from '../../core/runs/recovery/finish.ts';
 import { planReplace } from '../../core/runs/replace-member.ts';
 import { TrialDisks } from './faults/trial-disks.ts';
@@ -28,7 +28,7 @@ export async function planTrialCleanup(
   openTrials: OpenTrials,
   labName: string,
 ): Promise<RunPlan | null> {
-  const openTrial = await openTrials.find(labName, () => deps.labs.find(labName));
+  const openTrial = await openTrials.find(labName, () => deps.labs.requireResources(labName));
   if (openTrial === null) return null;
   // A recipe test runs the remedies that its lab suggests, and `finish` can be one. It must not end the test itself.
   const isOwnRecipeTest = openTrial.record.kind === 'recipe-test' && openTrial.record.process?.pid === process.pid;
@@ -43,7 +43,7 @@ export async function planTrialCleanup(
   // An upgrade may have been interrupted after it removed a node's old container and before it created the new one.
   await recreateMissingNodes(deps, labName);
   const lab = await readTrialLab(deps, labName);
-  const hasContainer = (node: string) => lab.found.nodes.some((container) => container.node === node);
+  const hasContainer = (node: string) => lab.resources.nodes.some((container) => container.node === node);
   const clientNodes = record.clients.filter(hasContainer);
   const trial = new Trial(deps, lab, { ...record, clients: clientNodes, process: thisProcess() }, openTrials);
   return buildTrialRunPlan(
@@ -53,12 +53,12 @@ export async function planTrialCleanup(
       isRolledBack: () => trial.isRolledBack,
       conduct: async (stage) => {
         const force = false;
-        const actions = new TrialActions(stage, trial, (request) => planner.actionSteps(labName, request), force);
+        const actions = new TrialActions(stage, trial, (request) => planner.planActionSteps(labName, request), force);
         const disks = new TrialDisks(stage, trial, (node) => planReplace(deps, planner, labName, { node, force }));
         const failover = new FailoverDriver(stage, trial, actions, disks);
         await runTrial(stage, trial, {
-          schedule: () => Promise.resolve(),
-          undo: async (attemptRollbackPart) => {
+          runSchedule: () => Promise.resolve(),
+          endFaults: async (attemptRollbackPart) => {
             const isSafeToEndFaults = await attemptRollbackPart('A node cannot come back', () =>
               waitUntilSafeToEndFaults(trial),
             );
@@ -66,18 +66,18 @@ export async function planTrialCleanup(
           },
         });
         // The rollback is the `undo` above, together with the removal of the test rows.
-        const hasRollbackFailed = trial.cleanupFailures.length > 0;
+        const hasRollbackFailed = trial.rollbackFailures.length > 0;
         if (hasRollbackFailed) {
           const fix = `Restoring the snapshot ${proofSnapshot?.name} goes back to before the proof, and discards all later changes.`;
           throw new LabError(
             'engine/refused',
-            trial.cleanupFailures.map(describeRollbackFailure).join(' '),
+            trial.rollbackFailures.map(describeRollbackFailure).join(' '),
             proofSnapshot === undefined ? undefined : { fix },
           );
         }
         const uninterruptible = { whole: true };
         if (proofSnapshot !== undefined)
-          await stage.run([removeProofSnapshotStep(deps.engine, proofSnapshot)], uninterruptible);
+          await stage.runSteps([buildRemoveProofSnapshotStep(deps.engine, proofSnapshot)], uninterruptible);
       },
     },
   );

@@ -78,8 +78,8 @@ export function requireUnsplitDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): 
 }
 
 /** Returns a node's container. @throws LabError 'engine/not-found' */
-export function requireNodeContainer(lab: Pick<CurrentLabState, 'found'>, node: string): FoundNode {
-  const container = lab.found.nodes.find((one) => one.node === node);
+export function requireNodeContainer(lab: Pick<CurrentLabState, 'resources'>, node: string): FoundNode {
+  const container = lab.resources.nodes.find((one) => one.node === node);
   if (container === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
   return container;
 }
@@ -102,7 +102,7 @@ export function subscribeToLabViews(
   };
   // A wait whose condition is never met serves as a subscription. It also ends if the engine stops responding, which
   // needs no report because the test clients notice that too.
-  labs.waitFor(lab, unmetForever, { timeout: maxTimeoutMs, signal: subscription.signal }).catch((error: unknown) => {
+  labs.waitFor(lab, unmetForever, { timeoutMs: maxTimeoutMs, signal: subscription.signal }).catch((error: unknown) => {
     if (error instanceof LabError && error.code === 'input/unknown')
       onGone(new LabError('input/unknown', `${lab} was destroyed.`, { field: 'lab' }));
   });

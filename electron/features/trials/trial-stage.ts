@@ -15,13 +15,13 @@ export const workStep = (
   id: string,
   title: string,
   work: WorkStep['run'],
-  commandLines: WorkStep['lines'] = [],
+  commandLines: WorkStep['commandLines'] = [],
 ): Step => ({
   kind: 'work',
   id,
   title,
   timeout: outerTimeoutMs,
-  lines: commandLines,
+  commandLines,
   run: work,
 });
 
@@ -44,7 +44,7 @@ export class TrialStage {
    * @param mustFinish if true, a cancellation waits until the steps have finished
    * @throws LabError
    */
-  async run(steps: readonly Step[], { whole: mustFinish = false } = {}): Promise<void> {
+  async runSteps(steps: readonly Step[], { whole: mustFinish = false } = {}): Promise<void> {
     if (steps.length === 0) return;
     const uniqueSteps = steps.map((step) => {
       const id = this.#usedStepIds.has(step.id) ? `${this.#usedStepIds.size + 1}:${step.id}` : step.id;
@@ -52,7 +52,7 @@ export class TrialStage {
       return { ...step, id };
     });
     const defersCancellation = mustFinish || this.#isUncancellable;
-    await (defersCancellation ? this.conductor.finish(uniqueSteps) : this.conductor.run(uniqueSteps));
+    await (defersCancellation ? this.conductor.runUncancellable(uniqueSteps) : this.conductor.run(uniqueSteps));
   }
 
   /** Runs a function as one step. @throws LabError */
@@ -62,7 +62,7 @@ export class TrialStage {
     const step = workStep(id, title, async (...args) => {
       results.push(await work(...args));
     });
-    await this.run([step]);
+    await this.runSteps([step]);
     return results[0] as T;
   }
 
@@ -80,7 +80,7 @@ export class TrialStage {
 
   /** Returns a fresh view of the lab, with the current states of its nodes and links. */
   inspectLab(): Promise<LabView> {
-    return this.deps.labs.inspect(this.lab, { timeout: planInspectTimeoutMs });
+    return this.deps.labs.inspect(this.lab, { timeoutMs: planInspectTimeoutMs });
   }
 
   /**
@@ -89,7 +89,7 @@ export class TrialStage {
    */
   async waitForView(timeoutMs: number, unmet: (view: LabView) => string | null): Promise<LabView> {
     let latestView = await this.inspectLab();
-    const waitOptions = { timeout: this.scaleTimeout(timeoutMs), signal: new AbortController().signal };
+    const waitOptions = { timeoutMs: this.scaleTimeout(timeoutMs), signal: new AbortController().signal };
     const rememberAndCheck = (view: LabView) => {
       latestView = view;
       return unmet(view);
@@ -102,7 +102,7 @@ export class TrialStage {
    * Waits until `unmet` returns null, and meanwhile shows its text as the step's progress.
    * @returns null on success, or the last text of `unmet` on timeout
    */
-  async waitFor(
+  async waitWithProgress(
     task: StepTaskContext,
     timeoutMs: number,
     unmet: (view: LabView) => string | null,
@@ -114,7 +114,7 @@ export class TrialStage {
     };
     try {
       await this.deps.labs.waitFor(this.lab, unmet, {
-        timeout: this.scaleTimeout(timeoutMs),
+        timeoutMs: this.scaleTimeout(timeoutMs),
         signal: task.signal,
         onUnmet,
       });

@@ -1,5 +1,5 @@
 import { LabError, type WireError } from '../../../shared/errors.ts';
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { createTrialClients, TrialSockets, type TrialClients } from './clients/trial-clients.ts';
@@ -18,7 +18,7 @@ export interface RollbackFailure {
   readonly summary: string;
   readonly error: WireError;
   /** Set if only the removal of the clients' rows failed. */
-  readonly isRowRemoval?: true;
+  readonly isOnlyRowRemoval?: true;
 }
 
 /**
@@ -34,7 +34,7 @@ export class Trial {
   readonly timeline = new FaultTimeline();
   readonly faults: TrialFaults;
   /** What the rollback has failed to undo. */
-  readonly cleanupFailures: RollbackFailure[] = [];
+  readonly rollbackFailures: RollbackFailure[] = [];
   /** Whether the lab is rolled back. False while `quorate finish` would have something to clean up. */
   isRolledBack = true;
 
@@ -43,7 +43,7 @@ export class Trial {
     readonly lab: TrialLab,
     public record: TrialRecord,
     /** The store of the records of unfinished trials. */
-    readonly open: OpenTrials,
+    readonly openTrials: OpenTrials,
   ) {
     this.name = lab.request.name;
     this.sockets = new TrialSockets(deps.engine, lab);
@@ -56,8 +56,8 @@ export class Trial {
    * Stores the trial's record.
    * @throws LabError 'lab/busy'
    */
-  async begin(): Promise<void> {
-    await this.open.begin(this.name, this.lab.found, this.record);
+  async storeRollbackRecord(): Promise<void> {
+    await this.openTrials.begin(this.name, this.lab.resources, this.record);
     this.isRolledBack = false;
   }
 
@@ -68,7 +68,7 @@ export class Trial {
   async stopClients(): Promise<boolean> {
     this.clients.stop();
     if (await this.#isLabGone()) return false;
-    await catchFailureMessage(this.clients.finish(neverCancelled));
+    await catchFailureMessage(this.clients.stopAndAwaitPendingWrites(neverCancelled));
     return true;
   }
 
@@ -81,9 +81,11 @@ export class Trial {
    * Removes the record after a complete rollback. Otherwise marks it as owned by no process, so that `quorate finish`
    * completes the rollback.
    */
-  end(isRolledBack: boolean): Promise<void> {
+  finishRollbackRecord(isRolledBack: boolean): Promise<void> {
     this.isRolledBack = isRolledBack;
-    return isRolledBack ? this.open.forget(this.name, this.record.id) : this.updateRecord({ process: null });
+    return isRolledBack
+      ? this.openTrials.removeRecord(this.name, this.record.id)
+      : this.updateRecord({ process: null });
   }
 
   close(): void {
@@ -93,7 +95,7 @@ export class Trial {
   /** Updates the stored record. Call it before making the change that it describes. @throws Error of the file system */
   async updateRecord(change: Partial<TrialRecord>): Promise<void> {
     this.record = { ...this.record, ...change };
-    await this.open.write(this.name, this.record);
+    await this.openTrials.write(this.name, this.record);
   }
 
   /**
@@ -102,7 +104,9 @@ export class Trial {
    */
   async trackReplacedContainers(): Promise<void> {
     const knownIds = this.record.containers ?? [];
-    const addedNodes = (await this.deps.labs.find(this.name)).nodes.filter(({ id }) => !knownIds.includes(id));
+    const addedNodes = (await this.deps.labs.requireResources(this.name)).nodes.filter(
+      ({ id }) => !knownIds.includes(id),
+    );
     for (const { node, id } of addedNodes) this.sockets.replacedContainerIds.set(node, id);
     if (addedNodes.length > 0)
       await this.updateRecord({ containers: [...knownIds, ...addedNodes.map(({ id }) => id)] });
@@ -112,11 +116,11 @@ export class Trial {
    * Whether a node has a client that always connects to the server on that node. Other clients discover their server,
    * so they can reach either side of a split brain.
    */
-  isClientPinned(node: string): boolean {
+  hasClientOfOwnServer(node: string): boolean {
     const { clients: clientNodes } = this.record;
     if (!clientNodes.includes(node)) return false;
     // An endpoint names the node of its server, unless that server is not fixed.
-    const endpoint = this.clients.parts.createClient(node).local;
+    const endpoint = this.clients.dependencies.createClient(node).localEndpoint;
     const discoversServer = endpoint?.node === null;
     return !discoversServer;
   }
@@ -126,7 +130,7 @@ export class Trial {
     const database = findWrittenDatabase(this.lab, view);
     if (database === undefined) return [];
     const { leader, leaders } = getQuorum(database);
-    if (!hasVotes(database)) return leaders;
+    if (!hasElections(database)) return leaders;
     // In a database with elections, only the elected leader counts.
     return leader === null ? [] : [leader];
   }
@@ -143,9 +147,12 @@ export class Trial {
 
   /** Whether the lab was destroyed or restored from a snapshot during the trial. */
   async #isLabGone(): Promise<boolean> {
-    const containerIds = [...this.lab.found.nodes.map(({ id }) => id), ...this.sockets.replacedContainerIds.values()];
+    const containerIds = [
+      ...this.lab.resources.nodes.map(({ id }) => id),
+      ...this.sockets.replacedContainerIds.values(),
+    ];
     try {
-      const { nodes } = await this.deps.labs.find(this.name);
+      const { nodes } = await this.deps.labs.requireResources(this.name);
       return !nodes.some(({ id }) => containerIds.includes(id));
     } catch (error) {
       return error instanceof LabError && error.code === 'input/unknown';

@@ -32,7 +32,7 @@ import { planReplace } from '../../core/runs/replace-member.ts';
 
 /** Where trials store their results, and the records from which an unfinished (open) trial is rolled back. */
 export interface TrialStores {
-  readonly open: OpenTrials;
+  readonly openTrials: OpenTrials;
   readonly results: Pick<Results, 'storeDrill' | 'storeExperiment' | 'storeProof'>;
 }
 
@@ -54,9 +54,9 @@ export class Trials {
    * Breaks a node, and measures how long writes stop.
    * @throws LabError 'input/*' | 'lab/busy' before anything is broken
    */
-  async drill(lab: string, request: DrillParameters): Promise<StartedRun> {
+  async startDrill(lab: string, request: DrillParameters): Promise<StartedRun> {
     const run = { kind: 'drill', lab, title: `Drill on ${lab}` } as const;
-    return { runId: await this.runs.change(run, (_planner, deps) => planDrill(deps, lab, request, this.stores)) };
+    return { runId: await this.runs.beginChange(run, (_planner, deps) => planDrill(deps, lab, request, this.stores)) };
   }
 
   /**
@@ -66,14 +66,14 @@ export class Trials {
   async repair(runId: string): Promise<StartedRun> {
     const run = this.runs.getRun(runId);
     this.runs.refuseBusy(run.lab);
-    const { planRepair: repairPlan } = run;
+    const { repairPlan } = run;
     if (repairPlan === null) throw new LabError('input/invalid', 'No node of this run is broken.', { field: 'runId' });
     const { kind, lab, title } = repairPlan;
-    return { runId: await this.runs.change({ kind, lab, title }, () => Promise.resolve(repairPlan)) };
+    return { runId: await this.runs.beginChange({ kind, lab, title }, () => Promise.resolve(repairPlan)) };
   }
 
   /** Lists the built-in experiments: all of them, or those that can run in `lab`. */
-  async experiments(lab?: string): Promise<readonly ExperimentCard[]> {
+  async listExperiments(lab?: string): Promise<readonly ExperimentCard[]> {
     if (lab === undefined) return (await readBuiltInExperiments()).map(toExperimentCard);
     return listRunnableExperiments(await this.runs.getLabDeps(lab), lab);
   }
@@ -87,7 +87,7 @@ export class Trials {
    * Runs a schedule of faults while a client on every node writes.
    * @throws LabError 'input/*' | 'lab/busy' before anything is changed
    */
-  experiment(lab: string, { source, force }: ExperimentRequest): Promise<StartedRun> {
+  startExperiment(lab: string, { source, force }: ExperimentRequest): Promise<StartedRun> {
     return this.#startExperiment(lab, force, () => readExperimentSource(source));
   }
 
@@ -99,12 +99,12 @@ export class Trials {
   async upgradeAll(lab: string, { action, node, settings = {} }: ActionInput): Promise<StartedRun | null> {
     if (action !== upgradeId || node !== undefined) return null;
     const deps = await this.runs.getLabDeps(lab);
-    const foundLab = await deps.labs.find(lab);
+    const foundLab = await deps.labs.requireResources(lab);
     const { versions } = getLabRecipe(deps.recipes, readLabRequest(lab, foundLab), foundLab);
     if (versions === undefined) return null;
     const force = String(settings[forceParameter.key]) === 'true';
     return this.#startExperiment(lab, force, async (planner) =>
-      buildUpgradeExperiment(versions, { ...(await planner.actionRequest(lab)), node: null, settings }),
+      buildUpgradeExperiment(versions, { ...(await planner.readActionContext(lab)), node: null, settings }),
     );
   }
 
@@ -113,13 +113,13 @@ export class Trials {
     force: boolean,
     readExperiment: (planner: RunPlanner) => Promise<NamedExperiment>,
   ): Promise<StartedRun> {
-    const runId = await this.runs.change(
+    const runId = await this.runs.beginChange(
       { kind: 'experiment', lab, title: `Experiment on ${lab}` },
       async (planner, deps) =>
         planExperiment(deps, lab, await readExperiment(planner), {
           ...this.stores,
           force,
-          planAction: (request) => planner.actionSteps(lab, request),
+          planAction: (request) => planner.planActionSteps(lab, request),
           planReplace: (node) => planReplace(deps, planner, lab, { node, force }),
         }),
     );
@@ -129,15 +129,15 @@ export class Trials {
   /** Returns what a proof would do, without changing the lab. @throws LabError that {@link prove} would throw */
   async previewProof(lab: string, request: Omit<ProofParameters, 'limit'>): Promise<ProofPreview> {
     this.runs.refuseBusy(lab);
-    return previewProof(await this.runs.getLabDeps(lab), lab, request, this.stores.open);
+    return previewProof(await this.runs.getLabDeps(lab), lab, request, this.stores.openTrials);
   }
 
   /**
    * Starts a proof, which tests the lab's headline with real kills and writes.
    * @throws LabError 'input/*' | 'engine/refused' | 'lab/busy' before anything is changed
    */
-  async prove(lab: string, request: ProofParameters): Promise<StartedRun> {
+  async startProof(lab: string, request: ProofParameters): Promise<StartedRun> {
     const run = { kind: 'prove', lab, title: proofTitle(lab) } as const;
-    return { runId: await this.runs.change(run, (_planner, deps) => planProof(deps, run, request, this.stores)) };
+    return { runId: await this.runs.beginChange(run, (_planner, deps) => planProof(deps, run, request, this.stores)) };
   }
 }

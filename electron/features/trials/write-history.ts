@@ -17,7 +17,7 @@ export interface ClientWrite {
    */
   readonly result: WriteResult | null;
   /** The reason why the write was not acknowledged, or null. */
-  readonly why: string | null;
+  readonly failureReason: string | null;
 }
 
 /** A write that a server has acknowledged. */
@@ -54,7 +54,7 @@ export class WriteHistory {
 
   /** The error message of the last failed write, or null if none has failed. */
   get lastError(): string | null {
-    return this.failedWrites.at(-1)?.why ?? null;
+    return this.failedWrites.at(-1)?.failureReason ?? null;
   }
 
   /** The shortest latency among the last three acknowledged writes, in milliseconds. 0 if there are none. */
@@ -71,13 +71,13 @@ export class WriteHistory {
   }
 
   /** Adds a write that is being sent. @returns a function that records its result */
-  send(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
+  recordSend(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
     const absoluteIndex = this.sentCount;
-    this.#writes.push({ n, sentAt, endedAt: null, result: null, why: null });
+    this.#writes.push({ n, sentAt, endedAt: null, result: null, failureReason: null });
     return (result, endedAt, why) => {
       // The write may have been dropped by `forgetUpTo` in the meantime.
       if (absoluteIndex >= this.#forgottenCount)
-        this.#writes[absoluteIndex - this.#forgottenCount] = { n, sentAt, endedAt, result, why: why ?? null };
+        this.#writes[absoluteIndex - this.#forgottenCount] = { n, sentAt, endedAt, result, failureReason: why ?? null };
     };
   }
 

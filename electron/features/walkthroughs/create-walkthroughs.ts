@@ -28,7 +28,7 @@ export function createWalkthroughs(dependencies: {
   const { labs, recipes } = dependencies;
   const findLabRequest = async (labName: string) => {
     try {
-      return readRequestOrGuess(labName, await labs.find(labName));
+      return readRequestOrGuess(labName, await labs.requireResources(labName));
     } catch (error) {
       if (error instanceof LabError && error.code === 'input/unknown') return null;
       throw error;
@@ -39,7 +39,7 @@ export function createWalkthroughs(dependencies: {
   const fileStore = new WalkthroughFileStore(join(stateFolder, 'walkthroughs'));
   return new Walkthroughs({
     ...dependencies,
-    files: new WalkthroughFiles(recipes),
+    fileReader: new WalkthroughFiles(recipes),
     fileStore,
     progress,
     findLabRequest,

@@ -9,8 +9,8 @@ import type { Catalogue } from '../../core/recipes/catalogue.ts';
 
 /** The dependencies of the walkthrough service, `Walkthroughs`. */
 export interface WalkthroughsDeps extends Omit<SessionDeps, 'saveProgress'> {
-  readonly engine: Pick<Engine, 'exec' | 'list' | 'copyEndFrom'>;
-  readonly files: WalkthroughFiles;
+  readonly engine: Pick<Engine, 'exec' | 'list' | 'copyTailFrom'>;
+  readonly fileReader: WalkthroughFiles;
   /** The store for walkthrough files that the user has uploaded or recorded. */
   readonly fileStore: WalkthroughFileStore;
   readonly progress: ProgressStore;

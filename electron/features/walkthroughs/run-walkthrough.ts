@@ -9,7 +9,7 @@ import { groupIntoTasks } from './tasks.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
 
 /** A defect of a walkthrough that only shows when it is run on a real lab, with its line in the file. */
-export interface WalkthroughFault {
+export interface WalkthroughDefect {
   readonly line: number;
   readonly message: string;
 }
@@ -24,17 +24,17 @@ export interface StepReport {
   readonly checks: number;
   readonly seconds: number;
   /** The defects that the step revealed. */
-  readonly faults: readonly WalkthroughFault[];
+  readonly faults: readonly WalkthroughDefect[];
 }
 
-export interface PlayWalkthroughOptions {
+export interface RunWalkthroughOptions {
   readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly engine: Pick<Engine, 'exec' | 'list'>;
   readonly signal: AbortSignal;
   /** The name of the new lab. By default, an unused name is chosen. */
   readonly lab?: string;
   /** Whether to keep the lab at the end instead of destroying it. */
-  readonly keep?: boolean;
+  readonly keepsLab?: boolean;
   /** Called with a line about the current activity, e.g. `node-1$ microovn cluster list`. */
   readonly onProgress: (line: string) => void;
   readonly onStep: (report: StepReport) => void;
@@ -49,7 +49,7 @@ export interface PlayWalkthroughOptions {
  */
 export async function runWalkthrough(
   walkthrough: Walkthrough,
-  options: PlayWalkthroughOptions,
+  options: RunWalkthroughOptions,
 ): Promise<readonly StepReport[]> {
   const { client, engine, signal, onProgress } = options;
   const { runId, lab } = await client.call('lab.deploy', {
@@ -72,22 +72,22 @@ export async function runWalkthrough(
     }
     return reports;
   } finally {
-    if (options.keep !== true) await destroyLab(client, lab, onProgress);
+    if (options.keepsLab !== true) await destroyLab(client, lab, onProgress);
   }
 }
 
 /** Runs the tasks of one step in order, until one has a defect, and returns the step's report. */
-async function runStep(step: WalkthroughStep, shell: LabShell, options: PlayWalkthroughOptions): Promise<StepReport> {
+async function runStep(step: WalkthroughStep, shell: LabShell, options: RunWalkthroughOptions): Promise<StepReport> {
   const { client, signal, onProgress } = options;
   const startedAt = performance.now();
   const tasks = groupIntoTasks(step.blocks);
-  const defects: WalkthroughFault[] = [];
+  const defects: WalkthroughDefect[] = [];
   const run = (command: CommandBlock) => {
-    onProgress(`${command.node ?? ''}$ ${shell.mask(shell.fill(command))}`);
+    onProgress(`${command.node ?? ''}$ ${shell.maskSecrets(shell.substituteVariables(command))}`);
     return shell.run(command, signal);
   };
   for (const task of tasks) {
-    const result = await playTask(task, { shell, client, signal, run });
+    const result = await playTask(task, { shell, client, signal, runCommand: run });
     defects.push(...listDefects(result));
     if (defects.length > 0) break;
   }
@@ -104,15 +104,15 @@ async function runStep(step: WalkthroughStep, shell: LabShell, options: PlayWalk
  * Lists the defects that a task revealed: commands that did not end as the walkthrough expects, and checks that were
  * met too early or never.
  */
-function listDefects({ failed, faults }: TaskResult): readonly WalkthroughFault[] {
+function listDefects({ failedCommands, checkViolations }: TaskResult): readonly WalkthroughDefect[] {
   return [
-    ...failed.map(({ command, result }) => ({
+    ...failedCommands.map(({ command, result }) => ({
       line: command.line,
       message: result.succeeded
-        ? `\`${result.line}\` was meant to fail, but succeeded.`
-        : `\`${result.line}\` failed: ${result.output || result.why}`,
+        ? `\`${result.commandLine}\` was meant to fail, but succeeded.`
+        : `\`${result.commandLine}\` failed: ${result.output || result.failureReason}`,
     })),
-    ...faults.map(({ kind, check, view }) => ({
+    ...checkViolations.map(({ kind, check, view }) => ({
       line: check.line,
       message:
         kind === 'too-early'
@@ -124,7 +124,7 @@ function listDefects({ failed, faults }: TaskResult): readonly WalkthroughFault[
 
 /** Destroys the lab. This is cleanup, so Ctrl-C does not cancel it. */
 async function destroyLab(
-  client: PlayWalkthroughOptions['client'],
+  client: RunWalkthroughOptions['client'],
   lab: string,
   onProgress: (line: string) => void,
 ): Promise<void> {

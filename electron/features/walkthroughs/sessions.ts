@@ -22,7 +22,7 @@ export class WalkthroughSessions {
   readonly #unwatchFileByLab = new Map<string, () => void>();
   readonly #listeners = new Set<{
     readonly lab: string;
-    readonly follow: (session: WalkthroughSession | null) => void;
+    readonly onSessionChange: (session: WalkthroughSession | null) => void;
   }>();
   /**
    * The labs of sessions that have appeared in the list of labs. Only these count as destroyed when they are missing
@@ -57,7 +57,7 @@ export class WalkthroughSessions {
       unwatchSession = session?.watch(onView) ?? (() => undefined);
       if (session === null) onView(null);
     };
-    const listener = { lab, follow: switchToSession };
+    const listener = { lab, onSessionChange: switchToSession };
     this.#listeners.add(listener);
     void this.#findOrResume(lab).then(switchToSession, () => switchToSession(null));
     return () => {
@@ -93,16 +93,16 @@ export class WalkthroughSessions {
         walkthrough,
         shipped,
         progress: progress === null ? null : migrateProgress(walkthroughName, progress),
-        confirmed: shipped ? null : userConsents,
+        approvedConditions: shipped ? null : userConsents,
       },
     );
     this.#sessionsByLab.set(lab, session);
     // Reload the session when its file changes.
     this.#unwatchFileByLab.set(
       lab,
-      this.deps.files.watch(walkthroughName, (changedFile) => {
+      this.deps.fileReader.watch(walkthroughName, (changedFile) => {
         const reloaded = enforceConfirmedRights(changedFile, userConsents);
-        session.replace(reloaded.walkthrough, reloaded.problems);
+        session.replaceWalkthrough(reloaded.walkthrough, reloaded.problems);
       }),
     );
     this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (listedLabs) =>
@@ -119,7 +119,7 @@ export class WalkthroughSessions {
   #closeSessionsOfDestroyedLabs(listedLabs: readonly string[]): void {
     for (const [lab, session] of this.#sessionsByLab) {
       if (listedLabs.includes(lab)) this.#labsOnceListed.add(lab);
-      else if (this.#labsOnceListed.has(lab) && !session.isWorking) this.close(lab);
+      else if (this.#labsOnceListed.has(lab) && !session.isOperationRunning) this.close(lab);
     }
   }
 
@@ -139,10 +139,10 @@ export class WalkthroughSessions {
   async #findOrResume(lab: string): Promise<WalkthroughSession | null> {
     const existing = this.#sessionsByLab.get(lab);
     if (existing !== undefined) return existing;
-    const entry = Object.entries(await this.deps.progress.all()).find(([, progress]) => progress.lab === lab);
+    const entry = Object.entries(await this.deps.progress.readAll()).find(([, progress]) => progress.lab === lab);
     if (entry === undefined) return null;
     const [walkthroughName, progress] = entry;
-    const file = await this.deps.files.read(walkthroughName);
+    const file = await this.deps.fileReader.read(walkthroughName);
     const request = await this.deps.findLabRequest(lab);
     const isSuitable = request !== null && file.walkthrough !== null && isLabSuitable(file.walkthrough, request);
     // A concurrent call may have resumed the session in the meantime.
@@ -160,7 +160,7 @@ export class WalkthroughSessions {
   }
 
   #notify(lab: string, session: WalkthroughSession | null): void {
-    for (const listener of this.#listeners) if (listener.lab === lab) listener.follow(session);
+    for (const listener of this.#listeners) if (listener.lab === lab) listener.onSessionChange(session);
   }
 }
 

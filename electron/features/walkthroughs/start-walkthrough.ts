@@ -30,7 +30,7 @@ export async function startWalkthrough(
   context: StartContext,
 ): Promise<CallOutput<'walkthrough.start'>> {
   const { deps, sessions } = context;
-  const file = await deps.files.read(name);
+  const file = await deps.fileReader.read(name);
   const { walkthrough, problems } = file;
   if (walkthrough === null) {
     const detail = problems.map(({ line, message }) => `line ${line}: ${message}`).join('\n');
@@ -43,7 +43,7 @@ export async function startWalkthrough(
     });
   // A walkthrough can replace its lab between steps. The lab of the stored progress may therefore suit any step,
   // whereas another lab must suit the first.
-  const storedProgress = (await deps.progress.all())[name] ?? null;
+  const storedProgress = (await deps.progress.readAll())[name] ?? null;
   const candidateLab = requestedLab ?? storedProgress?.lab ?? null;
   const candidateSpec = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
   const isResumableLab =
@@ -67,14 +67,14 @@ export async function startWalkthrough(
   // exception is an idle session of a user's file. That session is reopened, since the file can have new commands to
   // confirm.
   const keepsOpenSession =
-    resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isWorking);
+    resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isOperationRunning);
   if (keepsOpenSession) return { lab: targetLab, runId: null };
   // What the user has consented to: the conditions of all checks, and possibly privileges over this machine.
   const consents = [...listConditions(walkthrough), ...(allowsHostRights === true ? [hostRightsMark] : [])];
   const session = sessions.open(name, targetLab, file, resumedProgress, consents);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
   if (resumedProgress === null) {
-    session.show(0);
+    session.showStep(0);
     void prepareFirstStep(session, deployment?.runId ?? null, context);
   }
   return { lab: targetLab, runId: deployment?.runId ?? null };

@@ -25,7 +25,7 @@ export function substituteVariables(text: string, values: ReadonlyMap<string, st
     const quoting = getQuotingAtEnd(precedingText);
     // The shell expands nothing in a quoted here-document, so the value is inserted there. The exception is a value
     // that contains the delimiter, which could end the document.
-    if (quoting.kind === 'document') return value.includes(quoting.end) ? reference : value;
+    if (quoting.kind === 'document') return value.includes(quoting.delimiter) ? reference : value;
     return toExpandableReference(reference, quoting);
   });
 }
@@ -62,7 +62,9 @@ function replaceVariables(
  * The quoting at a position in a command: the shell expands variables there, or the position is in single quotes, or in
  * a here-document with a quoted delimiter.
  */
-type Quoting = { readonly kind: 'expanded' | 'single-quotes' } | { readonly kind: 'document'; readonly end: string };
+type Quoting =
+  | { readonly kind: 'expanded' | 'single-quotes' }
+  | { readonly kind: 'document'; readonly delimiter: string };
 
 /**
  * Matches the tokens that affect quoting. Its alternatives are, in order:
@@ -79,18 +81,20 @@ const quotingTokenPattern = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|
 /** Returns the quoting at the end of the first part of a command. */
 function getQuotingAtEnd(text: string): Quoting {
   const tokens = new RegExp(quotingTokenPattern);
-  let pendingHereDocument: { readonly end: string; readonly isQuoted: boolean } | null = null;
+  let pendingHereDocument: { readonly delimiter: string; readonly isQuoted: boolean } | null = null;
   for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
     const [token, quote, delimiter] = match;
     const isUnclosedSingleQuote = /^'[^']*$/.test(token);
     if (isUnclosedSingleQuote) return { kind: 'single-quotes' };
     const startsHereDocument = delimiter !== undefined;
-    if (startsHereDocument) pendingHereDocument = { end: delimiter, isQuoted: quote !== '' };
+    if (startsHereDocument) pendingHereDocument = { delimiter, isQuoted: quote !== '' };
     if (pendingHereDocument === null || token !== '\n') continue;
     // The here-document begins after this line. Skip it if it ends within the text.
-    const delimiterLine = new RegExp(`^\t*${pendingHereDocument.end}\n`, 'm').exec(text.slice(tokens.lastIndex));
+    const delimiterLine = new RegExp(`^\t*${pendingHereDocument.delimiter}\n`, 'm').exec(text.slice(tokens.lastIndex));
     if (delimiterLine === null)
-      return pendingHereDocument.isQuoted ? { kind: 'document', end: pendingHereDocument.end } : { kind: 'expanded' };
+      return pendingHereDocument.isQuoted
+        ? { kind: 'document', delimiter: pendingHereDocument.delimiter }
+        : { kind: 'expanded' };
     tokens.lastIndex += delimiterLine.index + delimiterLine[0].length;
     pendingHereDocument = null;
   }

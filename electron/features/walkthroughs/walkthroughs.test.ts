@@ -63,7 +63,7 @@ const seen = (wanted: (view: WalkthroughView) => boolean) => toy.waitForView(lab
 
 async function start(): Promise<void> {
   ({ lab } = await toy.client.call('walkthrough.start', { name: 'toys' }));
-  await seen(({ work, steps }) => work === null && steps[0]?.saved === true);
+  await seen(({ work, steps }) => work === null && steps[0]?.hasSnapshot === true);
 }
 
 const states = ({ checks }: WalkthroughView) => Object.values(checks).map(({ state }) => state);
@@ -73,11 +73,11 @@ describe('a walkthrough', () => {
     await start();
     expect(await seen((view) => states(view).includes('open'))).toMatchObject({ at: 0, complete: false, error: null });
     const id = (await toy.engine.list(lab)).nodes[0]?.id ?? '';
-    await toy.engine.exec(id, ['bash', '-ec', 'join'], { timeout: 1000 });
+    await toy.engine.exec(id, ['bash', '-ec', 'join'], { timeoutMs: 1000 });
     expect(await seen(({ complete }) => complete)).toMatchObject({
       steps: [{ state: 'done' }, { state: 'todo' }, {}, {}],
     });
-    await toy.engine.exec(id, ['bash', '-ec', 'leave'], { timeout: 1000 });
+    await toy.engine.exec(id, ['bash', '-ec', 'leave'], { timeoutMs: 1000 });
     await seen((view) => states(view).includes('open'));
   });
 
@@ -111,15 +111,15 @@ describe('a walkthrough', () => {
 
   it('jumps to a step by playing those before it, and the next time by its snapshot', async () => {
     await start();
-    await toy.walkthroughs.jump({ lab, step: 2 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 2 });
     expect(toy.typed).toEqual(['node-1: join', 'node-1: token', 'node-2: join a-secret-token']);
     expect(await seen(({ at }) => at === 2)).toMatchObject({
-      steps: [{ saved: true }, { saved: false }, { saved: true }, {}],
+      steps: [{ hasSnapshot: true }, { hasSnapshot: false }, { hasSnapshot: true }, {}],
     });
     const { commands } = await seen(() => true);
     await toy.client.call('walkthrough.run', { lab, command: Object.keys(commands)[0] ?? '' });
     await seen(({ complete }) => complete);
-    await toy.walkthroughs.jump({ lab, step: 2 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 2 });
     expect(toy.typed).toHaveLength(3);
     expect(states(await seen((view) => states(view).includes('open')))).toEqual(['open']);
   });
@@ -127,7 +127,7 @@ describe('a walkthrough', () => {
   it('fails a jump if a check stays open in the restored lab, and plays the steps the next time', async () => {
     await writeFile(join(toy.folder, '10-toys.md'), text.replace('`members.node-1`', '`node-1$ probe`'));
     await start();
-    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
     const { onExec } = toy.engine;
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
     onTestFinished(() => void vi.useRealTimers());
@@ -136,29 +136,29 @@ describe('a walkthrough', () => {
       setImmediate(() => vi.isFakeTimers() && vi.advanceTimersByTime(30_000));
       return { exitCode: 1, stderr: 'It is gone.' };
     };
-    await expect(toy.walkthroughs.jump({ lab, step: 1 })).rejects.toThrow('open after 30 s: It is gone.');
+    await expect(toy.walkthroughs.jumpToStep({ lab, step: 1 })).rejects.toThrow('open after 30 s: It is gone.');
     vi.useRealTimers();
     toy.engine.onExec = onExec;
-    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
     expect(toy.typed.filter((line) => line === 'node-1: join')).toHaveLength(2);
   });
 
   it('does not wait after a jump for a check that its own step undid, also after a restart of Quorate', async () => {
     await writeFile(join(toy.folder, '10-toys.md'), text.replace('## Grow', '```bash node-1\nleave\n```\n\n## Grow'));
     await start();
-    await toy.walkthroughs.jump({ lab, step: 1 });
-    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
     await cards(([card]) => card?.progress?.at === 1);
     await toy.restart();
-    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
     expect(toy.typed).toEqual(['node-1: join', 'node-1: leave']);
   });
 
   it('plays a volatile command at every jump, because no snapshot can keep its effect', async () => {
     await writeFile(join(toy.folder, '10-toys.md'), text.replace('bash node-1', 'bash node-1 volatile'));
     await start();
-    await toy.walkthroughs.jump({ lab, step: 1 });
-    await toy.walkthroughs.jump({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
+    await toy.walkthroughs.jumpToStep({ lab, step: 1 });
     expect(toy.typed).toEqual(['node-1: join', 'node-1: join']);
     expect(await toy.client.call('snapshot.list', { lab })).toHaveLength(1);
   });

@@ -30,24 +30,24 @@ export class Walkthroughs {
   }
 
   /** Shows another step, without changing the lab. */
-  async show({ lab, step }: CallInput<'walkthrough.show'>): Promise<void> {
-    (await this.#sessions.require(lab)).show(step);
+  async showStep({ lab, step }: CallInput<'walkthrough.show'>): Promise<void> {
+    (await this.#sessions.require(lab)).showStep(step);
   }
 
   /**
    * Brings the lab to the start of another step. The user cannot cancel this, because half a jump leaves a lab that
    * matches no step. Only Quorate's exit aborts it.
    */
-  async jump({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
+  async jumpToStep({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
     await jumpToStep(await this.#sessions.require(lab), step, this.deps.client, this.#shutdown.signal);
   }
 
   /** Runs the remaining commands of the current step for the user. {@link stopSolving} interrupts that. */
-  async solve(lab: string): Promise<void> {
+  async solveStep(lab: string): Promise<void> {
     await solveStep(await this.#sessions.require(lab), this.deps.client);
   }
 
-  async stop(lab: string): Promise<void> {
+  async stopSolving(lab: string): Promise<void> {
     (await this.#sessions.require(lab)).stopSolving();
   }
 
@@ -55,7 +55,7 @@ export class Walkthroughs {
    * Returns a terminal command of the walkthrough with its variables filled in, and its node.
    * @throws LabError 'input/invalid' if it needs the output of a command that has not run
    */
-  async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
+  async fillInCommand({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
     const session = await this.#sessions.require(lab);
     await session.waitUntilReady(this.#shutdown.signal);
     const command = session.commands.getById(id);
@@ -67,7 +67,7 @@ export class Walkthroughs {
     const busyTerminals = this.deps.terminals.listBusyTerminalKeys(lab, command.node);
     return {
       node: command.node,
-      text: session.shell.fill(command),
+      text: session.shell.substituteVariables(command),
       ...(busyTerminals.length === 0 ? {} : { busy: busyTerminals }),
     };
   }
@@ -76,7 +76,7 @@ export class Walkthroughs {
    * Runs a Quorate command of the walkthrough; the view reports the result. Does nothing if the command is running or
    * done, because e.g. a second drill would break a second node.
    */
-  async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
+  async runQuorateCommand({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
     const { signal } = this.#shutdown;
     const session = await this.#sessions.require(lab);
     await session.waitUntilReady(signal);
@@ -97,7 +97,7 @@ export class Walkthroughs {
   }
 
   /** Records the user's choice for a question in the walkthrough. */
-  async answer({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
+  async answerQuestion({ lab, question, choice }: CallInput<'walkthrough.answer'>): Promise<void> {
     (await this.#sessions.require(lab)).answer(question, choice);
   }
 
@@ -110,7 +110,7 @@ export class Walkthroughs {
     if (this.#sessions.get(lab) !== undefined) return null;
     const { progress } = this.deps;
     try {
-      for (const [name, stored] of Object.entries(await progress.all()))
+      for (const [name, stored] of Object.entries(await progress.readAll()))
         if (stored.lab === lab) await progress.save(name, { ...stored, lab: null });
       return null;
     } catch (error) {
@@ -121,7 +121,7 @@ export class Walkthroughs {
   /** Closes the lab's walkthrough. Its progress stays stored, but is detached from the lab. */
   async leave(lab: string): Promise<void> {
     const session = await this.#sessions.require(lab);
-    const { [session.name]: progress } = await this.deps.progress.all();
+    const { [session.name]: progress } = await this.deps.progress.readAll();
     this.#sessions.close(lab);
     // Only detach the progress if it belongs to this lab. A finished walkthrough may have been restarted in another
     // one.
@@ -137,12 +137,15 @@ export class Walkthroughs {
    * Stores a copy of a walkthrough file that a browser has uploaded, and returns its name.
    * @throws LabError 'input/invalid' if it is not Markdown
    */
-  async keepFile({ fileName, base64 }: CallInput<'walkthrough.keepFile'>): Promise<CallOutput<'walkthrough.keepFile'>> {
+  async storeUploadedFile({
+    fileName,
+    base64,
+  }: CallInput<'walkthrough.keepFile'>): Promise<CallOutput<'walkthrough.keepFile'>> {
     return { name: await this.deps.fileStore.store(fileName, Buffer.from(base64, 'base64')) };
   }
 
   watchFile(name: string, onFile: (file: WalkthroughFile) => void): () => void {
-    return this.deps.files.watch(name, onFile);
+    return this.deps.fileReader.watch(name, onFile);
   }
 
   /**

@@ -7,14 +7,14 @@ import type { WalkthroughsDeps } from './deps.ts';
 import { walkthroughCourse } from './storage/course.ts';
 import { findNeededRecipe } from './needed-recipe.ts';
 
-type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
+type CardDeps = Pick<WalkthroughsDeps, 'client' | 'fileReader' | 'progress' | 'recipes'>;
 
 /**
  * Calls `onCards` with the Home screen's cards for all shipped walkthroughs and for those of the user that were
  * started, and again after each change of their progress or of the labs. Returns a function that unsubscribes.
  */
 export function watchWalkthroughCards(
-  { client, files, progress, recipes }: CardDeps,
+  { client, fileReader, progress, recipes }: CardDeps,
   onCards: (cards: readonly WalkthroughCard[]) => void,
 ): () => void {
   let allProgress: AllProgress = {};
@@ -22,16 +22,16 @@ export function watchWalkthroughCards(
   let labs: readonly LabSummary[] | null = null;
   /** Each card without its progress. Null until the files have been read. */
   let loadedCards:
-    | readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly ids: readonly string[] }[]
+    | readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly stepIds: readonly string[] }[]
     | null = null;
   let lastSentJson = '';
   let isSubscribed = true;
   // Combines the loaded cards with the progress, and sends them if they have changed.
   const publish = () => {
     if (loadedCards === null || !isSubscribed) return;
-    const cards = loadedCards.map(({ card, ids }) => ({
+    const cards = loadedCards.map(({ card, stepIds }) => ({
       ...card,
-      progress: summariseProgress(card.name, ids, allProgress, labs),
+      progress: summariseProgress(card.name, stepIds, allProgress, labs),
     }));
     const cardsJson = JSON.stringify(cards);
     if (cardsJson !== lastSentJson) onCards(cards);
@@ -39,11 +39,11 @@ export function watchWalkthroughCards(
   };
   // Reads the progress and the walkthrough files. A user's walkthrough is named by the path of its file.
   const load = async () => {
-    allProgress = await progress.all();
-    const names = [...(await files.names()), ...Object.keys(allProgress).filter(isUserWalkthroughPath)];
+    allProgress = await progress.readAll();
+    const names = [...(await fileReader.listShippedNames()), ...Object.keys(allProgress).filter(isUserWalkthroughPath)];
     // Skip files that cannot be read, because a user's file may have been deleted.
     const pendingReads = names.map((name) =>
-      files.read(name).then(
+      fileReader.read(name).then(
         (file) => [{ name, ...file }],
         () => [],
       ),
@@ -55,7 +55,7 @@ export function watchWalkthroughCards(
       return [
         {
           card: buildWalkthroughCard(name, walkthrough, recipes, isShipped),
-          ids: walkthrough.steps.map(({ id }) => id),
+          stepIds: walkthrough.steps.map(({ id }) => id),
         },
       ];
     });

@@ -12,7 +12,7 @@ interface Draft {
   readonly draft: Buffer;
   /** The path of the target. */
   readonly path: Buffer;
-  readonly isLink: boolean;
+  readonly isSymlink: boolean;
 }
 
 /**
@@ -57,19 +57,21 @@ export class FileDrafts {
    * Registers a file that the caller has written itself as the draft of `path`. `path` must contain no symbolic links.
    */
   adopt(draft: Buffer, path: Buffer): void {
-    this.#drafts.push({ draft, path, isLink: false });
+    this.#drafts.push({ draft, path, isSymlink: false });
   }
 
   /** Unregisters a draft that the caller could not create. Does nothing unless it is the most recent draft. */
-  forget(draft: Buffer): void {
+  forgetLastDraft(draft: Buffer): void {
     if (this.#drafts.at(-1)?.draft === draft) this.#drafts.pop();
   }
 
   /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
   commit(): void {
-    for (const { draft, path, isLink } of this.#drafts.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
+    for (const { draft, path, isSymlink } of this.#drafts.toSorted(
+      (a, b) => Number(a.isSymlink) - Number(b.isSymlink),
+    )) {
       const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
-      const maySymlinkReplace = isLink && oldStats !== undefined && (oldStats.isFile() || oldStats.isSymbolicLink());
+      const maySymlinkReplace = isSymlink && oldStats !== undefined && (oldStats.isFile() || oldStats.isSymbolicLink());
       if (oldStats === undefined || maySymlinkReplace) fs.renameSync(draft, path);
       else if (!oldStats.isFile() || !fs.lstatSync(draft).isFile())
         throw createFsError(path, 'It has appeared during the copy');
@@ -96,7 +98,7 @@ export class FileDrafts {
     const workFolder = this.#workFolders.get(key) ?? this.#makeWorkFolder(folder);
     this.#workFolders.set(key, workFolder);
     const draft = joinBytePath(workFolder, String(this.#drafts.length));
-    this.#drafts.push({ draft, path, isLink });
+    this.#drafts.push({ draft, path, isSymlink: isLink });
     return draft;
   }
 

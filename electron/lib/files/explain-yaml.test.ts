@@ -18,6 +18,8 @@ it.each([
   ['path: "C:\\lab"', /^1: A backslash/],
   ['recipe: lxd\n- do: x', /^2: This item of a list stands among keys/],
 ])('explains %j', (text, first) => {
-  const lines = new YamlText(text).faults.map(({ at, message, fix = '' }) => `${at.line}: ${message} ${fix}`);
+  const lines = new YamlText(text).syntaxErrors.map(
+    ({ position, message, fix = '' }) => `${position.line}: ${message} ${fix}`,
+  );
   expect(lines).toEqual([expect.stringMatching(first)]);
 });

@@ -116,7 +116,7 @@ function describeForeignFile(
   closestLab: { recipe: string; nodes: number },
   extraAdvice = '',
 ): ForeignFile {
-  const nodes = Math.min(nodeLimits.usual, Math.max(nodeLimits.min, closestLab.nodes));
+  const nodes = Math.min(nodeLimits.usualMax, Math.max(nodeLimits.min, closestLab.nodes));
   const fix = `The most similar lab is \`quorate deploy ${closestLab.recipe} --nodes ${nodes}\`.${extraAdvice === '' ? '' : ` ${extraAdvice}`}`;
   return {
     error: createValidationError(position, wholeFile, `This is ${fileDescription}, which Quorate does not read.`, fix),

@@ -25,14 +25,14 @@ export function tidyYaml(source: string): string {
   // comments and between quotes. In all other tokens, tabs become spaces, unless they indent a line that is not empty.
   const tokens = [...tokenise(normalised)];
   return tokens
-    .map(({ part: tokenText, at: offset, isContent: isValueText }, index) => {
+    .map(({ tokenText, offset, isValueText }, index) => {
       const original = text.slice(offset, offset + tokenText.length);
       if (isValueText || tokenText.startsWith('#')) return original;
       const isQuoted = /^["']/.test(tokenText);
       if (isQuoted) return tokenText.charAt(0) + original.slice(1, -1) + tokenText.slice(-1);
       const isAtLineStart = offset === 0 || text[offset - 1] === '\n';
       const nextToken = tokens[index + 1];
-      const isAtLineEnd = nextToken === undefined || nextToken.part.startsWith('\n');
+      const isAtLineEnd = nextToken === undefined || nextToken.tokenText.startsWith('\n');
       return isAtLineStart && !isAtLineEnd ? tokenText : tokenText.replaceAll('\t', ' ');
     })
     .join('');
@@ -64,7 +64,7 @@ export function measureYamlNesting(text: string): number {
   let lineStart = 0;
   /** Whether the next token is the first of a line, or of a list item. */
   let canOpenBlock = true;
-  for (const { part: tokenText, at: offset } of tokenise(text)) {
+  for (const { tokenText, offset } of tokenise(text)) {
     if (tokenText.startsWith('\n')) {
       lineStart = offset + tokenText.length;
       canOpenBlock = true;
@@ -88,10 +88,10 @@ export function measureYamlNesting(text: string): number {
 }
 
 interface Token {
-  readonly part: string;
-  readonly at: number;
+  readonly tokenText: string;
+  readonly offset: number;
   /** Whether the token is the text of an unquoted or multi-line value. */
-  readonly isContent: boolean;
+  readonly isValueText: boolean;
 }
 
 /**
@@ -107,7 +107,7 @@ function* tokenise(text: string): Iterable<Token> {
       isValueText = true;
       continue;
     }
-    yield { part: tokenText, at: offset, isContent: isValueText };
+    yield { tokenText, offset, isValueText };
     offset += tokenText.length;
     isValueText = false;
   }

@@ -22,7 +22,7 @@ const maxParserErrors = 500;
 
 /** An error in the YAML itself, such as a syntax error or a duplicate key. */
 export interface YamlFault {
-  readonly at: TextPosition;
+  readonly position: TextPosition;
   readonly message: string;
   readonly fix?: string;
 }
@@ -45,7 +45,7 @@ export interface YamlOptions {
  */
 export class YamlText {
   /** The syntax errors, at most one for each line. Empty if the text is valid YAML. */
-  readonly faults: readonly YamlFault[];
+  readonly syntaxErrors: readonly YamlFault[];
   /** The top-level map. Null if the document is not a map, or has faults. */
   readonly map: YAMLMap | null;
   readonly #text: string;
@@ -66,16 +66,16 @@ export class YamlText {
     this.#document = measureYamlNesting(this.#text) > maxNestingDepth ? null : parseDocument(this.#text, options);
     const allFaults = this.#document === null ? [this.#createTooDeepFault()] : this.#findFaults(this.#document);
     // A Map keeps the last value for a key, so reversing the list keeps the first fault of each line.
-    const firstFaultByLine = new Map(allFaults.toReversed().map((fault) => [fault.at.line, fault]));
-    this.faults = [...firstFaultByLine.values()].toReversed();
+    const firstFaultByLine = new Map(allFaults.toReversed().map((fault) => [fault.position.line, fault]));
+    this.syntaxErrors = [...firstFaultByLine.values()].toReversed();
     const contents = this.#document?.contents;
-    this.map = this.faults.length === 0 && isMap(contents) ? contents : null;
+    this.map = this.syntaxErrors.length === 0 && isMap(contents) ? contents : null;
   }
 
   /** Whether the document has nothing but comments. */
   get isEmpty(): boolean {
     const contents = this.#document?.contents;
-    return this.faults.length === 0 && (contents == null || (isScalar(contents) && contents.value === null));
+    return this.syntaxErrors.length === 0 && (contents == null || (isScalar(contents) && contents.value === null));
   }
 
   /** Returns the keys of a map with their values; none for anything that is not a map. */
@@ -122,7 +122,7 @@ export class YamlText {
     if (parserFaults.length > 0) return parserFaults;
     const faults: YamlFault[] = [];
     const addFault = (node: unknown, message: string, fix: string) =>
-      faults.push({ at: this.getPosition(node), message, fix });
+      faults.push({ position: this.getPosition(node), message, fix });
     visit(document, {
       Map: (_key, map) => {
         const seenKeys = new Set<string>();
@@ -132,7 +132,7 @@ export class YamlText {
         }
       },
     });
-    return faults.toSorted((a, b) => a.at.line - b.at.line);
+    return faults.toSorted((a, b) => a.position.line - b.position.line);
   }
 
   /**
@@ -143,12 +143,16 @@ export class YamlText {
     const parserPosition = this.#toPosition(error.pos[0]);
     const { line: lineIndex, message, fix } = explainYamlError(error, lines, parserPosition.line - this.#firstLine);
     const blamedLine = lineIndex + this.#firstLine;
-    return { at: blamedLine === parserPosition.line ? parserPosition : { line: blamedLine, column: 1 }, message, fix };
+    return {
+      position: blamedLine === parserPosition.line ? parserPosition : { line: blamedLine, column: 1 },
+      message,
+      fix,
+    };
   }
 
   #createTooDeepFault(): YamlFault {
     return {
-      at: this.#toPosition(0),
+      position: this.#toPosition(0),
       message: `Lists and maps are nested too deeply. At most ${maxNestingDepth} levels are allowed.`,
     };
   }

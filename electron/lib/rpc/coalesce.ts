@@ -12,14 +12,18 @@ export interface CoalesceOptions<V> {
   /** Combines a value that was not sent yet with a newer one. */
   readonly merge: (older: V, newer: V) => V;
   /** Returns the number of bytes that the transport has not sent yet. */
-  readonly buffered: () => number;
+  readonly getBufferedBytes: () => number;
 }
 
 /**
  * Throttles the values of a subscription: sends the first at once, and merges those that follow closely. `flush` sends
  * a waiting value at once, `close` drops it.
  */
-export function coalesce<V>(options: CoalesceOptions<V>): { push(value: V): void; flush(): void; close(): void } {
+export function createThrottledSender<V>(options: CoalesceOptions<V>): {
+  push(value: V): void;
+  flush(): void;
+  close(): void;
+} {
   let pending: { value: V } | null = null;
   let timer: NodeJS.Timeout | null = null;
 
@@ -32,7 +36,7 @@ export function coalesce<V>(options: CoalesceOptions<V>): { push(value: V): void
   const tick = () => {
     timer = null;
     if (!pending) return;
-    if (options.buffered() <= maxBufferedBytes) flush();
+    if (options.getBufferedBytes() <= maxBufferedBytes) flush();
     timer = setTimeout(tick, minIntervalMs);
   };
   return {

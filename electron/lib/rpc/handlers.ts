@@ -5,9 +5,9 @@ import type { TopicInput, TopicName, TopicValue } from '../../../shared/rpc/topi
 /** Receives the output of a terminal, for one attached client. */
 export interface TerminalSink {
   /** Delivers output. At most `terminalCredit.windowBytes` of it may await the client's acknowledgement at any time. */
-  data(bytes: Uint8Array): void;
+  onOutput(bytes: Uint8Array): void;
   /** Called once, when the terminal ends. */
-  end(error: WireError | null): void;
+  onEnd(error: WireError | null): void;
 }
 
 /** The connection of an attached client to its terminal. */
@@ -22,7 +22,7 @@ export interface TerminalSource {
  * The handler of a subscription. It pushes the current value at once, then each change, and calls `end` at most once.
  * Returns a function that unsubscribes.
  */
-export type Topic<N extends TopicName> = (
+export type TopicHandler<N extends TopicName> = (
   input: TopicInput<N>,
   push: (value: TopicValue<N>) => void,
   end: (error: WireError | null) => void,
@@ -37,7 +37,7 @@ export interface RpcHandlers {
     /** The handler of a call. Its signal aborts when the client cancels or disconnects. */
     readonly [N in CallName]: (input: CallInput<N>, signal: AbortSignal) => Promise<CallOutput<N>>;
   };
-  readonly topics: { readonly [N in TopicName]: Topic<N> };
+  readonly topics: { readonly [N in TopicName]: TopicHandler<N> };
   /** Attaches a client to an open terminal. @throws LabError 'input/unknown' */
-  attach(terminalId: string, sink: TerminalSink): TerminalSource;
+  attachTerminal(terminalId: string, sink: TerminalSink): TerminalSource;
 }

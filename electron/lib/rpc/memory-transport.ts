@@ -6,20 +6,20 @@ import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
  */
 export function createMemoryTransports(): readonly [Transport, Transport] {
   const ends = [new MemoryEndpoint(), new MemoryEndpoint()] as const;
-  ends[0].other = ends[1];
-  ends[1].other = ends[0];
+  ends[0].peer = ends[1];
+  ends[1].peer = ends[0];
   return ends;
 }
 
 class MemoryEndpoint implements Transport {
-  other: MemoryEndpoint | null = null;
+  peer: MemoryEndpoint | null = null;
   #onFrame: (frame: RpcFrame) => void = () => undefined;
   #onClose: (reason: string) => void = () => undefined;
   #isClosed = false;
   #bufferedLength = 0;
 
   send(frame: RpcFrame): void {
-    const peer = this.other;
+    const peer = this.peer;
     if (this.#isClosed || !peer) return;
     this.#bufferedLength += frame.length;
     setImmediate(() => {
@@ -39,12 +39,12 @@ class MemoryEndpoint implements Transport {
   close(): void {
     if (this.#isClosed) return;
     // Frames that were sent earlier must arrive first, as on a socket.
-    setImmediate(() => this.other?.close());
+    setImmediate(() => this.peer?.close());
     this.#isClosed = true;
     this.#onClose('');
   }
 
-  buffered(): number {
+  getBufferedBytes(): number {
     return this.#bufferedLength;
   }
 }

@@ -43,7 +43,7 @@ export function createPortTransport(port: PortLike): Transport {
       port.close();
       reportCloseOnce();
     },
-    buffered: () => 0,
+    getBufferedBytes: () => 0,
   };
 }
 

@@ -4,16 +4,16 @@ import { binaryHeaderBytes, maxFrameBytes, type ClientFrame, type ServerFrame } 
 import { joinLogs } from '../../../shared/model/logs.ts';
 import { callSchemas, type CallInput, type CallName } from '../../../shared/rpc/rpc.ts';
 import { topicSchemas, type TopicInput, type TopicName, type TopicValue } from '../../../shared/rpc/topics.ts';
-import { readStreamId, withStreamId } from '../../../shared/rpc/rpc-client.ts';
+import { readStreamId, buildBinaryFrame } from '../../../shared/rpc/rpc-client.ts';
 import type { RpcFrame, Transport } from '../../../shared/rpc/transport.ts';
-import { coalesce } from './coalesce.ts';
+import { createThrottledSender } from './coalesce.ts';
 import type { RpcHandlers, TerminalSource } from './handlers.ts';
 
 export interface ServeOptions {
   /** Called before the connection of a client that has broken the protocol is closed. */
-  readonly onRefused?: (reason: string) => void;
+  readonly onProtocolViolation?: (reason: string) => void;
   /** Called when a handler has thrown something other than a LabError, which is a bug. */
-  readonly onDefect?: (thrown: unknown, call: string) => void;
+  readonly onHandlerBug?: (thrown: unknown, call: string) => void;
 }
 
 /** A running call, topic or terminal stream of a client. */
@@ -22,7 +22,7 @@ interface OpenRequest {
   /** Ends the request without sending anything. */
   readonly close: () => void;
   /** Only for a stream. */
-  readonly source?: TerminalSource;
+  readonly terminal?: TerminalSource;
 }
 
 const requestIdSchema = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(0xffff_ffff));
@@ -76,7 +76,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
   };
   const reportAndConvertError = (thrown: unknown, name: string): WireError => {
     const wireError = toWireError(thrown);
-    if (wireError.code === 'internal') options.onDefect?.(thrown, name);
+    if (wireError.code === 'internal') options.onHandlerBug?.(thrown, name);
     return wireError;
   };
 
@@ -95,10 +95,10 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
   const subscribe = (id: number, name: string, input: unknown) =>
     beginRequest(id, 'topic', () => {
       if (!isTopic(name)) throw new LabError('input/unknown', `There is no topic "${name}".`);
-      const throttledSender = coalesce<TopicValue<TopicName>>({
+      const throttledSender = createThrottledSender<TopicValue<TopicName>>({
         send: (value) => send({ t: 'value', id, value }),
         merge: (unsent, newer) => mergeTopicValues(name, unsent, newer),
-        buffered: () => transport.buffered(),
+        getBufferedBytes: () => transport.getBufferedBytes(),
       });
       const unsubscribe = dispatchSubscription(handlers, name, input, throttledSender.push, (error) => {
         throttledSender.flush();
@@ -113,11 +113,11 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     });
   const attachStream = (id: number, terminalId: string) =>
     beginRequest(id, 'stream', () => {
-      const source = handlers.attach(terminalId, {
-        data: (bytes) => transport.send(withStreamId(id, bytes)),
-        end: (error) => endAndNotifyClient(id, error),
+      const source = handlers.attachTerminal(terminalId, {
+        onOutput: (bytes) => transport.send(buildBinaryFrame(id, bytes)),
+        onEnd: (error) => endAndNotifyClient(id, error),
       });
-      return { source, close: () => source.detach() };
+      return { terminal: source, close: () => source.detach() };
     });
 
   const receiveTextFrame = (frame: ClientFrame) => {
@@ -127,7 +127,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
     if (frame.t === 'call') void handleCall(frame.id, frame.name, frame.input);
     else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
     else if (frame.t === 'stream') attachStream(frame.id, frame.terminalId);
-    else if (frame.t === 'ack') openRequests.get(frame.id)?.source?.ack(frame.bytes);
+    else if (frame.t === 'ack') openRequests.get(frame.id)?.terminal?.ack(frame.bytes);
     else {
       // `cancel` only ends a call, and `unsub` only a topic or a stream.
       const isOpenCall = openRequests.get(frame.id)?.kind === 'call';
@@ -137,7 +137,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
   };
   const receiveBinaryFrame = (frame: Uint8Array) => {
     if (frame.length < binaryHeaderBytes) throw new LabError('input/invalid', 'The binary frame has no stream id.');
-    openRequests.get(readStreamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
+    openRequests.get(readStreamId(frame))?.terminal?.write(frame.subarray(binaryHeaderBytes));
   };
 
   transport.onFrame((frame: RpcFrame) => {
@@ -145,7 +145,7 @@ export function serveClient(transport: Transport, handlers: RpcHandlers, options
       if (typeof frame === 'string') receiveTextFrame(parseTextFrame(frame));
       else receiveBinaryFrame(frame);
     } catch (thrown) {
-      options.onRefused?.(toWireError(thrown).message);
+      options.onProtocolViolation?.(toWireError(thrown).message);
       transport.close();
     }
   });

@@ -53,8 +53,8 @@ describe.each(Object.entries(pipes))('RPC over %s', (_name, makePipe) => {
     const refused: string[] = [];
     const defects: string[] = [];
     serveClient(far, createStubHandlers(parts), {
-      onRefused: (reason) => refused.push(reason),
-      onDefect: (thrown) => defects.push(String(thrown)),
+      onProtocolViolation: (reason) => refused.push(reason),
+      onHandlerBug: (thrown) => defects.push(String(thrown)),
     });
     return { near, refused, defects };
   }
@@ -220,7 +220,7 @@ describe.each(Object.entries(pipes))('RPC over %s', (_name, makePipe) => {
       attach: (terminalId, sink) => {
         expect(terminalId).toBe('t-1');
         sent.sink = sink;
-        sink.data(Uint8Array.from({ length: 256 }, (_, byte) => byte));
+        sink.onOutput(Uint8Array.from({ length: 256 }, (_, byte) => byte));
         return {
           write: (bytes) => {
             expect(bytes.length).toBeLessThanOrEqual(256 * 1024);
@@ -249,7 +249,7 @@ describe.each(Object.entries(pipes))('RPC over %s', (_name, makePipe) => {
     await acked.promise;
     expect(acks).toEqual([terminalCredit.ackBytes]);
 
-    sent.sink?.end(null);
+    sent.sink?.onEnd(null);
     expect(await ended.promise).toBeNull();
   });
 
@@ -271,7 +271,7 @@ describe.each(Object.entries(pipes))('RPC over %s', (_name, makePipe) => {
         },
       },
       attach: (_id, sink) => {
-        sink.data(new Uint8Array(1));
+        sink.onOutput(new Uint8Array(1));
         return { write: () => undefined, ack: () => undefined, detach: () => clean('terminal') };
       },
     });

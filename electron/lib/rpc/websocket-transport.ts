@@ -27,6 +27,6 @@ export function createWebSocketTransport(socket: WebSocket): Transport {
       );
     },
     close: () => socket.close(),
-    buffered: () => socket.bufferedAmount,
+    getBufferedBytes: () => socket.bufferedAmount,
   };
 }

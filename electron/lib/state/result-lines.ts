@@ -93,7 +93,7 @@ export class ResultLines<T extends { readonly at: number }> {
     // A line with additional fields is from a later version, and is left alone.
     const exactSchema = v.strictObject(schema.entries);
     const isOfThisKind = (stored: unknown): stored is T => v.is(exactSchema, stored);
-    await this.#file.change((text) => {
+    await this.#file.update((text) => {
       let oldResult: T | undefined;
       const otherLines = splitNonEmptyLines(text).filter((line) => {
         const stored = tryParseJson(line);

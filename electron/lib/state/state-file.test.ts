@@ -20,7 +20,7 @@ afterEach(async () => {
 
 it('lets only one of several callers create a file', async () => {
   const path = join(folder, 'new', 'draft.md');
-  const made = await Promise.all(['a', 'b', 'c'].map((text) => new StateFile(path).create(text)));
+  const made = await Promise.all(['a', 'b', 'c'].map((text) => new StateFile(path).writeIfMissing(text)));
   expect(made.filter(Boolean)).toHaveLength(1);
   expect(await readFile(path, 'utf8')).toBe('abc'[made.indexOf(true)]);
 });

@@ -14,7 +14,7 @@ export interface StateFileOptions {
    * Makes writing fail if the file's folder is missing, instead of creating the folder. Use it if someone may remove
    * the folder on purpose, so that a late write does not bring it back.
    */
-  readonly needsFolder?: true;
+  readonly requiresExistingFolder?: true;
 }
 
 /**
@@ -73,7 +73,7 @@ export class StateFile {
   }
 
   /** Like {@link write}, but only if the file does not exist. @returns whether it was written */
-  create(content: string | Uint8Array): Promise<boolean> {
+  writeIfMissing(content: string | Uint8Array): Promise<boolean> {
     return this.#withLock(async () => {
       if ((await this.read()) !== null) return false;
       await this.#writeAtomically(content);
@@ -94,7 +94,7 @@ export class StateFile {
    *   preserved under another name, and the user is told
    * @throws Error of the file system, or of `transform`. The file is then unchanged
    */
-  change(transform: (text: string | null) => { readonly text: string; readonly isDamaged?: boolean }): Promise<void> {
+  update(transform: (text: string | null) => { readonly text: string; readonly isDamaged?: boolean }): Promise<void> {
     return this.#withLock(async () => {
       const { text, isDamaged = false } = transform(await this.read());
       if (isDamaged) await this.#backUpDamagedFile();
@@ -126,7 +126,7 @@ export class StateFile {
   }
 
   async #ensureFolder(): Promise<void> {
-    if (this.options.needsFolder !== true) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
+    if (this.options.requiresExistingFolder !== true) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
   }
 
   async #withLock<T>(work: () => Promise<T>): Promise<T> {

@@ -6,9 +6,9 @@ import type { PreseedText } from './preseed-text.ts';
 export interface PreseedSettings {
   readonly dialect: LxdDialect;
   /** Whether clients and cluster traffic use separate networks. */
-  readonly separate: boolean;
+  readonly hasSeparateNetworks: boolean;
   /** Whether the nodes have the privileges to run instances. */
-  readonly instances: boolean;
+  readonly canRunInstances: boolean;
 }
 
 /** Adds a validation error to `preseed` for each storage pool and network that the nodes of a lab cannot create. */
@@ -21,16 +21,16 @@ export function checkPreseedPoolsAndNetworks(preseed: PreseedText, settings: Pre
  * Checks one storage pool. The nodes only have the tools for the drivers `dir` and `btrfs`, and only nodes that run
  * instances can mount btrfs.
  */
-function checkPool(preseed: PreseedText, index: number, { dialect, instances }: PreseedSettings): void {
+function checkPool(preseed: PreseedText, index: number, { dialect, canRunInstances }: PreseedSettings): void {
   const path = ['storage_pools', index] as const;
-  const driver = preseed.value(...path, 'driver');
-  if (driver === 'btrfs' && instances) return;
+  const driver = preseed.getText(...path, 'driver');
+  if (driver === 'btrfs' && canRunInstances) return;
   const configKeys = preseed.yaml.entries(preseed.yaml.find([...path, 'config'])).map(({ key }) => key);
   if (driver !== 'dir') {
     const removalHint =
       configKeys.length === 0 ? '' : `, and remove ${formatList(configKeys.map((key) => `\`${key}\``))}`;
     const instancesHint = driver === 'btrfs' ? ' Or turn on "Run instances" (`--set instances=true`).' : '';
-    preseed.refuse(
+    preseed.addError(
       [...path, 'driver'],
       describeUnsupportedDriver(driver),
       `Write \`driver: dir\`${removalHint}.${instancesHint}`,
@@ -38,11 +38,11 @@ function checkPool(preseed: PreseedText, index: number, { dialect, instances }: 
     return;
   }
   if (configKeys.includes('size'))
-    preseed.refuse([...path, 'config', 'size'], 'Pools of the driver `dir` have no size.', 'Remove `size`.');
-  const source = preseed.value(...path, 'config', 'source');
+    preseed.addError([...path, 'config', 'size'], 'Pools of the driver `dir` have no size.', 'Remove `size`.');
+  const source = preseed.getText(...path, 'config', 'source');
   const hasSource = source !== '';
-  if (hasSource && !source.startsWith(dialect.folder))
-    preseed.refuse([...path, 'config', 'source'], `The nodes have no folder ${source}.`, 'Remove `source`.');
+  if (hasSource && !source.startsWith(dialect.dataFolder))
+    preseed.addError([...path, 'config', 'source'], `The nodes have no folder ${source}.`, 'Remove `source`.');
 }
 
 function describeUnsupportedDriver(driver: string): string {
@@ -54,12 +54,12 @@ function describeUnsupportedDriver(driver: string): string {
 /** Checks one network. Only fan networks are rejected. */
 function checkNetwork(preseed: PreseedText, index: number): void {
   const path = ['networks', index, 'config'] as const;
-  if (preseed.value(...path, 'bridge.mode') !== 'fan') return;
+  if (preseed.getText(...path, 'bridge.mode') !== 'fan') return;
   const message = 'Fan networks need a kernel and an `ip` command that only Ubuntu has.';
   const fanKeys = preseed.yaml
     .entries(preseed.yaml.find(path))
     .map(({ key }) => key)
     .filter((key) => key.startsWith('fan.'));
   const removalHint = fanKeys.length === 0 ? '' : `, and remove ${formatList(fanKeys.map((key) => `\`${key}\``))}`;
-  preseed.refuse([...path, 'bridge.mode'], message, `Write \`ipv4.address: auto\` instead${removalHint}.`);
+  preseed.addError([...path, 'bridge.mode'], message, `Write \`ipv4.address: auto\` instead${removalHint}.`);
 }

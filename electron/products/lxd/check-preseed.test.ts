@@ -11,11 +11,9 @@ const byPassword = joinTemplate('password');
 type Case = readonly [what: string, text: string, line: number, message: string, fix: string];
 
 const mistakesIn = (key: 'bootstrapPreseed' | 'joinPreseed', text: string, dialect = lxdDialect) =>
-  checkPreseed(key, text, { dialect, separate: false, instances: false }).map(({ at, message, fix }) => [
-    at?.line,
-    message,
-    fix,
-  ]);
+  checkPreseed(key, text, { dialect, hasSeparateNetworks: false, canRunInstances: false }).map(
+    ({ at, message, fix }) => [at?.line, message, fix],
+  );
 
 describe('a preseed for the first node', () => {
   it.each([
@@ -98,7 +96,7 @@ it.each([
   [lxdDialect, 'password', true],
   [incusDialect, 'token', true],
 ] as const)('accepts the preseeds of Quorate itself', (dialect, by, separate) => {
-  const setting = { dialect, separate, instances: false };
+  const setting = { dialect, hasSeparateNetworks: separate, canRunInstances: false };
   expect(checkPreseed('bootstrapPreseed', bootstrapTemplate(dialect, by, separate), setting)).toEqual([]);
   expect(checkPreseed('joinPreseed', joinTemplate(by), setting)).toEqual([]);
 });
@@ -106,7 +104,11 @@ it.each([
 it('can use btrfs if the nodes run instances', () => {
   const text = `${config}\n${cluster}\nstorage_pools:\n- { name: a, driver: btrfs, config: { size: 5GiB } }`;
   const found = (instances: boolean) =>
-    checkPreseed('bootstrapPreseed', text, { dialect: lxdDialect, separate: false, instances });
+    checkPreseed('bootstrapPreseed', text, {
+      dialect: lxdDialect,
+      hasSeparateNetworks: false,
+      canRunInstances: instances,
+    });
   expect(found(true)).toEqual([]);
   expect(found(false)).toMatchObject([{ fix: expect.stringContaining('instances=true') as string }]);
 });

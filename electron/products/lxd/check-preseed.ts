@@ -30,11 +30,11 @@ export function checkPreseed(settingKey: PreseedKey, text: string, settings: Pre
   const { yaml } = preseed;
   // The text has syntax errors, is empty, or is not a map.
   if (yaml.map === null) {
-    for (const { at, message, fix } of yaml.faults) preseed.refuse(at, message, fix);
+    for (const { position, message, fix } of yaml.syntaxErrors) preseed.addError(position, message, fix);
     const fix = `Write its lines below \`${settingKey}: |\`, or pass a file with \`quorate deploy … --set-file ${settingKey}=FILE\`.`;
-    if (yaml.isEmpty) preseed.refuse(wholePreseed, 'The preseed is empty.');
-    else if (yaml.faults.length === 0)
-      preseed.refuse(
+    if (yaml.isEmpty) preseed.addError(wholePreseed, 'The preseed is empty.');
+    else if (yaml.syntaxErrors.length === 0)
+      preseed.addError(
         wholePreseed,
         'A preseed consists of `key: value` lines. This is not one, and a path is not read here.',
         fix,
@@ -45,8 +45,8 @@ export function checkPreseed(settingKey: PreseedKey, text: string, settings: Pre
   if (settingKey === 'joinPreseed') checkJoinPreseed(preseed);
   else checkBootstrapPreseed(preseed, settings);
   checkPreseedPoolsAndNetworks(preseed, settings);
-  if (!settings.separate && usesPlaceholder(text, 'API_ADDRESS'))
-    preseed.refuse(
+  if (!settings.hasSeparateNetworks && usesPlaceholder(text, 'API_ADDRESS'))
+    preseed.addError(
       preseed.findPosition('$API_ADDRESS'),
       '$API_ADDRESS needs a second network.',
       'Turn on separate networks.',
@@ -57,14 +57,14 @@ export function checkPreseed(settingKey: PreseedKey, text: string, settings: Pre
 /** Adds an error for each unknown key at the top level and below `cluster`. */
 function checkKeys(preseed: PreseedText, dialect: LxdDialect): void {
   const { yaml } = preseed;
-  const allowedClusterKeys = [...commonClusterKeys, ...(dialect.hasPassword ? ['cluster_password'] : [])];
+  const allowedClusterKeys = [...commonClusterKeys, ...(dialect.supportsTrustPassword ? ['cluster_password'] : [])];
   const checkKeysOf = (map: unknown, keys: readonly string[]) => {
     for (const { key, keyNode } of yaml.entries(map)) {
       const isYamlMergeKey = key === '<<';
       if (keys.includes(key) || isYamlMergeKey) continue;
       const suggestion = didYouMean(key, keys);
       const fix = suggestion === null ? 'Remove it.' : `Did you mean \`${suggestion}\`?`;
-      preseed.refuse(yaml.getPosition(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
+      preseed.addError(yaml.getPosition(keyNode), `${dialect.title} has no \`${key}\` here.`, fix);
     }
   };
   checkKeysOf(yaml.map, dialect.preseedKeys);
@@ -73,12 +73,12 @@ function checkKeys(preseed: PreseedText, dialect: LxdDialect): void {
 
 /** Checks that the preseed of the first node creates a cluster. */
 function checkBootstrapPreseed(preseed: PreseedText, { dialect }: PreseedSettings): void {
-  const hasClusterValue = (key: string) => preseed.value('cluster', key) !== '';
+  const hasClusterValue = (key: string) => preseed.getText('cluster', key) !== '';
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const message = 'This preseed is for a single machine, because it has no `cluster`.';
     addStandaloneError(preseed, message, 'server_name: $NODE', 'enabled: true');
   } else if (hasClusterValue('cluster_token') || hasClusterValue('cluster_address')) {
-    preseed.refuse(
+    preseed.addError(
       ['cluster'],
       'This preseed joins a cluster, but the first node creates one.',
       'Use it as join preseed.',
@@ -86,9 +86,9 @@ function checkBootstrapPreseed(preseed: PreseedText, { dialect }: PreseedSetting
     return;
   } else {
     checkEnabled(preseed);
-    const name = preseed.value('cluster', 'server_name');
+    const name = preseed.getText('cluster', 'server_name');
     if (name !== '$NODE' && name !== 'node-1')
-      preseed.refuse(['cluster', 'server_name'], describeWrongName(name), 'Write `server_name: $NODE`.');
+      preseed.addError(['cluster', 'server_name'], describeWrongName(name), 'Write `server_name: $NODE`.');
   }
   checkAddresses(preseed, dialect);
 }
@@ -101,7 +101,7 @@ function addStandaloneError(preseed: PreseedText, message: string, ...lines: rea
   const hasClusterKey = preseed.yaml.find(['cluster']) !== undefined;
   const instruction = hasClusterKey ? 'Replace this line with:' : 'Add these lines at the end:';
   const missingLines = preseed.formatLines('cluster:', ...lines.map((line) => `  ${line}`));
-  preseed.refuse(hasClusterKey ? ['cluster'] : wholePreseed, message, `${instruction}${missingLines}`);
+  preseed.addError(hasClusterKey ? ['cluster'] : wholePreseed, message, `${instruction}${missingLines}`);
 }
 
 const describeWrongName = (name: string) =>
@@ -109,8 +109,8 @@ const describeWrongName = (name: string) =>
 
 function checkEnabled(preseed: PreseedText): void {
   // These are the spellings of true in YAML 1.1, which both products parse.
-  if (!/^(?:true|yes|on|y)$/i.test(preseed.value('cluster', 'enabled')))
-    preseed.refuse(['cluster', 'enabled'], '`cluster` is not enabled.', 'Write `enabled: true` below `cluster`.');
+  if (!/^(?:true|yes|on|y)$/i.test(preseed.getText('cluster', 'enabled')))
+    preseed.addError(['cluster', 'enabled'], '`cluster` is not enabled.', 'Write `enabled: true` below `cluster`.');
 }
 
 /**
@@ -132,7 +132,7 @@ const isWildcardOrLoopback = (address: string) =>
  */
 function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
   const [coreAddress, clusterAddress] = ['core.https_address', 'cluster.https_address'].map((key) =>
-    preseed.value('config', key),
+    preseed.getText('config', key),
   );
   const formatFix = (key: string) => `Write \`${key}: $ADDRESS:8443\` below \`config\`.`;
   const checkAddress = (key: string, address: string, { mayBeUnreachable }: { readonly mayBeUnreachable: boolean }) => {
@@ -140,10 +140,10 @@ function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
     const message = isWildcardOrLoopback(address)
       ? `Other nodes cannot connect to "${address}".`
       : `"${address}" is not an address of the node.`;
-    preseed.refuse(['config', key], message, formatFix(key));
+    preseed.addError(['config', key], message, formatFix(key));
   };
   if (!coreAddress && !clusterAddress)
-    preseed.refuse(['config'], `${title} needs an address for the cluster.`, formatFix('core.https_address'));
+    preseed.addError(['config'], `${title} needs an address for the cluster.`, formatFix('core.https_address'));
   // If the members connect to a separate cluster address, the core address may be a wildcard or a loopback address.
   if (coreAddress) checkAddress('core.https_address', coreAddress, { mayBeUnreachable: Boolean(clusterAddress) });
   if (clusterAddress) checkAddress('cluster.https_address', clusterAddress, { mayBeUnreachable: false });
@@ -153,8 +153,9 @@ function checkAddresses(preseed: PreseedText, { title }: LxdDialect): void {
  * Checks that the preseed of the other nodes joins this lab's cluster, with a different name and address for each node.
  */
 function checkJoinPreseed(preseed: PreseedText): void {
-  const getClusterValue = (key: string) => preseed.value('cluster', key);
-  const addClusterError = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
+  const getClusterValue = (key: string) => preseed.getText('cluster', key);
+  const addClusterError = (key: string, message: string, fix: string) =>
+    preseed.addError(['cluster', key], message, fix);
   if (!isMap(preseed.yaml.find(['cluster']))) {
     const lines = ['enabled: true', 'server_address: $ADDRESS:8443', 'cluster_token: $TOKEN'];
     addStandaloneError(preseed, 'This preseed does not join a cluster.', ...lines);
@@ -168,7 +169,7 @@ function checkJoinPreseed(preseed: PreseedText): void {
     addClusterError('server_name', 'Each node needs its own name.', 'Write `server_name: $NODE` below `cluster`.');
   if (
     !getClusterValue('server_address').includes('$ADDRESS') &&
-    !preseed.value('config', 'core.https_address').includes('$ADDRESS')
+    !preseed.getText('config', 'core.https_address').includes('$ADDRESS')
   )
     addClusterError(
       'server_address',
@@ -182,8 +183,9 @@ function checkJoinPreseed(preseed: PreseedText): void {
 
 /** Checks a join preseed without a token, which needs the address and the certificate of the cluster instead. */
 function checkJoinWithoutToken(preseed: PreseedText): void {
-  const getClusterValue = (key: string) => preseed.value('cluster', key);
-  const addClusterError = (key: string, message: string, fix: string) => preseed.refuse(['cluster', key], message, fix);
+  const getClusterValue = (key: string) => preseed.getText('cluster', key);
+  const addClusterError = (key: string, message: string, fix: string) =>
+    preseed.addError(['cluster', key], message, fix);
   const peerAddress = getClusterValue('cluster_address');
   if (peerAddress === '') {
     addClusterError(

@@ -1,20 +1,20 @@
 import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import type { LxdDialect } from './dialect.ts';
-import { clusterAddress, type LxdNode } from './nodes.ts';
+import { getClusterAddress, type LxdNode } from './nodes.ts';
 
 /** The port of both the REST API and the cluster traffic. */
 export const apiPort = 8443;
 
 /** Builds a command of the client (`lxc` or `incus`) on a node, e.g. `lxc cluster list`. */
 export const lxdClientCommand = (dialect: LxdDialect, node: string, ...args: readonly CommandArgument[]): NodeCommand =>
-  on(node, dialect.client, ...args);
+  nodeCommand(node, dialect.client, ...args);
 
 /**
  * Builds an administrative command on a node, e.g. `lxd cluster list-database` or `incus admin cluster list-database`.
  */
 export const lxdAdminCommand = (dialect: LxdDialect, node: string, ...args: readonly CommandArgument[]): NodeCommand =>
-  on(node, ...dialect.admin, ...args);
+  nodeCommand(node, ...dialect.adminArgv, ...args);
 
 /** Builds `init --preseed` with `text` as its standard input. */
 export const preseedCommand = (dialect: LxdDialect, node: string, text: readonly CommandArgument[]): NodeCommand => ({
@@ -45,23 +45,23 @@ export const lxdSqlCommand = (
  * the middle of a join would continue with the join. `sv once` keeps runit from restarting the killed daemon.
  * @param beforeErasing commands that run while the daemon is down and still has its files
  */
-export const resetNode = (
+export const buildResetNodeCommands = (
   dialect: LxdDialect,
   node: string,
   beforeErasing: readonly NodeCommand[] = [],
 ): readonly NodeCommand[] => [
-  on(
+  nodeCommand(
     node,
     'sh',
     '-c',
     `sv status ${dialect.service} | grep -q ^run: && sv once ${dialect.service} && sv kill ${dialect.service}; ` +
       `sv -w 5 force-stop ${dialect.service}; pkill -x dnsmasq; ` +
       'ip -o link show type bridge | cut -d: -f2 | xargs -r -n1 ip link delete; ' +
-      `grep -o '${dialect.folder}/[^ ]*' /proc/mounts | xargs -r umount -l; true`,
+      `grep -o '${dialect.dataFolder}/[^ ]*' /proc/mounts | xargs -r umount -l; true`,
   ),
   ...beforeErasing,
-  on(node, 'find', dialect.folder, '-mindepth', '1', '-delete'),
-  on(node, 'sv', 'up', dialect.service),
+  nodeCommand(node, 'find', dialect.dataFolder, '-mindepth', '1', '-delete'),
+  nodeCommand(node, 'sv', 'up', dialect.service),
   waitReadyCommand(dialect, node, 30),
 ];
 
@@ -69,7 +69,12 @@ export const resetNode = (
  * Builds `config set KEY VALUE`, or `config set KEY=VALUE` if the value begins with a hyphen and would be parsed as an
  * option.
  */
-export function setConfig(dialect: LxdDialect, node: string, key: string, value: string | number): NodeCommand {
+export function buildSetConfigCommand(
+  dialect: LxdDialect,
+  node: string,
+  key: string,
+  value: string | number,
+): NodeCommand {
   const text = String(value);
   return lxdClientCommand(dialect, node, 'config', 'set', ...(text.startsWith('-') ? [`${key}=${text}`] : [key, text]));
 }
@@ -81,13 +86,18 @@ export const getTokenCaptureName = (node: string) => `token:${node}`;
  * Builds `cluster add`, and captures the join token from the last line of its output. The token replaces any older
  * token for the same node.
  */
-export const addMember = (dialect: LxdDialect, executingNode: string, node: string): NodeCommand => ({
+export const buildLxdAddMemberCommand = (dialect: LxdDialect, executingNode: string, node: string): NodeCommand => ({
   ...lxdClientCommand(dialect, executingNode, 'cluster', 'add', '-q', node),
   capture: { name: getTokenCaptureName(node), secret: true, lastLineOnly: true },
 });
 
 /** Builds `cluster remove`. With `force`, the removed node does not have to respond. */
-export const removeMember = (dialect: LxdDialect, executingNode: string, node: string, force: boolean): NodeCommand =>
+export const buildRemoveMemberCommand = (
+  dialect: LxdDialect,
+  executingNode: string,
+  node: string,
+  force: boolean,
+): NodeCommand =>
   lxdClientCommand(dialect, executingNode, 'cluster', 'remove', node, ...(force ? ['--force', '--yes'] : []));
 
 /**
@@ -100,19 +110,19 @@ export const isDatabaseLocked = (output: string): boolean => output.includes('da
  * Builds the command that deletes the row of a join that never finished. Such a row has `state = 1`, which means
  * pending (lxd/db/cluster/nodes.go). No member list shows it, and `cluster remove` reports `Cluster member not found`.
  */
-export const removePendingRow = (dialect: LxdDialect, executingNode: string, node: string): NodeCommand =>
+export const buildDeletePendingJoinCommand = (dialect: LxdDialect, executingNode: string, node: string): NodeCommand =>
   lxdSqlCommand(dialect, executingNode, 'global', `DELETE FROM nodes WHERE name = '${node}' AND state = 1`);
 
 /**
  * Builds the commands that reset a node whose join has failed. The node may already be a voter, so its files are kept
  * until the other members have committed a write without it.
  */
-export const resetAfterFailedJoin = (
+export const buildResetAfterFailedJoinCommands = (
   dialect: LxdDialect,
   executingNode: string,
   labNode: LxdNode,
 ): readonly NodeCommand[] => [
-  ...resetNode(dialect, labNode.node, [buildQuorumWaitCommand(dialect, executingNode)]),
+  ...buildResetNodeCommands(dialect, labNode.node, [buildQuorumWaitCommand(dialect, executingNode)]),
   ...buildJoinCleanupCommands(dialect, executingNode, labNode),
 ];
 
@@ -120,14 +130,14 @@ export const resetAfterFailedJoin = (
  * Builds a command that retries a write until it commits, which proves that the cluster has quorum. A read would not
  * prove it: a leader still responds for a few seconds after it has lost its majority.
  */
-function buildQuorumWaitCommand({ admin: program }: LxdDialect, node: string): NodeCommand {
+function buildQuorumWaitCommand({ adminArgv: program }: LxdDialect, node: string): NodeCommand {
   const key = "'user.quorate-quorum-check'";
   const statements = [
     `INSERT OR REPLACE INTO config (key, value) VALUES (${key}, random())`,
     `DELETE FROM config WHERE key = ${key}`,
   ];
   const write = statements.map((statement) => `${program.join(' ')} sql global "${statement}"`).join(' && ');
-  return on(node, 'sh', '-c', `until ${write}; do sleep 1; done`);
+  return nodeCommand(node, 'sh', '-c', `until ${write}; do sleep 1; done`);
 }
 
 /**
@@ -143,23 +153,23 @@ const buildJoinCleanupCommands = (
   executingNode: string,
   labNode: LxdNode,
 ): readonly NodeCommand[] => [
-  on(executingNode, 'sh', '-c', `${dialect.client} cluster remove ${labNode.node} --force --yes || true`),
-  removePendingRow(dialect, executingNode, labNode.node),
-  removeRaftServer(dialect, executingNode, `${clusterAddress(labNode)}:${apiPort}`),
+  nodeCommand(executingNode, 'sh', '-c', `${dialect.client} cluster remove ${labNode.node} --force --yes || true`),
+  buildDeletePendingJoinCommand(dialect, executingNode, labNode.node),
+  buildRemoveRaftServerCommand(dialect, executingNode, `${getClusterAddress(labNode)}:${apiPort}`),
 ];
 
 /**
  * Builds the command that removes a Raft server which is not a cluster member. Only the leader can do this; if `node`
  * is another member, its refusal is ignored.
  */
-export const removeRaftServer = (dialect: LxdDialect, node: string, address: string): NodeCommand =>
-  on(node, 'sh', '-c', `${formatRemoveRaftNodeLine(dialect, address)} || true`);
+export const buildRemoveRaftServerCommand = (dialect: LxdDialect, node: string, address: string): NodeCommand =>
+  nodeCommand(node, 'sh', '-c', `${formatRemoveRaftNodeLine(dialect, address)} || true`);
 
 /**
  * Returns the shell command for `remove-raft-node`, without its confirmation prompt. In LXD, `-q` skips the prompt.
  * Incus prompts even with `-q`, so it gets `yes` on its standard input.
  */
-const formatRemoveRaftNodeLine = ({ kind, admin: program }: LxdDialect, address: string): string =>
+const formatRemoveRaftNodeLine = ({ kind, adminArgv: program }: LxdDialect, address: string): string =>
   kind === 'lxd'
     ? `${program.join(' ')} cluster remove-raft-node -q ${address}`
     : `echo yes | ${program.join(' ')} cluster remove-raft-node ${address}`;

@@ -3,13 +3,13 @@ import { watchLxd } from './observe/observe-lxd.ts';
 import { incusSources, lxdSources } from './observe/sources.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import { planLxdDeployment } from './deploy.ts';
 import type { LxdDialect } from './dialect.ts';
 import { buildPreseedDocuments } from './documents.ts';
 import { lxdActions } from './actions/index.ts';
 import { buildLxdRecipeInfo } from './info.ts';
-import { lxdNetworks } from './nodes.ts';
+import { listLxdNetworks } from './nodes.ts';
 import { planLxdMemberAddition, planLxdMemberRemoval } from './resize.ts';
 import { checkLxdSettings, deriveSettingsFromPreseed } from './settings.ts';
 import { createLxdTestClient } from './test-client.ts';
@@ -26,38 +26,42 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     programPattern: /^(?:lx[cd]|incus)$/,
     image: dialect.kind,
     logs: [getLxdLogFile(dialect.kind)],
-    ports: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
+    listKnownPorts: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
     // `trace` shows that the next version has used a node's data: the file then contains the text.
-    upgrade: { image: `${dialect.kind}-next`, trace: { file: dialect.localDatabase, text: dialect.nextPatch } },
+    upgrade: {
+      image: `${dialect.kind}-next`,
+      usageMarker: { file: dialect.localDatabase, text: dialect.nextVersionPatchName },
+    },
     versions: describeLxdVersions(dialect),
     disk: {
-      parts: [{ folders: [dialect.folder], user: null }],
+      parts: [{ folders: [dialect.dataFolder], user: null }],
       // The disk can only be wiped. This tells the user why it cannot be made slow, full or failing.
-      whyNotReal: 'dqlite writes its log with asynchronous I/O, which Quorate can neither delay nor take back',
+      whyFaultsUnsupported:
+        'dqlite writes its log with asynchronous I/O, which Quorate can neither delay nor take back',
       // 'unknown': inspect the node's files for instances and volumes, instead of relying on the cluster's list.
-      beforeWipe: (lab, consent) => guardLocalData(dialect, lab, 'unknown', consent),
+      planWipeGuard: (lab, consent) => guardLocalData(dialect, lab, 'unknown', consent),
     },
     check: (request) => checkLxdSettings(dialect, request),
-    settingsFrom: (text) => deriveSettingsFromPreseed(dialect, text),
-    networks: lxdNetworks,
-    deploy: (lab) => planLxdDeployment(dialect, lab),
-    addMember: (lab) => planLxdMemberAddition(dialect, lab),
-    removeMember: (lab) => planLxdMemberRemoval(dialect, lab),
+    deriveSettingsFromFile: (text) => deriveSettingsFromPreseed(dialect, text),
+    networks: listLxdNetworks,
+    planDeploy: (lab) => planLxdDeployment(dialect, lab),
+    planAddMember: (lab) => planLxdMemberAddition(dialect, lab),
+    planRemoveMember: (lab) => planLxdMemberRemoval(dialect, lab),
     actions: lxdActions(dialect),
     canary: {
       database: 'dqlite',
-      client: (clientNode) => createLxdTestClient(clientNode, dialect.socket),
+      createClient: (clientNode) => createLxdTestClient(clientNode, dialect.socket),
       // A follower sends each statement of a transaction to the leader and waits for its result, so a write crosses a
       // delayed link many times. This weight lengthens the timeouts of writes accordingly.
-      linkWeight: 5,
+      linkDelayFactor: 5,
       // runit restarts the daemon after the kill.
-      killServer: (node) => on(node, 'sv', 'kill', dialect.service),
+      buildKillServerCommand: (node) => nodeCommand(node, 'sv', 'kill', dialect.service),
     },
     troubles: buildLxdTroubles(dialect),
     listDocuments: (lab) => buildPreseedDocuments(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     // The daemons respond even if they have not joined a cluster.
-    respondsUnformed: true,
+    respondsWithoutCluster: true,
     formsCluster: ({ settings }) => settings['form'] !== false,
   });
 }

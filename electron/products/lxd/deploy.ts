@@ -10,15 +10,15 @@ import {
 } from '../../core/recipes/lab-objects.ts';
 import type { LabContext, CurrentLabState } from '../../core/recipes/lab.ts';
 import { foreignVoterGuardSteps } from '../../core/recipes/guard/foreign-voter.ts';
-import { commandsStep, on } from '../../core/recipes/commands.ts';
-import { retryBootstrap, joinRetryGuard, joinTimeoutMs, retryJoin, retryToken } from './retry.ts';
+import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
+import { retryBootstrap, joinRetryGuard, joinTimeoutMs, retryJoin, retryTokenCreation } from './retry.ts';
 import {
-  addMember,
+  buildLxdAddMemberCommand,
   lxdClientCommand,
-  resetNode,
-  resetAfterFailedJoin,
+  buildResetNodeCommands,
+  buildResetAfterFailedJoinCommands,
   preseedCommand,
-  setConfig,
+  buildSetConfigCommand,
   waitReadyCommand,
 } from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
@@ -31,7 +31,7 @@ import {
 } from './fill-preseed.ts';
 import { lxdHealthStep, memberOnlineStep } from './health.ts';
 import { withMembersNamedByNode, listNodesServingApi } from './members.ts';
-import { apiAddress, lxdNode, type LxdNode } from './nodes.ts';
+import { getApiAddress, buildLxdNodeKind, type LxdNode } from './nodes.ts';
 import { joinTemplate, usesPlaceholder } from './preseed.ts';
 import { defaultOfflineThresholdSeconds, readLxdSettings, type LxdSettings } from './settings.ts';
 import { failIfNodeHasLocalData } from './local-data.ts';
@@ -49,27 +49,27 @@ import { capturedNetworkParents, readNetworkParents } from './member-config.ts';
 export function planLxdDeployment(dialect: LxdDialect, lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readLxdSettings(dialect, request);
-  const nodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
-  const nodeKind = lxdNode(request, image);
+  const nodes = listNodesToDeploy(request, lab.resources).map((node) => getNodeAddresses(node, subnets));
+  const nodeKind = buildLxdNodeKind(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, dialect.kind, nodeKind),
     nodesStep(request, nodes, nodeKind),
   ];
-  if (!settings.form) return [...infrastructureSteps, daemonsReadyStep(dialect, nodes)];
+  if (!settings.formsCluster) return [...infrastructureSteps, daemonsReadyStep(dialect, nodes)];
   const members = listLxdMemberNodes(lab);
   // The peer is the node that the others contact: an existing member, or else the node that will bootstrap the cluster.
   const peer = nodes.find(({ node }) => node === choosePeerMember(lab, members)) ?? nodes[0];
   if (peer === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const nonMembers = nodes.filter(({ node }) => !members.has(node));
   const joiningNodes = nonMembers.filter(({ node }) => node !== peer.node);
-  const nodesThatHaveRun = new Set(listNodesThatHaveRun(lab.found));
+  const nodesThatHaveRun = new Set(listNodesThatHaveRun(lab.resources));
   const interruptedNodes = nonMembers.filter(({ node }) => nodesThatHaveRun.has(node));
   const clusterExists = members.size > 0;
   const hasJoiningNodes = joiningNodes.length > 0;
   const existingPeerName = clusterExists ? peer.node : null;
   const isNewCluster = !clusterExists;
   // An existing cluster only creates tokens once it reports a member as Online.
-  const mustWaitForOnlineMember = clusterExists && hasJoiningNodes && usesPlaceholder(settings.join, 'TOKEN');
+  const mustWaitForOnlineMember = clusterExists && hasJoiningNodes && usesPlaceholder(settings.joinPreseed, 'TOKEN');
   return [
     // An interrupted node may have become a voter of another cluster. Its reset would then erase writes.
     ...interruptedNodes.flatMap(({ node }) => foreignVoterGuardSteps({ ...lab, node, force: false })),
@@ -117,13 +117,13 @@ export function daemonsReadyStep(dialect: LxdDialect, nodes: readonly LxdNode[])
 /** Returns the step that bootstraps the cluster on `peer` while the other daemons start. */
 function bootstrapStep(dialect: LxdDialect, peer: LxdNode, nodes: readonly LxdNode[], settings: LxdSettings): Step {
   const readyStep = daemonsReadyStep(dialect, nodes);
-  const { bootstrap, offlineThreshold } = settings;
+  const { bootstrapPreseed, offlineThreshold } = settings;
   const bootstrapCommands: readonly NodeCommand[] = [
-    ...(usesPlaceholder(bootstrap, 'PASSWORD') ? [generatePasswordCommand(peer.node)] : []),
+    ...(usesPlaceholder(bootstrapPreseed, 'PASSWORD') ? [generatePasswordCommand(peer.node)] : []),
     preseedCommand(dialect, peer.node, fillBootstrapPreseed(settings, peer)),
     ...(offlineThreshold === defaultOfflineThresholdSeconds
       ? []
-      : [setConfig(dialect, peer.node, 'cluster.offline_threshold', offlineThreshold)]),
+      : [buildSetConfigCommand(dialect, peer.node, 'cluster.offline_threshold', offlineThreshold)]),
   ];
   return {
     ...readyStep,
@@ -134,7 +134,7 @@ function bootstrapStep(dialect: LxdDialect, peer: LxdNode, nodes: readonly LxdNo
     explainFailure: createLxdErrorExplainer(dialect, 'bootstrap'),
     // Each node has one chain, which waits for its daemon. The peer's chain then bootstraps.
     chains: readyStep.chains.map((chain) => (chain[0]?.node === peer.node ? [...chain, ...bootstrapCommands] : chain)),
-    asNodesStart: true,
+    runsAsEachNodeStarts: true,
   };
 }
 
@@ -145,14 +145,14 @@ function bootstrapStep(dialect: LxdDialect, peer: LxdNode, nodes: readonly LxdNo
 function secretSteps(
   dialect: LxdDialect,
   peer: LxdNode,
-  { join }: LxdSettings,
+  { joinPreseed }: LxdSettings,
   { clusterExists, hasJoiningNodes }: { readonly clusterExists: boolean; readonly hasJoiningNodes: boolean },
 ): readonly Step[] {
-  const certificateCommands: readonly NodeCommand[] = usesPlaceholder(join, 'CERTIFICATE')
+  const certificateCommands: readonly NodeCommand[] = usesPlaceholder(joinPreseed, 'CERTIFICATE')
     ? [readCertificateCommand(dialect, peer.node)]
     : [];
   const passwordCommands: readonly NodeCommand[] =
-    clusterExists && usesPlaceholder(join, 'PASSWORD')
+    clusterExists && usesPlaceholder(joinPreseed, 'PASSWORD')
       ? [
           generatePasswordCommand(peer.node),
           lxdClientCommand(dialect, peer.node, 'config', 'set', 'core.trust_password', capturedTrustPassword),
@@ -177,40 +177,45 @@ export function lxdJoinSteps(
   dialect: LxdDialect,
   peer: LxdNode,
   nonMember: LxdNode,
-  { join }: LxdSettings,
+  { joinPreseed }: LxdSettings,
   undo?: readonly NodeCommand[],
 ): readonly Step[] {
   const { node } = nonMember;
   // Null unless the lab has a separate network for clients.
-  const separateApiAddress = apiAddress(nonMember);
+  const separateApiAddress = getApiAddress(nonMember);
   const isAddedToRunningLab = undo !== undefined;
   // Incus refuses a join that lacks the setting `parent` (the host interface) of a network. Only a running lab can have
   // networks that the preseed does not know. A preseed that the user wrote is not extended.
-  const usesDefaultPreseed = join === joinTemplate('token');
+  const usesDefaultPreseed = joinPreseed === joinTemplate('token');
   const needsNetworkParents = dialect.kind === 'incus' && isAddedToRunningLab && usesDefaultPreseed;
   const chain = [
     ...(needsNetworkParents ? [readNetworkParents(dialect, peer.node)] : []),
     ...(separateApiAddress === null
       ? []
-      : [setConfig(dialect, node, 'core.https_address', `${separateApiAddress}:8443`)]),
+      : [buildSetConfigCommand(dialect, node, 'core.https_address', `${separateApiAddress}:8443`)]),
     preseedCommand(dialect, node, [
-      ...fillJoinPreseed(join, nonMember, peer),
+      ...fillJoinPreseed(joinPreseed, nonMember, peer),
       ...(needsNetworkParents ? ['  ', capturedNetworkParents] : []),
     ]),
   ];
   return [
-    ...(usesPlaceholder(join, 'TOKEN')
+    ...(usesPlaceholder(joinPreseed, 'TOKEN')
       ? [
-          commandsStep(`add:${node}`, `Create a token for ${node}`, [[addMember(dialect, peer.node, node)]], {
-            explainFailure: createLxdErrorExplainer(dialect),
-            prepareRetry: retryToken(dialect, peer.node),
-          }),
+          commandsStep(
+            `add:${node}`,
+            `Create a token for ${node}`,
+            [[buildLxdAddMemberCommand(dialect, peer.node, node)]],
+            {
+              explainFailure: createLxdErrorExplainer(dialect),
+              prepareRetry: retryTokenCreation(dialect, peer.node),
+            },
+          ),
         ]
       : []),
     commandsStep(`join:${node}`, `Join ${node}`, [chain], {
       explainFailure: createLxdErrorExplainer(dialect),
       timeout: joinTimeoutMs,
-      prepareRetry: retryJoin(dialect, peer, nonMember, join),
+      prepareRetry: retryJoin(dialect, peer, nonMember, joinPreseed),
       retryGuard: joinRetryGuard(dialect, node),
       ...(undo === undefined ? {} : { undo }),
     }),
@@ -229,13 +234,15 @@ export function resetUnjoinedStep(dialect: LxdDialect, nodes: readonly LxdNode[]
     `Reset ${names.join(', ')}, which did not finish joining`,
     nodes.map((nonMember) => [
       failIfNodeHasLocalData(dialect, nonMember.node),
-      ...(peerName === null ? resetNode(dialect, nonMember.node) : resetAfterFailedJoin(dialect, peerName, nonMember)),
+      ...(peerName === null
+        ? buildResetNodeCommands(dialect, nonMember.node)
+        : buildResetAfterFailedJoinCommands(dialect, peerName, nonMember)),
     ]),
     {
       explainFailure: createLxdErrorExplainer(dialect),
       // If the run fails, start the daemons again without asking the user.
-      undo: names.map((node) => on(node, 'sv', 'up', dialect.service)),
-      undoAtOnce: true,
+      undo: names.map((node) => nodeCommand(node, 'sv', 'up', dialect.service)),
+      undoesWithoutAsking: true,
     },
   );
 }
@@ -246,13 +253,13 @@ export function resetUnjoinedStep(dialect: LxdDialect, nodes: readonly LxdNode[]
  * @throws LabError 'source/silent' if there is no list and a node that has run before is unresponsive. A cluster may
  *   then exist, and must not be formed again.
  */
-export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
+export function listLxdMemberNodes({ resources, view }: CurrentLabState): ReadonlySet<string> {
   if (view === null) return new Set();
   const listedNames = withMembersNamedByNode(view)
     .members.filter(({ role }) => role !== 'PENDING')
     .map(({ name }) => name);
   if (listedNames.length > 0) return new Set(listedNames);
-  const nodesThatHaveRun = listNodesThatHaveRun(found);
+  const nodesThatHaveRun = listNodesThatHaveRun(resources);
   const replicas = view.databases.find(({ id }) => id === 'dqlite')?.replicas ?? [];
   const unresponsiveNodes = nodesThatHaveRun.filter(
     (name) => replicas.find(({ node }) => node === name)?.answers !== true,
@@ -276,11 +283,11 @@ export function listLxdMemberNodes({ found, view }: CurrentLabState): ReadonlySe
  * @param excluded a node that must not be chosen
  */
 export function choosePeerMember(
-  { view, found }: CurrentLabState,
+  { view, resources }: CurrentLabState,
   members: ReadonlySet<string>,
   excluded?: string,
 ): string | null {
-  const runningNodes = found.nodes
+  const runningNodes = resources.nodes
     .filter(({ state, node }) => state === 'running' && node !== excluded)
     .map(({ node }) => node);
   const candidates = sortByConnectivity(
@@ -292,7 +299,7 @@ export function choosePeerMember(
   return responsiveCandidates.find((node) => node === leader) ?? responsiveCandidates[0] ?? candidates[0] ?? null;
 }
 
-const listNodesThatHaveRun = (resources: CurrentLabState['found']): string[] =>
+const listNodesThatHaveRun = (resources: CurrentLabState['resources']): string[] =>
   resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
 
 function findLeader(view: LabView): string | null {
@@ -302,7 +309,7 @@ function findLeader(view: LabView): string | null {
 
 /** Builds the command that generates a random trust password and captures it. */
 const generatePasswordCommand = (node: string): NodeCommand => ({
-  ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
+  ...nodeCommand(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: capturedTrustPassword.captured, secret: true },
 });
 
@@ -311,7 +318,7 @@ const generatePasswordCommand = (node: string): NodeCommand => ({
  * YAML's double quotes. It reads `cluster.crt`. LXD's documentation says `server.crt`, but in 5.0 that is a different
  * certificate, which is only valid for localhost.
  */
-const readCertificateCommand = ({ folder }: LxdDialect, node: string): NodeCommand => ({
-  ...on(node, 'sed', String.raw`:a;N;$!ba;s/\n/\n\n/g`, `${folder}/cluster.crt`),
+const readCertificateCommand = ({ dataFolder }: LxdDialect, node: string): NodeCommand => ({
+  ...nodeCommand(node, 'sed', String.raw`:a;N;$!ba;s/\n/\n\n/g`, `${dataFolder}/cluster.crt`),
   capture: { name: capturedClusterCertificate.captured, secret: false },
 });

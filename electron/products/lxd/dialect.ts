@@ -6,12 +6,12 @@ export interface LxdDialect {
   /** The client command for users. */
   readonly client: 'lxc' | 'incus';
   /** Command for administrators: `lxd`, as in `lxd init`, or `incus admin`. */
-  readonly admin: readonly string[];
+  readonly adminArgv: readonly string[];
   /** Name of the daemon's runit service. */
   readonly service: 'lxd' | 'incus';
   /** Name of the daemon's process, for `pkill -x`. */
-  readonly daemon: 'lxd' | 'incusd';
-  readonly folder: string;
+  readonly daemonProcessName: 'lxd' | 'incusd';
+  readonly dataFolder: string;
   /** Unix socket of the REST API, which needs no certificate. */
   readonly socket: string;
   /** The SQLite file with the member's local state, which is readable without quorum, e.g. its list of Raft servers. */
@@ -23,15 +23,15 @@ export interface LxdDialect {
    * To find the name, compare the table before and after an upgrade: from Debian's LXD 5.0.2-5 to 5.0.2+git20231211, or
    * from Incus 6.0 to the version in the image `incus-next`.
    */
-  readonly nextPatch: string;
-  readonly log: string;
+  readonly nextVersionPatchName: string;
+  readonly logFile: string;
   /** The bridge that `init` proposes. */
-  readonly bridge: string;
+  readonly defaultBridge: string;
   /**
    * Whether nodes can join with a trust password. Incus 6.0 only has tokens
    * (`cannot set 'core.trust_password'…: unknown key`).
    */
-  readonly hasPassword: boolean;
+  readonly supportsTrustPassword: boolean;
   /** The top-level keys of a preseed (`InitPreseed` in the API). The product rejects all others. */
   readonly preseedKeys: readonly string[];
 }
@@ -43,16 +43,16 @@ export const lxdDialect: LxdDialect = {
   kind: 'lxd',
   title: 'LXD',
   client: 'lxc',
-  admin: ['lxd'],
+  adminArgv: ['lxd'],
   service: 'lxd',
-  daemon: 'lxd',
-  folder: '/var/lib/lxd',
+  daemonProcessName: 'lxd',
+  dataFolder: '/var/lib/lxd',
   socket: '/var/lib/lxd/unix.socket',
   localDatabase: '/var/lib/lxd/database/local.db',
-  nextPatch: 'storage_delete_old_snapshot_records',
-  log: '/var/log/lxd/lxd.log',
-  bridge: 'lxdbr0',
-  hasPassword: true,
+  nextVersionPatchName: 'storage_delete_old_snapshot_records',
+  logFile: '/var/log/lxd/lxd.log',
+  defaultBridge: 'lxdbr0',
+  supportsTrustPassword: true,
   preseedKeys,
 };
 
@@ -61,15 +61,15 @@ export const incusDialect: LxdDialect = {
   kind: 'incus',
   title: 'Incus',
   client: 'incus',
-  admin: ['incus', 'admin'],
+  adminArgv: ['incus', 'admin'],
   service: 'incus',
-  daemon: 'incusd',
-  folder: '/var/lib/incus',
+  daemonProcessName: 'incusd',
+  dataFolder: '/var/lib/incus',
   socket: '/var/lib/incus/unix.socket',
   localDatabase: '/var/lib/incus/database/local.db',
-  nextPatch: 'db_json_columns',
-  log: '/var/log/incus/incusd.log',
-  bridge: 'incusbr0',
-  hasPassword: false,
+  nextVersionPatchName: 'db_json_columns',
+  logFile: '/var/log/incus/incusd.log',
+  defaultBridge: 'incusbr0',
+  supportsTrustPassword: false,
   preseedKeys: [...preseedKeys, 'storage_volumes', 'certificates', 'cluster_groups'],
 };

@@ -8,7 +8,7 @@ import { incus } from './incus.ts';
 import { lxd } from './lxd.ts';
 
 const subnets = { mgmt: '172.28.0', api: '172.28.1' };
-const nothing: FoundResources = { nodes: [], networks: [], missing: [] };
+const nothing: FoundResources = { nodes: [], networks: [], listingErrors: [] };
 
 function requestFor(recipe: Recipe, settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest {
   const recipes = new Map([[recipe.info.kind, recipe]]);
@@ -21,7 +21,7 @@ const node = (name: string, labels: Readonly<Record<string, string>> = {}): Foun
   exitCode: null,
   createdAt: 1,
   memoryMiB: 256,
-  attached: [],
+  attachedNetworks: [],
   state: 'running',
   id: name,
   name: `a-${name}`,
@@ -32,12 +32,12 @@ const lab = (...nodes: FoundNode[]): FoundResources => ({ ...nothing, nodes });
 const three = lab(node('node-1'), node('node-2'), node('node-3'));
 
 const documents = (recipe: Recipe, request: LabRequest, found = three) =>
-  recipe.listDocuments?.({ request, subnets, found }) ?? [];
+  recipe.listDocuments?.({ request, subnets, resources: found }) ?? [];
 const textOf = (all: ReturnType<typeof documents>, name: string) => all.find((one) => one.name === name)?.text ?? '';
 
 /** The preseed that the plan gives to each node, with the names of captured values. */
 function fed(recipe: Recipe, request: LabRequest): ReadonlyMap<string, string> {
-  const steps = recipe.deploy({ request, subnets, image: 'tag', found: nothing, view: null });
+  const steps = recipe.planDeploy({ request, subnets, image: 'tag', resources: nothing, view: null });
   const commands = steps.flatMap((step) => (step.kind === 'commands' ? step.chains.flat() : []));
   return new Map(
     commands.flatMap(({ node: name, stdin }) =>
@@ -109,15 +109,27 @@ describe('the preseeds of a lab', () => {
 
   it('use a token for a node that was added later, even if the others joined with a password', () => {
     const request = requestFor(lxd, { join: 'password' });
-    const grown = lab(node('node-1'), node('node-2', { [labelKeys.added]: 'yes' }), node('node-3'), node('node-4'));
+    const grown = lab(
+      node('node-1'),
+      node('node-2', { [labelKeys.isAddedLater]: 'yes' }),
+      node('node-3'),
+      node('node-4'),
+    );
     const all = documents(lxd, request, grown);
     for (const name of ['join-node-2.yaml', 'join-node-4.yaml']) {
       expect(textOf(all, name)).toContain('cluster_token: $TOKEN');
       expect(textOf(all, name)).not.toContain('cluster_password');
     }
     expect(textOf(all, 'join-node-3.yaml')).toContain('cluster_password: $PASSWORD');
-    const [made] = lxd.addMember({ request, subnets, image: 'tag', found: three, view: viewOf(), node: 'node-4' });
-    expect(made?.kind === 'nodes' && made.nodes[0]?.labels[labelKeys.added]).toBe('yes');
+    const [made] = lxd.planAddMember({
+      request,
+      subnets,
+      image: 'tag',
+      resources: three,
+      view: viewOf(),
+      node: 'node-4',
+    });
+    expect(made?.kind === 'nodes' && made.nodes[0]?.labels[labelKeys.isAddedLater]).toBe('yes');
   });
 
   it('do not know which member an added node contacted', () => {

@@ -32,29 +32,29 @@ const notesByPlaceholder: Partial<Record<PreseedPlaceholder, (node: string) => s
  */
 export function buildPreseedDocuments(
   dialect: LxdDialect,
-  { request, subnets, found }: Pick<LabContext, 'request' | 'subnets' | 'found'>,
+  { request, subnets, resources }: Pick<LabContext, 'request' | 'subnets' | 'resources'>,
 ): readonly LabDocument[] {
   const settings = readLxdSettings(dialect, request);
-  const { form: isFormed } = settings;
+  const { formsCluster: isFormed } = settings;
   if (!isFormed) return [];
   const bootstrapNode = getNodeAddresses('node-1', subnets);
   const bootstrapText = formatWithPlaceholders(fillBootstrapPreseed(settings, bootstrapNode), bootstrapNode.node);
-  const joinedNodes = found.nodes.filter(({ node }) => node !== bootstrapNode.node);
+  const joinedNodes = resources.nodes.filter(({ node }) => node !== bootstrapNode.node);
   return [
-    buildTemplateDocument('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrap),
-    buildTemplateDocument('join.yaml', 'joinPreseed', settings.join),
+    buildTemplateDocument('bootstrap.yaml', 'bootstrapPreseed', settings.bootstrapPreseed),
+    buildTemplateDocument('join.yaml', 'joinPreseed', settings.joinPreseed),
     buildNodeDocument('bootstrap', bootstrapNode.node, bootstrapText),
     ...joinedNodes.map(({ node, labels }) => {
       // The member that a node contacted to join is only known for the nodes of the deploy.
       const wasAddedLater =
-        labels[labelKeys.added] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
+        labels[labelKeys.isAddedLater] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
       const contactedMember = wasAddedLater ? null : bootstrapNode;
       const joinPreseed = fillJoinPreseed(
         getJoinTemplate(settings, wasAddedLater),
         getNodeAddresses(node, subnets),
         contactedMember,
       );
-      const namesContactedMember = !wasAddedLater && usesPlaceholder(settings.join, 'BOOTSTRAP_ADDRESS');
+      const namesContactedMember = !wasAddedLater && usesPlaceholder(settings.joinPreseed, 'BOOTSTRAP_ADDRESS');
       return buildNodeDocument(
         'join',
         node,
@@ -66,7 +66,7 @@ export function buildPreseedDocuments(
 }
 
 const getJoinTemplate = (settings: LxdSettings, wasAddedLater: boolean) =>
-  wasAddedLater ? getJoinTemplateForAddedNode(settings) : settings.join;
+  wasAddedLater ? getJoinTemplateForAddedNode(settings) : settings.joinPreseed;
 
 /**
  * Returns the note on which member a node contacted to join. If an interrupted deploy was finished later, that was the

@@ -25,7 +25,7 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /certificate is valid for 127\.0\.0\.1/,
-    (_node, { folder: stateFolder }) => ({
+    (_node, { dataFolder: stateFolder }) => ({
       message:
         'This is not the certificate of the cluster, but of a single server, or of a node that was reset while it was still a member.',
       fix: `The certificate of the cluster is ${stateFolder}/cluster.crt on a member. If a node was reset but is still listed, remove it by force first.`,
@@ -68,7 +68,7 @@ const knownErrors: readonly KnownError[] = [
   ],
   [
     /Cluster member not found/,
-    (_node, { admin: adminArgv }) => ({
+    (_node, { adminArgv }) => ({
       message: 'There is no member with this name. A join that never finished leaves a row that no list shows.',
       fix: `\`${adminArgv.join(' ')} sql global "SELECT name, state FROM nodes"\` shows it with state 1 (pending).`,
     }),

@@ -1,6 +1,6 @@
 import type { CommandArgument } from '../../core/steps/step.ts';
 import { getTokenCaptureName } from './commands.ts';
-import { apiAddress, clusterAddress, type LxdNode } from './nodes.ts';
+import { getApiAddress, getClusterAddress, type LxdNode } from './nodes.ts';
 import { fillPlaceholders, joinTemplate, usesPlaceholder, type PreseedPlaceholder } from './preseed.ts';
 import type { LxdSettings } from './settings.ts';
 
@@ -18,10 +18,10 @@ const capturedToken = (node: string) => ({ captured: getTokenCaptureName(node) }
  * node, which creates the cluster. The result is a list of text parts and references to captured values.
  */
 export function fillBootstrapPreseed(
-  { bootstrap }: Pick<LxdSettings, 'bootstrap'>,
+  { bootstrapPreseed }: Pick<LxdSettings, 'bootstrapPreseed'>,
   firstNode: LxdNode,
 ): readonly CommandArgument[] {
-  return fillPlaceholders(bootstrap, { ...getNodeValues(firstNode), PASSWORD: capturedTrustPassword });
+  return fillPlaceholders(bootstrapPreseed, { ...getNodeValues(firstNode), PASSWORD: capturedTrustPassword });
 }
 
 /**
@@ -31,7 +31,7 @@ export function fillBootstrapPreseed(
 export function fillJoinPreseed(template: string, labNode: LxdNode, peer: LxdNode | null): readonly CommandArgument[] {
   return fillPlaceholders(template, {
     ...getNodeValues(labNode),
-    ...(peer === null ? {} : { BOOTSTRAP_ADDRESS: clusterAddress(peer) }),
+    ...(peer === null ? {} : { BOOTSTRAP_ADDRESS: getClusterAddress(peer) }),
     TOKEN: capturedToken(labNode.node),
     CERTIFICATE: capturedClusterCertificate,
     PASSWORD: capturedTrustPassword,
@@ -42,8 +42,8 @@ export function fillJoinPreseed(template: string, labNode: LxdNode, peer: LxdNod
  * Returns the join template for a node that is added to a running lab. It always uses a token, because only a hash of
  * the trust password is stored.
  */
-export const getJoinTemplateForAddedNode = ({ join }: Pick<LxdSettings, 'join'>): string =>
-  usesPlaceholder(join, 'TOKEN') ? join : joinTemplate('token');
+export const getJoinTemplateForAddedNode = ({ joinPreseed }: Pick<LxdSettings, 'joinPreseed'>): string =>
+  usesPlaceholder(joinPreseed, 'TOKEN') ? joinPreseed : joinTemplate('token');
 
 /** Turns a filled-in preseed into text for display, with placeholders instead of the captured values. */
 export function formatWithPlaceholders(parts: readonly CommandArgument[], node: string): string {
@@ -64,6 +64,6 @@ export function formatWithPlaceholders(parts: readonly CommandArgument[], node: 
 /** Returns the placeholder values that are known before the plan runs: the node's name and addresses. */
 const getNodeValues = (labNode: LxdNode): Partial<Record<PreseedPlaceholder, CommandArgument>> => ({
   NODE: labNode.node,
-  ADDRESS: clusterAddress(labNode),
-  ...(apiAddress(labNode) === null ? {} : { API_ADDRESS: apiAddress(labNode) ?? '' }),
+  ADDRESS: getClusterAddress(labNode),
+  ...(getApiAddress(labNode) === null ? {} : { API_ADDRESS: getApiAddress(labNode) ?? '' }),
 });

@@ -2,10 +2,10 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Step, StepOf } from '../../core/steps/step.ts';
 import {
-  checkMemberJoined,
+  describeIncompleteJoin,
   checkSingleLeader,
-  checkMembership,
-  checkMemberStatuses,
+  describeMembershipMismatch,
+  describeStatusMismatch,
 } from '../../core/recipes/database-health.ts';
 import { lxdClientCommand } from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
@@ -30,7 +30,7 @@ export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isN
     title: 'Wait until every member is Online and has its role',
     timeout: 90_000,
     unmet: (view) => describeUnmetHealth(withMembersNamedByNode(view), nodes, isNewCluster),
-    script: nodes.map((node) => lxdClientCommand(dialect, node, 'cluster', 'list')),
+    exportedCommands: nodes.map((node) => lxdClientCommand(dialect, node, 'cluster', 'list')),
   };
 }
 
@@ -46,7 +46,7 @@ export function memberJoinedStep(dialect: LxdDialect, nodes: readonly string[], 
       const view = withMembersNamedByNode(labView);
       const isAnotherMemberDown = view.members.some(({ name, status }) => name !== node && status !== 'Online');
       return (
-        checkMemberJoined(view, node, 'Online') ??
+        describeIncompleteJoin(view, node, 'Online') ??
         (isAnotherMemberDown ? null : describeUnmetHealth(view, nodes, /* isNewCluster */ false))
       );
     },
@@ -66,13 +66,13 @@ export function memberOnlineStep(dialect: LxdDialect, node: string): Step {
     title: `Wait until ${node} is Online`,
     node,
     timeout: 60_000,
-    unmet: (view) => missingOnlineStatus(view, node),
-    script: [lxdClientCommand(dialect, node, 'cluster', 'list')],
+    unmet: (view) => describeMissingOnlineStatus(view, node),
+    exportedCommands: [lxdClientCommand(dialect, node, 'cluster', 'list')],
   };
 }
 
 /** Returns why the member on this node does not count as Online yet, or null if it is Online. */
-export function missingOnlineStatus(view: LabView, node: string): string | null {
+export function describeMissingOnlineStatus(view: LabView, node: string): string | null {
   const member = withMembersNamedByNode(view).members.find(({ name }) => name === node);
   if (member === undefined) return `${node} is not in the list of members`;
   if (!member.answers) return `no response yet about the status of ${node}`;
@@ -82,8 +82,8 @@ export function missingOnlineStatus(view: LabView, node: string): string | null 
 /** Returns the first unmet health condition, or null if the cluster is healthy. */
 function describeUnmetHealth(view: LabView, nodes: readonly string[], isNewCluster: boolean): string | null {
   return (
-    checkMembership(view, nodes) ??
-    checkMemberStatuses(view, 'Online') ??
+    describeMembershipMismatch(view, nodes) ??
+    describeStatusMismatch(view, 'Online') ??
     describeUnmetRoles(view, nodes.length, isNewCluster)
   );
 }

@@ -17,7 +17,7 @@ const describeDatabase = ({ title }: LxdDialect) =>
  */
 export function buildLxdRecipeInfo(dialect: LxdDialect): Omit<RecipeInfo, 'actions'> {
   const { kind, title, client } = dialect;
-  const adminCommand = dialect.admin.join(' ');
+  const adminCommand = dialect.adminArgv.join(' ');
   return {
     kind,
     title,
@@ -58,10 +58,10 @@ const summaries = {
   incus: 'The community fork of LXD, set up in the same way: bootstrap, tokens, joins.',
 } as const;
 
-function buildParameters({ admin, title, hasPassword }: LxdDialect): readonly Parameter[] {
-  const initCommand = `${admin.join(' ')} init`;
+function buildParameters({ adminArgv, title, supportsTrustPassword }: LxdDialect): readonly Parameter[] {
+  const initCommand = `${adminArgv.join(' ')} init`;
   const placeholderNames = preseedPlaceholders
-    .filter((placeholder) => hasPassword || placeholder !== 'PASSWORD')
+    .filter((placeholder) => supportsTrustPassword || placeholder !== 'PASSWORD')
     .map((placeholder) => `$${placeholder}`);
   return [
     {
@@ -71,7 +71,7 @@ function buildParameters({ admin, title, hasPassword }: LxdDialect): readonly Pa
       type: 'boolean',
       default: true,
     },
-    ...(hasPassword
+    ...(supportsTrustPassword
       ? [
           {
             key: 'join',
@@ -157,13 +157,13 @@ function listPrivileges({ title }: LxdDialect): readonly Privilege[] {
  * Returns the commands that add the lab as a remote to the client on the user's computer. They authenticate with a
  * token. A version that has trust passwords (LXD 5.0) takes this token as `--password`.
  */
-function buildConnection({ title, client, hasPassword }: LxdDialect): ConnectionTemplate {
-  const createTokenCommand = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${hasPassword ? '--name ' : ''}$lab`;
+function buildConnection({ title, client, supportsTrustPassword }: LxdDialect): ConnectionTemplate {
+  const createTokenCommand = `quorate exec -n $lab $node -- ${client} config trust add --quiet ${supportsTrustPassword ? '--name ' : ''}$lab`;
   return {
     title,
     port: apiPort,
     commands: [
-      `${client} remote add $lab https://127.0.0.1:$port --accept-certificate ${hasPassword ? '--password' : '--token'} "$(${createTokenCommand})"`,
+      `${client} remote add $lab https://127.0.0.1:$port --accept-certificate ${supportsTrustPassword ? '--password' : '--token'} "$(${createTokenCommand})"`,
       `${client} cluster list $lab:`,
     ],
   };

@@ -1,8 +1,8 @@
 import type { NodeCommand, Operator, Step } from '../../core/steps/step.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import type { DataLoss } from '../../core/recipes/guard/replica-comparer.ts';
-import { guardSteps, fallbackComparer } from '../../core/recipes/guard/guard.ts';
+import { buildGuardSteps, fallbackComparer } from '../../core/recipes/guard/guard.ts';
 import { guardNodeLocalEntities } from '../../core/recipes/guard/node-local-entities.ts';
 import { getRemovalConsent, tryRead } from '../../core/recipes/losses.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
@@ -14,15 +14,15 @@ import type { RemovalRequest } from '../../core/recipes/lab.ts';
 export const memberLocalKinds = ['instance', 'custom volume'] as const;
 
 /** Returns a shell command that prints the directory of each instance and custom volume of a node. */
-const buildListLocalDataScript = ({ folder }: LxdDialect) =>
-  `ls -d ${folder}/containers/* ${folder}/virtual-machines/* ${folder}/storage-pools/*/custom/* 2>/dev/null`;
+const buildListLocalDataScript = ({ dataFolder }: LxdDialect) =>
+  `ls -d ${dataFolder}/containers/* ${dataFolder}/virtual-machines/* ${dataFolder}/storage-pools/*/custom/* 2>/dev/null`;
 
 /**
  * Builds a command that fails if the node has instances or volumes, because a reset would erase them. A join creates
  * none, so such a node was a member before, or was used on its own.
  */
 export const failIfNodeHasLocalData = (dialect: LxdDialect, node: string): NodeCommand =>
-  on(
+  nodeCommand(
     node,
     'sh',
     '-c',
@@ -42,10 +42,10 @@ export function guardLocalData(
   inventory: 'known' | 'unknown',
   consent = getRemovalConsent(removal),
 ): readonly Step[] {
-  const { node, found } = removal;
+  const { node, resources } = removal;
   if (inventory === 'known')
     return guardNodeLocalEntities(removal, memberLocalKinds, consent, 'Move them to another member, or delete them.');
-  const isRunning = found.nodes.some((container) => container.node === node && container.state === 'running');
+  const isRunning = resources.nodes.some((container) => container.node === node && container.state === 'running');
   const findLoss = async (operator: Operator): Promise<DataLoss | null> => {
     const listLocalData = isRunning ? listOnRunningNode : listOnStoppedNode;
     const names = await tryRead(listLocalData(operator, dialect, node));
@@ -58,8 +58,8 @@ export function guardLocalData(
     if (names.length === 0) return null;
     return { description: `${node} has the only copy of ${formatList(names)}`, advice: 'Copy what you need first.' };
   };
-  return guardSteps('stored', {
-    changes: [{ does: 'remove', node }],
+  return buildGuardSteps('stored', {
+    changes: [{ kind: 'remove', node }],
     // The guard compares no replicas here. It only looks for data that exists on this node alone.
     comparer: { ...fallbackComparer, findNodeLocalData: findLoss },
     consent,
@@ -67,7 +67,7 @@ export function guardLocalData(
 }
 
 async function listOnRunningNode(operator: Operator, dialect: LxdDialect, node: string): Promise<readonly string[]> {
-  const { stdout } = await operator.attempt(on(node, 'sh', '-c', buildListLocalDataScript(dialect)));
+  const { stdout } = await operator.attempt(nodeCommand(node, 'sh', '-c', buildListLocalDataScript(dialect)));
   // The last part of each path is the name.
   return stdout.split('\n').flatMap((path) => /[^/]+$/.exec(path) ?? []);
 }
@@ -76,8 +76,12 @@ async function listOnRunningNode(operator: Operator, dialect: LxdDialect, node: 
  * Lists the instances and volumes of a node that is not running, by reading its files through the engine. This is
  * slower than running a command, because an engine may transfer whole pools to list them.
  */
-async function listOnStoppedNode(operator: Operator, { folder }: LxdDialect, node: string): Promise<readonly string[]> {
-  const listDirectory = async (path: string) => (await operator.listFolder(node, `${folder}/${path}`)) ?? [];
+async function listOnStoppedNode(
+  operator: Operator,
+  { dataFolder }: LxdDialect,
+  node: string,
+): Promise<readonly string[]> {
+  const listDirectory = async (path: string) => (await operator.listFolder(node, `${dataFolder}/${path}`)) ?? [];
   const names = [...(await listDirectory('containers')), ...(await listDirectory('virtual-machines'))];
   for (const pool of await listDirectory('storage-pools'))
     names.push(...(await listDirectory(`storage-pools/${pool}/custom`)));

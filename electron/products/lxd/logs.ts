@@ -9,8 +9,15 @@ export const getLxdLogFile = (kind: LxdDialect['kind']): LogFile => ({
   name: kind,
   path: `/var/log/${kind}-daemon/current`,
   format: {
-    time: /^time="([\dT:.-]+Z)" /,
-    level: /^level=(\w+)/,
-    levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', fatal: 'error', panic: 'error' },
+    timestampPattern: /^time="([\dT:.-]+Z)" /,
+    levelPattern: /^level=(\w+)/,
+    levelsByName: {
+      trace: 'debug',
+      debug: 'debug',
+      warning: 'warning',
+      error: 'error',
+      fatal: 'error',
+      panic: 'error',
+    },
   },
 });

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { findCauseLine } from '../../../shared/text/cause-line.ts';
-import { on, procedureStep } from '../../core/recipes/commands.ts';
+import { nodeCommand, procedureStep } from '../../core/recipes/commands.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
 import type { NodeCommand, Operator, StepOf } from '../../core/steps/step.ts';
 import { lxdClientCommand } from './commands.ts';
@@ -35,7 +35,7 @@ export function memberConfigStep(dialect: LxdDialect, peer: string, node: string
   ): Promise<T> {
     const result = v.safeParse(
       schema,
-      tryParseJson(await operator.read(lxdClientCommand(dialect, queriedNode, 'query', path))),
+      tryParseJson(await operator.runWithLargeOutput(lxdClientCommand(dialect, queriedNode, 'query', path))),
     );
     if (result.success) return result.output;
     throw new LabError('source/unreadable', `The response of ${queriedNode} for ${path} cannot be read.`);
@@ -96,7 +96,7 @@ jq -r '.member_config[]? | select(.entity == "network" and .key == "parent").nam
 xargs -r -I{} ${program} query "/1.0/networks/{}?target=$(jq -r .server_name <<<"$cluster")" |
 jq -rs 'map({entity: "network", name, key: "parent", value: (.config.parent // empty)}) | select(length > 0) | "member_config: " + tojson'`;
   return {
-    ...on(peer, 'bash', '-eo', 'pipefail', '-c', script),
+    ...nodeCommand(peer, 'bash', '-eo', 'pipefail', '-c', script),
     capture: { name: capturedNetworkParents.captured, secret: false },
   };
 }

@@ -17,15 +17,15 @@ export type LxdNode = NodeAddresses;
  * Returns the networks of the lab: the management network, which carries the cluster's traffic, and one for the API if
  * the setting `separate` is on.
  */
-export function lxdNetworks({ settings }: Pick<LabRequest, 'settings'>): readonly NetworkRole[] {
+export function listLxdNetworks({ settings }: Pick<LabRequest, 'settings'>): readonly NetworkRole[] {
   return settings['separate'] === true ? [managementNetwork, apiNetwork] : [managementNetwork];
 }
 
 /** Returns the node's address for cluster traffic. */
-export const clusterAddress = ({ address }: LxdNode) => address['mgmt'] ?? '';
+export const getClusterAddress = ({ addressByRole }: LxdNode) => addressByRole['mgmt'] ?? '';
 
 /** Returns the node's address for clients, or null if the lab has no separate API network. */
-export const apiAddress = ({ address }: LxdNode) => address['api'] ?? null;
+export const getApiAddress = ({ addressByRole }: LxdNode) => addressByRole['api'] ?? null;
 
 /**
  * The capabilities that LXD needs for its cluster, bridges and storage pools. Each was tested, see
@@ -41,18 +41,18 @@ const baseCapabilities: readonly NodeCapability[] = [
 ];
 
 /** Describes the container of an LXD or Incus node. It gets more privileges if it is to run instances. */
-export function lxdNode(request: LabRequest, image: string): NodeKind {
+export function buildLxdNodeKind(request: LabRequest, image: string): NodeKind {
   return {
     image,
-    networks: lxdNetworks(request),
+    networks: listLxdNetworks(request),
     needs: request.settings['instances'] === true ? [...baseCapabilities, 'containers'] : baseCapabilities,
-    pids: 1024,
+    maxProcesses: 1024,
     // `/var/lib/lxd` or `/var/lib/incus`. It is kept when an upgrade replaces the container.
-    data: `/var/lib/${request.recipe}`,
-    environment: (addresses) => {
-      const separateApiAddress = apiAddress(addresses);
+    dataFolder: `/var/lib/${request.recipe}`,
+    getEnvironment: (addresses) => {
+      const separateApiAddress = getApiAddress(addresses);
       return {
-        QUORATE_MGMT: clusterAddress(addresses),
+        QUORATE_MGMT: getClusterAddress(addresses),
         ...(separateApiAddress === null ? {} : { QUORATE_API: separateApiAddress }),
       };
     },

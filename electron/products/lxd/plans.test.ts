@@ -92,11 +92,11 @@ describe('a lab of three', () => {
     expect(lxd.formsCluster?.(request)).toBe(false);
     const none = { 'node-1': 'none', 'node-2': 'none', 'node-3': 'none' } as const;
     expect(
-      listPlanStepIds(lxd.addMember({ request, subnets, image: 'tag', ...buildLxdLabState(none), node: 'node-4' })),
+      listPlanStepIds(lxd.planAddMember({ request, subnets, image: 'tag', ...buildLxdLabState(none), node: 'node-4' })),
     ).toEqual(['nodes:node-4', 'ready:node-4']);
     expect(
       listPlanStepIds(
-        lxd.removeMember({ request, subnets, ...buildLxdLabState(none), node: 'node-3', force: false, image: '' }),
+        lxd.planRemoveMember({ request, subnets, ...buildLxdLabState(none), node: 'node-3', force: false, image: '' }),
       ),
     ).toEqual(['stored', 'remove:node-3']);
   });

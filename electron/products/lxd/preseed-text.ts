@@ -28,7 +28,7 @@ export class PreseedText {
   }
 
   /** Returns the scalar at this path as text, or an empty string if it is missing, empty or `null`. */
-  value(...path: readonly (string | number)[]): string {
+  getText(...path: readonly (string | number)[]): string {
     const yamlNode = this.yaml.find(path);
     if (!isScalar(yamlNode) || yamlNode.value === null) return '';
     return typeof yamlNode.value === 'string' ? yamlNode.value : (yamlNode.source ?? '');
@@ -38,7 +38,7 @@ export class PreseedText {
    * Records a validation error.
    * @param location a path in the preseed, or a line and column
    */
-  refuse(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
+  addError(location: readonly (string | number)[] | WireError['at'], message: string, fix?: string): void {
     const isPosition = location !== undefined && 'line' in location;
     const position = isPosition ? location : this.yaml.getPosition(this.#findNearestNode(location ?? []));
     this.errors.push(createValidationError(position, `settings.${this.settingKey}`, message, fix));

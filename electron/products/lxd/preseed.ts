@@ -53,13 +53,13 @@ export function usesPlaceholder(template: string, placeholder: PreseedPlaceholde
  * a cluster.
  */
 export function bootstrapTemplate(
-  { bridge, hasPassword }: LxdDialect,
+  { defaultBridge, supportsTrustPassword }: LxdDialect,
   joinMethod: JoinMethod,
   hasSeparateClientNetwork: boolean,
 ): string {
   return [
     'config:',
-    ...(hasPassword && joinMethod === 'password' ? ['  core.trust_password: $PASSWORD'] : []),
+    ...(supportsTrustPassword && joinMethod === 'password' ? ['  core.trust_password: $PASSWORD'] : []),
     ...(hasSeparateClientNetwork
       ? ['  core.https_address: $API_ADDRESS:8443', '  cluster.https_address: $ADDRESS:8443']
       : ['  core.https_address: $ADDRESS:8443']),
@@ -68,7 +68,7 @@ export function bootstrapTemplate(
     '- name: default',
     '  driver: dir',
     'networks:',
-    `- name: ${bridge}`,
+    `- name: ${defaultBridge}`,
     '  type: bridge',
     '  config:',
     '    ipv4.address: 192.168.100.14/24',
@@ -83,7 +83,7 @@ export function bootstrapTemplate(
     '    eth0:',
     '      name: eth0',
     '      nictype: bridged',
-    `      parent: ${bridge}`,
+    `      parent: ${defaultBridge}`,
     '      type: nic',
     'cluster:',
     '  server_name: $NODE',

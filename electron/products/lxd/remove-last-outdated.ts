@@ -1,9 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step } from '../../core/steps/step.ts';
-import { commandsStep, on } from '../../core/recipes/commands.ts';
-import { clusterAddress, type LxdNode } from './nodes.ts';
-import { apiPort, removeRaftServer, waitReadyCommand } from './commands.ts';
+import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
+import { getClusterAddress, type LxdNode } from './nodes.ts';
+import { apiPort, buildRemoveRaftServerCommand, waitReadyCommand } from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
 import { createLxdErrorExplainer } from './explain.ts';
 import { killDaemon, startLxdDaemon } from './actions/daemon.ts';
@@ -30,10 +30,14 @@ export function listNodesAwaitingUpgrade(view: LabView, excludedNode: string): r
 export function planLastOutdatedRemoval(
   dialect: LxdDialect,
   view: LabView,
-  { place, waiting, force }: { readonly place: LxdNode; readonly waiting: readonly string[]; readonly force: boolean },
+  {
+    nodeToRemove,
+    upgradedNodes,
+    force,
+  }: { readonly nodeToRemove: LxdNode; readonly upgradedNodes: readonly string[]; readonly force: boolean },
 ): readonly Step[] {
-  const { node } = place;
-  const [patchingNode = node] = waiting;
+  const { node } = nodeToRemove;
+  const [patchingNode = node] = upgradedNodes;
   const isRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
   if (isRunning && !force)
     throw new LabError('input/invalid', `${node} has the older version, and the other members wait for its upgrade.`, {
@@ -43,7 +47,7 @@ export function planLastOutdatedRemoval(
   const sqlEscapedName = getMemberName(view, node).replaceAll("'", "''");
   // Type 2 marks the certificate of a member.
   const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${sqlEscapedName}';\nDELETE FROM nodes WHERE name = '${sqlEscapedName}';`;
-  const address = `${clusterAddress(place)}:${apiPort}`;
+  const address = `${getClusterAddress(nodeToRemove)}:${apiPort}`;
   const explainFailure = createLxdErrorExplainer(dialect);
   return [
     commandsStep(
@@ -51,26 +55,26 @@ export function planLastOutdatedRemoval(
       `Remove ${node} from the database as ${patchingNode} opens it`,
       [
         [
-          { ...on(patchingNode, 'tee', `${dialect.folder}/database/patch.global.sql`), stdin: [patch] },
+          { ...nodeCommand(patchingNode, 'tee', `${dialect.dataFolder}/database/patch.global.sql`), stdin: [patch] },
           // A daemon that waits for an upgrade ignores SIGTERM.
           ...killDaemon(dialect, patchingNode),
           ...startLxdDaemon(dialect, patchingNode),
         ],
       ],
-      { explainFailure: explainFailure },
+      { explainFailure },
     ),
     commandsStep(
       'ready',
       'Wait until the remaining members serve requests',
-      waiting.map((upgradedNode) => [waitReadyCommand(dialect, upgradedNode, /* timeout in seconds */ 140)]),
+      upgradedNodes.map((upgradedNode) => [waitReadyCommand(dialect, upgradedNode, /* timeout in seconds */ 140)]),
       // The other daemons compare the versions again after at most a minute.
-      { timeout: 150_000, explainFailure: explainFailure },
+      { timeout: 150_000, explainFailure },
     ),
     commandsStep(
       `raft:${node}`,
       `Remove ${node} from Raft on the leader`,
-      waiting.map((upgradedNode) => [removeRaftServer(dialect, upgradedNode, address)]),
-      { explainFailure: explainFailure },
+      upgradedNodes.map((upgradedNode) => [buildRemoveRaftServerCommand(dialect, upgradedNode, address)]),
+      { explainFailure },
     ),
   ];
 }

@@ -18,7 +18,13 @@ const joinOfNode4 = ['nodes:node-4', 'ready:node-4', 'online', 'add:node-4', 'jo
 describe('adding and removing members', () => {
   it('waits for an Online member, without which LXD creates no token', () => {
     const present = buildLxdLabState(healthyLxdRolesByNode);
-    const steps = lxd.addMember({ request: buildLxdRequest(lxd), subnets, image: 'tag', ...present, node: 'node-4' });
+    const steps = lxd.planAddMember({
+      request: buildLxdRequest(lxd),
+      subnets,
+      image: 'tag',
+      ...present,
+      node: 'node-4',
+    });
     const online = steps.find(({ id }) => id === 'online');
     const unmet = (change: Partial<MemberView>) => {
       const { view } = present;
@@ -33,7 +39,7 @@ describe('adding and removing members', () => {
   });
 
   it('joins a node with a token, and its undo also deletes the row of an unfinished join', () => {
-    const steps = lxd.addMember({
+    const steps = lxd.planAddMember({
       request: buildLxdRequest(lxd, { join: 'password' }),
       subnets,
       image: 'tag',
@@ -58,7 +64,7 @@ describe('adding and removing members', () => {
     ];
     const view = { ...present.view, entities: { entities } } as unknown as LabView;
     const remove = (force: boolean) => () =>
-      lxd.removeMember({
+      lxd.planRemoveMember({
         request: buildLxdRequest(lxd),
         subnets,
         image: 'tag',
@@ -72,7 +78,7 @@ describe('adding and removing members', () => {
   });
 
   it('succeeds although another member is down', () => {
-    const steps = lxd.addMember({
+    const steps = lxd.planAddMember({
       request: buildLxdRequest(lxd),
       subnets,
       image: 'tag',
@@ -93,7 +99,7 @@ describe('adding and removing members', () => {
 
   it('waits only for the new node while another member is Evacuated', () => {
     const health = lxd
-      .addMember({
+      .planAddMember({
         request: buildLxdRequest(lxd),
         subnets,
         image: 'tag',
@@ -126,7 +132,7 @@ describe('adding and removing members', () => {
     const present = buildLxdLabState({ ...healthyLxdRolesByNode, 'node-4': 'none' });
     expect(
       listPlanStepIds(
-        lxd.addMember({ request: buildLxdRequest(lxd), subnets, image: 'tag', ...present, node: 'node-4' }),
+        lxd.planAddMember({ request: buildLxdRequest(lxd), subnets, image: 'tag', ...present, node: 'node-4' }),
       ),
     ).toEqual([...['nodes:node-4', 'empty:node-4', 'online', 'add:node-4', 'join:node-4', 'health', 'config:node-4']]);
   });
@@ -134,7 +140,7 @@ describe('adding and removing members', () => {
   it('also resets a listed member that hangs, but not one that responds', () => {
     const add = (silent: readonly string[]) =>
       listPlanStepIds(
-        lxd.addMember({
+        lxd.planAddMember({
           request: buildLxdRequest(lxd),
           subnets,
           image: 'tag',
@@ -156,7 +162,7 @@ describe('adding and removing members', () => {
 
   const remove = (present: CurrentLabState, name: string, force: boolean) =>
     listLxdPlanCommands(
-      lxd.removeMember({ request: buildLxdRequest(lxd), subnets, ...present, node: name, force, image: '' }),
+      lxd.planRemoveMember({ request: buildLxdRequest(lxd), subnets, ...present, node: name, force, image: '' }),
     );
 
   it('removes a member with the documented command, by force if it is dead, and runs it on another member', () => {
@@ -178,16 +184,16 @@ describe('adding and removing members', () => {
   });
 
   it('removes a member whose name differs from its node', () => {
-    const { found: there, view } = buildLxdLabState(healthyLxdRolesByNode);
+    const { resources: there, view } = buildLxdLabState(healthyLxdRolesByNode);
     if (view === null) throw new Error('presentOf gives a view');
     const members = view.members.map((member) => ({
       ...member,
       node: member.name,
       name: member.name.replace('node-', 'host'),
     }));
-    const byHand = { found: there, view: { ...view, members } };
+    const byHand = { resources: there, view: { ...view, members } };
     expect(remove(byHand, 'node-3', false)).toEqual(['node-1: lxc cluster remove host3']);
-    const steps = lxd.removeMember({
+    const steps = lxd.planRemoveMember({
       request: buildLxdRequest(lxd),
       subnets,
       ...byHand,
@@ -197,7 +203,7 @@ describe('adding and removing members', () => {
     });
     const wait = steps.find((step) => step.kind === 'wait');
     expect(wait?.unmet(byHand.view)).toBe('node-3 is still a member');
-    const added = lxd.addMember({
+    const added = lxd.planAddMember({
       request: buildLxdRequest(lxd, { form: false }),
       subnets,
       image: 'tag',
@@ -224,7 +230,7 @@ describe('adding and removing members', () => {
   describe('the last member with the older version, while all others wait for its upgrade', () => {
     /** Node-3 is stopped, or is running but serves no requests. */
     function waiting(state: 'stopped' | 'running'): CurrentLabState {
-      const { found: there, view } = buildLxdLabState(healthyLxdRolesByNode, ['node-3']);
+      const { resources: there, view } = buildLxdLabState(healthyLxdRolesByNode, ['node-3']);
       const [database] = view?.databases ?? [];
       const impaired = { cause: 'blocked', message: 'node-1 and node-2 wait for the upgrade of node-3' };
       const replicas = database?.replicas.map((one) => (one.node === 'node-3' ? one : { ...one, impaired }));
@@ -233,11 +239,14 @@ describe('adding and removing members', () => {
         state: one.name === 'node-3' ? state : one.state,
         answers: { ...one.answers, answers: false },
       }));
-      return { found: there, view: { ...view, nodes, members: [], databases: [{ ...database, replicas }] } as LabView };
+      return {
+        resources: there,
+        view: { ...view, nodes, members: [], databases: [{ ...database, replicas }] } as LabView,
+      };
     }
 
     it('is removed with a query that a waiting member runs when it starts', () => {
-      const steps = lxd.removeMember({
+      const steps = lxd.planRemoveMember({
         request: buildLxdRequest(lxd),
         subnets,
         ...waiting('stopped'),

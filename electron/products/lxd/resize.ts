@@ -3,19 +3,25 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labelKeys } from '../../engines/labels.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
-import { refuseQuorumLoss, checkVoterRemoved } from '../../core/recipes/database-health.ts';
+import { refuseRemovalThatLosesQuorum, checkVoterRemoved } from '../../core/recipes/database-health.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../core/recipes/lab-objects.ts';
 import type { LabContext, CurrentLabState } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
 import { retryOnLeaderLoss } from './retry.ts';
-import { lxdClientCommand, removePendingRow, removeRaftServer, isDatabaseLocked, removeMember } from './commands.ts';
+import {
+  lxdClientCommand,
+  buildDeletePendingJoinCommand,
+  buildRemoveRaftServerCommand,
+  isDatabaseLocked,
+  buildRemoveMemberCommand,
+} from './commands.ts';
 import { resetUnjoinedStep, lxdJoinSteps, listLxdMemberNodes, choosePeerMember, daemonsReadyStep } from './deploy.ts';
 import type { LxdDialect } from './dialect.ts';
 import { createLxdErrorExplainer } from './explain.ts';
 import { getJoinTemplateForAddedNode } from './fill-preseed.ts';
 import { memberJoinedStep, memberOnlineStep } from './health.ts';
 import { withMembersNamedByNode, getMemberName, listNodesServingApi, withBlockedVoters } from './members.ts';
-import { lxdNode } from './nodes.ts';
+import { buildLxdNodeKind } from './nodes.ts';
 import { listNodesAwaitingUpgrade, planLastOutdatedRemoval } from './remove-last-outdated.ts';
 import { readLxdSettings } from './settings.ts';
 import { guardLocalData } from './local-data.ts';
@@ -35,16 +41,19 @@ export function planLxdMemberAddition(
   const settings = readLxdSettings(dialect, request);
   const addresses = getNodeAddresses(node, subnets);
   const members = listLxdMemberNodes(lab);
-  const nodeTemplate = { ...lxdNode(request, image), labels: { [labelKeys.added]: 'yes' } };
+  const nodeTemplate = { ...buildLxdNodeKind(request, image), labels: { [labelKeys.isAddedLater]: 'yes' } };
   const createNodeStep = nodesStep(request, [addresses], nodeTemplate);
-  const isLabWithoutCluster = !settings.form && members.size === 0;
+  const isLabWithoutCluster = !settings.formsCluster && members.size === 0;
   if (isLabWithoutCluster) return [createNodeStep, daemonsReadyStep(dialect, [addresses])];
   const peer = requirePeer(lab, members, node);
-  const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
+  const hasRunBefore = lab.resources.nodes.some((found) => found.node === node && found.state !== 'created');
   const joinPreseed = getJoinTemplateForAddedNode(settings);
   // A join that hung leaves a pending row in the cluster's database. `cluster remove` does not find that row, so it is
   // deleted separately.
-  const undoCommands = [removeMember(dialect, peer, node, /* force */ true), removePendingRow(dialect, peer, node)];
+  const undoCommands = [
+    buildRemoveMemberCommand(dialect, peer, node, /* force */ true),
+    buildDeletePendingJoinCommand(dialect, peer, node),
+  ];
   // A node that is listed as a member but does not serve the API has hung during its join. Such a node has no data yet
   // and its configuration may be incomplete, so it joins again.
   const hasJoined = members.has(node) && listNodesServingApi(lab.view).includes(node);
@@ -55,13 +64,7 @@ export function planLxdMemberAddition(
     ...(hasJoined ? [] : [memberOnlineStep(dialect, peer)]),
     ...(hasJoined
       ? []
-      : lxdJoinSteps(
-          dialect,
-          getNodeAddresses(peer, subnets),
-          addresses,
-          { ...settings, join: joinPreseed },
-          undoCommands,
-        )),
+      : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, joinPreseed }, undoCommands)),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
@@ -93,7 +96,7 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
     // The members update their own lists of database servers with the next heartbeat, every ten seconds.
     timeout: 60_000,
     unmet: (currentView) => describeUnmetRemoval(currentView, node),
-    script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
+    exportedCommands: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   });
   const upgradedNodes = listNodesAwaitingUpgrade(view, node);
   const [upgradedPeer] = upgradedNodes;
@@ -102,8 +105,8 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
     return [
       ...guardLocalData(dialect, lab, /* inventory */ 'unknown'),
       ...planLastOutdatedRemoval(dialect, view, {
-        place: getNodeAddresses(node, subnets),
-        waiting: upgradedNodes,
+        nodeToRemove: getNodeAddresses(node, subnets),
+        upgradedNodes,
         force,
       }),
       removeContainerStep,
@@ -114,20 +117,20 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
   // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
   const isClusterWithoutMemberList =
     view.members.length === 0 && viewWithAllVotes.databases.some((database) => getQuorum(database).members.length > 1);
-  if (isClusterWithoutMemberList) refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
+  if (isClusterWithoutMemberList) refuseRemovalThatLosesQuorum(viewWithAllVotes, node, ['dqlite']);
   const members = listLxdMemberNodes(lab);
-  const isLabWithoutCluster = !readLxdSettings(dialect, request).form && members.size === 0;
+  const isLabWithoutCluster = !readLxdSettings(dialect, request).formsCluster && members.size === 0;
   if (isLabWithoutCluster) return [...guardLocalData(dialect, lab, /* inventory */ 'unknown'), removeContainerStep];
   const isMember = members.has(node);
   const isLastNode = view.nodes.length <= 1;
-  if (isMember || isLastNode) refuseQuorumLoss(viewWithAllVotes, node, ['dqlite']);
-  const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  if (isMember || isLastNode) refuseRemovalThatLosesQuorum(viewWithAllVotes, node, ['dqlite']);
+  const isRunning = lab.resources.nodes.some((found) => found.node === node && found.state === 'running');
   const peer = requirePeer(lab, members, node);
   const leaveCommands: readonly NodeCommand[] = isMember
-    ? [removeMember(dialect, peer, getMemberName(view, node), force || !isRunning)]
+    ? [buildRemoveMemberCommand(dialect, peer, getMemberName(view, node), force || !isRunning)]
     : [
-        removePendingRow(dialect, peer, node),
-        ...listLeftoverAddresses(view, node).map((address) => removeRaftServer(dialect, peer, address)),
+        buildDeletePendingJoinCommand(dialect, peer, node),
+        ...listLeftoverAddresses(view, node).map((address) => buildRemoveRaftServerCommand(dialect, peer, address)),
       ];
   // Only for a member does the cluster's database list the node's instances and volumes.
   const inventory = isMember ? 'known' : 'unknown';

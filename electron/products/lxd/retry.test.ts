@@ -63,7 +63,7 @@ describe('a command that hangs or fails temporarily', () => {
     // If the other member lost the token, the join gets a new one.
     expect(more(steps, 'join:node-2', 'Error: No matching cluster join operation found')).toHaveLength(10);
     expect(more(steps, 'add:node-2')).toEqual([answers]);
-    const leaving = lxd.removeMember({
+    const leaving = lxd.planRemoveMember({
       request: buildLxdRequest(lxd),
       subnets,
       ...buildLxdLabState(healthyLxdRolesByNode),

@@ -1,11 +1,16 @@
 import type { NodeCommand, RetryGuard, StepOf } from '../../core/steps/step.ts';
-import { on } from '../../core/recipes/commands.ts';
-import { addMember, resetAfterFailedJoin, resetNode, setConfig } from './commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
+import {
+  buildLxdAddMemberCommand,
+  buildResetAfterFailedJoinCommands,
+  buildResetNodeCommands,
+  buildSetConfigCommand,
+} from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
-import { apiAddress, type LxdNode } from './nodes.ts';
+import { getApiAddress, type LxdNode } from './nodes.ts';
 import { usesPlaceholder } from './preseed.ts';
 import { explainWhyNodeIsNeeded } from '../../core/recipes/guard/membership.ts';
-import { missingOnlineStatus } from './health.ts';
+import { describeMissingOnlineStatus } from './health.ts';
 import { listNodesServingApi } from './members.ts';
 
 /** Decides whether a failed command is retried. Returns the commands to run before the retry, or null for no retry. */
@@ -31,7 +36,7 @@ const lostTokenError = 'No matching cluster join operation found';
 export const retryBootstrap =
   (dialect: LxdDialect, { node }: LxdNode): RetryPolicy =>
   (command, _output, timedOut) =>
-    timedOut && isPreseedCommand(command) ? resetNode(dialect, node) : null;
+    timedOut && isPreseedCommand(command) ? buildResetNodeCommands(dialect, node) : null;
 
 /**
  * Retries a join that hung, lost its token, or failed because the database did not respond. Before the retry, the node
@@ -43,15 +48,17 @@ export const retryJoin =
   (command, output, timedOut) => {
     const canRetry = timedOut || output.includes(transactionErrorPrefix) || output.includes(lostTokenError);
     if (!isPreseedCommand(command) || !canRetry) return null;
-    const separateApiAddress = apiAddress(joiningNode);
+    const separateApiAddress = getApiAddress(joiningNode);
     return [
       // After an error, the database may have no leader yet.
       ...(timedOut ? [] : [buildWaitForApiCommand(dialect, peer.node)]),
-      ...resetAfterFailedJoin(dialect, peer.node, joiningNode),
-      ...(usesPlaceholder(joinPreseedTemplate, 'TOKEN') ? [addMember(dialect, peer.node, joiningNode.node)] : []),
+      ...buildResetAfterFailedJoinCommands(dialect, peer.node, joiningNode),
+      ...(usesPlaceholder(joinPreseedTemplate, 'TOKEN')
+        ? [buildLxdAddMemberCommand(dialect, peer.node, joiningNode.node)]
+        : []),
       ...(separateApiAddress === null
         ? []
-        : [setConfig(dialect, joiningNode.node, 'core.https_address', `${separateApiAddress}:8443`)]),
+        : [buildSetConfigCommand(dialect, joiningNode.node, 'core.https_address', `${separateApiAddress}:8443`)]),
     ];
   };
 
@@ -60,9 +67,9 @@ export const retryJoin =
  * a slow join may be complete, or may have made the node a voter that the cluster needs.
  */
 export const joinRetryGuard = (dialect: LxdDialect, node: string): RetryGuard => ({
-  hasSucceeded: (view) => listNodesServingApi(view).includes(node) && missingOnlineStatus(view, node) === null,
+  hasSucceeded: (view) => listNodesServingApi(view).includes(node) && describeMissingOnlineStatus(view, node) === null,
   unmet: (view) => explainWhyNodeIsNeeded(view, node),
-  rollback: [on(node, 'sv', 'up', dialect.service)],
+  rollback: [nodeCommand(node, 'sv', 'up', dialect.service)],
 });
 
 /**
@@ -70,12 +77,12 @@ export const joinRetryGuard = (dialect: LxdDialect, node: string): RetryGuard =>
  * occurs shortly after a start, when the stored heartbeats have expired and no new ones have arrived yet. Other
  * failures are left to {@link retryOnLeaderLoss}.
  */
-export const retryToken =
+export const retryTokenCreation =
   (dialect: LxdDialect, peerName: string): RetryPolicy =>
   (command, output, timedOut) =>
     output.includes('no online cluster members')
       ? [
-          on(
+          nodeCommand(
             peerName,
             'sh',
             '-c',
@@ -94,6 +101,6 @@ export const retryOnLeaderLoss =
     output.includes(transactionErrorPrefix) ? [buildWaitForApiCommand(dialect, peerName)] : null;
 
 const buildWaitForApiCommand = ({ client }: LxdDialect, node: string): NodeCommand =>
-  on(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);
+  nodeCommand(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);
 
 const isPreseedCommand = ({ words }: NodeCommand) => words.includes('--preseed');

@@ -12,7 +12,7 @@ import { bootstrapTemplate, joinTemplate, usesPlaceholder, type JoinMethod } fro
 /** The typed settings of an LXD or Incus lab. */
 export interface LxdSettings {
   /** Whether Quorate forms the cluster. False if the user wants to run `init` on the nodes by hand. */
-  readonly form: boolean;
+  readonly formsCluster: boolean;
   readonly instances: boolean;
   /** Whether clients and cluster traffic use separate networks. */
   readonly separate: boolean;
@@ -22,9 +22,9 @@ export interface LxdSettings {
    * The preseed of the first node, with its placeholders. It is the user's own, or the default from LXD's
    * documentation.
    */
-  readonly bootstrap: string;
+  readonly bootstrapPreseed: string;
   /** The preseed of the other nodes, which is also the user's own or the default. */
-  readonly join: string;
+  readonly joinPreseed: string;
 }
 
 /** Default of `cluster.offline_threshold` in seconds. */
@@ -38,13 +38,13 @@ export function readLxdSettings(dialect: LxdDialect, request: LabRequest): LxdSe
   const { form, instances, separate, offlineThreshold } = request.settings;
   const joinMethod: JoinMethod = request.settings['join'] === 'password' ? 'password' : 'token';
   return {
-    form: form !== false,
+    formsCluster: form !== false,
     instances: instances === true,
     separate: separate === true,
     offlineThreshold: Number(offlineThreshold ?? defaultOfflineThresholdSeconds),
-    bootstrap:
+    bootstrapPreseed:
       findCustomPreseed(request, 'bootstrapPreseed') ?? bootstrapTemplate(dialect, joinMethod, separate === true),
-    join: findCustomPreseed(request, 'joinPreseed') ?? joinTemplate(joinMethod),
+    joinPreseed: findCustomPreseed(request, 'joinPreseed') ?? joinTemplate(joinMethod),
   };
 }
 
@@ -59,15 +59,20 @@ function findCustomPreseed({ settings }: LabRequest, key: PreseedKey): string | 
  * @throws LabError 'input/invalid' with all validation errors; those within a preseed have their line and column
  */
 export function checkLxdSettings(dialect: LxdDialect, request: LabRequest): void {
-  const { separate, instances, bootstrap, join } = readLxdSettings(dialect, request);
+  const { separate, instances, bootstrapPreseed, joinPreseed } = readLxdSettings(dialect, request);
   const errors = new ErrorCollector();
   for (const key of ['bootstrapPreseed', 'joinPreseed'] as const) {
     const text = findCustomPreseed(request, key);
     if (text !== null)
-      for (const error of checkPreseed(key, text, { dialect, separate, instances })) errors.add(fromWireError(error));
+      for (const error of checkPreseed(key, text, {
+        dialect,
+        hasSeparateNetworks: separate,
+        canRunInstances: instances,
+      }))
+        errors.add(fromWireError(error));
   }
   // Runs the check, and adds what it throws to `errors`.
-  if (errors.all.length === 0) errors.attempt(() => checkPassword(bootstrap, join), undefined);
+  if (errors.all.length === 0) errors.attempt(() => checkPassword(bootstrapPreseed, joinPreseed), undefined);
   errors.throwIfAny();
 }
 
@@ -96,6 +101,6 @@ export function deriveSettingsFromPreseed(dialect: LxdDialect, text: string): La
   if (!isJoinPreseed) return { bootstrapPreseed: text };
   return {
     joinPreseed: text,
-    ...(usesPlaceholder(text, 'PASSWORD') && dialect.hasPassword ? { join: 'password' } : {}),
+    ...(usesPlaceholder(text, 'PASSWORD') && dialect.supportsTrustPassword ? { join: 'password' } : {}),
   };
 }

@@ -22,7 +22,7 @@ async function daemon(onRequest: RequestListener) {
 
 test('a series without its project has no mark and no writes', async () => {
   const connection = await refusing(404, 'Project not found');
-  expect([await connection.write('a', 1), await connection.read('a', 1)]).toEqual([false, false]);
+  expect([await connection.write('a', 1), await connection.hasWrite('a', 1)]).toEqual([false, false]);
 });
 
 test('lists the numbered profiles of its own projects, and removes only the series that it is asked to', async () => {
@@ -36,7 +36,7 @@ test('lists the numbered profiles of its own projects, and removes only the seri
     if (method === 'DELETE') deleted.push(url);
     response.end(JSON.stringify({ type: 'sync', metadata }));
   });
-  expect(Object.fromEntries(await connection.list())).toEqual({ a: new Set([7]), b: new Set() });
+  expect(Object.fromEntries(await connection.readAllRows())).toEqual({ a: new Set([7]), b: new Set() });
   await connection.cleanUp(['a', 'gone']);
   expect(deleted).toEqual(['/1.0/profiles/7?project=quorate-canary-a', '/1.0/projects/quorate-canary-a']);
 });
@@ -62,7 +62,9 @@ test('sends no further write to a daemon that waits for its database', async () 
 });
 
 test('a mark can exist already', async () => {
-  await expect((await refusing(409, 'This "projects" entry already exists')).mark('a')).resolves.toBeUndefined();
+  await expect(
+    (await refusing(409, 'This "projects" entry already exists')).registerSeries('a'),
+  ).resolves.toBeUndefined();
 });
 
 test.each([

@@ -40,7 +40,7 @@ export function createLxdTestClient(clientNode: ClientNode, socket: string): Tes
     requestDaemon(sockets, socket, { ...request, timeoutMs: daemonTimeoutMs * timeoutFactor }),
   );
   return {
-    remotes: [{ address: `unix:${socket}`, node }],
+    addresses: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
       // The daemon responds to `/` without using its database.
       requestDaemon(sockets, socket, { path: '/', timeoutMs: clientTimeoutsMs.greeting }).then(
@@ -106,7 +106,7 @@ function createConnection(sendRequest: SendRequest): TestConnection {
     groupBySeries(parseRecords(await sendIgnoringStatus(notFound, { path: '/1.0/projects?recursion=1' })));
   return {
     // Registers the series by creating its project.
-    mark: async (series) => {
+    registerSeries: async (series) => {
       const body = {
         name: projectPrefix + series,
         description: 'Writes of a drill',
@@ -126,11 +126,11 @@ function createConnection(sendRequest: SendRequest): TestConnection {
       const request = { path: profilesPath(series), body: { name: `${writeNumber}` } };
       return (await sendIgnoringStatus(notFound, request, requestTimeoutMs)) !== undefined;
     },
-    read: async (series, writeNumber) => {
+    hasWrite: async (series, writeNumber) => {
       const request = { path: profilesPath(series, `/${writeNumber}`) };
       return (await sendIgnoringStatus(notFound, request, requestTimeoutMs)) !== undefined;
     },
-    list: listWrites,
+    readAllRows: listWrites,
     cleanUp: async (seriesToDelete) => {
       for (const [series, numbers] of await listWrites()) {
         if (!seriesToDelete.includes(series)) continue;

@@ -1,5 +1,5 @@
 import type { NodeCommand } from '../../core/steps/step.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import { postgresConfigFolder } from '../postgres/commands.ts';
 import { getOpenatticHostName } from './hosts.ts';
 
@@ -7,23 +7,23 @@ import { getOpenatticHostName } from './hosts.ts';
 export const openatticDatabaseName = 'openattic';
 
 /** The file with a host's connection settings for the shared database. */
-export const databaseIni = '/etc/openattic/database.ini';
+export const databaseIniFile = '/etc/openattic/database.ini';
 const passwordCaptureName = 'database-password';
 
 /**
  * Builds `oaconfig install`, which sets up a host: steps 1 and 4 of openATTIC's guide "Installing a multi-node system".
  */
-export const installOpenattic = (node: string): NodeCommand => on(node, 'oaconfig', 'install');
+export const installOpenatticCommand = (node: string): NodeCommand => nodeCommand(node, 'oaconfig', 'install');
 
 /** Step 2 of the guide: captures the database password on the first host. */
-export const readOpenatticPassword = (node: string): NodeCommand => ({
-  ...on(node, 'sed', '-n', 's/^password *= *//p', databaseIni),
+export const readOpenatticPasswordCommand = (node: string): NodeCommand => ({
+  ...nodeCommand(node, 'sed', '-n', 's/^password *= *//p', databaseIniFile),
   capture: { name: passwordCaptureName, secret: true },
 });
 
 /** Step 2 of the guide: writes the `database.ini` of an additional host, with the captured password. */
-export const writeDatabaseIni = (node: string, databaseHost: string): NodeCommand => ({
-  ...on(node, 'tee', databaseIni),
+export const writeDatabaseIniCommand = (node: string, databaseHost: string): NodeCommand => ({
+  ...nodeCommand(node, 'tee', databaseIniFile),
   stdin: [
     '[default]\nengine   = django.db.backends.postgresql_psycopg2\nname     = openattic\nuser     = openattic\npassword = ',
     { captured: passwordCaptureName },
@@ -35,13 +35,13 @@ export const writeDatabaseIni = (node: string, databaseHost: string): NodeComman
  * Builds the command that points a host to the database on the node `primary`. On the primary itself it uses localhost,
  * because `pg_hba.conf` may only list the other hosts.
  */
-export const pointHostToDatabase = (node: string, primary: string): NodeCommand =>
-  on(
+export const pointHostToDatabaseCommand = (node: string, primary: string): NodeCommand =>
+  nodeCommand(
     node,
     'sed',
     '-i',
     `s/^host .*/host     = ${node === primary ? 'localhost' : getOpenatticHostName(primary)}/`,
-    databaseIni,
+    databaseIniFile,
   );
 
 /**
@@ -51,13 +51,13 @@ export const pointHostToDatabase = (node: string, primary: string): NodeCommand 
 const editConfigFileCommands = (node: string, file: string, expression: string): readonly NodeCommand[] => {
   const path = `${postgresConfigFolder}/${file}`;
   return [
-    on(node, 'sed', '-i.before', expression, path),
-    on(node, 'sh', '-c', `diff -U 1 ${path}.before ${path} || test $? -eq 1`),
+    nodeCommand(node, 'sed', '-i.before', expression, path),
+    nodeCommand(node, 'sh', '-c', `diff -U 1 ${path}.before ${path} || test $? -eq 1`),
   ];
 };
 
 /** Step 3 of the guide: makes PostgreSQL listen on the host's address. */
-export const setListenAddress = (node: string, address: string): readonly NodeCommand[] =>
+export const setListenAddressCommands = (node: string, address: string): readonly NodeCommand[] =>
   editConfigFileCommands(
     node,
     'postgresql.conf',
@@ -68,9 +68,10 @@ export const setListenAddress = (node: string, address: string): readonly NodeCo
  * Step 3 of the guide: lets the hosts at these addresses log in. The lines go below `# IPv4 local connections:` in
  * `pg_hba.conf`.
  */
-export const allowHosts = (node: string, addresses: readonly string[]): readonly NodeCommand[] => {
+export const allowHostsCommands = (node: string, addresses: readonly string[]): readonly NodeCommand[] => {
   const lines = addresses.map((address) => `host    openattic       openattic       ${`${address}/32`.padEnd(24)}md5`);
   return editConfigFileCommands(node, 'pg_hba.conf', `/^# IPv4 local connections:/a ${lines.join('\\n')}`);
 };
 
-export const restartPostgres = (node: string): NodeCommand => on(node, 'systemctl', 'restart', 'postgresql');
+export const restartPostgresCommand = (node: string): NodeCommand =>
+  nodeCommand(node, 'systemctl', 'restart', 'postgresql');

@@ -1,24 +1,24 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../core/steps/step.ts';
-import { commandsStep, on } from '../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
 import { imageAndNetworkSteps, nodesStep, listNodesToDeploy } from '../../core/recipes/lab-objects.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { shouldSetUpServers, withoutEmptySteps } from '../postgres/deploy.ts';
 import {
   requirePostgresDatabase,
-  getPostgresHost,
+  getNodeHostAddress,
   getPostgresNodeAddresses,
   requirePrimaryNode,
 } from '../postgres/server-state.ts';
 import {
-  allowHosts,
-  installOpenattic,
-  setListenAddress,
-  readOpenatticPassword,
-  restartPostgres,
-  pointHostToDatabase,
-  writeDatabaseIni,
+  allowHostsCommands,
+  installOpenatticCommand,
+  setListenAddressCommands,
+  readOpenatticPasswordCommand,
+  restartPostgresCommand,
+  pointHostToDatabaseCommand,
+  writeDatabaseIniCommand,
 } from './commands.ts';
 import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './hosts.ts';
 
@@ -32,8 +32,8 @@ import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './
  * 4. Install the other hosts, which registers them in the database.
  */
 export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
-  const { request, subnets, image, found, view } = lab;
-  const nodes = listNodesToDeploy(request, found);
+  const { request, subnets, image, resources, view } = lab;
+  const nodes = listNodesToDeploy(request, resources);
   const [firstNode = ''] = nodes;
   const nodeKind = openatticNodeKind(image);
   const infrastructureSteps = [
@@ -51,12 +51,12 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
   const unregisteredNodes = nodes.filter((node) => !registeredNodes.includes(node));
   const primary = isNewLab ? firstNode : requirePrimaryNode(requirePostgresDatabase(lab));
   const joiningNodes = unregisteredNodes.filter((node) => node !== primary);
-  const firstHostChains = isNewLab ? [[installOpenattic(primary)]] : [];
+  const firstHostChains = isNewLab ? [[installOpenatticCommand(primary)]] : [];
   return [
     ...infrastructureSteps,
     ...withoutEmptySteps(
       commandsStep('first', `Step 1: set up ${getOpenatticHostName(primary)}`, firstHostChains, {
-        asNodesStart: true,
+        runsAsEachNodeStarts: true,
         timeout: 120_000,
       }),
     ),
@@ -69,27 +69,27 @@ export function planOpenatticDeployment(lab: LabContext): readonly Step[] {
 export function joinHostsSteps(lab: LabContext, primary: string, joiningNodes: readonly string[]): readonly Step[] {
   if (joiningNodes.length === 0) return [];
   const joiningHostNames = formatList(joiningNodes.map(getOpenatticHostName));
-  const joiningAddresses = joiningNodes.map((node) => getPostgresHost(lab, node));
+  const joiningAddresses = joiningNodes.map((node) => getNodeHostAddress(lab, node));
   return [
     commandsStep('password', `Step 2: read the password on ${getOpenatticHostName(primary)}`, [
-      [readOpenatticPassword(primary)],
+      [readOpenatticPasswordCommand(primary)],
     ]),
     commandsStep(
       'remote',
       `Step 2: configure the database on ${joiningHostNames}`,
-      joiningNodes.map((node) => [writeDatabaseIni(node, getOpenatticHostName(primary))]),
+      joiningNodes.map((node) => [writeDatabaseIniCommand(node, getOpenatticHostName(primary))]),
     ),
     commandsStep('database', `Step 3: let ${joiningHostNames} use the database on ${getOpenatticHostName(primary)}`, [
       [
-        ...setListenAddress(primary, getPostgresHost(lab, primary)),
-        ...allowHosts(primary, joiningAddresses),
-        restartPostgres(primary),
+        ...setListenAddressCommands(primary, getNodeHostAddress(lab, primary)),
+        ...allowHostsCommands(primary, joiningAddresses),
+        restartPostgresCommand(primary),
       ],
     ]),
     commandsStep(
       'others',
       `Step 4: set up ${joiningHostNames}`,
-      joiningNodes.map((node) => [installOpenattic(node)]),
+      joiningNodes.map((node) => [installOpenatticCommand(node)]),
     ),
   ];
 }
@@ -102,7 +102,7 @@ export function openatticHealthStep(nodes: readonly string[]): StepOf<'wait'> {
     title: 'Wait until every host uses the database',
     timeout: 60_000,
     unmet: (view) => describeMissingHost(view, nodes),
-    script: nodes.map((node) => on(node, 'oaconfig', 'status')),
+    exportedCommands: nodes.map((node) => nodeCommand(node, 'oaconfig', 'status')),
   };
 }
 
@@ -121,5 +121,5 @@ export const pointHostsStep = (nodes: readonly string[], primary: string): Step 
   commandsStep(
     'point',
     `Let every host use the database on ${getOpenatticHostName(primary)}`,
-    nodes.map((node) => [pointHostToDatabase(node, primary)]),
+    nodes.map((node) => [pointHostToDatabaseCommand(node, primary)]),
   );

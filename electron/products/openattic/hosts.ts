@@ -19,7 +19,7 @@ export const openatticNodeKind = (image: string): NodeKind => ({
   image,
   networks: postgresNetworks,
   needs: ['become-users'],
-  pids: 256,
+  maxProcesses: 256,
   getHostNames: (addresses) => ({
     hostname: getOpenatticHostName(addresses.node),
     hosts: getOtherHostAddresses(addresses),
@@ -27,8 +27,8 @@ export const openatticNodeKind = (image: string): NodeKind => ({
 });
 
 /** Returns the addresses of the other hosts by their names. The address of node N ends in 10 + N. */
-function getOtherHostAddresses({ number, address }: NodeAddresses): Readonly<Record<string, string>> {
-  const addressPrefix = (address['mgmt'] ?? '').replace(/\d+$/, '');
+function getOtherHostAddresses({ number, addressByRole }: NodeAddresses): Readonly<Record<string, string>> {
+  const addressPrefix = (addressByRole['mgmt'] ?? '').replace(/\d+$/, '');
   const otherNumbers = Array.from({ length: resolvableHostCount }, (_, index) => index + 1).filter(
     (otherNumber) => otherNumber !== number,
   );

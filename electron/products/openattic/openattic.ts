@@ -10,7 +10,7 @@ import { replayAction, startServerAction } from '../postgres/actions/servers.ts'
 import { createPostgresTestClient } from '../postgres/test-client.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
 import { requiringDatabase } from '../../core/recipes/recipe.ts';
-import { openatticDatabaseName, pointHostToDatabase } from './commands.ts';
+import { openatticDatabaseName, pointHostToDatabaseCommand } from './commands.ts';
 import { planOpenatticDeployment } from './deploy.ts';
 import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
 import { createPoolAction, createVolumeAction, deleteStorageObjectAction } from './actions/objects.ts';
@@ -78,7 +78,7 @@ const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', f
 
 /** Returns the commands that point every host to the new primary after a failover in a trial. */
 const pointHostsToNewPrimary = (_drill: unknown, nodes: readonly string[], primary: string) =>
-  nodes.map((node) => pointHostToDatabase(node, primary));
+  nodes.map((node) => pointHostToDatabaseCommand(node, primary));
 
 /**
  * The openATTIC recipe: several storage hosts that are managed as one, because they share a PostgreSQL database. A
@@ -89,17 +89,17 @@ export const openattic = defineRecipe({
   image: 'openattic',
   sql: psql,
   logs: [postgresServerLog, agentLog],
-  ports: () => [
+  listKnownPorts: () => [
     { transport: 'TCP', port: 5432, name: 'PostgreSQL' },
     { transport: 'TCP', port: 8080, name: 'Agent API' },
   ],
   networks: () => postgresNetworks,
-  deploy: planOpenatticDeployment,
+  planDeploy: planOpenatticDeployment,
   formsCluster: shouldSetUpServers,
-  startsActive: listDatabasesStartingAsPrimary,
-  addMember: planOpenatticHostAddition,
-  removeMember: planOpenatticHostRemoval,
-  waitUntilIdle: waitForExitCommand('oaconfig', 90),
+  listDatabasesStartingAsPrimary,
+  planAddMember: planOpenatticHostAddition,
+  planRemoveMember: planOpenatticHostRemoval,
+  buildIdleWaitCommand: waitForExitCommand('oaconfig', 90),
   actions: [
     ...requiringDatabase('postgres', [
       createPoolAction,
@@ -120,7 +120,7 @@ export const openattic = defineRecipe({
   canary: {
     ...createPostgresClientSpec(openatticDatabaseName, pointHostsToNewPrimary),
     // The test client connects to 127.0.0.1, because pg_hba.conf only lists the other hosts.
-    client: (from) => createPostgresTestClient(from, openatticDatabaseName, '127.0.0.1'),
+    createClient: (from) => createPostgresTestClient(from, openatticDatabaseName, '127.0.0.1'),
   },
   disk: postgresDisk,
   observe: observeWith((lab) => watchOpenattic(lab, database)),

@@ -16,7 +16,7 @@ import {
 import { openattic } from './openattic.ts';
 import { streamingReplication } from '../postgres/traits.ts';
 
-const empty = (name: string) => postgresServerFacts(name, {}, { answers: false, absence: 'none', report: null });
+const empty = (name: string) => postgresServerFacts(name, {}, { answers: false, absenceReason: 'none', report: null });
 
 /** A lab with these servers, whose hosts `members` are registered. */
 function lab(members: readonly string[], ...all: readonly PostgresServerFacts[]) {
@@ -27,15 +27,15 @@ function lab(members: readonly string[], ...all: readonly PostgresServerFacts[])
   };
   const view = { name: 'a', databases: [database], members: members.map((name) => ({ name })) };
   const nodes = all.map((one) => sampleFoundNode(one.node.name, one.node.state));
-  return buildSamplePlanInput('openattic', { found: sampleListing(...nodes), view: view as unknown as LabView });
+  return buildSamplePlanInput('openattic', { resources: sampleListing(...nodes), view: view as unknown as LabView });
 }
 
 const ids = (steps: readonly Step[]) => steps.map(({ id }) => id).slice(3);
 
 describe('a deploy', () => {
   it('does the four steps of the documentation, for two hosts with full names', () => {
-    const fresh = buildSamplePlanInput('openattic', { found: sampleListing(), view: null });
-    const steps = openattic.deploy({ ...fresh, request: { ...fresh.request, nodes: 2 } });
+    const fresh = buildSamplePlanInput('openattic', { resources: sampleListing(), view: null });
+    const steps = openattic.planDeploy({ ...fresh, request: { ...fresh.request, nodes: 2 } });
     expect(ids(steps)).toEqual(['first', 'password', 'remote', 'database', 'others', 'health']);
     const lines = listPlannedNodeCommands(steps);
     expect(lines[0]).toBe('node-1: oaconfig install');
@@ -49,26 +49,32 @@ describe('a deploy', () => {
 
   it('only sets up the hosts that are missing', () => {
     expect(
-      ids(openattic.deploy(lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2')))),
+      ids(openattic.planDeploy(lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2')))),
     ).toEqual(['health']);
     expect(
-      listPlannedNodeCommands(openattic.deploy(lab(['node-1'], postgresPrimaryFacts('node-1', []), empty('node-2')))),
+      listPlannedNodeCommands(
+        openattic.planDeploy(lab(['node-1'], postgresPrimaryFacts('node-1', []), empty('node-2'))),
+      ),
     ).not.toContain('node-1: oaconfig install');
   });
 
   it('only starts the nodes if the user sets them up', () => {
     expect(
-      ids(openattic.deploy(buildSamplePlanInput('openattic', { found: sampleListing(), view: null }, { form: false }))),
+      ids(
+        openattic.planDeploy(
+          buildSamplePlanInput('openattic', { resources: sampleListing(), view: null }, { form: false }),
+        ),
+      ),
     ).toEqual([]);
   });
 });
 
 it('removes a host from the shared list, but never the one with the only database', () => {
   const both = lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2'));
-  expect(listPlannedNodeCommands(openattic.removeMember({ ...both, node: 'node-2', force: false }))).toEqual([
+  expect(listPlannedNodeCommands(openattic.planRemoveMember({ ...both, node: 'node-2', force: false }))).toEqual([
     'node-1: oaconfig hosts delete openattic02.yourdomain.com',
   ]);
-  expect(() => openattic.removeMember({ ...both, node: 'node-1', force: true })).toThrow('node-1 is the primary.');
+  expect(() => openattic.planRemoveMember({ ...both, node: 'node-1', force: true })).toThrow('node-1 is the primary.');
 });
 
 it('refuses names that are no names before anything runs', () => {
@@ -83,7 +89,7 @@ it('removes a host with volumes only by force', () => {
   const both = lab(['node-1', 'node-2'], postgresPrimaryFacts('node-1', []), empty('node-2'));
   const entities = [{ kind: 'volume', name: 'data', on: [{ node: 'node-2' }] }];
   const view = { ...both.view, entities: { entities } } as unknown as LabView;
-  const remove = (force: boolean) => () => openattic.removeMember({ ...both, view, node: 'node-2', force });
+  const remove = (force: boolean) => () => openattic.planRemoveMember({ ...both, view, node: 'node-2', force });
   expect(remove(false)).toThrow('node-2 has the only copy of 1 volume (data).');
   expect(remove(true)().map(({ id }) => id)).toEqual(['stored', 'forget', 'remove:node-2']);
 });

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { Step } from '../../core/steps/step.ts';
-import { commandsStep, on } from '../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
 import { nodesStep } from '../../core/recipes/lab-objects.ts';
 import { guardNodeLocalEntities } from '../../core/recipes/guard/node-local-entities.ts';
 import { getRemovalConsent } from '../../core/recipes/losses.ts';
@@ -38,7 +38,7 @@ export function planOpenatticHostRemoval(lab: LabContext & RemovalRequest): read
     // The last of these steps removes the container. The host is removed from the list before that.
     ...serverRemovalSteps.slice(0, -1),
     commandsStep('forget', `Remove ${getOpenatticHostName(node)} from the list of hosts`, [
-      [on(primary, 'oaconfig', 'hosts', 'delete', getOpenatticHostName(node))],
+      [nodeCommand(primary, 'oaconfig', 'hosts', 'delete', getOpenatticHostName(node))],
     ]),
     ...serverRemovalSteps.slice(-1),
   ];

@@ -1,9 +1,9 @@
 import { nodeTroubles } from '../../core/recipes/troubles/common.ts';
 import type { RecipeTroubles, Trouble } from '../../core/recipes/troubles/trouble.ts';
-import { postgresPrimaryTroubles, psqlClient } from '../postgres/troubles/troubles.ts';
-import { openatticDatabaseName, databaseIni } from './commands.ts';
+import { postgresPrimaryTroubles, buildPsqlClientScripts } from '../postgres/troubles/troubles.ts';
+import { openatticDatabaseName, databaseIniFile } from './commands.ts';
 
-const readIniValue = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIni})`;
+const readIniValue = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIniFile})`;
 
 /** A shell line that exports the host's current connection settings for libpq. */
 const exportConnectionLine = `export PGHOST=${readIniValue('host')} PGUSER=${readIniValue('user')} PGDATABASE=${readIniValue('name')} PGPASSWORD=${readIniValue('password')}`;
@@ -25,7 +25,7 @@ const defineHostTrouble = (name: string, title: string, faultScript: string, rep
  * Quorate must show.
  */
 export const openatticTroubles: RecipeTroubles = {
-  client: { ...psqlClient(openatticDatabaseName, exportConnectionLine), works: 'oaconfig hosts' },
+  client: { ...buildPsqlClientScripts(openatticDatabaseName, exportConnectionLine), works: 'oaconfig hosts' },
   troubles: [
     ...nodeTroubles({ leader: 'database' }),
     ...postgresPrimaryTroubles(openatticDatabaseName),
@@ -33,13 +33,13 @@ export const openatticTroubles: RecipeTroubles = {
       ...defineHostTrouble(
         'wrong-host',
         'A host has a wrong address of the database',
-        `sed -i 's/^host .*/host     = localhost/' ${databaseIni}`,
+        `sed -i 's/^host .*/host     = localhost/' ${databaseIniFile}`,
       ),
       challenge: {
         level: 'medium',
         report: '`oaconfig hosts` fails on one host, and works on the others.',
         // The first hint.
-        look: `Compare ${databaseIni} on the hosts.`,
+        look: `Compare ${databaseIniFile} on the hosts.`,
       },
     },
     // The brackets keep the pattern from matching the shell that runs this script.

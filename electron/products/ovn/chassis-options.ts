@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { on, procedureStep } from '../../core/recipes/commands.ts';
+import { nodeCommand, procedureStep } from '../../core/recipes/commands.ts';
 import type { CurrentLabState } from '../../core/recipes/lab.ts';
 import { tryParseJson } from '../../lib/state/state-file.ts';
 import type { Operator, StepOf } from '../../core/steps/step.ts';
@@ -23,12 +23,12 @@ const externalIdsSchema = v.object({
  * @param programPrefix the prefix of OVN's program names, e.g. `microovn.`
  */
 export function chassisOptionsStep(
-  { found: labResources }: Pick<CurrentLabState, 'found'>,
+  { resources: labResources }: Pick<CurrentLabState, 'resources'>,
   newNode: string,
   programPrefix = '',
 ): StepOf<'procedure'> {
   const vsctl = (targetNode: string, ...args: readonly string[]) =>
-    on(targetNode, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
+    nodeCommand(targetNode, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
   const peers = labResources.nodes.filter(
     (one) => one.state === 'running' && one.node !== newNode && getAuxiliaryRole(one.labels) === null,
   );

@@ -20,7 +20,7 @@ export function ovnConnection(
       : [
           `quorate cp $lab $node:${tls.key} $lab-key.pem`,
           `quorate cp $lab $node:${tls.certificate} $lab-cert.pem`,
-          `quorate cp $lab $node:${tls.authority} $lab-ca.pem`,
+          `quorate cp $lab $node:${tls.caCertificate} $lab-ca.pem`,
           `${clientCommand} ssl:127.0.0.1:$port -p $lab-key.pem -c $lab-cert.pem -C $lab-ca.pem show`,
         ];
   return { title: titles[database], port, commands };

@@ -35,7 +35,7 @@ export const ovnSources: OvnSources = {
     { ...northbound, name: 'OVN_Northbound', ...buildDatabasePaths('nb') },
     { ...southbound, name: 'OVN_Southbound', ...buildDatabasePaths('sb') },
   ],
-  northd: { run: '/var/run/ovn', log: '/var/log/ovn/ovn-northd.log', startedBy: 'runit' },
+  northd: { runFolder: '/var/run/ovn', logPath: '/var/log/ovn/ovn-northd.log', startedBy: 'runit' },
   chassis: {
     controller: buildDaemonPaths('ovn', 'ovn-controller'),
     vswitchd: buildDaemonPaths('openvswitch', 'ovs-vswitchd'),
@@ -44,7 +44,7 @@ export const ovnSources: OvnSources = {
 };
 
 function buildDaemonPaths(folder: string, program: string, service = program) {
-  return { program, service, run: `/var/run/${folder}`, log: `/var/log/${folder}/${program}.log` };
+  return { program, service, runFolder: `/var/run/${folder}`, log: `/var/log/${folder}/${program}.log` };
 }
 
 /**
@@ -54,9 +54,9 @@ function buildDaemonPaths(folder: string, program: string, service = program) {
 function buildDatabasePaths(id: 'nb' | 'sb') {
   return {
     socket: `/var/run/ovn/ovn${id}_db.sock`,
-    ctl: `/var/run/ovn/ovn${id}_db.ctl`,
+    controlSocket: `/var/run/ovn/ovn${id}_db.ctl`,
     file: `/var/lib/ovn/ovn${id}_db.db`,
-    service: { name: `ovn-${id}`, start: `sv up ovn-${id}` },
+    service: { name: `ovn-${id}`, startCommand: `sv up ovn-${id}` },
     unstartedMarkerPath: `/etc/service/ovn-${id}/down`,
     log: `/var/log/ovn/ovsdb-server-${id}.log`,
   };
@@ -81,7 +81,7 @@ export const namespacesParameter: Parameter = {
 };
 
 /** The privileges of a node with Open vSwitch in userspace. */
-export const switchPrivileges: readonly Privilege[] = [
+export const openVswitchPrivileges: readonly Privilege[] = [
   { text: 'NET_ADMIN: create bridges and addresses inside the node' },
   { text: 'NET_RAW: open packet sockets on the underlay network' },
   { text: '/dev/net/tun: create ports of the userspace datapath' },
@@ -106,7 +106,7 @@ export type OvnSubnets = LabSubnets<OvnNetwork>;
 export type OvnNodeAddresses = NodeAddresses<OvnNetwork>;
 
 /** Declares the container of an OVN node, with the fewest privileges that work. */
-export function ovnNode(
+export function buildOvnNodeKind(
   request: Pick<LabRequest, 'settings'>,
   image: string,
   environment: Readonly<Record<string, string>> = {},
@@ -123,10 +123,10 @@ export function ovnNode(
       ...(hasNamespaces ? (['namespaces', 'net-settings'] as const) : []),
     ],
     ipv6: true,
-    pids: 512,
-    environment: ({ address }) => ({
-      QUORATE_MGMT: address['mgmt'] ?? '',
-      QUORATE_UNDERLAY: `${address['underlay']}/24`,
+    maxProcesses: 512,
+    getEnvironment: ({ addressByRole }) => ({
+      QUORATE_MGMT: addressByRole['mgmt'] ?? '',
+      QUORATE_UNDERLAY: `${addressByRole['underlay']}/24`,
       ...getDatapathEnvironment(request),
       ...environment,
     }),

@@ -6,9 +6,9 @@ import type { LogFile, LogFormat } from '../../core/recipes/log-file.ts';
  * leader`.
  */
 export const ovsFormat: LogFormat = {
-  time: /^([\dT:.-]+Z)\|/,
-  level: /^\d+\|[^|]*\|(\w+)\|/,
-  levels: { dbg: 'debug', warn: 'warning', err: 'error', emer: 'error' },
+  timestampPattern: /^([\dT:.-]+Z)\|/,
+  levelPattern: /^\d+\|[^|]*\|(\w+)\|/,
+  levelsByName: { dbg: 'debug', warn: 'warning', err: 'error', emer: 'error' },
 };
 
 /** Declares log files in Open vSwitch's format that are in one folder. @param names the file names without `.log` */

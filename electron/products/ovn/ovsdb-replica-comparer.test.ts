@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Operator } from '../../core/steps/step.ts';
-import { describeUnreplicatedWrites, describeDivergentWrites, parseOvsdbBackup } from './ovsdb-replica-comparer.ts';
+import { describeUnreplicatedWrites, describeDivergentWrites, parseOvsdbDump } from './ovsdb-replica-comparer.ts';
 
 type Switches = Readonly<Record<string, string>>;
 const nb = { id: 'nb', short: 'OVN NB' };
@@ -14,20 +14,20 @@ function backup(switches: Switches): string {
 /** Each node has these contents one after the other, and then keeps the last. `later` has written its file last. */
 function operator(contents: Readonly<Record<string, Switches[]>>, later = ''): Operator {
   return {
-    read: async ({ node }) => {
+    runWithLargeOutput: async ({ node }) => {
       const own = contents[node] ?? [];
       return backup((own.length > 1 ? own.shift() : own[0]) ?? {});
     },
     run: async ({ node }) => (node === later ? '2.5' : '2.25'),
     attempt: () => expect.fail('not used'),
-    file: () => expect.fail('not used'),
+    readFile: () => expect.fail('not used'),
     listFolder: () => expect.fail('not used'),
-    folder: () => expect.fail('not used'),
+    readFolder: () => expect.fail('not used'),
   };
 }
 
 it('refuses output without rows, so that it is never taken for an empty database', () => {
-  expect(() => parseOvsdbBackup('OVSDB JSON 2 0\n{}\n')).toThrow('cannot be read');
+  expect(() => parseOvsdbDump('OVSDB JSON 2 0\n{}\n')).toThrow('cannot be read');
 });
 
 it('counts rows that a backup lacks, has in an old state, or should have deleted', async () => {
@@ -71,6 +71,6 @@ it('lets the backup report when a late row has changed, and reads it again only 
     requests.push((JSON.parse(String(words.at(-1))) as unknown[])[1]);
     return '[{"rows":[]}]';
   };
-  expect(await describeUnreplicatedWrites({ ...nodes, run }, nb, 'a', 'b', { timeout: 5000 })).toBeNull();
+  expect(await describeUnreplicatedWrites({ ...nodes, run }, nb, 'a', 'b', { timeoutMs: 5000 })).toBeNull();
   expect(requests).toMatchObject([{ op: 'select' }, { op: 'wait', until: '!=', rows: [] }, { op: 'select' }]);
 });

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 import { isCutFrom } from '../../../shared/model/database.ts';
-import { listReplicatingBackups } from '../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../shared/verdict/activity.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import type { ReplicaComparer } from '../../core/recipes/guard/replica-comparer.ts';
 import { findReplica } from '../../core/recipes/manual-promotion.ts';
@@ -9,7 +9,7 @@ import type { Operator } from '../../core/steps/step.ts';
 import { isCanaryRow } from './client/canary-rows.ts';
 import { diffOvsdbRows, describeOvsdbRows } from './observe/sync/row-lag.ts';
 import type { OvsdbRowDigest, OvsdbRowDigests } from './observe/sync/rows.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import { watchRow } from './watch-row.ts';
 
 /**
@@ -40,7 +40,7 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
     if (!isSurvivorBackupOfSource) return describeDivergentWrites(operator, database, source, survivor);
     return describeUnreplicatedWrites(operator, database, source, survivor, {
       // Only wait for missing rows if the backup is replicating, since they cannot arrive otherwise.
-      timeout: listReplicatingBackups(database).includes(survivorReplica) ? backupCatchUp.limit : 0,
+      timeoutMs: listReplicatingStandbys(database).includes(survivorReplica) ? backupCatchUpTimeoutsMs.normal : 0,
     });
   },
 };
@@ -49,13 +49,13 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
  * How long to wait for rows that are still being replicated to a backup. A switchover needs less, because the active
  * server has already closed all client connections.
  */
-export const backupCatchUp = { limit: 5000, held: 500 } as const;
+export const backupCatchUpTimeoutsMs = { normal: 5000, duringHold: 500 } as const;
 
 /**
  * Returns the argv of a command that dumps all rows in the format of a database file. `ovsdb-server` can start from
  * that dump, and `ovsdb-client restore` reads it.
  */
-export const buildOvsdbBackupArgv = (
+export const buildOvsdbDumpArgv = (
   { id }: OvsdbDatabaseRef,
   socket = `/var/run/ovn/ovn${id}_db.sock`,
 ): readonly string[] => ['ovsdb-client', '--timeout=20', 'backup', `unix:${socket}`];
@@ -69,7 +69,7 @@ const tableSchema = v.record(v.string(), v.record(v.string(), v.unknown()));
  * 3.1 and 3.5). Keys that start with `_` are metadata, such as `_date`.
  * @throws LabError 'source/unreadable'
  */
-export function parseOvsdbBackup(text: string): OvsdbRowDigests {
+export function parseOvsdbDump(text: string): OvsdbRowDigests {
   const [, rowsJson] = text.split('\n').filter((line) => line.startsWith('{'));
   const rows = new Map<string, OvsdbRowDigest>();
   try {
@@ -79,7 +79,7 @@ export function parseOvsdbBackup(text: string): OvsdbRowDigests {
         const columns = Object.entries(row).filter(([column]) => !column.startsWith('_'));
         const rowName = [row['name'], row['logical_port']].find((one) => typeof one === 'string');
         const digest = JSON.stringify(columns.toSorted(([a], [b]) => (a < b ? -1 : 1)));
-        rows.set(uuid, { table, name: rowName ?? '', digest });
+        rows.set(uuid, { table, name: rowName ?? '', hash: digest });
       }
     }
   } catch (cause) {
@@ -95,7 +95,7 @@ export async function readOvsdbRows(
   database: OvsdbDatabaseRef,
   socket?: string,
 ): Promise<OvsdbRowDigests> {
-  return parseOvsdbBackup(await operator.read(on(node, ...buildOvsdbBackupArgv(database, socket))));
+  return parseOvsdbDump(await operator.runWithLargeOutput(nodeCommand(node, ...buildOvsdbDumpArgv(database, socket))));
 }
 
 /**
@@ -110,7 +110,7 @@ export async function describeUnreplicatedWrites(
   database: OvsdbDatabaseRef,
   activeNode: string,
   backupNode: string,
-  { timeout = 0, socket }: { readonly timeout?: number; readonly socket?: string } = {},
+  { timeoutMs = 0, socket }: { readonly timeoutMs?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
   // The active server is read twice: before the backup is read, and after. A row is pending if it is the same in both
   // readings, but differs on the backup.
@@ -120,11 +120,11 @@ export async function describeUnreplicatedWrites(
   if (differingRows.length === 0) return null;
   const activeRowsAfter = await readOvsdbRows(operator, activeNode, database, socket);
   const differsFromActive = (rows: OvsdbRowDigests, uuid: string) =>
-    rows.get(uuid)?.digest !== activeRowsAfter.get(uuid)?.digest;
+    rows.get(uuid)?.hash !== activeRowsAfter.get(uuid)?.hash;
   let pendingRows = [...new Map([...backupRows, ...activeRowsAfter])].filter(
     ([uuid]) => !differsFromActive(activeRowsBefore, uuid) && differsFromActive(backupRows, uuid),
   );
-  const deadline = Date.now() + timeout;
+  const deadline = Date.now() + timeoutMs;
   // Wait for the pending rows one by one. `watchRow` records the row's version on the backup, and returns a function
   // that waits for it to change. The backup is reread before each wait, because the initial `backupRows` can contain a
   // row that was created and deleted between the two readings of the active server.
@@ -184,7 +184,7 @@ export async function describeDivergentWrites(
 export const excludeTestRows = (rows: OvsdbRowDigests): OvsdbRowDigests =>
   new Map(
     [...rows].filter(
-      ([, { table, digest }]) => !isCanaryRow(table, Object.fromEntries(JSON.parse(digest) as [string, unknown][])),
+      ([, { table, hash }]) => !isCanaryRow(table, Object.fromEntries(JSON.parse(hash) as [string, unknown][])),
     ),
   );
 
@@ -205,7 +205,7 @@ async function readLastWriteTime(operator: Operator, { id }: OvsdbDatabaseRef, n
   // Takes the last line with a user's write, drops it if it is a compaction, and prints the number after `"_date":`.
   const script = `grep -P "$1" "$0" | tail -n 1 | grep -v '"_comment":"compact' | grep -oP '"_date":\\K\\d+' || true`;
   const timestampText = await operator.run(
-    on(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern),
+    nodeCommand(node, 'sh', '-c', script, `/var/lib/ovn/ovn${id}_db.db`, userRecordPattern),
   );
   return timestampText === '' ? null : Number(timestampText);
 }

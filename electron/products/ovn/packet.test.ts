@@ -3,7 +3,7 @@ import type { TunnelView } from '../../../shared/model/lab-network.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
 import { recipes } from '../index.ts';
-import { joinedPacketStep } from './packet.ts';
+import { planPacketStepAfterJoin } from './packet.ts';
 import { getNodeAddresses } from '../../core/recipes/lab-objects.ts';
 import {
   sampleListing,
@@ -16,8 +16,8 @@ import {
 } from '../../../test/fakes/products/plans.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 
-const fresh = { found: sampleListing(), view: null };
-const deploy = (lab: LabContext): readonly Step[] => recipes.get(lab.request.recipe)?.deploy(lab) ?? [];
+const fresh = { resources: sampleListing(), view: null };
+const deploy = (lab: LabContext): readonly Step[] => recipes.get(lab.request.recipe)?.planDeploy(lab) ?? [];
 
 describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind) => {
   test('ends with a ping of full size to every other node, for which a lost ARP request is repeated quickly', () => {
@@ -40,7 +40,7 @@ describe.each(['ovn-raft', 'microovn', 'ovn-pacemaker'])('a deploy of %s', (kind
     const health = deploy(buildSamplePlanInput(kind, fresh, { demo })).find(
       ({ id }) => id === 'health',
     ) as StepOf<'wait'>;
-    const waits = health.script.filter(({ words }) => words.includes('external-ids:ovn-installed=true'));
+    const waits = health.exportedCommands.filter(({ words }) => words.includes('external-ids:ovn-installed=true'));
     expect(waits.map(({ node }) => node)).toEqual(demo ? sampleNodeNames : []);
   });
 
@@ -63,18 +63,22 @@ test.each(['ovn-raft', 'microovn'])('%s waits for its lab and pings again, but o
   const [health, packet] = deploy(buildSamplePlanInput(kind, fresh)).slice(-2) as [StepOf<'wait'>, StepOf<'commands'>];
   const [[flows, , ping]] = packet.chains as [[NodeCommand, NodeCommand, NodeCommand]];
   const after = (command: NodeCommand, output: string) => packet.prepareRetry?.(command, output, false);
-  expect(after(ping, '1500 packets transmitted, 0 received, 100% packet loss, time 29994ms')).toBe(health.script);
-  expect(after(flows, '00001|fatal_signal|WARN|terminating with signal 14 (Alarm clock)')).toBe(health.script);
-  expect(after(ping, 'ping: SO_BINDTODEVICE vm1: No such device')).toBeNull();
-  expect(health.script.flatMap((command) => packet.explainFailure?.('', command, false)?.message ?? [])).toEqual(
-    [1, 2, 3].map((k) => `ovn-controller on node-${k} did not install the flows of vm${k}.`),
+  expect(after(ping, '1500 packets transmitted, 0 received, 100% packet loss, time 29994ms')).toBe(
+    health.exportedCommands,
   );
+  expect(after(flows, '00001|fatal_signal|WARN|terminating with signal 14 (Alarm clock)')).toBe(
+    health.exportedCommands,
+  );
+  expect(after(ping, 'ping: SO_BINDTODEVICE vm1: No such device')).toBeNull();
+  expect(
+    health.exportedCommands.flatMap((command) => packet.explainFailure?.('', command, false)?.message ?? []),
+  ).toEqual([1, 2, 3].map((k) => `ovn-controller on node-${k} did not install the flows of vm${k}.`));
   expect(packet.explainFailure?.('', flows, false)?.message).toContain('did not install the flows of vm1');
 });
 
 test('a lab that has been in use is finished without a ping, which its ACLs could drop', () => {
   const steps = deploy(
-    buildSamplePlanInput('ovn-raft', { found: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) }),
+    buildSamplePlanInput('ovn-raft', { resources: runningSampleListing, view: buildSamplePlanView(sampleNodeNames) }),
   );
   expect(steps.at(-1)).toMatchObject({ id: 'packet', kind: 'wait' });
 });
@@ -89,7 +93,7 @@ test('no packet is sent with one node, or without a cluster', () => {
 });
 
 describe('a new node', () => {
-  const step = joinedPacketStep(getNodeAddresses('node-3', subnets), getNodeAddresses('node-1', subnets));
+  const step = planPacketStepAfterJoin(getNodeAddresses('node-3', subnets), getNodeAddresses('node-1', subnets));
   const unmet = (states: readonly TunnelView['state'][], cut: readonly string[] = []) => {
     const view = {
       nodes: sampleNodeNames.map((name) => ({ name, state: 'running', cut: cut.includes(name) })),

@@ -1,7 +1,7 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../core/steps/step.ts';
-import { commandsStep, on, runConcurrently } from '../../core/recipes/commands.ts';
-import { ovnInstalledCondition, getDemoPortName, waitForPort } from './workloads/demo-ports.ts';
+import { commandsStep, nodeCommand, runConcurrently } from '../../core/recipes/commands.ts';
+import { ovnInstalledCondition, getDemoPortName, buildWaitForPortCommand } from './workloads/demo-ports.ts';
 import { withQuickArp } from './workloads/quick-arp.ts';
 import type { OvnLab, OvnNodeAddresses } from './info.ts';
 
@@ -22,7 +22,7 @@ const fullSizeArgs = ['-s', '1472'] as const;
  * @param healthStep the step that waits for the lab to be healthy. If the lab is unhealthy again, that is reported
  *   instead of the missing packet.
  */
-export function packetSteps(
+export function planPacketSteps(
   lab: OvnLab,
   nodes: readonly OvnNodeAddresses[],
   hasDemoWorkloads: boolean,
@@ -45,7 +45,7 @@ const timeoutPattern = /100% packet loss|Alarm clock/;
  * form than the ping waits. So after a timeout, the commands of `healthStep` wait for the lab, and the failed command
  * is retried.
  */
-export function healthAndPacketSteps(
+export function planHealthAndPacketSteps(
   lab: OvnLab,
   nodes: readonly OvnNodeAddresses[],
   hasDemoWorkloads: boolean,
@@ -53,8 +53,8 @@ export function healthAndPacketSteps(
 ): readonly Step[] {
   const noRetry = null;
   const getCommandsBeforeRetry = (_command: NodeCommand, output: string) =>
-    timeoutPattern.test(output) ? healthStep.script : noRetry;
-  const retryingSteps = packetSteps(lab, nodes, hasDemoWorkloads, healthStep).map((step) =>
+    timeoutPattern.test(output) ? healthStep.exportedCommands : noRetry;
+  const retryingSteps = planPacketSteps(lab, nodes, hasDemoWorkloads, healthStep).map((step) =>
     step.kind === 'commands' ? { ...step, prepareRetry: getCommandsBeforeRetry } : step,
   );
   return runConcurrently([healthStep, ...retryingSteps]);
@@ -64,7 +64,7 @@ export function healthAndPacketSteps(
  * The last step of adding a node: waits until a packet has crossed a tunnel between that node and any other chassis.
  * @param peer the chassis that the command history shows as the sender. The wait itself accepts any chassis.
  */
-export function joinedPacketStep(labNode: OvnNodeAddresses, peer: OvnNodeAddresses): StepOf<'wait'> {
+export function planPacketStepAfterJoin(labNode: OvnNodeAddresses, peer: OvnNodeAddresses): StepOf<'wait'> {
   return buildProbeStep(
     `Send a packet through a tunnel of ${labNode.node}`,
     [labNode],
@@ -82,7 +82,7 @@ function buildPingStep(lab: string, from: OvnNodeAddresses, others: readonly Ovn
   // Open vSwitch drops the first packet in each direction while it resolves the tunnel's other end, so ping repeats at
   // a short interval.
   const buildPingCommand = ({ number }: OvnNodeAddresses) =>
-    on(
+    nodeCommand(
       from.node,
       'ping',
       '-q',
@@ -98,7 +98,7 @@ function buildPingStep(lab: string, from: OvnNodeAddresses, others: readonly Ovn
       `10.0.0.${number}`,
     );
   const chain = [
-    waitForPort(from.node, timeoutSeconds),
+    buildWaitForPortCommand(from.node, timeoutSeconds),
     ...withQuickArp(from.node, port, timeoutSeconds, others.map(buildPingCommand)),
   ];
   return commandsStep('packet', 'Ping through the tunnels', [chain], {
@@ -134,7 +134,7 @@ function buildProbeStep(
     timeout: Math.max(2 * packetTimeoutSeconds, nodes.length * 3) * 1000,
     unmet: (view) =>
       nodes.map(({ node }) => describeMissingPacket(view, node)).find((reason) => reason !== null) ?? null,
-    script,
+    exportedCommands: script,
   };
 }
 
@@ -162,9 +162,16 @@ function describeMissingPacket(view: LabView, node: string): string | null {
 function listProbeCommands(from: OvnNodeAddresses, to: OvnNodeAddresses): readonly NodeCommand[] {
   // Runs `command` on `labNode` once its tunnel to `peer` exists, with the tunnel's OpenFlow port number in `$port`.
   const withTunnelPort = (labNode: OvnNodeAddresses, peer: OvnNodeAddresses, command: string) => {
-    const findPortCommand = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
+    const findPortCommand = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.addressByRole.underlay} "ofport>0"`;
     const waitForPortCommand = `until port=$(${findPortCommand} | grep .); do sleep 0.1; done`;
-    return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${waitForPortCommand}; ${command}`);
+    return nodeCommand(
+      labNode.node,
+      'timeout',
+      String(packetTimeoutSeconds),
+      'sh',
+      '-ec',
+      `${waitForPortCommand}; ${command}`,
+    );
   };
   // An empty broadcast frame with the experimental EtherType 0x88b5.
   const sendFrameCommand = 'ovs-ofctl packet-out br-int controller output:$port ffffffffffff02000000000088b5';

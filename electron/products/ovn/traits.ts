@@ -28,7 +28,7 @@ export const ovsdbSync: Replication = {
  * Returns the ports of an active-backup database. Peers and clients share one port, because a backup connects to the
  * server that it replicates from as a client.
  */
-export const syncPorts = (port: number): DatabasePorts => ({ peers: port, clients: port });
+export const getActiveBackupPorts = (port: number): DatabasePorts => ({ peers: port, clients: port });
 
 /**
  * The membership protocol of a Pacemaker cluster. Corosync is not a database, but it is modelled as one because its

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import type { Operator } from '../../core/steps/step.ts';
 
 const selectResultSchema = v.pipe(v.string(), v.parseJson(), v.tuple([v.object({ rows: v.array(v.unknown()) })]));
@@ -24,7 +24,14 @@ export async function watchRow(
       { ...operation, ...versionQuery },
     ]);
     return operator.run(
-      on(node, 'ovsdb-client', '--timeout=20', 'transact', `unix:/var/run/ovn/ovn${databaseId}_db.sock`, request),
+      nodeCommand(
+        node,
+        'ovsdb-client',
+        '--timeout=20',
+        'transact',
+        `unix:/var/run/ovn/ovn${databaseId}_db.sock`,
+        request,
+      ),
     );
   };
   const output = await transact({ op: 'select' });

@@ -8,17 +8,17 @@ import { createPostgresTestClient } from './test-client.ts';
 import {
   anyStandby,
   asPostgres,
-  awaitServer,
+  awaitPostgresCommand,
   followPrimaryCommand,
   pidFile,
-  promoteServer,
+  promotePostgresCommand,
   rewindCommand,
   psqlCommand,
-  startServer,
-  stopServer,
+  startPostgresCommand,
+  stopPostgresCommand,
 } from './commands.ts';
 import { setSynchronous } from './actions/synchronous.ts';
-import { requirePostgresDatabase, getPostgresHost } from './server-state.ts';
+import { requirePostgresDatabase, getNodeHostAddress } from './server-state.ts';
 
 /**
  * Describes how drills and Keep writing work in a PostgreSQL lab: the test client, how to kill the server, and the
@@ -32,50 +32,50 @@ export const createPostgresClientSpec = (
   repointClients: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
 ): CanarySpec => ({
   database: 'postgres',
-  client: (clientNode) => createPostgresTestClient(clientNode, clientRole),
-  killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
-  startServer,
+  createClient: (clientNode) => createPostgresTestClient(clientNode, clientRole),
+  buildKillServerCommand: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
+  buildStartServerCommand: startPostgresCommand,
   chooseCandidate: choosePromotionCandidate,
   getObservedSettings: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
   // What an experiment needs for a failover or a switchover, since neither is automatic.
-  byHand: {
+  manualFailover: {
     promoteActionId: 'promote',
     chooseFollowAction: (node) => ({ action: 'rejoin', node }),
-    replaceCopies: [],
-    digest: computeDataDigest,
-    holdWrites: buildWriteBlockCommands,
+    replicaOverwritingActionIds: [],
+    digester: computeDataDigest,
+    buildWriteBlockCommands,
   },
   // The failover of a drill: promotes the best standby, and points the other standbys and the clients at it.
-  promote: (drill) => {
+  buildPromoteCommands: (drill) => {
     const candidate = choosePromotionCandidate(drill);
     if (candidate === null) return [];
     const otherStandbys = listStandbys(drill).filter((node) => node !== candidate);
     const wouldBlockCommits = otherStandbys.length === 0 && drill.view.databases.some(isSynchronous);
     return [
-      promoteServer(candidate),
+      promotePostgresCommand(candidate),
       // Turn off synchronous replication, because no standby is left to confirm the new primary's commits.
       ...(wouldBlockCommits ? [disableSynchronous(candidate)] : []),
-      ...otherStandbys.map((node) => followPrimaryCommand(node, getPostgresHost(drill, candidate))),
+      ...otherStandbys.map((node) => followPrimaryCommand(node, getNodeHostAddress(drill, candidate))),
       ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
   // Makes the old primary, which was the drill's target, a standby of the promoted server.
-  rejoin: (drill, executedCommands) => {
+  buildRejoinCommands: (drill, executedCommands) => {
     const candidate = choosePromotionCandidate(drill);
     if (candidate === null) return [];
-    const wasPromoted = executedCommands.some((command) => isSameCommand(command, promoteServer(candidate)));
+    const wasPromoted = executedCommands.some((command) => isSameCommand(command, promotePostgresCommand(candidate)));
     if (!wasPromoted) return [];
     const { target } = drill;
     const synchronousOffCommands = executedCommands.filter((command) =>
       isSameCommand(command, disableSynchronous(candidate)),
     );
     return [
-      awaitServer(target),
-      stopServer(target),
-      rewindCommand(target, getPostgresHost(drill, candidate)),
-      startServer(target),
+      awaitPostgresCommand(target),
+      stopPostgresCommand(target),
+      rewindCommand(target, getNodeHostAddress(drill, candidate)),
+      startPostgresCommand(target),
       // Undo each command with which the promotion turned synchronous replication off.
       ...synchronousOffCommands.map(() => setSynchronous(candidate, anyStandby)),
       ...repointClients(drill, [target], candidate),
@@ -89,7 +89,7 @@ export const createPostgresClientSpec = (
  * new primary's settings.
  */
 const buildWriteBlockCommands = (node: string) => ({
-  hold: [
+  block: [
     psqlCommand(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
     // Terminate the existing sessions, whose open transactions could still commit. This runs in a new session, which
     // the server only starts after the reload.
@@ -98,7 +98,7 @@ const buildWriteBlockCommands = (node: string) => ({
       "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()",
     ),
   ],
-  release: [psqlCommand(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
+  unblock: [psqlCommand(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
 });
 
 /** Returns the nodes other than the drill's target that are running and connected, so that commands reach them. */

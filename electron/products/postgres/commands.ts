@@ -1,5 +1,5 @@
 import type { NodeCommand, CommandArgument } from '../../core/steps/step.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import type { NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { postgresServerLog } from './logs.ts';
 
@@ -28,7 +28,7 @@ export const clientPasswordFile = '/root/.pgpass';
  * CAP_KILL, so it can neither bypass file permissions nor stop the server.
  */
 export const asPostgres = (node: string, ...args: readonly CommandArgument[]): NodeCommand =>
-  on(node, 'runuser', '-u', 'postgres', '--', ...args);
+  nodeCommand(node, 'runuser', '-u', 'postgres', '--', ...args);
 
 /**
  * Builds a `pg_ctl` command, which finds the data directory through Debian's configuration. `pg_ctlcluster` would do
@@ -37,22 +37,23 @@ export const asPostgres = (node: string, ...args: readonly CommandArgument[]): N
 const pgCtl = (node: string, subcommand: string, ...options: readonly string[]) =>
   asPostgres(node, `${postgresBinFolder}/pg_ctl`, subcommand, `--pgdata=${postgresConfigFolder}`, ...options);
 
-export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
+export const startPostgresCommand = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
 /** Builds a fast shutdown. A primary sends all its WAL to its standbys before it exits. */
-export const stopServer = (node: string) => pgCtl(node, 'stop', '--mode=fast');
+export const stopPostgresCommand = (node: string) => pgCtl(node, 'stop', '--mode=fast');
 /**
  * Builds an immediate restart, which works whether the server is stopped, still stopping, or hanging. Crash recovery
  * restores all commits from the write-ahead log.
  */
-export const restartServer = (node: string) => pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
+export const restartPostgresImmediatelyCommand = (node: string) =>
+  pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
 /**
  * Builds the command that kills a server which does not react to `pg_ctl`, with all its sessions. The command waits
  * until these processes have exited.
  */
-export const killServer = (node: string) =>
+export const killPostgresCommand = (node: string) =>
   asPostgres(node, 'sh', '-c', 'while pkill -KILL -x postgres; do sleep 0.1; done');
-export const reloadServer = (node: string) => pgCtl(node, 'reload');
-export const promoteServer = (node: string) => pgCtl(node, 'promote');
+export const reloadPostgresCommand = (node: string) => pgCtl(node, 'reload');
+export const promotePostgresCommand = (node: string) => pgCtl(node, 'promote');
 
 /**
  * Builds the `initdb` command. `pg_rewind` needs the checksums, and group access lets root read the files. Syncing is
@@ -74,14 +75,15 @@ export const initdbCommand = (node: string) =>
  * @param statements the statements, each without its semicolon
  */
 export function psqlCommand(node: string, ...statements: readonly string[]): NodeCommand {
-  return on(node, 'psql', ...statements.flatMap((statement) => ['-c', statement]));
+  return nodeCommand(node, 'psql', ...statements.flatMap((statement) => ['-c', statement]));
 }
 
 /**
  * Builds a `psql` command that runs a query as the superuser and prints only its values: a line for each row, with `|`
  * between the columns.
  */
-export const psqlQueryCommand = (node: string, statement: string): NodeCommand => on(node, 'psql', '-XAtc', statement);
+export const psqlQueryCommand = (node: string, statement: string): NodeCommand =>
+  nodeCommand(node, 'psql', '-XAtc', statement);
 
 /**
  * Returns the connection string with which a standby reaches its primary. The password comes from the standby's
@@ -123,7 +125,7 @@ export const followPrimaryCommand = (node: string, primaryHost: string) =>
   );
 
 /** Builds the command that waits until the server of a starting node accepts sessions. */
-export const awaitServer = (node: string) => on(node, 'await-server');
+export const awaitPostgresCommand = (node: string) => nodeCommand(node, 'await-server');
 
 /** The value for `synchronous_standby_names` with which a commit waits until at least one standby has it. */
 export const anyStandby = 'ANY 1 (*)';
@@ -144,35 +146,35 @@ export const retainWalCommand = (node: string) =>
 /**
  * Builds the command that writes the replication settings. Every node gets them, so that each can become the primary.
  */
-export function writeReplicationSettings(node: string, isSynchronous: boolean): NodeCommand {
+export function writeReplicationSettingsCommand(node: string, isSynchronous: boolean): NodeCommand {
   const lines = [
     "listen_addresses = '*'",
     `cluster_name = '${node}'`,
     `wal_keep_size = ${walKeepSize}`,
     ...(isSynchronous ? [`synchronous_standby_names = '${anyStandby}'`] : []),
   ];
-  return { ...on(node, 'tee', `${postgresConfigFolder}/conf.d/replication.conf`), stdin: [lines.join('\n')] };
+  return { ...nodeCommand(node, 'tee', `${postgresConfigFolder}/conf.d/replication.conf`), stdin: [lines.join('\n')] };
 }
 
 /**
  * Builds the command that adds rules to `pg_hba.conf`, so that standbys and clients can connect from the node's own
  * networks and from nowhere else.
  */
-export function allowClients(node: string, clientRole: string): NodeCommand {
+export function allowClientsCommand(node: string, clientRole: string): NodeCommand {
   const rules = [
     'host replication replicator samenet scram-sha-256',
     'host postgres replicator samenet scram-sha-256',
     // Clients may use all databases, because a loaded dump can create its own.
     `host all ${clientRole} samenet scram-sha-256`,
   ];
-  return { ...on(node, 'tee', '-a', `${postgresConfigFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
+  return { ...nodeCommand(node, 'tee', '-a', `${postgresConfigFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
 }
 
 const captureAsSecret = (captureName: string) => ({ capture: { name: captureName, secret: true } });
 
 /** Builds the command that generates a password and captures it as a secret, which is masked in all output. */
-export const generatePassword = (node: string, captureName: string): NodeCommand => ({
-  ...on(node, 'openssl', 'rand', '-hex', '16'),
+export const generatePasswordCommand = (node: string, captureName: string): NodeCommand => ({
+  ...nodeCommand(node, 'openssl', 'rand', '-hex', '16'),
   ...captureAsSecret(captureName),
 });
 
@@ -183,7 +185,7 @@ export const passwordCaptureNames = { replicator: 'replicator-password', client:
  * Builds the commands that capture both passwords from the password files of a node. The password is the text after the
  * last colon.
  */
-export const capturePasswords = (node: string): readonly NodeCommand[] => [
+export const capturePasswordsCommands = (node: string): readonly NodeCommand[] => [
   {
     ...asPostgres(node, 'sed', 's/.*://', replicatorPasswordFile),
     ...captureAsSecret(passwordCaptureNames.replicator),
@@ -191,18 +193,18 @@ export const capturePasswords = (node: string): readonly NodeCommand[] => [
   captureClientPasswordCommand(node),
 ];
 const captureClientPasswordCommand = (node: string): NodeCommand => ({
-  ...on(node, 'sed', 's/.*://', clientPasswordFile),
+  ...nodeCommand(node, 'sed', 's/.*://', clientPasswordFile),
   ...captureAsSecret(passwordCaptureNames.client),
 });
 
 /** Builds the commands that store both captured passwords on a node, each in a file that only its owner can read. */
-export const writePasswords = (node: string, clientRole: string): readonly NodeCommand[] => [
+export const writePasswordsCommands = (node: string, clientRole: string): readonly NodeCommand[] => [
   {
     ...asPostgres(node, 'sh', '-c', `umask 077; cat >${replicatorPasswordFile}`),
     stdin: ['*:*:*:replicator:', { captured: passwordCaptureNames.replicator }],
   },
   {
-    ...on(node, 'sh', '-c', `umask 077; cat >${clientPasswordFile}`),
+    ...nodeCommand(node, 'sh', '-c', `umask 077; cat >${clientPasswordFile}`),
     stdin: [`*:*:*:${clientRole}:`, { captured: passwordCaptureNames.client }],
   },
 ];
@@ -211,12 +213,12 @@ export const writePasswords = (node: string, clientRole: string): readonly NodeC
  * Builds the commands that generate the password files that a node lacks. Existing passwords are kept, because clients
  * and standbys use them.
  */
-export const ensurePasswordFiles = (node: string, clientRole: string): readonly NodeCommand[] => {
+export const ensurePasswordFilesCommands = (node: string, clientRole: string): readonly NodeCommand[] => {
   const createIfMissing = (file: string, role: string) =>
     `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
   return [
     asPostgres(node, 'sh', '-c', createIfMissing(replicatorPasswordFile, 'replicator')),
-    on(node, 'sh', '-c', createIfMissing(clientPasswordFile, clientRole)),
+    nodeCommand(node, 'sh', '-c', createIfMissing(clientPasswordFile, clientRole)),
   ];
 };
 
@@ -234,7 +236,7 @@ const rewindFunctions = [
  * replication role exists.
  * @param clientRole the name of the clients' role, or null to create only the replication role
  */
-export function createRoles(node: string, clientRole: string | null): NodeCommand {
+export function createRolesCommand(node: string, clientRole: string | null): NodeCommand {
   // psql's `\gset` stores the query's result in the variable `missing`, which `\if` then tests.
   const createIfMissing = (
     role: string,
@@ -249,7 +251,7 @@ export function createRoles(node: string, clientRole: string | null): NodeComman
   ];
   const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(', ')} TO replicator;\n`;
   return {
-    ...on(node, 'psql', '--set=ON_ERROR_STOP=1', '--single-transaction'),
+    ...nodeCommand(node, 'psql', '--set=ON_ERROR_STOP=1', '--single-transaction'),
     stdin: [
       'SET LOCAL synchronous_commit = local;\n',
       ...createIfMissing('replicator', 'LOGIN REPLICATION', passwordCaptureNames.replicator, grant),
@@ -259,12 +261,12 @@ export function createRoles(node: string, clientRole: string | null): NodeComman
 }
 
 /** Builds the command that creates the clients' database, which has the name of their role. */
-export const createDatabase = (node: string, clientRole: string) =>
-  on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${clientRole}`, clientRole);
+export const createClientDatabaseCommand = (node: string, clientRole: string) =>
+  nodeCommand(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${clientRole}`, clientRole);
 
 /** Like {@link createClientDatabaseCommand}, but does nothing if the database exists. */
-export const ensureClientDatabase = (node: string, clientRole: string): NodeCommand => ({
-  ...on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
+export const ensureClientDatabaseCommand = (node: string, clientRole: string): NodeCommand => ({
+  ...nodeCommand(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
   stdin: [
     `SELECT 'CREATE DATABASE ${clientRole} OWNER ${clientRole}' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = '${clientRole}') \\gexec`,
   ],

@@ -1,7 +1,7 @@
 import { dataFeatures } from '../../../shared/model/data.ts';
 import { readResourcePrograms } from '../../engines/nodes/data-workspace.ts';
 import type { RecipeData } from '../../core/recipes/data/data.ts';
-import { scriptedData } from '../../core/recipes/data/scripted-data.ts';
+import { createScriptedData } from '../../core/recipes/data/scripted-data.ts';
 
 /**
  * Describes how `quorate data` saves and loads the databases of the primary. It uses the script `pg-data` of the recipe
@@ -10,7 +10,7 @@ import { scriptedData } from '../../core/recipes/data/scripted-data.ts';
  * @param defaultDatabaseName the PostgreSQL database into which a dump is loaded if it names none
  */
 export const postgresData = (databaseId: string, defaultDatabaseName: string): RecipeData =>
-  scriptedData({
+  createScriptedData({
     database: databaseId,
     accepts: dataFeatures,
     programs: () => readResourcePrograms('recipes', 'patroni', 'data'),

@@ -9,29 +9,29 @@ import { imageAndNetworkSteps, nodesStep, listNodesToDeploy, type NodeKind } fro
 import type { LabContext } from '../../core/recipes/lab.ts';
 import { findReplica } from '../../core/recipes/manual-promotion.ts';
 import {
-  allowClients,
-  ensureClientDatabase,
-  ensurePasswordFiles,
+  allowClientsCommand,
+  ensureClientDatabaseCommand,
+  ensurePasswordFilesCommands,
   baseBackupCommand,
-  createDatabase,
-  createRoles,
+  createClientDatabaseCommand,
+  createRolesCommand,
   initdbCommand,
-  capturePasswords,
+  capturePasswordsCommands,
   postgresNetworks,
-  generatePassword,
+  generatePasswordCommand,
   passwordCaptureNames,
-  startServer,
-  writePasswords,
-  writeReplicationSettings,
+  startPostgresCommand,
+  writePasswordsCommands,
+  writeReplicationSettingsCommand,
 } from './commands.ts';
 import { postgresHealthStep } from './health-step.ts';
 import {
   requirePostgresDatabase,
-  getPostgresHost,
+  getNodeHostAddress,
   listServerObjectNames,
   getPostgresNodeAddresses,
 } from './server-state.ts';
-import { adoptSettings, readSettingsStep } from './new-standby.ts';
+import { installConfigFilesCommands, readConfigFilesStep } from './new-standby.ts';
 
 /** The name of the PostgreSQL role that clients log in with, and of their database. */
 export const appRoleName = 'app';
@@ -41,7 +41,7 @@ export const postgresNodeKind = (image: string): NodeKind => ({
   image,
   networks: postgresNetworks,
   needs: ['become-users'],
-  pids: 256,
+  maxProcesses: 256,
 });
 
 /**
@@ -50,7 +50,7 @@ export const postgresNodeKind = (image: string): NodeKind => ({
  */
 export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const nodes = listNodesToDeploy(request, lab.found);
+  const nodes = listNodesToDeploy(request, lab.resources);
   const [nodeToStartFirst] = nodes;
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'postgres', postgresNodeKind(image)),
@@ -63,7 +63,7 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
   ];
   if (!shouldSetUpServers(request)) return infrastructureSteps;
   // A step whose work is already done gets no commands, and is dropped.
-  const { primary, missing: nodesWithoutData, stopped: nodesWithStoppedServer } = readDeploymentState(lab, nodes);
+  const { primary, nodesWithoutData, nodesWithStoppedServer } = readDeploymentState(lab, nodes);
   const isNewPrimary = nodesWithoutData.includes(primary);
   const newStandbys = nodesWithoutData.filter((node) => node !== primary);
   const addsStandbysToExistingPrimary = !isNewPrimary && newStandbys.length > 0;
@@ -72,19 +72,19 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
     ...withoutEmptySteps(
       commandsStep('primary', `Create the database on ${primary}`, isNewPrimary ? [setUpPrimary(lab, primary)] : [], {
         // Begin as soon as the primary's node runs. In a new lab, that is the node that is started first.
-        asNodesStart: true,
+        runsAsEachNodeStarts: true,
       }),
       commandsStep(
         'start',
         `Start the ${nodesWithStoppedServer.length === 1 ? 'server' : 'servers'} on ${formatList(nodesWithStoppedServer)}`,
-        nodesWithStoppedServer.map((node) => [startServer(node)]),
+        nodesWithStoppedServer.map((node) => [startPostgresCommand(node)]),
       ),
       commandsStep(
         'roles',
         `Create what is missing on ${primary}`,
         isNewPrimary ? [] : [createMissingRolesAndDatabase(lab, primary)],
       ),
-      ...(addsStandbysToExistingPrimary ? [capturePasswordsStep(primary), readSettingsStep(primary)] : []),
+      ...(addsStandbysToExistingPrimary ? [capturePasswordsStep(primary), readConfigFilesStep(primary)] : []),
       createStandbysStep(lab, primary, newStandbys, { adoptsSettings: !isNewPrimary }),
     ),
     postgresHealthStep(nodes),
@@ -101,7 +101,7 @@ export const withoutEmptySteps = (...candidates: readonly Step[]): readonly Step
 
 /** Returns the step that captures the lab's passwords on the primary, for a new standby. */
 export const capturePasswordsStep = (primary: string): Step =>
-  commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswords(primary)]);
+  commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswordsCommands(primary)]);
 
 /**
  * Returns the step that copies the primary's data to new standbys and starts them. With `adoptsSettings`, the standbys
@@ -119,30 +119,30 @@ export function createStandbysStep(
     `Copy the database to ${formatList(standbys)}`,
     standbys.map((node) => [
       ...configureNode(lab, node, user),
-      ...(adoptsSettings ? adoptSettings(lab, primary, node) : []),
-      ...writePasswords(node, user),
-      baseBackupCommand(node, getPostgresHost(lab, primary)),
-      startServer(node),
+      ...(adoptsSettings ? installConfigFilesCommands(lab, primary, node) : []),
+      ...writePasswordsCommands(node, user),
+      baseBackupCommand(node, getNodeHostAddress(lab, primary)),
+      startPostgresCommand(node),
     ]),
     { timeout: 180_000 },
   );
 }
 
 const configureNode = ({ request }: LabContext, node: string, user: string): readonly NodeCommand[] => [
-  writeReplicationSettings(node, isSynchronous(request)),
-  allowClients(node, user),
+  writeReplicationSettingsCommand(node, isSynchronous(request)),
+  allowClientsCommand(node, user),
 ];
 
 /** Returns the commands that set up a new primary: its settings, data directory, passwords, roles and database. */
 const setUpPrimary = (lab: LabContext, node: string): readonly NodeCommand[] => [
   ...configureNode(lab, node, appRoleName),
   initdbCommand(node),
-  startServer(node),
-  generatePassword(node, passwordCaptureNames.replicator),
-  generatePassword(node, passwordCaptureNames.client),
-  ...writePasswords(node, appRoleName),
-  createRoles(node, appRoleName),
-  createDatabase(node, appRoleName),
+  startPostgresCommand(node),
+  generatePasswordCommand(node, passwordCaptureNames.replicator),
+  generatePasswordCommand(node, passwordCaptureNames.client),
+  ...writePasswordsCommands(node, appRoleName),
+  createRolesCommand(node, appRoleName),
+  createClientDatabaseCommand(node, appRoleName),
 ];
 
 /**
@@ -152,23 +152,23 @@ const setUpPrimary = (lab: LabContext, node: string): readonly NodeCommand[] => 
  */
 function createMissingRolesAndDatabase({ view }: LabContext, node: string): readonly NodeCommand[] {
   const createRolesCommands = [
-    ...ensurePasswordFiles(node, appRoleName),
-    ...capturePasswords(node),
-    createRoles(node, appRoleName),
+    ...ensurePasswordFilesCommands(node, appRoleName),
+    ...capturePasswordsCommands(node),
+    createRolesCommand(node, appRoleName),
   ];
   const hasAppRole = listServerObjectNames(view, 'role').includes(appRoleName);
   const hasAppDatabase = listServerObjectNames(view, 'database').includes(appRoleName);
   return [
     ...(hasAppRole ? [] : createRolesCommands),
-    ...(hasAppDatabase ? [] : [ensureClientDatabase(node, appRoleName)]),
+    ...(hasAppDatabase ? [] : [ensureClientDatabaseCommand(node, appRoleName)]),
   ];
 }
 
 interface DeploymentState {
   readonly primary: string;
-  readonly missing: readonly string[];
+  readonly nodesWithoutData: readonly string[];
   /** Nodes with data whose server is stopped. */
-  readonly stopped: readonly string[];
+  readonly nodesWithStoppedServer: readonly string[];
 }
 
 /**
@@ -180,14 +180,15 @@ function readDeploymentState(lab: LabContext, nodes: readonly string[]): Deploym
   const [firstNode = ''] = nodes;
   // A node in the state `created` has never been started.
   const wasEverStarted = (node: string) =>
-    lab.found.nodes.some((container) => container.node === node && container.state !== 'created');
-  if (!nodes.some(wasEverStarted)) return { primary: firstNode, missing: nodes, stopped: [] };
+    lab.resources.nodes.some((container) => container.node === node && container.state !== 'created');
+  if (!nodes.some(wasEverStarted)) return { primary: firstNode, nodesWithoutData: nodes, nodesWithStoppedServer: [] };
   const database = requirePostgresDatabase(lab);
   // A replica's `kind` is `none` if its node has no data, and `stopped` if it has data but its server does not run.
   const nodesWithoutData = nodes.filter(
     (node) => !wasEverStarted(node) || findReplica(database, node)?.kind === 'none',
   );
-  if (nodesWithoutData.length === nodes.length) return { primary: firstNode, missing: nodesWithoutData, stopped: [] };
+  if (nodesWithoutData.length === nodes.length)
+    return { primary: firstNode, nodesWithoutData, nodesWithStoppedServer: [] };
   const unresponsiveNode = nodes.find((node) => !nodesWithoutData.includes(node) && isUnresponsive(database, node));
   if (unresponsiveNode !== undefined)
     throw new LabError('source/silent', `It is unknown whether the server of ${unresponsiveNode} runs.`, {
@@ -212,7 +213,7 @@ function readDeploymentState(lab: LabContext, nodes: readonly string[]): Deploym
     });
   // Starting another former primary would cause a split brain.
   const formerPrimary = stoppedPrimaries.find((node) => node !== primary);
-  if (formerPrimary === undefined) return { primary, missing: nodesWithoutData, stopped: nodesWithStoppedServer };
+  if (formerPrimary === undefined) return { primary, nodesWithoutData, nodesWithStoppedServer };
   throw new LabError('input/invalid', `${formerPrimary} would start as a second primary, beside ${primary}.`, {
     field: 'lab',
     fix: `Make it a standby first: \`quorate do ${lab.request.name} rejoin ${formerPrimary}\``,

@@ -1,18 +1,25 @@
 import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { StepOf } from '../../core/steps/step.ts';
-import { checkActiveWithFollowers, checkFollowing, findReplica } from '../../core/recipes/manual-promotion.ts';
+import {
+  describeMissingActiveOrFollowers,
+  describeWhyNotFollowing,
+  findReplica,
+} from '../../core/recipes/manual-promotion.ts';
 import { psqlCommand } from './commands.ts';
-import { postgresRoleWords } from './server-state.ts';
+import { postgresManualRoleNames } from './server-state.ts';
 
 /**
  * Returns why the lab is not healthy yet, or null once one of these nodes is the primary and all others replicate from
  * it.
  */
-export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {
+export function describeUnhealthyReplication(
+  databases: readonly DatabaseView[],
+  nodes: readonly string[],
+): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
-  const roleProblem = checkActiveWithFollowers(database, nodes, postgresRoleWords, (node) =>
-    missingStandby(database, node),
+  const roleProblem = describeMissingActiveOrFollowers(database, nodes, postgresManualRoleNames, (node) =>
+    describeStandbyProblem(database, node),
   );
   // An outage that affects only the clients or only some writes does not keep a standby from joining.
   const isUnrelatedOutage = database.clientCheck?.works === false || database.outage?.partly === true;
@@ -21,10 +28,10 @@ export function missingRoles(databases: readonly DatabaseView[], nodes: readonly
 }
 
 /** Returns why a standby does not replicate yet, or null if it does. */
-export function missingStandby(database: DatabaseView, node: string): string | null {
+export function describeStandbyProblem(database: DatabaseView, node: string): string | null {
   // The lag comes from the primary's list of its standbys, and is null until the standby appears there.
   const isListedByPrimary = findReplica(database, node)?.sync?.lag !== null;
-  return checkFollowing(database, node) ?? (isListedByPrimary ? null : 'the primary does not list it yet');
+  return describeWhyNotFollowing(database, node) ?? (isListedByPrimary ? null : 'the primary does not list it yet');
 }
 
 /** Returns the step that waits until one server is the primary and the others replicate from it. */
@@ -34,8 +41,8 @@ export function postgresHealthStep(nodes: readonly string[]): StepOf<'wait'> {
     id: 'health',
     title: nodes.length === 1 ? 'Wait until the server responds' : 'Wait until the standbys replicate',
     timeout: 60_000,
-    unmet: (view) => missingRoles(view.databases, nodes),
-    script: nodes.slice(0, 1).map(replicationStatusCommand),
+    unmet: (view) => describeUnhealthyReplication(view.databases, nodes),
+    exportedCommands: nodes.slice(0, 1).map(replicationStatusCommand),
   };
 }
 

@@ -9,9 +9,9 @@ export const postgresServerLog: LogFile = {
   path: '/var/log/postgresql/postgresql-17-main.log',
   owner: 'postgres',
   format: {
-    time: /^([\d-]+ [\d:.]+) UTC /,
-    level: /\b([A-Z]+): {2}/,
-    levels: {
+    timestampPattern: /^([\d-]+ [\d:.]+) UTC /,
+    levelPattern: /\b([A-Z]+): {2}/,
+    levelsByName: {
       debug: 'debug',
       warning: 'warning',
       error: 'error',

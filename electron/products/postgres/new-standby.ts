@@ -3,7 +3,7 @@ import { commandsStep } from '../../core/recipes/commands.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { asPostgres, buildPrimaryConninfo, postgresConfigFolder } from './commands.ts';
-import { getPostgresHost } from './server-state.ts';
+import { getNodeHostAddress } from './server-state.ts';
 
 /**
  * Holds the primary's configuration files between two steps. They are treated as a secret, because they can contain
@@ -17,7 +17,7 @@ const bashAsPostgres = (node: string, script: string) => asPostgres(node, 'bash'
  * Returns the step that captures the primary's configuration files for a new standby. Debian keeps them outside the
  * data directory, so `pg_basebackup` only copies what `ALTER SYSTEM` has set.
  */
-export const readSettingsStep = (primary: string): Step =>
+export const readConfigFilesStep = (primary: string): Step =>
   commandsStep('settings', `Read the settings on ${primary}`, [
     [
       {
@@ -31,9 +31,9 @@ export const readSettingsStep = (primary: string): Step =>
  * Builds the commands that give a node the files which {@link readConfigFilesStep} has captured, with the node's own
  * name and address.
  */
-export function adoptSettings(lab: LabContext, primary: string, node: string): readonly NodeCommand[] {
+export function installConfigFilesCommands(lab: LabContext, primary: string, node: string): readonly NodeCommand[] {
   // Sets `cluster_name` to the node's name, and replaces the primary's address in `listen_addresses` with the node's.
-  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${getPostgresHost(lab, primary)}\\b/${getPostgresHost(lab, node)}/`;
+  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${getNodeHostAddress(lab, primary)}\\b/${getNodeHostAddress(lab, node)}/`;
   return [
     {
       ...bashAsPostgres(node, `base64 -d | tar -C ${postgresConfigFolder} -xzp`),
@@ -64,7 +64,7 @@ done`;
  * two free WAL senders, high enough limits, and the password.
  */
 export function checkBaseBackupStep(lab: LabContext, primary: string, node: string): Step {
-  const address = `'${getPostgresHost(lab, node)}'::inet`;
+  const address = `'${getNodeHostAddress(lab, node)}'::inet`;
   // The query returns one sentence for each obstacle. A rule without a netmask, such as `samenet`, is assumed to match.
   const obstaclesQuery = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
   SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
@@ -73,7 +73,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   WHERE client_addr IS DISTINCT FROM ${address} HAVING count(*) + 2 > current_setting('max_wal_senders')::int`;
   // Test the password by logging in from the primary. A pg_hba.conf error is ignored, because the rule for standbys
   // need not cover the primary's own address.
-  const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(getPostgresHost(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
+  const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(getNodeHostAddress(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
   const checkLogin = bashAsPostgres(primary, loginScript);
   // Fails if the query prints anything.
   const checkObstacles = {

@@ -30,7 +30,7 @@ function lab(...all: readonly PostgresServerFacts[]) {
     entities: { entities },
   };
   return buildSamplePlanInput('postgres', {
-    found: sampleListing(...all.map((one) => sampleFoundNode(one.node.name, one.node.state))),
+    resources: sampleListing(...all.map((one) => sampleFoundNode(one.node.name, one.node.state))),
     view: view as unknown as LabView,
   });
 }
@@ -52,7 +52,7 @@ const three = lab(
 describe('a deploy', () => {
   it('never shows a password, and puts none on a command line', () => {
     const lines = listPlannedNodeCommands(
-      postgres.deploy(buildSamplePlanInput('postgres', { found: sampleListing(), view: null })),
+      postgres.planDeploy(buildSamplePlanInput('postgres', { resources: sampleListing(), view: null })),
     );
     expect(lines.filter((line) => /PASSWORD|pgpass/.test(line.split('\n')[0] ?? ''))).not.toEqual([]);
     for (const line of lines) expect(line.split('\n')[0]).not.toMatch(/\$(replicator|client)_password/);
@@ -60,8 +60,10 @@ describe('a deploy', () => {
   });
 
   it('copies the primary to a node without data, and changes nothing else', () => {
-    const empty = postgresServerFacts('node-3', {}, { answers: false, absence: 'none', report: null });
-    const steps = postgres.deploy(lab(postgresPrimaryFacts('node-1', [2]), postgresStandbyFacts('node-2', 1), empty));
+    const empty = postgresServerFacts('node-3', {}, { answers: false, absenceReason: 'none', report: null });
+    const steps = postgres.planDeploy(
+      lab(postgresPrimaryFacts('node-1', [2]), postgresStandbyFacts('node-2', 1), empty),
+    );
     const lines = listPlannedNodeCommands(steps);
     expect(lines.some((line) => /initdb|CREATE/.test(line))).toBe(false);
     expect(lines.filter((line) => line.includes('pg_basebackup'))).toEqual([
@@ -71,7 +73,7 @@ describe('a deploy', () => {
 
   it('is refused in a split', () => {
     const split = lab(postgresPrimaryFacts('node-1', []), postgresPrimaryFacts('node-2', []));
-    expect(() => postgres.deploy(split)).toThrow('node-1 and node-2 are primaries.');
+    expect(() => postgres.planDeploy(split)).toThrow('node-1 and node-2 are primaries.');
   });
 });
 
@@ -98,7 +100,7 @@ describe('promote', () => {
 
   it('is refused for a primary, and for a server that is stopped', () => {
     expect(() => plan('promote', three, 'node-1')).toThrow('node-1 is already a primary.');
-    const stopped = postgresStandbyFacts('node-2', 1, {}, { answers: false, absence: 'stopped' });
+    const stopped = postgresStandbyFacts('node-2', 1, {}, { answers: false, absenceReason: 'stopped' });
     expect(() => plan('promote', lab(postgresPrimaryFacts('node-1', []), stopped), 'node-2')).toThrow(
       'The server of node-2 is stopped.',
     );
@@ -131,7 +133,7 @@ describe('rejoin', () => {
 
 it('never removes the only primary, or a standby that commits wait for', () => {
   const remove = (present: ReturnType<typeof lab>, name: string) => () =>
-    postgres.removeMember({ ...present, node: name, force: true });
+    postgres.planRemoveMember({ ...present, node: name, force: true });
   expect(remove(three, 'node-1')).toThrow('node-1 is the primary.');
   expect(remove(three, 'node-2')().map(({ id }) => id)).toEqual(['compare', 'remove:node-2']);
   const waiting = lab(
@@ -148,18 +150,18 @@ describe('a drill', () => {
     commands.map((one) => `${one.node}: ${one.words.join(' ')}`);
 
   it('promotes the standby with the smallest lag, and the lost node follows it when it is back', () => {
-    const promoted = canary.promote?.(drill) ?? [];
+    const promoted = canary.buildPromoteCommands?.(drill) ?? [];
     expect(lines(promoted)).toEqual([
       expect.stringMatching(/^node-2: .*pg_ctl promote/),
       expect.stringMatching(/^node-3: .*host=172\.28\.0\.12/),
     ]);
-    const back = lines(canary.rejoin?.(drill, promoted));
+    const back = lines(canary.buildRejoinCommands?.(drill, promoted));
     expect(back.map((line) => /await-server|stop|pg_rewind|start/.exec(line)?.[0])).toEqual([
       'await-server',
       'stop',
       'pg_rewind',
       'start',
     ]);
-    expect(canary.rejoin?.(drill, [])).toEqual([]);
+    expect(canary.buildRejoinCommands?.(drill, [])).toEqual([]);
   });
 });

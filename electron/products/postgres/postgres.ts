@@ -4,7 +4,7 @@ import { observeWith } from '../../core/observers/life-cycle.ts';
 import { watchPostgres } from './observe/observe-postgres.ts';
 import type { PostgresClientProfile } from './observe/clients.ts';
 import { findPgpassPassword } from './password-file.ts';
-import { on } from '../../core/recipes/commands.ts';
+import { nodeCommand } from '../../core/recipes/commands.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
 import { createPostgresClientSpec } from './canary.ts';
 import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
@@ -76,7 +76,7 @@ const describeClients = (lab: string): PostgresClientProfile => ({
   passwordFile: clientPasswordFile,
   needsPrivateFile: true,
   findPassword: (text, hosts) => findPgpassPassword(text, { hosts, user: appRoleName, database: appRoleName }),
-  printPassword: printPasswordCommand,
+  printPasswordCommand,
   recreateAdvice: advise(lab, `This creates the role and the database ${appRoleName} again, without its tables`, {
     do: 'finish',
   }),
@@ -92,17 +92,17 @@ export const postgres = defineRecipe({
   programPattern: /^(?:psql|pg_\w+)$/,
   sql: psql,
   logs: [postgresServerLog],
-  ports: () => [{ transport: 'TCP', port: 5432, name: 'PostgreSQL' }],
+  listKnownPorts: () => [{ transport: 'TCP', port: 5432, name: 'PostgreSQL' }],
   networks: () => postgresNetworks,
-  deploy: planPostgresDeployment,
+  planDeploy: planPostgresDeployment,
   formsCluster: shouldSetUpServers,
-  startsActive: listDatabasesStartingAsPrimary,
-  addMember: planStandbyAddition,
-  removeMember: planPostgresNodeRemoval,
+  listDatabasesStartingAsPrimary,
+  planAddMember: planStandbyAddition,
+  planRemoveMember: planPostgresNodeRemoval,
   // An interrupted plan may have left PostgreSQL's tools running. Wait for them, since the next plan would use the same
   // data directory.
-  waitUntilIdle: (node) =>
-    on(
+  buildIdleWaitCommand: (node) =>
+    nodeCommand(
       node,
       'timeout',
       '90',

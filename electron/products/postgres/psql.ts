@@ -7,7 +7,7 @@ const promptPattern = /^\s*(\w+)[=('"$-][*!]?[#>](?: |$)/;
 export const psql: SqlClient = {
   program: 'psql',
   languages: ['psql', 'pgsql', 'gsql', 'plpgsql', 'postgres', 'postgresql'],
-  command: buildCommand,
+  buildCommand,
 };
 
 /**
@@ -15,7 +15,7 @@ export const psql: SqlClient = {
  * statements is returned too.
  * @param isOutputSaved whether the output is stored in a variable, so that psql must print only the values
  */
-function buildCommand(block: string, isOutputSaved: boolean): ReturnType<SqlClient['command']> {
+function buildCommand(block: string, isOutputSaved: boolean): ReturnType<SqlClient['buildCommand']> {
   const lines = block.trim().split('\n');
   const database = promptPattern.exec(lines[0] ?? '')?.[1];
   const isTranscript = database !== undefined;
@@ -42,5 +42,5 @@ function buildCommand(block: string, isOutputSaved: boolean): ReturnType<SqlClie
   const commandLine = canUseCommandOption
     ? `${psqlCall} -c "${sql}"`
     : `${psqlCall} -v ON_ERROR_STOP=1 <<'SQL'\n${sql}\nSQL`;
-  return { line: commandLine, printed: outputLines.join('\n').trimEnd() };
+  return { shellCommand: commandLine, sampleOutput: outputLines.join('\n').trimEnd() };
 }

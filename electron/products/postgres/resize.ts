@@ -2,7 +2,7 @@ import type { DatabaseView } from '../../../shared/model/database.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Step } from '../../core/steps/step.ts';
-import { guardSteps } from '../../core/recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../core/recipes/guard/guard.ts';
 import { nodesStep } from '../../core/recipes/lab-objects.ts';
 import { getRemovalConsent } from '../../core/recipes/losses.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
@@ -13,24 +13,29 @@ import { postgresHealthStep } from './health-step.ts';
 import { requirePostgresDatabase, getPostgresNodeAddresses, requirePrimaryNode } from './server-state.ts';
 import type { RemovalRequest } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
-import { startServer } from './commands.ts';
-import { checkBaseBackupStep, readSettingsStep } from './new-standby.ts';
+import { startPostgresCommand } from './commands.ts';
+import { checkBaseBackupStep, readConfigFilesStep } from './new-standby.ts';
 
 /** Plans adding a node to a PostgreSQL lab as another standby. */
 export function planStandbyAddition(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   const primary = requirePrimaryNode(requirePostgresDatabase(lab));
   // In a retry, the node already exists. A running standby is kept as it is, and a stopped standby is only started.
-  const isNodeRunning = lab.found.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'running');
+  const isNodeRunning = lab.resources.nodes.some(
+    (foundNode) => foundNode.node === node && foundNode.state === 'running',
+  );
   const replica = isNodeRunning ? findReplica(requirePostgresDatabase(lab), node) : undefined;
   if (replica?.answers === true && replica.kind === 'standby') return [postgresHealthStep([node])];
   if (replica?.kind === 'stopped' && replica.leads === false)
-    return [commandsStep('start', `Start the server on ${node}`, [[startServer(node)]]), postgresHealthStep([node])];
+    return [
+      commandsStep('start', `Start the server on ${node}`, [[startPostgresCommand(node)]]),
+      postgresHealthStep([node]),
+    ];
   return [
     checkBaseBackupStep(lab, primary, node),
     nodesStep(request, [getPostgresNodeAddresses(lab, node)], postgresNodeKind(image)),
     capturePasswordsStep(primary),
-    readSettingsStep(primary),
+    readConfigFilesStep(primary),
     createStandbysStep(lab, primary, [node], { adoptsSettings: true }),
     postgresHealthStep([node]),
   ];
@@ -44,10 +49,10 @@ type RemovalContext = LabContext & RemovalRequest;
  *   wait for
  */
 export function planPostgresNodeRemoval(lab: RemovalContext): readonly Step[] {
-  const { node, request, found } = lab;
+  const { node, request, resources } = lab;
   const createRefusal = (message: string, fix: string) =>
     new LabError('input/invalid', message, { field: 'node', fix });
-  if (found.nodes.length <= 1) throw createRefusal(`${node} is the only node.`, `Destroy ${request.name} instead.`);
+  if (resources.nodes.length <= 1) throw createRefusal(`${node} is the only node.`, `Destroy ${request.name} instead.`);
   const database = requirePostgresDatabase(lab);
   const { leaders } = getQuorum(database);
   const isOnlyPrimary = leaders.length === 1 && leaders[0] === node;
@@ -68,12 +73,12 @@ export function planPostgresNodeRemoval(lab: RemovalContext): readonly Step[] {
 
 /** Returns the guard steps that check that another node has every commit of the node to be removed. */
 function guardCommits(lab: RemovalContext, database: DatabaseView): readonly Step[] {
-  const { node, found } = lab;
-  const hasNeverRun = found.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'created');
+  const { node, resources } = lab;
+  const hasNeverRun = resources.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'created');
   const hasNoData = hasNeverRun || findReplica(database, node)?.kind === 'none';
   if (hasNoData) return [];
-  return guardSteps('compare', {
-    changes: [{ does: 'erase', database, node }],
+  return buildGuardSteps('compare', {
+    changes: [{ kind: 'erase', database, node }],
     comparer: postgresReplicaComparer,
     consent: getRemovalConsent(lab),
   });

@@ -16,21 +16,24 @@ export function requirePostgresDatabase({ view }: Pick<CurrentLabState, 'view'>)
 }
 
 /** PostgreSQL's names for the roles, for the messages of code that is shared with other primary/standby databases. */
-export const postgresRoleWords: ManualRoleNames = {
+export const postgresManualRoleNames: ManualRoleNames = {
   active: 'primary',
   activePlural: 'primaries',
   follower: 'standby',
-  endSplit: 'Make one of them a standby first.',
+  splitRepairAdvice: 'Make one of them a standby first.',
 };
 
 /** Returns the node with the only primary. @throws LabError as {@link requireSingleActive} */
-export const requirePrimaryNode = (database: DatabaseView): string => requireSingleActive(database, postgresRoleWords);
+export const requirePrimaryNode = (database: DatabaseView): string =>
+  requireSingleActive(database, postgresManualRoleNames);
 
 /**
  * Returns the databases that would start as a primary on a stopped node, judged by its files. A server with data starts
  * as a primary, unless it has `standby.signal` or is a base backup that has not run yet.
  */
-export const listDatabasesStartingAsPrimary: NonNullable<Recipe['startsActive']> = async (readFile) => {
+export const listDatabasesStartingAsPrimary: NonNullable<Recipe['listDatabasesStartingAsPrimary']> = async (
+  readFile,
+) => {
   const [versionFile, ...standbyFiles] = await Promise.all(
     ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => readFile(`${postgresDataFolder}/${name}`)),
   );
@@ -46,8 +49,8 @@ export const getPostgresNodeAddresses = (
 ): PostgresNodeAddresses => getNodeAddresses<'mgmt'>(node, subnets as LabSubnets<'mgmt'>);
 
 /** Returns the address at which other nodes reach the server of a node. */
-export const getPostgresHost = (lab: Pick<LabContext, 'subnets'>, node: string): string =>
-  getPostgresNodeAddresses(lab, node).address.mgmt;
+export const getNodeHostAddress = (lab: Pick<LabContext, 'subnets'>, node: string): string =>
+  getPostgresNodeAddresses(lab, node).addressByRole.mgmt;
 
 /** Returns the names of the roles or databases that the server has. */
 export function listServerObjectNames(view: LabView | null, kind: 'role' | 'database'): readonly string[] {

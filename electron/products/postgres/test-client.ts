@@ -11,7 +11,7 @@ import {
 import { clientPasswordFile } from './commands.ts';
 import { mayBeTlsMismatch, PostgresClient } from './observe/postgres-client.ts';
 import { findPgpassPassword } from './password-file.ts';
-import { getPostgresHost } from './server-state.ts';
+import { getNodeHostAddress } from './server-state.ts';
 
 /**
  * The table that the test client writes to. Each row has a series (column `drill`) and the number of a write (column
@@ -39,33 +39,33 @@ const sessionTerminatedStates = /^(?:57P|08)/;
 export function createPostgresTestClient(
   clientNode: ClientNode,
   loginName: string,
-  localHost = getPostgresHost(clientNode, clientNode.node),
+  localHost = getNodeHostAddress(clientNode, clientNode.node),
 ): TestClient {
-  const { sockets, nodes } = clientNode;
+  const { sockets, replicaNodes } = clientNode;
   let cachedPasswordFile: Promise<string> | null = null;
   const readPasswordFile = () => (cachedPasswordFile ??= text(sockets.stream(`file:${clientPasswordFile}`)));
-  const remotes = nodes.map((node) => ({
-    address: `tcp:${node === clientNode.node ? localHost : getPostgresHost(clientNode, node)}:5432`,
+  const remotes = replicaNodes.map((node) => ({
+    address: `tcp:${node === clientNode.node ? localHost : getNodeHostAddress(clientNode, node)}:5432`,
     node,
   }));
   const addressesNeedingTls = new Set<string>();
   return {
-    remotes,
-    local: { address: 'tcp:127.0.0.1:5432', node: clientNode.node },
+    addresses: remotes,
+    localEndpoint: { address: 'tcp:127.0.0.1:5432', node: clientNode.node },
     connect: ({ address, node }, events) => {
-      const serverHostNames = node === null ? [] : [node, getPostgresHost(clientNode, node)];
+      const serverHostNames = node === null ? [] : [node, getNodeHostAddress(clientNode, node)];
       const password = async () =>
         findPgpassPassword(await readPasswordFile(), {
           hosts: serverHostNames,
           user: loginName,
           database: loginName,
         }) ?? '';
-      const login = { user: loginName, database: loginName, password, tls: addressesNeedingTls.has(address) };
+      const login = { user: loginName, database: loginName, password, usesTls: addressesNeedingTls.has(address) };
       // The relay in the client's node opens the TCP connection. The callback runs when the session ends.
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.onArrival), login, (reason) => {
         // The next connection to this server tries the opposite TLS setting.
         if (mayBeTlsMismatch(reason)) {
-          if (login.tls) addressesNeedingTls.delete(address);
+          if (login.usesTls) addressesNeedingTls.delete(address);
           else addressesNeedingTls.add(address);
         }
         events.onEnded();
@@ -103,26 +103,26 @@ function createConnection(session: PostgresClient, timeoutMs: number): TestConne
   /** Runs a statement on the canary table, and treats a missing table as an empty one. */
   const queryTable = (statement: string, ...values: readonly unknown[]) =>
     query(statement, ...values).catch((error: unknown) => {
-      if (error instanceof LabError && error.detail === undefinedTableState) return { rows: [], count: 0 };
+      if (error instanceof LabError && error.detail === undefinedTableState) return { rows: [], rowCount: 0 };
       throw error;
     });
   return {
-    mark: async (series) => {
+    registerSeries: async (series) => {
       await query(`CREATE TABLE IF NOT EXISTS ${canaryTable} (drill text, n text)`);
       await query(`INSERT INTO ${canaryTable} VALUES ($1, 'mark')`, series);
     },
     write: async (series, n) => {
       const isRegisteredSql = `EXISTS (SELECT FROM ${canaryTable} WHERE drill = $1 AND n = 'mark')`;
-      const { count } = await queryTable(
+      const { rowCount } = await queryTable(
         `INSERT INTO ${canaryTable} SELECT $1::text, $2::text WHERE ${isRegisteredSql}`,
         series,
         n,
       );
-      return count > 0;
+      return rowCount > 0;
     },
-    read: async (series, n) =>
-      (await queryTable(`SELECT FROM ${canaryTable} WHERE drill = $1 AND n = $2`, series, n)).count > 0,
-    list: async () =>
+    hasWrite: async (series, n) =>
+      (await queryTable(`SELECT FROM ${canaryTable} WHERE drill = $1 AND n = $2`, series, n)).rowCount > 0,
+    readAllRows: async () =>
       groupBySeries((await queryTable(`SELECT * FROM ${canaryTable}`)).rows.map(({ drill, n }) => [String(drill), n])),
     cleanUp: async (series) => {
       await queryTable(`DELETE FROM ${canaryTable} WHERE drill = ANY ($1)`, series);

@@ -13,12 +13,16 @@ const tables = { 'base/5/1': 'rows', 'base/5/2': '' };
  * @param stdout the unlogged tables, as the standby lists them
  */
 async function lossOf(condition: SyncCondition, files: Readonly<Record<string, string>> | null, stdout = catalog) {
-  const file: Operator['file'] = async (_, path) => {
+  const file: Operator['readFile'] = async (_, path) => {
     if (files === null) throw new LabError('engine/refused', 'The machine is off.');
     return files[path.slice(postgresDataFolder.length + 1)] ?? null;
   };
   const attempt: Operator['attempt'] = async () => ({ exitCode: 0, stdout, stderr: '' });
-  const loss = await findUnloggedLoss({ file, attempt } as Operator, activeBackup([condition, 'backup']), 'node-1');
+  const loss = await findUnloggedLoss(
+    { readFile: file, attempt } as Operator,
+    activeBackup([condition, 'backup']),
+    'node-1',
+  );
   return loss?.description ?? null;
 }
 
@@ -54,14 +58,14 @@ it.for([
   const files = new Map(
     Object.entries({ ...harmless, ...more }).map(([path, text]) => [`${postgresDataFolder}/${path}`, text]),
   );
-  const operator: Pick<Operator, 'file' | 'attempt' | 'listFolder'> = {
-    file: async (_, path) => {
+  const operator: Pick<Operator, 'readFile' | 'attempt' | 'listFolder'> = {
+    readFile: async (_, path) => {
       if (files.get(path) === 'unreadable') throw new LabError('source/unreadable', 'It is too large.');
       return files.get(path) ?? null;
     },
     attempt: async () => ({ exitCode: 0, stdout: '', stderr: '' }),
     listFolder: async (node, path) => {
-      await operator.file(node, path);
+      await operator.readFile(node, path);
       return [...files.keys()].flatMap((one) => one.split(`${path}/`)[1]?.split('/', 1) ?? []);
     },
   };

@@ -35,7 +35,7 @@ export async function findUnloggedLoss(
     return description === null
       ? null
       : {
-          description: description,
+          description,
           advice: `Bring ${node} back first, and save them or \`ALTER TABLE … SET LOGGED\`.`,
         };
   }
@@ -46,9 +46,7 @@ export async function findUnloggedLoss(
 export async function findUnloggedLossOnPrimary(operator: Operator, node: string): Promise<DataLoss | null> {
   const queryResult = await queryEachDatabase(operator, node, nonEmptyTablesQuery);
   const description = describeOnlyCopy(node, splitLines(queryResult)) ?? describeFailedSearch(node, queryResult);
-  return description === null
-    ? null
-    : { description: description, advice: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
+  return description === null ? null : { description, advice: 'Keep such a table with `ALTER TABLE … SET LOGGED`.' };
 }
 
 /**

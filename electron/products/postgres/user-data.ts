@@ -50,16 +50,16 @@ export async function mayHaveWrittenSinceFork(
   other: LiveWalState,
 ): Promise<boolean> {
   const fork = replica === null ? null : await findFork(operator, replica, other);
-  if (replica?.end == null || fork === null) return true;
+  if (replica?.endPosition == null || fork === null) return true;
   const tablesResult = await queryEachDatabase(operator, replica.node, userTablesQuery);
   if (tablesResult.exitCode !== 0) return true;
   const userTables = new Set(tablesResult.stdout.match(/\S+/g));
   // `history` lists the replica's timelines, the oldest first. `fork.index` points at the one on which the fork lies.
-  for (const [index, { number: timelineNumber, begin }] of replica.history.entries()) {
+  for (const [index, { number: timelineNumber, startPosition }] of replica.history.entries()) {
     // The part of this timeline after the fork.
-    const from = index === fork.index ? fork.position : begin;
-    const to = replica.history[index + 1]?.begin ?? replica.end;
-    const hasPartAfterFork = index >= fork.index && to > from;
+    const from = index === fork.historyIndex ? fork.position : startPosition;
+    const to = replica.history[index + 1]?.startPosition ?? replica.endPosition;
+    const hasPartAfterFork = index >= fork.historyIndex && to > from;
     if (userTables.size === 0 || !hasPartAfterFork) continue;
     const rangeArgs = [
       `--timeline=${timelineNumber}`,
@@ -90,15 +90,15 @@ export async function hasOnlyAnalyzed(
   before: WalState | null,
   after: WalState | null,
 ): Promise<boolean> {
-  if (before?.end == null || after?.end == null) return false;
+  if (before?.endPosition == null || after?.endPosition == null) return false;
   const rangeArgs = [
     `--timeline=${getCurrentTimeline(after)}`,
-    `--start=${formatWalPosition(before.end)}`,
-    `--end=${formatWalPosition(after.end)}`,
+    `--start=${formatWalPosition(before.endPosition)}`,
+    `--end=${formatWalPosition(after.endPosition)}`,
   ];
   const resourceManagers = ['Heap', 'Heap2', 'Sequence', 'Transaction'].map((kind) => `--rmgr=${kind}`);
   const records = await tryRead(
-    operator.read(
+    operator.runWithLargeOutput(
       asPostgres(
         after.node,
         `${postgresBinFolder}/pg_waldump`,

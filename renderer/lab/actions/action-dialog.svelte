@@ -1,7 +1,7 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
-  import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
+  import { formatActionTitleWithNode, formatActionMenuTitle } from '../../../shared/text/action-title.ts';
   import { formatList } from '../../../shared/text/sentences.ts';
   import { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
   import { forecastPromotion } from '../../../shared/verdict/promotion-forecast.ts';
@@ -79,7 +79,7 @@
       node,
       promotes,
       settings: values,
-      beyondPartition: listNodesBeyondCut(liveView, node),
+      nodesBeyondPartition: listNodesBeyondCut(liveView, node),
     });
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
@@ -102,7 +102,7 @@
       const isPromotion = forecast !== null;
       if (!isPromotion || requested.settings['force'] !== undefined) return [parameter];
       if (forecast.comparedNodes.length > 0)
-        return [{ ...parameter, help: words.forceOver(node, formatList(forecast.comparedNodes, 'or')) }];
+        return [{ ...parameter, help: words.forceHelp(node, formatList(forecast.comparedNodes, 'or')) }];
       return isForced ? [parameter] : [];
     }),
   );
@@ -124,7 +124,7 @@
     return isForcingRefusedAction ? requested.refusal : generalLossWarning;
   });
   const caution = new ActionCautionState(lab, action);
-  $effect(() => caution.follow(isOnAllNodes ? null : node, omitEmptyValues(values, action.parameters)));
+  $effect(() => caution.request(isOnAllNodes ? null : node, omitEmptyValues(values, action.parameters)));
   const hasNoFields = $derived(action.parameters.length === 0 && action.on === 'lab');
 
   const shouldFocusCancel = $derived(isRisky || (hasNoFields && dataLossText !== undefined));
@@ -145,20 +145,22 @@
     busy = false;
   }
 
-  const unforcedSubmitLabel = $derived(isOnAllNodes ? actionTitle(action, words.allNodes) : menuTitle(action, node));
-  const submitLabel = $derived(isForced ? words.forced(unforcedSubmitLabel) : unforcedSubmitLabel);
+  const unforcedSubmitLabel = $derived(
+    isOnAllNodes ? formatActionTitleWithNode(action, words.allNodes) : formatActionMenuTitle(action, node),
+  );
+  const submitLabel = $derived(isForced ? words.submitByForce(unforcedSubmitLabel) : unforcedSubmitLabel);
 
   const hasMultilineField = action.parameters.some((parameter) => parameter.type === 'text' && parameter.lines);
   const dialogTitle = $derived.by(() => {
     const presetNode = requested.node === null ? null : node;
-    return actionTitle(action, isOnAllNodes ? words.allNodes : presetNode, ' · ');
+    return formatActionTitleWithNode(action, isOnAllNodes ? words.allNodes : presetNode, ' · ');
   });
 
   /** Handles the buttons of a risky action: run it anyway, cancel, or run the safe remedy instead. */
   function handleChoice(chosen: 'yes' | 'no' | 'instead'): void {
     if (chosen === 'yes') return void start();
     const safeRemedy = chosen === 'instead' ? secondPrimaryRisk?.safeRemedy : null;
-    tasks.close();
+    tasks.closeDialog();
     if (safeRemedy != null) void new RemedyRunner(shell).apply(lab.name, safeRemedy);
   }
 
@@ -173,7 +175,7 @@
   title={dialogTitle}
   lead={forecast?.lead ?? action.help}
   width={hasMultilineField || secondPrimaryRisk !== null ? 640 : 520}
-  onClose={() => tasks.close()}
+  onClose={() => tasks.closeDialog()}
   focus={() =>
     shouldFocusCancel ? cancelButton : (form?.querySelector<HTMLElement>('input, select, textarea') ?? null)}
 >
@@ -186,11 +188,11 @@
       if (!busy && !isRisky) void start();
     }}
   >
-    {#if splitWarning !== null}<Notice kind="danger" title={words.split} text={splitWarning} />{/if}
+    {#if splitWarning !== null}<Notice kind="danger" title={words.splitBrainWarningTitle} text={splitWarning} />{/if}
     {#if forecast !== null}<Forecast {forecast} otherEffects={action.promotes?.also} />{/if}
     {#if action.on === 'node'}
       <Field
-        title={words.node}
+        title={words.nodeFieldTitle}
         help={(isOnAllNodes ? allNodesHelp : action.whichNode) ?? ''}
         error={getFieldError('node')}
         fix={getFieldFix('node')}
@@ -213,10 +215,10 @@
         onValue={(value) => setValue(parameter.key, value)}
       />
     {/each}
-    {#if caution.text !== null}<Notice kind="warn" title={words.caution} text={caution.text} />{/if}
+    {#if caution.text !== null}<Notice kind="warn" title={words.cautionTitle} text={caution.text} />{/if}
     {#if lossWarning !== undefined}<Notice
         kind={isForced ? 'danger' : 'warn'}
-        title={words.loses}
+        title={words.dataLossTitle}
         text={lossWarning}
       />{/if}
     {#if error !== null && invalidField === null}
@@ -227,7 +229,7 @@
     {#if isRisky}
       <RiskyButtons
         bind:cancelButton
-        confirmTitle={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
+        confirmTitle={splitWarning === null ? submitLabel : words.submitAnyway(submitLabel)}
         cancelTitle={words.cancel}
         alternativeTitle={secondPrimaryRisk?.safeRemedy == null
           ? null
@@ -236,7 +238,7 @@
         onAnswer={handleChoice}
       />
     {:else}
-      <Button bind:element={cancelButton} onclick={() => tasks.close()}>{words.cancel}</Button>
+      <Button bind:element={cancelButton} onclick={() => tasks.closeDialog()}>{words.cancel}</Button>
       <Button
         kind={lossWarning === undefined && !isForced ? 'primary' : 'danger-primary'}
         type="submit"

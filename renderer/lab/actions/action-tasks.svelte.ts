@@ -1,5 +1,5 @@
 import ListChecks from '@lucide/svelte/icons/list-checks';
-import { actionTitle, menuTitle } from '../../../shared/text/action-title.ts';
+import { formatActionTitleWithNode, formatActionMenuTitle } from '../../../shared/text/action-title.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { PaletteAction } from '../../lib/actions.svelte.ts';
@@ -69,11 +69,11 @@ export class ActionTasks {
 
   /** Opens an action's dialog. Actions apply to the present, so the screen returns to the live view. */
   openDialog(action: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
-    this.lab.past.returnToLive();
+    this.lab.pastViews.returnToLive();
     this.#requestedAction = { action, node: action.on === 'node' ? node : null, settings, refusal };
   }
 
-  close(): void {
+  closeDialog(): void {
     this.#requestedAction = null;
   }
 
@@ -97,13 +97,13 @@ export class ActionTasks {
 
   /** Returns the header of a node's action menu: its title, and a note if no action is possible. */
   getMenuHead(node: string): MenuHead {
-    const title = words.actionsFor(node);
-    if (!this.#isLabIdle) return { title, lines: [words.busyNow] };
-    return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
+    const title = words.nodeMenuTitle(node);
+    if (!this.#isLabIdle) return { title, sentences: [words.busyNote] };
+    return { title, sentences: this.listNodeMenuEntries(node).length === 0 ? [words.noActionPossible] : [] };
   }
 
   /** Returns the menu entries for the actions that are possible on a node at present. */
-  items(node: string): readonly MenuEntry[] {
+  listNodeMenuEntries(node: string): readonly MenuEntry[] {
     return this.#buildMenuEntries(node);
   }
 
@@ -111,9 +111,9 @@ export class ActionTasks {
    * Returns the submenu for the lab's menu with the lab-wide actions that are possible at present, or nothing if there
    * are none.
    */
-  labItems(): readonly MenuEntry[] {
+  listLabMenuEntries(): readonly MenuEntry[] {
     const items = this.#buildMenuEntries(null);
-    return items.length === 0 ? [] : [{ id: 'actions', title: words.item, icon: ListChecks, items }];
+    return items.length === 0 ? [] : [{ id: 'actions', title: words.submenuTitle, icon: ListChecks, items }];
   }
 
   /**
@@ -125,7 +125,8 @@ export class ActionTasks {
     const scope = node === null ? 'lab' : 'node';
     const canRunOnAllNodes = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
     return this.#applicableActions.filter(
-      (action) => (action.on === scope || canRunOnAllNodes(action)) && this.#possibleActions.has(action.id, node),
+      (action) =>
+        (action.on === scope || canRunOnAllNodes(action)) && this.#possibleActions.isPossible(action.id, node),
     );
   }
 
@@ -133,14 +134,16 @@ export class ActionTasks {
   #buildMenuEntries(node: string | null): readonly MenuEntry[] {
     const toMenuItem = (action: ActionInfo): MenuItem => ({
       id: `action ${action.id}`,
-      title: words.asks(
-        node === null && action.on === 'node' ? actionTitle(action, words.allNodes) : menuTitle(action, node),
+      title: words.withEllipsis(
+        node === null && action.on === 'node'
+          ? formatActionTitleWithNode(action, words.allNodes)
+          : formatActionMenuTitle(action, node),
       ),
       run: () => this.openDialog(action, node),
     });
     return groupMenuActions(this.#listPossibleActions(node)).flatMap(
-      ({ title, actions, folded }): readonly MenuEntry[] =>
-        folded ? [{ id: `group ${title}`, title, items: actions.map(toMenuItem) }] : actions.map(toMenuItem),
+      ({ title, actions, isSubmenu }): readonly MenuEntry[] =>
+        isSubmenu ? [{ id: `group ${title}`, title, items: actions.map(toMenuItem) }] : actions.map(toMenuItem),
     );
   }
 
@@ -148,13 +151,16 @@ export class ActionTasks {
    * Returns the command palette's entries: the lab-wide actions, then those of each node, including those that are not
    * possible at present.
    */
-  actions(): readonly PaletteAction[] {
+  listPaletteActions(): readonly PaletteAction[] {
     const view = this.lab.liveView;
     if (view === null) return [];
-    const unavailableField = view.runId === null ? {} : { unavailableReason: words.busy };
+    const unavailableField = view.runId === null ? {} : { unavailableReason: words.busyReason };
     const buildPaletteEntry = (action: ActionInfo, node: string | null): PaletteAction => ({
       id: `action:${action.id}:${node ?? ''}`,
-      title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
+      title:
+        node === null
+          ? words.paletteTitle(action.title, view.name)
+          : words.withEllipsis(formatActionTitleWithNode(action, node)),
       group: node ?? action.group,
       // Also match the programs that the help text names, e.g. `pg_rewind`.
       keywords: (action.help.match(/`[^`]+`/g) ?? []).join(' '),

@@ -19,7 +19,7 @@ export class ActionCautionState {
    * Requests the caution, and returns a function that aborts the request. Call it in an `$effect`.
    * @param node null unless a single node is chosen
    */
-  follow(node: string | null, settings: Readonly<Record<string, Setting>>): () => void {
+  request(node: string | null, settings: Readonly<Record<string, Setting>>): () => void {
     const { client, name: lab } = this.lab;
     const controller = new AbortController();
     this.text = null;

@@ -26,7 +26,7 @@ it('folds the largest groups until a menu has at most 8 lines', () => {
       Object.entries(sizes).flatMap(([group, size]) => Array.from({ length: size }, () => action('x', group))),
     );
   const folded = (sizes: Readonly<Record<string, number>>) =>
-    many(sizes).flatMap((group) => (group.folded ? [group.title] : []));
+    many(sizes).flatMap((group) => (group.isSubmenu ? [group.title] : []));
   expect(folded({ Roles: 4, Members: 4 })).toEqual([]);
   expect(folded({ Roles: 4, Members: 5 })).toEqual(['Members']);
   expect(folded({ Roles: 3, Members: 3, Instances: 3 })).toEqual(['Instances']);

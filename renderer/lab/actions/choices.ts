@@ -28,7 +28,7 @@ export function getInitialFormValues(
 export interface ActionGroup {
   readonly title: string;
   readonly actions: readonly ActionInfo[];
-  readonly folded: boolean;
+  readonly isSubmenu: boolean;
 }
 
 /** The number of menu entries that can be read at a glance. */
@@ -50,5 +50,5 @@ export function groupMenuActions(actions: readonly ActionInfo[]): readonly Actio
     folded.add(title);
     entryCount -= groupActions.length - 1;
   }
-  return groups.map((group) => ({ ...group, folded: folded.has(group.title) }));
+  return groups.map((group) => ({ ...group, isSubmenu: folded.has(group.title) }));
 }

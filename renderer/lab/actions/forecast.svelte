@@ -18,7 +18,7 @@
 </script>
 
 {#if effects.length > 0}
-  <ul aria-label={labWords.actions.forecast} aria-live="polite">
+  <ul aria-label={labWords.actions.forecastTitle} aria-live="polite">
     {#each effects as sentence (sentence)}<li><RichText text={sentence} /></li>{/each}
   </ul>
 {/if}

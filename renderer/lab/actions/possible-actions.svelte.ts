@@ -24,20 +24,20 @@ export class PossibleActions {
    * Whether an action is possible. Returns true while that is unknown: if an impossible action is started, the backend
    * refuses it and says why.
    */
-  has(action: string, node: string | null): boolean {
+  isPossible(action: string, node: string | null): boolean {
     return this.#actionIdsByNode[node ?? labWideKey]?.includes(action) ?? true;
   }
 
   /** Queries the actions of the lab and of the selected node, and again after each event. Call it in an `$effect`. */
   readonly watch = (): (() => void) | undefined => {
-    const { node } = this.lab;
+    const { selectedNode } = this.lab;
     if (!this.#canStartActions) return undefined;
     const aborter = new AbortController();
     // Reading the number of events makes the effect rerun after each event.
     const delayMs = this.#eventCount === 0 ? 0 : debounceMs;
     const timer = setTimeout(() => {
       void this.#fetch(null, aborter.signal);
-      if (node !== null) void this.#fetch(node, aborter.signal);
+      if (selectedNode !== null) void this.#fetch(selectedNode, aborter.signal);
     }, delayMs);
     return () => {
       clearTimeout(timer);

@@ -28,7 +28,7 @@ export class RepairTasks {
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly parts: RepairDependencies,
+    private readonly dependencies: RepairDependencies,
   ) {}
 
   /**
@@ -81,7 +81,7 @@ export class RepairTasks {
       remedy,
       riskWarning: liveView === null ? null : describeRepairCost(liveView, remedy, recipe?.actions ?? []),
       run: () => {
-        this.lab.past.returnToLive();
+        this.lab.pastViews.returnToLive();
         return new RemedyRunner(this.shell).apply(name, remedy);
       },
     };
@@ -91,7 +91,7 @@ export class RepairTasks {
    * Starts the remedy that the user has chosen for this lab on any screen, or opens its dialog. Call it in an
    * `$effect`.
    */
-  readonly watch = (): void => {
+  readonly startPendingRemedy = (): void => {
     if (this.lab.liveView === null || this.lab.recipe === undefined) return;
     const pendingRemedy = this.shell.remedyHandover.take(this.lab.name);
     if (pendingRemedy !== null) untrack(() => void this.#startRemedy(pendingRemedy));
@@ -102,18 +102,18 @@ export class RepairTasks {
    * change of members, or an action on nodes. `refusal` says why the backend refused an earlier attempt.
    */
   async #startRemedy({ remedy, refusal }: PendingRemedy): Promise<void> {
-    const { nodeTasks, actions } = this.parts;
+    const { nodeTasks, actions } = this.dependencies;
     if (remedy.do === 'action') {
       const action = this.lab.recipe?.actions.find(({ id }) => id === remedy.action);
       if (action === undefined) return;
       if (canRunWithoutDialog(remedy, [action]))
-        await this.shell.attempt(actions.start(action, remedy.node ?? null, {}));
+        await this.shell.awaitOrShowError(actions.start(action, remedy.node ?? null, {}));
       else actions.openDialog(action, remedy.node ?? null, remedy.settings, refusal);
     } else if (remedy.do === 'type') this.#typeCommand(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await nodeTasks.askToAddMember();
     else if (remedy.do === 'remove-member') await nodeTasks.removeMember(remedy.node, remedy.force);
     else if (remedy.do === 'replace-member') await nodeTasks.replaceMember(remedy.node, remedy.force);
-    else if ('nodes' in remedy) for (const node of remedy.nodes) await nodeTasks.act(node, remedy.do);
+    else if ('nodes' in remedy) for (const node of remedy.nodes) await nodeTasks.runAction(node, remedy.do);
   }
 
   /** Types a command into the given node's shell, or else into that of a responsive member. */
@@ -121,6 +121,6 @@ export class RepairTasks {
     const members = this.lab.liveView?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
     const responsiveMember = members.find(({ answers: status, cut }) => status.answers && !cut);
     const node = targetNode ?? responsiveMember?.name ?? members[0]?.name;
-    if (node !== undefined) this.parts.typeInto(node, command);
+    if (node !== undefined) this.dependencies.typeInto(node, command);
   }
 }

@@ -6,7 +6,7 @@
   import { isPrintableKey } from '../../lib/letter.ts';
   import Icon from '../../parts/icon.svelte';
   import Mark from '../../parts/mark.svelte';
-  import MenuLines from '../../parts/menu-lines.svelte';
+  import MenuEntries from '../../parts/menu-entries.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
   import BreakNodes from './break-nodes.svelte';
@@ -52,8 +52,8 @@
     else if (direction === undefined || isOnSubmenuTrigger) return;
     else {
       // The left and right arrows choose the previous or next node.
-      const currentIndex = breakState.nodes.indexOf(breakState.node ?? '');
-      breakState.choose(breakState.nodes.at((currentIndex + direction) % breakState.nodes.length) ?? '');
+      const currentIndex = breakState.nodes.indexOf(breakState.chosenNode ?? '');
+      breakState.chooseNode(breakState.nodes.at((currentIndex + direction) % breakState.nodes.length) ?? '');
     }
     event.preventDefault();
     event.stopPropagation();
@@ -89,7 +89,7 @@
             <DropdownMenu.SubTrigger {...itemProps}>{@render rowContent(row)}</DropdownMenu.SubTrigger>
             <DropdownMenu.Portal>
               <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={row.title}>
-                <MenuLines items={row.items} />
+                <MenuEntries items={row.items} />
               </DropdownMenu.SubContent>
             </DropdownMenu.Portal>
           </DropdownMenu.Sub>
@@ -102,8 +102,12 @@
 {/snippet}
 
 <DropdownMenu.Root bind:open={() => breakState.isOpen, (isOpen) => (isOpen ? breakState.open() : breakState.close())}>
-  <DropdownMenu.Trigger class="menu-button plain" title="{words.name} (B)" disabled={breakState.node === null}>
-    <Icon icon={Zap} />{words.name}<Icon icon={ChevronDown} size={14} />
+  <DropdownMenu.Trigger
+    class="menu-button plain"
+    title="{words.menuName} (B)"
+    disabled={breakState.chosenNode === null}
+  >
+    <Icon icon={Zap} />{words.menuName}<Icon icon={ChevronDown} size={14} />
   </DropdownMenu.Trigger>
   <DropdownMenu.Portal>
     <DropdownMenu.Content
@@ -115,13 +119,13 @@
       {onkeydowncapture}
       onOpenAutoFocus={() => (previouslyFocused ??= document.activeElement)}
       {onCloseAutoFocus}
-      aria-label={labWords.node.breakName(breakState.node ?? '')}
+      aria-label={labWords.node.breakMenuLabel(breakState.chosenNode ?? '')}
     >
-      <div class="header"><b aria-hidden="true">{words.name}</b><BreakNodes breaks={breakState} /></div>
+      <div class="header"><b aria-hidden="true">{words.menuName}</b><BreakNodes breaks={breakState} /></div>
       {@render group(words.node, rows.node, { isFirst: true })}
       {@render group(words.links, rows.links, { isFirst: rows.node.length === 0 })}
       <p class="details" id="{id}-details" aria-hidden="true">
-        <Unbroken text={(explainedRow?.details() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
+        <Unbroken text={(explainedRow?.listDetails() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
       </p>
     </DropdownMenu.Content>
   </DropdownMenu.Portal>
@@ -160,7 +164,7 @@
   .fault-title {
     flex: 1;
   }
-  .heads span + span,
+  .column-headings span + span,
   .outlook {
     flex: none;
     width: 228px;

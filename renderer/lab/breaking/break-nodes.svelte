@@ -43,10 +43,10 @@
       <button
         role="menuitemradio"
         tabindex="-1"
-        aria-checked={node === breaks.node}
+        aria-checked={node === breaks.chosenNode}
         aria-label={getLabel(node)}
         title={getLabel(node)}
-        onclick={() => breaks.choose(node)}
+        onclick={() => breaks.chooseNode(node)}
       >
         {@render nameWithGlyph(node)}
       </button>
@@ -57,13 +57,13 @@
     <DropdownMenu.SubTrigger
       bind:ref={submenuTrigger}
       class="menu-button plain"
-      aria-label={words.otherNode(getLabel(breaks.node ?? ''))}
+      aria-label={words.chosenNodeLabel(getLabel(breaks.chosenNode ?? ''))}
     >
-      {@render nameWithGlyph(breaks.node ?? '')}<Icon icon={ChevronRight} size={14} />
+      {@render nameWithGlyph(breaks.chosenNode ?? '')}<Icon icon={ChevronRight} size={14} />
     </DropdownMenu.SubTrigger>
     <DropdownMenu.Portal>
       <DropdownMenu.SubContent class="menu" sideOffset={4} collisionPadding={8} aria-label={words.node}>
-        <DropdownMenu.RadioGroup value={breaks.node ?? ''} onValueChange={(node) => breaks.choose(node)}>
+        <DropdownMenu.RadioGroup value={breaks.chosenNode ?? ''} onValueChange={(node) => breaks.chooseNode(node)}>
           {#each breaks.nodes as node (node)}
             <DropdownMenu.RadioItem
               class="menu-item"
@@ -72,7 +72,7 @@
               onSelect={closeSubmenu}
               aria-label={getLabel(node)}
             >
-              <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note">
+              <span class:chosen={node === breaks.chosenNode}>{node}</span><span class="dim t12 note">
                 {findLeaderNote(node) ?? ''}
               </span>
             </DropdownMenu.RadioItem>

@@ -48,7 +48,7 @@ export type BreakRow = {
    */
   readonly outlook: Pick<FaultOutlook, 'text'> & Partial<FaultOutlook>;
   /** Returns what the fault does and its consequences, as sentences without a full stop. */
-  details(): readonly string[];
+  listDetails(): readonly string[];
 } & ({ run(): void } | { readonly items: readonly MenuItem[] });
 
 /**
@@ -68,7 +68,7 @@ export class BreakState {
   ) {}
 
   get isOpen(): boolean {
-    return this.#isOpen && this.node !== null;
+    return this.#isOpen && this.chosenNode !== null;
   }
 
   /** The nodes that can be broken now. */
@@ -79,12 +79,12 @@ export class BreakState {
   }
 
   /** The node whose faults are shown. Null if none can be broken. */
-  get node(): string | null {
+  get chosenNode(): string | null {
     const { nodes } = this;
     return nodes.find((name) => name === this.#chosenNode) ?? nodes[0] ?? null;
   }
 
-  has(node: string): boolean {
+  canBreak(node: string): boolean {
     return this.nodes.includes(node);
   }
 
@@ -93,13 +93,13 @@ export class BreakState {
    * database.
    */
   readonly open = (node?: string): void => {
-    const { liveView, past, recipe } = this.lab;
+    const { liveView, pastViews, recipe } = this.lab;
     const mainDatabaseIndex = liveView?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
     const leaders = liveView === null ? [] : listDatabaseLeaders(liveView);
-    past.returnToLive();
+    pastViews.returnToLive();
     // If the recipe names no main database, the first database counts.
     const mainLeader = leaders[Math.max(0, mainDatabaseIndex)]?.node;
-    this.#chosenNode = node ?? this.lab.node ?? mainLeader ?? null;
+    this.#chosenNode = node ?? this.lab.selectedNode ?? mainLeader ?? null;
     this.#isOpen = true;
   };
 
@@ -107,27 +107,27 @@ export class BreakState {
     this.#isOpen = false;
   }
 
-  choose(node: string): void {
+  chooseNode(node: string): void {
     this.#chosenNode = node;
   }
 
   /** The faults of the chosen node, and those of its links. */
   get rows(): { readonly node: readonly BreakRow[]; readonly links: readonly BreakRow[] } {
     const view = this.lab.liveView;
-    const node = view?.nodes.find(({ name }) => name === this.node);
+    const node = view?.nodes.find(({ name }) => name === this.chosenNode);
     if (view === null || node === undefined) return { node: [], links: [] };
     const outlook = getNodeLossOutlook(view, node.name);
     const faultRows = this.#listNodeFaults(node).map((kind): BreakRow => {
       const isDrill = kind === 'process';
       return {
         id: kind,
-        title: words.asks(isDrill ? words.process : words.titles[kind]),
+        title: words.withEllipsis(isDrill ? words.killServerItem : words.titles[kind]),
         icon: icons[kind],
         outlook,
-        details: () => [words.means[kind], ...forecastNodeLoss(view, [node.name], isDrill)],
+        listDetails: () => [words.actionExplanations[kind], ...forecastNodeLoss(view, [node.name], isDrill)],
         // Only a drill can kill just the server.
         run: () =>
-          void (isDrill ? this.drillTasks.confirmAndBegin(kind, node.name) : this.nodeTasks.act(node.name, kind)),
+          void (isDrill ? this.drillTasks.confirmAndStart(kind, node.name) : this.nodeTasks.runAction(node.name, kind)),
       };
     });
     return {
@@ -152,15 +152,15 @@ export class BreakState {
   #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
     const { diskTasks } = this;
     const diskFaults = diskTasks.listFaults(view, node);
-    const settingHint = diskTasks.needsSetting ? [words.disk.needsSetting] : [];
+    const settingHint = diskTasks.needsDiskFaultsSetting ? [words.disk.needsSetting] : [];
     const createInjector = (kind: DiskFaultChoice) => () => void diskTasks.confirmAndInject(node.name, kind);
     const buildRow = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
       id: kind,
-      title: words.asks(words.disk.titles[kind]),
+      title: words.withEllipsis(words.disk.titles[kind]),
       icon,
       outlook: nodeLossOutlook,
-      details: () => [
-        words.disk.means[kind],
+      listDetails: () => [
+        words.disk.explanations[kind],
         ...(kind === 'power' ? forecastNodeLoss(view, [node.name], false) : settingHint),
       ],
       run: createInjector(kind),
@@ -170,11 +170,11 @@ export class BreakState {
       id: 'disk',
       title: words.disk.item,
       icon: HardDrive,
-      outlook: { text: words.disk.kinds },
-      details: () => [words.disk.effects, words.disk.lasts],
+      outlook: { text: words.disk.persistentKinds },
+      listDetails: () => [words.disk.effects, words.disk.durationNote],
       items: persistentFaults.map((kind) => ({
         id: kind,
-        title: words.asks(words.disk.titles[kind]),
+        title: words.withEllipsis(words.disk.titles[kind]),
         run: createInjector(kind),
       })),
     };
@@ -195,8 +195,8 @@ export class BreakState {
       title: words.isolate,
       icon: Focus,
       outlook: getIsolationOutlook(view, node),
-      details: () => [
-        words.isolateMeans,
+      listDetails: () => [
+        words.isolateExplanation,
         ...forecastLinkFaults(view, planPartition(view, isolation).links, 'partition'),
       ],
       run: () => this.linkTasks.openPartitionDialog(isolation),
@@ -207,12 +207,12 @@ export class BreakState {
       ...(canIsolate ? [isolateRow] : []),
       {
         id: 'partition',
-        title: labWords.links.partition.item,
+        title: labWords.links.partition.menuItem,
         icon: Split,
         outlook: { text: words.partitionKinds },
-        details: () => [words.partitionMeans],
+        listDetails: () => [words.partitionExplanation],
         run: () => {
-          const selectedNodes = this.lab.nodes;
+          const selectedNodes = this.lab.selectedNodes;
           const firstSide = selectedNodes.length > 1 ? [...selectedNodes] : [node];
           return this.linkTasks.openPartitionDialog({ shape: 'groups', groups: [firstSide] });
         },
@@ -222,8 +222,12 @@ export class BreakState {
         title: words.link,
         icon: Activity,
         outlook: { text: words.linkKinds },
-        details: () => [words.linkMeans],
-        items: otherNodes.map(({ name }) => ({ id: name, title: name, run: () => this.linkTasks.edit(node, name) })),
+        listDetails: () => [words.linkExplanation],
+        items: otherNodes.map(({ name }) => ({
+          id: name,
+          title: name,
+          run: () => this.linkTasks.editLink(node, name),
+        })),
       },
     ];
   }

@@ -32,7 +32,7 @@ export class DiskTasks {
    * Whether the recipe supports more disk faults, but this lab was deployed without the setting that enables them.
    * Reactive.
    */
-  get needsSetting(): boolean {
+  get needsDiskFaultsSetting(): boolean {
     return this.lab.recipe?.disk === 'can fail' && this.lab.liveView?.request.settings[diskFaultsKey] !== true;
   }
 
@@ -42,7 +42,7 @@ export class DiskTasks {
     const isRunningMember = state === 'running' && auxiliary === undefined;
     const hasActiveRun = runId !== null;
     if (diskFaultSupport === undefined || !isRunningMember || hasActiveRun) return [];
-    if (diskFaultSupport === 'can be wiped' || this.needsSetting) return ['wipe'];
+    if (diskFaultSupport === 'can be wiped' || this.needsDiskFaultsSetting) return ['wipe'];
     // Labs of virtual machines get no separate `power` fault, because killing a machine already has that effect.
     return (Object.keys(faultByChoice) as DiskFaultChoice[]).filter(
       (choice) => choice !== 'power' || !usesVirtualMachines(request),
@@ -54,17 +54,19 @@ export class DiskTasks {
     const { liveView: view, name: lab } = this.lab;
     if (view === null) return;
     const fault = faultByChoice[choice];
-    const isConfirmed = await this.shell.questions.ask({
-      title: labWords.break.question(words.does[choice](node)),
-      lead: fault.is === 'bad' ? `${words.lasts}.` : describeNodeLoss(view, node),
-      facts: [[labWords.break.how, words.means[choice]]],
+    const isConfirmed = await this.shell.questions.confirm({
+      title: labWords.break.question(words.actionsOnNode[choice](node)),
+      lead: fault.is === 'bad' ? `${words.durationNote}.` : describeNodeLoss(view, node),
+      affectedObjects: [[labWords.break.howLabel, words.explanations[choice]]],
       cancelTitle: labWords.break.cancel,
-      confirmTitle: words.does[choice](node),
-      danger: true,
+      confirmTitle: words.actionsOnNode[choice](node),
+      isDangerous: true,
     });
     if (!isConfirmed) return;
-    this.lab.past.returnToLive();
-    const started = await this.shell.attempt(this.lab.client.call('disk.break', { lab, nodes: [node], fault }));
+    this.lab.pastViews.returnToLive();
+    const started = await this.shell.awaitOrShowError(
+      this.lab.client.call('disk.break', { lab, nodes: [node], fault }),
+    );
     if (started !== undefined) this.shell.followRun(lab, started.runId, 'action');
   }
 }

@@ -1,6 +1,6 @@
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { fillNodeCommandTemplates, type NodeCommandTemplates } from '../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates, type NodeCommandTemplates } from '../../../shared/node-command-templates.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
 import type { ConfirmationQuestion } from '../../lib/questions.svelte.ts';
 import { labWords } from '../words.ts';
@@ -32,24 +32,24 @@ export function buildFaultConfirmation(
   view: LabView,
   node: string,
   action: DisruptiveAction,
-  options: { readonly lines: NodeCommandTemplates | null; readonly measured: boolean },
+  options: { readonly commandTemplates: NodeCommandTemplates | null; readonly isDrill: boolean },
 ): ConfirmationQuestion {
   const nodeView = view.nodes.find(({ name }) => name === node);
   const commands =
     nodeView === undefined || action === 'process'
       ? []
-      : formatNodeActionCommands(options.lines, view, nodeView, action);
-  const actionText = words.does[action](node);
+      : formatNodeActionCommands(options.commandTemplates, view, nodeView, action);
+  const actionText = words.actionsOnNode[action](node);
   return {
     title: words.question(actionText),
-    lead: describeNodeLoss(view, node, options.measured),
-    facts: [
-      [words.how, words.means[action]],
+    lead: describeNodeLoss(view, node, options.isDrill),
+    affectedObjects: [
+      [words.howLabel, words.actionExplanations[action]],
       ...(commands.length === 0 ? [] : [[words.command, commands.map((line) => `\`${line}\``).join('\n')] as const]),
-      ...(options.measured ? [[words.measured, words.gap] as const] : []),
+      ...(options.isDrill ? [[words.measured, words.measuredQuantity] as const] : []),
     ],
     cancelTitle: words.cancel,
-    confirmTitle: options.measured ? words.andMeasure(actionText) : actionText,
-    danger: true,
+    confirmTitle: options.isDrill ? words.andMeasure(actionText) : actionText,
+    isDangerous: true,
   };
 }

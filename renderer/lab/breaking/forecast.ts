@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
@@ -64,9 +64,9 @@ export function describeLeadership(view: LabView, name: string): string | null {
   if (ledDatabases.length === 0) return null;
   // A database without votes can have its own name for the leading role, such as `primary`.
   const databaseWithOwnRoleName = ledDatabases.find(
-    (database) => !hasVotes(database) && database.traits.words.leaders !== undefined,
+    (database) => !hasElections(database) && database.traits.words.leaders !== undefined,
   );
-  return databaseWithOwnRoleName?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short));
+  return databaseWithOwnRoleName?.traits.words.leader ?? words.leadsDatabases(ledDatabases.map(({ short }) => short));
 }
 
 /**
@@ -79,12 +79,12 @@ export function describeLeadership(view: LabView, name: string): string | null {
  */
 export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
   const losesClientEntryPoint = view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name));
-  if (losesClientEntryPoint) return [words.noClient];
+  if (losesClientEntryPoint) return [words.clientsCutOff];
   const requirements = listWriteRequirements(view);
   const obstacles = listObstacles(requirements, nodes);
   const outcomes = view.databases.flatMap((database) => {
     const databaseObstacles = obstacles.filter((obstacle) => obstacle.database === database.id);
-    const outcome = hasVotes(database)
+    const outcome = hasElections(database)
       ? predictQuorumOutcome(database, nodes, databaseObstacles)
       : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
@@ -136,15 +136,15 @@ function predictQuorumOutcome(
   const losesVoter = respondingVoters.some((node) => nodes.includes(node));
   if (!losesVoter || state === 'unknown') return null;
   if (remainingVoterCount < neededVoters && obstacles.some(({ cause }) => cause === 'no-quorum'))
-    return (databaseCount) => words.loses(databaseCount, remainingVoterCount, voters, neededVoters);
+    return (databaseCount) => words.losesQuorum(databaseCount, remainingVoterCount, voters, neededVoters);
   // `maybe` marks an obstacle that depends on which replica is elected.
-  if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
-    return (databaseCount) => words.stops(databaseCount, /* maybe */ true);
+  if (obstacles.some(({ cause, isUncertain }) => cause === 'no-quorum' && isUncertain === true))
+    return (databaseCount) => words.stopsTakingWrites(databaseCount, /* maybe */ true);
   // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.
   if (remainingVoterCount < neededVoters)
     return (databaseCount) =>
       words.losesOnlyQuorum(databaseCount, remainingVoterCount, voters, database.traits.manager);
-  return (databaseCount) => words.keeps(databaseCount, remainingVoterCount, voters, losesLeader(quorum, nodes));
+  return (databaseCount) => words.keepsQuorum(databaseCount, remainingVoterCount, voters, losesLeader(quorum, nodes));
 }
 
 /**
@@ -172,15 +172,15 @@ function predictReplicationOutcome(
   // If the primary is lost and no standby is ready, the sentence about the lost primary below is more specific.
   if (blockingObstacles.length > 0 && (!losesPrimary || readyStandbyCount > 0))
     return (databaseCount) =>
-      words.stops(
+      words.stopsTakingWrites(
         databaseCount,
-        blockingObstacles.every(({ maybe }) => maybe === true),
+        blockingObstacles.every(({ isUncertain }) => isUncertain === true),
       );
   if (!workingReplicas.some((node) => nodes.includes(node))) return null;
   const rolePhrases = getRolePhrases(database);
-  if (!losesPrimary) return (databaseCount) => words.keepsActive(databaseCount, readyStandbyCount, rolePhrases);
+  if (!losesPrimary) return (databaseCount) => words.keepsPrimary(databaseCount, readyStandbyCount, rolePhrases);
   const promoter = database.promotedBy ?? (isDrill ? words.theDrill : null);
-  return (databaseCount) => words.losesActive(databaseCount, promoter, readyStandbyCount, rolePhrases);
+  return (databaseCount) => words.losesPrimary(databaseCount, promoter, readyStandbyCount, rolePhrases);
 }
 
 /**
@@ -193,21 +193,23 @@ export function describeExistingOutage(view: LabView): string | null {
   );
   if (obstacle === undefined) return null;
   // In a split brain, or with a missing part, writes are still accepted. So the sentence must not say that they fail.
-  return obstacle.cause === 'split' || obstacle.cause === 'part' ? `${obstacle.why}.` : words.already(obstacle.why);
+  return obstacle.cause === 'split' || obstacle.cause === 'part'
+    ? `${obstacle.why}.`
+    : words.writesAlreadyFail(obstacle.why);
 }
 
 /** Describes which databases a node leads and what happens without it, for the confirmation of a fault. */
 export function describeNodeLoss(view: LabView, node: string, isDrill = false): string {
   const sentences = forecastNodeLoss(view, [node], isDrill).map((sentence) => `${sentence}.`);
   const existingOutage = describeExistingOutage(view);
-  if (sentences.length === 0) return existingOutage ?? `${words.noVote}.`;
+  if (sentences.length === 0) return existingOutage ?? `${words.noDatabaseAffected}.`;
   const ledDatabases = listDatabaseLeaders(view).filter((leader) => leader.node === node);
-  const ledQuorumNames = ledDatabases.filter(hasVotes).map(({ short }) => short);
-  const primaryDatabase = ledDatabases.find((database) => !hasVotes(database));
+  const ledQuorumNames = ledDatabases.filter(hasElections).map(({ short }) => short);
+  const primaryDatabase = ledDatabases.find((database) => !hasElections(database));
   return [
     ...(existingOutage === null ? [] : [existingOutage]),
-    ...(ledQuorumNames.length === 0 ? [] : [words.leads(node, ledQuorumNames)]),
-    ...(primaryDatabase === undefined ? [] : [words.isActive(node, getRolePhrases(primaryDatabase))]),
+    ...(ledQuorumNames.length === 0 ? [] : [words.nodeLeads(node, ledQuorumNames)]),
+    ...(primaryDatabase === undefined ? [] : [words.nodeIsPrimary(node, getRolePhrases(primaryDatabase))]),
     ...sentences,
   ].join(' ');
 }
@@ -221,24 +223,35 @@ export function describeNodeAddition(view: LabView): string {
   // If only some members get a vote or a replica, the product or the recipe decides which, so no numbers can be
   // predicted.
   const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
-  if (productAssignsVotes) return `${words.adds} ${words.mayVote(recipeTitle)}`;
-  const databasesWithoutVotes = databases.filter((database) => !hasVotes(database));
+  if (productAssignsVotes) return `${words.addExplanation} ${words.productDecidesVote(recipeTitle)}`;
+  const databasesWithoutVotes = databases.filter((database) => !hasElections(database));
   // The new node may get no replica in two cases: the lab has members but no database with votes, or all its databases
   // have votes and the lab has reached the usual maximum size.
   const hasMembersWithoutQuorum = members.length > 0 && databasesWithoutVotes.length === databases.length;
-  const isAtUsualMaximum = view.nodes.length >= nodeLimits.usual && databasesWithoutVotes.length === 0;
-  if (hasMembersWithoutQuorum || isAtUsualMaximum) return `${words.adds} ${words.noCopy}`;
-  const quorumDatabases = databases.filter(hasVotes);
+  const isAtUsualMaximum = view.nodes.length >= nodeLimits.usualMax && databasesWithoutVotes.length === 0;
+  if (hasMembersWithoutQuorum || isAtUsualMaximum) return `${words.addExplanation} ${words.getsNoReplica}`;
+  const quorumDatabases = databases.filter(hasElections);
   const firstQuorum = quorumDatabases[0] === undefined ? null : getQuorum(quorumDatabases[0]);
   const listShortNames = (selectedDatabases: readonly DatabaseView[]) => selectedDatabases.map(({ short }) => short);
   return [
-    words.adds,
+    words.addExplanation,
     ...(firstQuorum === null || firstQuorum.voters === 0
       ? []
-      : [words.grows(listShortNames(quorumDatabases), firstQuorum.voters, getQuorumAfterJoin(firstQuorum).canLose)]),
+      : [
+          words.quorumGrows(
+            listShortNames(quorumDatabases),
+            firstQuorum.voters,
+            getQuorumAfterJoin(firstQuorum).margin,
+          ),
+        ]),
     ...(databasesWithoutVotes[0] === undefined
       ? []
-      : [words.copies(listShortNames(databasesWithoutVotes), getRolePhrases(databasesWithoutVotes[0]).backup)]),
+      : [
+          words.becomesStandby(
+            listShortNames(databasesWithoutVotes),
+            getRolePhrases(databasesWithoutVotes[0]).backupNoun,
+          ),
+        ]),
   ].join(' ');
 }
 
@@ -260,13 +273,13 @@ export function describeMemberRemoval(view: LabView, node: string): string {
     return [
       {
         short: database.short,
-        outcomeKey: [voters, quorumAfter.voters, quorumAfter.hasQuorum, quorumAfter.canLose].join(' '),
+        outcomeKey: [voters, quorumAfter.voters, quorumAfter.hasQuorum, quorumAfter.margin].join(' '),
         voters,
         quorumAfter,
       },
     ];
   });
-  if (affectedDatabases.length === 0) return words.notCounted;
+  if (affectedDatabases.length === 0) return words.voteNotCounted;
   const distinctOutcomes = [...new Map(affectedDatabases.map((database) => [database.outcomeKey, database])).values()];
   return distinctOutcomes
     .map(({ outcomeKey, voters, quorumAfter }) => {
@@ -274,10 +287,10 @@ export function describeMemberRemoval(view: LabView, node: string): string {
         .filter((database) => database.outcomeKey === outcomeKey)
         .map((database) => database.short);
       // The count of voters is 0 while the state of the database is unknown.
-      if (voters === 0) return words.noAnswer(names);
+      if (voters === 0) return words.noResponseYet(names);
       if (quorumAfter.voters === 0) return words.onlyVoter(node, names);
       return quorumAfter.hasQuorum
-        ? words.shrinks(names, voters, quorumAfter.voters, quorumAfter.canLose)
+        ? words.quorumShrinks(names, voters, quorumAfter.voters, quorumAfter.margin)
         : words.endsQuorum(names);
     })
     .join(' ');

@@ -17,7 +17,7 @@ import Zap from '@lucide/svelte/icons/zap';
 import type { LucideIcon } from '@lucide/svelte';
 import type { NodeView } from '../../../shared/model/node.ts';
 import type { NodeAction } from '../../../shared/model/node-action.ts';
-import { isReturnAction, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
+import { bringsNodeBack, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
 import { RemedyRunner } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
@@ -49,7 +49,7 @@ interface NodeMenuCallbacks {
   /** Opens the menu of the recipe's actions for a node. */
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
-  openBreak(node: string): void;
+  openBreakMenu(node: string): void;
   /** Finds the repair that safely rejoins a former primary, without running it. */
   findRejoinRepair(node: string): RepairOption | null;
 }
@@ -81,11 +81,11 @@ export class NodeTasks {
   }
 
   /** Whether an action would bring back a former primary as a second primary. Reactive. */
-  isRisky(node: string, action: NodeAction): boolean {
+  risksSecondPrimary(node: string, action: NodeAction): boolean {
     const { liveView } = this.lab;
     return (
       liveView !== null &&
-      isReturnAction(action) &&
+      bringsNodeBack(action) &&
       findSecondPrimaryRisk(liveView, action, [node], /* recipe actions, only used for advice */ []) !== null
     );
   }
@@ -99,24 +99,27 @@ export class NodeTasks {
    * Runs an action on a node. Asks for confirmation first if the action disrupts the node, or would create a second
    * primary.
    */
-  async act(node: string, action: NodeAction): Promise<void> {
+  async runAction(node: string, action: NodeAction): Promise<void> {
     const view = this.lab.liveView;
     if (view === null || this.isBusy(node)) return;
     const remedies = new RemedyRunner(this.shell);
     // Bringing a node back can create a second primary. If it would, the user is asked, and the decision is `agreed` or
     // `no`.
-    const riskDecision = isReturnAction(action)
-      ? await remedies.check(this.lab.name, { do: action, nodes: [node] })
+    const riskDecision = bringsNodeBack(action)
+      ? await remedies.confirmSecondPrimaryRisk(this.lab.name, { do: action, nodes: [node] })
       : 'harmless';
     if (riskDecision === 'no') return;
     if (isDisruptiveAction(action) && riskDecision !== 'agreed') {
-      const question = buildFaultConfirmation(view, node, action, { lines: this.lab.nodeLines, measured: false });
-      if (!(await this.shell.questions.ask(question))) return;
+      const question = buildFaultConfirmation(view, node, action, {
+        commandTemplates: this.lab.commandTemplates,
+        isDrill: false,
+      });
+      if (!(await this.shell.questions.confirm(question))) return;
     }
     // Return to the live view, so that the user sees the effect.
-    this.lab.past.returnToLive();
+    this.lab.pastViews.returnToLive();
     this.#busyNodes.add(node);
-    await this.shell.attempt(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
+    await this.shell.awaitOrShowError(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
     this.#busyNodes.delete(node);
   }
 
@@ -131,13 +134,15 @@ export class NodeTasks {
       title: words.addQuestion(name),
       lead: describeNodeAddition(liveView),
       cancelTitle: words.cancel,
-      confirmTitle: words.addGo,
+      confirmTitle: words.addButton,
     };
-    if (await this.shell.questions.ask(question)) await this.addMember();
+    if (await this.shell.questions.confirm(question)) await this.addMember();
   }
 
   async addMember(): Promise<void> {
-    const startedRun = await this.shell.attempt(this.shell.callApproved('member.add', { lab: this.lab.name }));
+    const startedRun = await this.shell.awaitOrShowError(
+      this.shell.callWithRecipeApproval('member.add', { lab: this.lab.name }),
+    );
     if (startedRun !== undefined) this.shell.followRun(this.lab.name, startedRun.runId);
   }
 
@@ -145,17 +150,19 @@ export class NodeTasks {
     const view = this.lab.liveView;
     if (view === null) return;
     const hasContainer = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
-    const isConfirmed = await this.shell.questions.ask({
-      title: words.remove(node),
+    const isConfirmed = await this.shell.questions.confirm({
+      title: words.removeQuestion(node),
       lead: describeMemberRemoval(view, node),
-      ...(hasContainer ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
-      ...(force ? { note: words.forced(node) } : {}),
+      ...(hasContainer
+        ? { affectedObjects: [[words.removedResourcesLabel, words.container(this.lab.name, node)]] }
+        : {}),
+      ...(force ? { note: words.forcedRemovalNote(node) } : {}),
       cancelTitle: words.cancel,
-      confirmTitle: words.removeGo(node),
-      danger: true,
+      confirmTitle: words.removeButton(node),
+      isDangerous: true,
     });
     if (!isConfirmed) return;
-    const startedRun = await this.shell.attempt(
+    const startedRun = await this.shell.awaitOrShowError(
       this.lab.client.call('member.remove', { lab: this.lab.name, node, ...(force ? { force } : {}) }),
     );
     if (startedRun !== undefined) this.shell.followRun(this.lab.name, startedRun.runId);
@@ -164,28 +171,30 @@ export class NodeTasks {
   async replaceMember(node: string, force = false): Promise<void> {
     const { name: lab, liveView } = this.lab;
     const hasContainer = liveView?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
-    const isConfirmed = await this.shell.questions.ask({
-      title: words.replace(node),
-      lead: words.replaceLead(node),
-      ...(hasContainer ? { facts: [[words.removes, words.container(lab, node)]] } : {}),
-      ...(force ? { note: words.forced(node) } : {}),
+    const isConfirmed = await this.shell.questions.confirm({
+      title: words.replaceQuestion(node),
+      lead: words.replaceExplanation(node),
+      ...(hasContainer ? { affectedObjects: [[words.removedResourcesLabel, words.container(lab, node)]] } : {}),
+      ...(force ? { note: words.forcedRemovalNote(node) } : {}),
       cancelTitle: words.cancel,
-      confirmTitle: words.replaceGo(node),
-      danger: true,
+      confirmTitle: words.replaceButton(node),
+      isDangerous: true,
     });
     if (!isConfirmed) return;
-    const startedRun = await this.shell.attempt(this.shell.callApproved('member.replace', { lab, node, force }));
+    const startedRun = await this.shell.awaitOrShowError(
+      this.shell.callWithRecipeApproval('member.replace', { lab, node, force }),
+    );
     if (startedRun !== undefined) this.shell.followRun(lab, startedRun.runId);
   }
 
   /** Returns a short title for a button next to the node's name, e.g. `Reconnect`. */
-  shortTitle(node: string, action: NodeAction): string {
+  getShortTitle(node: string, action: NodeAction): string {
     return this.#markIfConfirmationNeeded(words.titles[action], node, action);
   }
 
   /** Appends an ellipsis to the title if the action asks for confirmation. */
   #markIfConfirmationNeeded(title: string, node: string, action: NodeAction): string {
-    return isDisruptiveAction(action) || this.isRisky(node, action) ? words.asks(title) : title;
+    return isDisruptiveAction(action) || this.risksSecondPrimary(node, action) ? words.withEllipsis(title) : title;
   }
 
   #listRejoinItems(node: string): readonly MenuItem[] {
@@ -195,23 +204,28 @@ export class NodeTasks {
       : [{ id: 'bring-back', title: repair.title, icon: CirclePlay, run: () => void repair.run() }];
   }
 
-  icon(action: NodeAction): LucideIcon {
+  getIcon(action: NodeAction): LucideIcon {
     return icons[action];
   }
 
   #listRecipeActionItems({ name: node }: NodeView): readonly MenuItem[] {
     if (!this.callbacks.hasActions(node)) return [];
     return [
-      { id: 'do', title: labWords.actions.item, icon: ListChecks, run: () => this.callbacks.openNodeActions(node) },
+      {
+        id: 'do',
+        title: labWords.actions.submenuTitle,
+        icon: ListChecks,
+        run: () => this.callbacks.openNodeActions(node),
+      },
     ];
   }
 
   #buildActionItem(node: NodeView, action: NodeAction): MenuItem {
     return {
       id: action,
-      title: this.shortTitle(node.name, action),
+      title: this.getShortTitle(node.name, action),
       icon: icons[action],
-      run: () => void this.act(node.name, action),
+      run: () => void this.runAction(node.name, action),
     };
   }
 
@@ -222,7 +236,7 @@ export class NodeTasks {
         id: 'replace',
         title: words.replaceItem,
         icon: Replace,
-        separator: true,
+        hasSeparatorAbove: true,
         run: () => void this.replaceMember(node),
       },
       {
@@ -236,7 +250,7 @@ export class NodeTasks {
   }
 
   /** Builds the menu of a node, for its "…" button and its context menu. */
-  items(node: string): readonly MenuItem[] {
+  buildMenuItems(node: string): readonly MenuItem[] {
     const { liveView } = this.lab;
     const nodeView = liveView?.nodes.find((one) => one.name === node);
     if (liveView === null || nodeView === undefined) return [];
@@ -246,26 +260,26 @@ export class NodeTasks {
       .filter((action) => action === 'restart' || !isDisruptiveAction(action))
       .map((action) => ({
         ...this.#buildActionItem(nodeView, action),
-        lines: formatNodeActionCommands(this.lab.nodeLines, liveView, nodeView, action),
+        commandLines: formatNodeActionCommands(this.lab.commandTemplates, liveView, nodeView, action),
       }));
     const captureItem = {
       id: 'capture',
-      title: captureWords.item,
+      title: captureWords.openDialog,
       icon: Radar,
       run: () => this.callbacks.openCapture(node),
     };
     const uploadItem = {
       id: 'upload',
-      title: labWords.upload.item,
+      title: labWords.upload.menuItem,
       icon: FileUp,
       run: () => this.callbacks.openUpload(node),
     };
     const breakItem = {
       id: 'break',
-      title: words.item,
+      title: words.menuItem,
       icon: Zap,
-      keys: 'B',
-      run: () => this.callbacks.openBreak(node),
+      shortcut: 'B',
+      run: () => this.callbacks.openBreakMenu(node),
     };
     const canBreak = actions.some((action) => action !== 'restart' && isDisruptiveAction(action));
     const changeItems = [...this.#listRejoinItems(node), ...directItems, ...(canBreak ? [breakItem] : [])];
@@ -274,14 +288,14 @@ export class NodeTasks {
         id: 'shell',
         title: words.shell,
         icon: SquareTerminal,
-        keys: 'Enter',
+        shortcut: 'Enter',
         run: () => this.callbacks.openShell(node),
       },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.callbacks.openLogs(node) },
       ...(nodeView.state === 'running' || nodeView.state === 'paused' ? [captureItem] : []),
       ...(nodeView.state === 'running' ? [uploadItem] : []),
       ...this.#listRecipeActionItems(nodeView),
-      ...changeItems.map((item, index) => ({ ...item, separator: index === 0 })),
+      ...changeItems.map((item, index) => ({ ...item, hasSeparatorAbove: index === 0 })),
       ...this.#listMemberItems(nodeView),
     ];
   }
@@ -291,7 +305,7 @@ export class NodeTasks {
     const nodeView = this.lab.liveView?.nodes.find((one) => one.name === node);
     if (nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView).map((action) => {
-      const title = words.of(words.titles[action], node);
+      const title = words.titleWithNode(words.titles[action], node);
       return { ...this.#buildActionItem(nodeView, action), title: this.#markIfConfirmationNeeded(title, node, action) };
     });
     return [
@@ -299,7 +313,8 @@ export class NodeTasks {
       ...actions,
       ...this.#listMemberItems(nodeView).map((item) => ({
         ...item,
-        title: item.id === 'remove' ? labWords.lab.columns.removeOf(node) : words.asks(words.replaceGo(node)),
+        title:
+          item.id === 'remove' ? labWords.lab.columns.removeNode(node) : words.withEllipsis(words.replaceButton(node)),
       })),
     ];
   }

@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listWriteRequirements } from '../../../shared/verdict/can-write.ts';
 import { losesLeader } from '../../../shared/verdict/link-requirements.ts';
@@ -32,18 +32,20 @@ export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
       const doWritesNeedQuorum = database.withoutQuorum === undefined;
       return doWritesNeedQuorum ? losesLeader(tally, [node]) : tally.leader === node;
     });
-    const failoverManager = databasesLosingLeader.find((database) => !hasVotes(database))?.promotedBy;
-    if (failoverManager !== undefined) return { mark: 'ok', text: words.fails };
-    return { mark: 'ok', text: databasesLosingLeader.length > 0 ? words.elects : words.goOn };
+    const failoverManager = databasesLosingLeader.find((database) => !hasElections(database))?.promotedBy;
+    if (failoverManager !== undefined) return { mark: 'ok', text: words.failsOver };
+    return { mark: 'ok', text: databasesLosingLeader.length > 0 ? words.electsNewLeader : words.writesContinue };
   }
-  if (obstaclesAfterLoss.every(({ maybe }) => maybe === true)) return { mark: 'warn', text: words.mayStop };
-  if (obstaclesAfterLoss.every(({ cause }) => cause === 'by-hand')) return { mark: 'danger', text: words.byHand };
+  if (obstaclesAfterLoss.every(({ isUncertain }) => isUncertain === true))
+    return { mark: 'warn', text: words.writesMayStop };
+  if (obstaclesAfterLoss.every(({ cause }) => cause === 'by-hand'))
+    return { mark: 'danger', text: words.needsManualPromotion };
   if (obstaclesAfterLoss.some(({ cause }) => cause === 'bad-successor'))
     return { mark: 'danger', text: words.badSuccessor };
   // The cause `part` is the loss of a helper program such as northd. Writes are then still accepted, but have no
   // effect.
   const areWritesAccepted = obstaclesAfterLoss.every(({ cause }) => cause === 'part');
-  return { mark: 'danger', text: areWritesAccepted ? words.noEffect : words.stop };
+  return { mark: 'danger', text: areWritesAccepted ? words.writesHaveNoEffect : words.writesStop };
 }
 
 /** Forecasts what clients experience if a node keeps running but cannot reach any other member. */
@@ -52,8 +54,8 @@ export function getIsolationOutlook(view: LabView, node: string): FaultOutlook {
   const doWritesAlreadyFail = listObstacles(listWriteRequirements(view), /* lostNodes */ []).length > 0;
   if (doWritesAlreadyFail) return lossOutlook;
   // An isolated primary can keep accepting writes that no standby receives.
-  const isPrimary = view.databases.some((database) => !hasVotes(database) && getQuorum(database).leader === node);
-  if (isPrimary) return { mark: lossOutlook.mark === 'ok' ? 'warn' : 'danger', text: words.atRisk };
-  if (lossOutlook.mark === 'ok') return { mark: 'warn', text: words.notOn(node) };
-  return { mark: lossOutlook.mark, text: words.others };
+  const isPrimary = view.databases.some((database) => !hasElections(database) && getQuorum(database).leader === node);
+  if (isPrimary) return { mark: lossOutlook.mark === 'ok' ? 'warn' : 'danger', text: words.ownWritesAtRisk };
+  if (lossOutlook.mark === 'ok') return { mark: 'warn', text: words.localClientsCannotWrite(node) };
+  return { mark: lossOutlook.mark, text: words.otherNodesMayStop };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { listMovingAddresses } from './addresses.ts';
+import { listVirtualIpAddresses } from './addresses.ts';
 
 const address: EntityView = {
   kind: 'address',
@@ -13,7 +13,7 @@ const address: EntityView = {
 };
 const found = (change: Partial<EntityView>, answers = true) => {
   const entities = { source: 'crm_mon', observedAt: 1, answers, entities: [{ ...address, ...change }] };
-  return listMovingAddresses({ entities } as unknown as LabView);
+  return listVirtualIpAddresses({ entities } as unknown as LabView);
 };
 const virtualIp = { name: 'VirtualIP', address: '172.28.31.100', isKnown: true };
 

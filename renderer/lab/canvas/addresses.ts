@@ -2,7 +2,7 @@ import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
 /** A virtual IP address that moves between nodes, e.g. the one that follows the promoted server. */
-export interface MovingAddress {
+export interface VirtualIpAddress {
   /** The address's name in the cluster manager, e.g. `VirtualIP`. */
   readonly name: string;
   /** The IP address, e.g. `172.28.31.100`. */
@@ -14,7 +14,7 @@ export interface MovingAddress {
 }
 
 /** Lists the lab's virtual IP addresses with the nodes that hold them, for display on the nodes' cards. */
-export function listMovingAddresses({ entities: entitiesView }: LabView): readonly MovingAddress[] {
+export function listVirtualIpAddresses({ entities: entitiesView }: LabView): readonly VirtualIpAddress[] {
   const addresses = (entitiesView?.entities ?? []).filter(({ kind }) => kind === 'address');
   return addresses.map((entity) => {
     const isKnown = entitiesView?.answers === true && entity.state !== 'unknown';

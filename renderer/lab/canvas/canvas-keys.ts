@@ -65,7 +65,7 @@ export class CanvasKeys {
   onWindowKeydown(event: KeyboardEvent): void {
     if (event.defaultPrevented || findShortcut('lab', event) !== 'undoMove') return;
     if (event.target instanceof Element && event.target.closest('input, textarea, select, [role="dialog"]')) return;
-    if (this.canvas.undo()) event.preventDefault();
+    if (this.canvas.undoMove()) event.preventDefault();
   }
 
   /** Runs the shortcut for a key that was pressed on a node. */

@@ -48,11 +48,11 @@ export class CanvasState {
   /** The undo stack: the custom positions before each move since the page was opened, newest last. */
   readonly #undoStack: Readonly<Record<string, WorldPoint>>[] = [];
   /** Size of the canvas in CSS pixels, without the controls at its lower edge. */
-  screen = $state.raw<BoxSize>({ width: 0, height: 0 });
+  screenSize = $state.raw<BoxSize>({ width: 0, height: 0 });
   zoom = $state(1);
   /** The name of the only node with a tabindex of 0. The arrow keys move the focus from it to the other nodes. */
-  focused = $state<string | null>(null);
-  hovered = $state<string | null>(null);
+  focusedNode = $state<string | null>(null);
+  hoveredNode = $state<string | null>(null);
 
   readonly layout: CanvasLayout;
   /** The partition that the layout depicts, or null if the nodes are in their usual positions. */
@@ -65,7 +65,7 @@ export class CanvasState {
   /** The x coordinate of the layout's centre, in world units. */
   readonly centreX: number;
   /** The form in which nodes are drawn at the current zoom. */
-  readonly form: NodeForm;
+  readonly nodeStyle: NodeForm;
   /** Size of a node in CSS pixels, before any magnification above 100 %. */
   readonly nodeScreenSize: BoxSize;
   /**
@@ -75,7 +75,7 @@ export class CanvasState {
   readonly contentScale: number;
   /** The size of a node as currently drawn, in world units. */
   readonly nodeWorldSize: BoxSize;
-  readonly arrows: readonly ReplicationArrow<ReplicationLink>[];
+  readonly replicationArrows: readonly ReplicationArrow<ReplicationLink>[];
   /** The lines of faulty links. Empty when nodes are drawn as cells, which leaves no room for them. */
   readonly faultLines: readonly FaultLineRoute<FaultyLink>[];
   /** The *depth* of the lines of faulty links: how far they reach below the nodes and their tunnels, in world units. */
@@ -91,7 +91,7 @@ export class CanvasState {
     // Derive strings, which compare by value, so that a new view of the lab with the same nodes and links does not
     // recompute the layout.
     const joinedNodeNames = $derived(sortNodesByHost(lab.cards).join('\n'));
-    const replicationLinks = $derived(lab.layers.replication ? lab.links : []);
+    const replicationLinks = $derived(lab.layers.replication ? lab.replicationLinks : []);
     const replicationEndsJson = $derived(
       JSON.stringify(replicationLinks.map(({ from, to }): ReplicationEnds => ({ from, to }))),
     );
@@ -120,9 +120,9 @@ export class CanvasState {
     const partition = $derived.by(() => {
       const shape = JSON.parse(partitionJson) as PartitionPicture | null;
       const layout = shape === null ? null : layoutPartition(shape, this.#usableSize);
-      return layout === null ? null : { shape, layout };
+      return layout === null ? null : { picture: shape, layout };
     });
-    this.partitionPicture = $derived(partition?.shape ?? null);
+    this.partitionPicture = $derived(partition?.picture ?? null);
     // Cuts that the layout shows need no line. If the lab is split into `sides`, the cuts between them are already
     // excluded from the lines. For any other partition (e.g. a ring), they are removed here.
     const hasCutsToOmit = $derived(this.partitionPicture !== null && lab.faults.sides === null);
@@ -165,7 +165,7 @@ export class CanvasState {
             : routeReplicationArrows(replicationLinks, positions, nodeWorldSize, layout.linkRouting);
         return getFaultLineDepth(
           drawnFaultyLinks,
-          { layout, positions, nodeWorldSize, contentScale: 1 / zoom, arrows },
+          { layout, positions, nodeWorldSize, contentScale: 1 / zoom, replicationArrows: arrows },
           hasHostFrames,
         );
       };
@@ -179,30 +179,30 @@ export class CanvasState {
       lowestNodeY + this.layout.nodeSize.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth,
     );
     this.centreX = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
-    this.form = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
+    this.nodeStyle = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
     this.nodeScreenSize = $derived.by(() => {
       // `baseForm` is the form for which the layout is spaced. Above 100 %, such a node is magnified with the canvas,
       // so its size before magnification is the one at 100 %.
-      const isMagnified = this.form === this.layout.baseForm && this.zoom > 1;
+      const isMagnified = this.nodeStyle === this.layout.baseForm && this.zoom > 1;
       const { baseForm, nodeSize, spacePerNode } = this.layout;
-      const size = getNodeScreenSize(this.form, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
+      const size = getNodeScreenSize(this.nodeStyle, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
       // A layout can make its nodes narrower than their form usually is.
-      return this.form === baseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
+      return this.nodeStyle === baseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
     });
-    this.contentScale = $derived(this.zoom < 1 || this.form !== this.layout.baseForm ? 1 / this.zoom : 1);
+    this.contentScale = $derived(this.zoom < 1 || this.nodeStyle !== this.layout.baseForm ? 1 / this.zoom : 1);
     this.nodeWorldSize = $derived({
       width: this.nodeScreenSize.width * this.contentScale,
       height: this.nodeScreenSize.height * this.contentScale,
     });
-    this.arrows = $derived(
+    this.replicationArrows = $derived(
       this.layout.linkRouting === undefined
         ? []
         : routeReplicationArrows(replicationLinks, this.positions, this.nodeWorldSize, this.layout.linkRouting),
     );
     this.faultLines = $derived.by(() => {
-      if (this.form === 'cell' || lab.faults.otherFaults.length === 0) return [];
+      if (this.nodeStyle === 'cell' || lab.faults.otherFaults.length === 0) return [];
       // If there are too many faulty links to draw, only those of the selected or hovered node get a line.
-      const nodesOfInterest = lab.nodes.length > 0 ? lab.nodes : [this.hovered ?? ''];
+      const nodesOfInterest = lab.selectedNodes.length > 0 ? lab.selectedNodes : [this.hoveredNode ?? ''];
       const drawnFaultyLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);
       return routeFaultLines(
         drawnFaultyLinks,
@@ -219,9 +219,10 @@ export class CanvasState {
    * and no less than the layout has reserved.
    */
   #placeBoard(): PlacedBoard {
-    const { bounds, baseForm, nodeSize, pitch, columns, rows } = this.layout;
+    const { bounds, baseForm, nodeSize, pitch, columns, rowCentresY } = this.layout;
     // If the nodes are cards in one row, the board lists each node's objects in a stack below that node.
-    const hasStacks = rows.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.hasCustomPositions;
+    const hasStacks =
+      rowCentresY.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.hasCustomPositions;
     const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.positions.keys()], hasStacks);
     const zoom = this.#getFitZoom(this.#faultLineDepth);
     const width = hasStacks
@@ -232,7 +233,7 @@ export class CanvasState {
     const paddingPx = 8;
     const halfNodeHeight = nodeSize.height / 2;
     const preferredBottom = this.lowerLayerTop + (neededHeightPx + paddingPx + halfNodeHeight) / zoom - halfNodeHeight;
-    const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical;
+    const reservedBottom = bounds.y + bounds.height + this.#faultLineDepth - margin.belowLowerLayer;
     const screenBottom = bounds.y + this.#usableSize.height / zoom;
     const bottom = Math.max(reservedBottom, Math.min(preferredBottom, screenBottom));
     return { ...board, left: this.centreX - width / 2, width, bottom };
@@ -249,8 +250,8 @@ export class CanvasState {
 
   get #usableSize(): BoxSize {
     // Until the canvas has been measured, assume a typical size.
-    if (this.screen.width === 0) return { width: 1096, height: 430 };
-    const { width, height } = this.screen;
+    if (this.screenSize.width === 0) return { width: 1096, height: 430 };
+    const { width, height } = this.screenSize;
     return { width, height: height - this.#topInset };
   }
 
@@ -261,7 +262,7 @@ export class CanvasState {
   }
 
   /** Undoes the last move. Returns false if there was none. */
-  undo(): boolean {
+  undoMove(): boolean {
     const previousPositions = this.#undoStack.pop();
     if (previousPositions !== undefined) this.#storePositions(previousPositions);
     return previousPositions !== undefined;
@@ -284,7 +285,7 @@ export class CanvasState {
   }
 
   /** Returns the viewport that shows everything, centred, with a zoom of at most 100 %. */
-  fit(): { x: number; y: number; zoom: number } {
+  computeFittedViewport(): { x: number; y: number; zoom: number } {
     const { bounds, nodeSize } = this.layout;
     // First find the rectangle around everything in world units, including nodes that the user has dragged away.
     const xs = [...this.positions.values()].map((position) => position.x);
@@ -323,7 +324,7 @@ export class CanvasState {
    * summary of an incident.
    */
   get #topInset(): number {
-    const hasBar = this.lab.recipe?.hasNetwork === true || this.lab.faults.all.length > 0;
+    const hasBar = this.lab.recipe?.hasNetwork === true || this.lab.faults.allFaults.length > 0;
     return hasBar ? 32 : 0;
   }
 }

@@ -34,7 +34,7 @@ describe('cardsOf', () => {
     const cards = buildNodeCards(
       view([node(1, { disk: { slowMs: 9, full: true } }), node(2, { disk: { slowMs: 9 } })]),
     );
-    expect([...cards.values()].map(({ incident }) => incident?.words)).toEqual(['disk full', 'disk slow']);
+    expect([...cards.values()].map(({ condition }) => condition?.label)).toEqual(['disk full', 'disk slow']);
   });
 
   it('derives the state of a card from the observed node', () => {
@@ -57,7 +57,7 @@ describe('cardsOf', () => {
     ] as unknown as readonly MemberView[];
     const statusOf = (number: number, listed = members) => {
       const one = node(number, { answers: { ...silent, observedAt: null } });
-      return buildNodeCards({ ...view([one]), members: listed }).get(one.name)?.incident?.words;
+      return buildNodeCards({ ...view([one]), members: listed }).get(one.name)?.condition?.label;
     };
     expect(statusOf(4)).toBe('not a member');
     expect(statusOf(1)).toBe('no response yet');
@@ -66,8 +66,12 @@ describe('cardsOf', () => {
 
   it('shows roles as the product names them, and services', () => {
     const card = buildNodeCards(view([node(1)])).get('node-1');
-    expect(card).toMatchObject({ address: '172.28.31.11', footer: 'central · switch', footerEnd: '' });
-    expect(card?.roles[0]).toMatchObject({ word: 'leader', tone: 'lead', label: 'OVN NB on node-1: leader, term 3' });
+    expect(card).toMatchObject({ address: '172.28.31.11', footer: 'central · switch', footerRight: '' });
+    expect(card?.roles[0]).toMatchObject({
+      roleName: 'leader',
+      tone: 'lead',
+      tooltip: 'OVN NB on node-1: leader, term 3',
+    });
   });
 
   it('shows the virtual IP address on the node that has it', () => {
@@ -116,9 +120,10 @@ describe('cardsOf', () => {
       roles: [],
       mostUrgentRole: null,
       label: 'balancer, running, OVN NB to node-1',
-      routes: [{ short: 'OVN NB', to: 'node-1', tone: 'lead' }],
+      routes: [{ databaseName: 'OVN NB', targetText: 'node-1', tone: 'lead' }],
     });
-    const route = (card: ReturnType<typeof balancer>) => card?.routes.map(({ to, tone }) => `${to} ${tone}`).join();
+    const route = (card: ReturnType<typeof balancer>) =>
+      card?.routes.map(({ targetText, tone }) => `${targetText} ${tone}`).join();
     expect(route(balancer(['node-1', 'node-2']))).toBe('node-1 and node-2 warn');
     expect(route(balancer([], 'DOWN'))).toBe('no server warn');
     expect(route(balancer([], 'unknown'))).toBe('unknown off');
@@ -128,7 +133,8 @@ describe('cardsOf', () => {
 
   it('never shows the last role of a copy that is gone or silent', () => {
     const roles = (kind: 'gone' | 'unknown' | 'frozen') =>
-      buildNodeCards(view([node(1)], [database([replica(1, { kind, answers: false })])])).get('node-1')?.roles[0]?.word;
+      buildNodeCards(view([node(1)], [database([replica(1, { kind, answers: false })])])).get('node-1')?.roles[0]
+        ?.roleName;
     expect([roles('gone'), roles('unknown'), roles('frozen')]).toEqual(['gone', 'unknown', 'paused']);
   });
 
@@ -136,8 +142,8 @@ describe('cardsOf', () => {
     const never = { source: 'test', observedAt: null, answers: false };
     const replicas = [database([replica(1, { kind: 'unknown', observedAt: null, answers: false, asking: true })])];
     const asking = buildNodeCards(view([node(1, { answers: { ...never, asking: true } })], replicas)).get('node-1');
-    expect([asking?.incident?.words, asking?.roles[0]?.word]).toEqual(['asking', 'asking']);
-    expect(buildNodeCards(view([node(1, { answers: never })])).get('node-1')?.incident?.words).toBe('no response yet');
+    expect([asking?.condition?.label, asking?.roles[0]?.roleName]).toEqual(['asking', 'asking']);
+    expect(buildNodeCards(view([node(1, { answers: never })])).get('node-1')?.condition?.label).toBe('no response yet');
   });
 
   it('marks old values with the time when they were last seen', () => {

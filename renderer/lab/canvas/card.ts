@@ -1,4 +1,4 @@
-import { hasVotes, type Replica } from '../../../shared/model/database.ts';
+import { hasElections, type Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { isUnlistedNode } from '../../../shared/model/members.ts';
@@ -8,7 +8,7 @@ import { listLeaderBeliefs } from '../side/beliefs.ts';
 import { formatTimeOfDay } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
 import { mapFailureDomains, isOnline } from '../../lib/members.ts';
-import { listMovingAddresses, type MovingAddress } from './addresses.ts';
+import { listVirtualIpAddresses, type VirtualIpAddress } from './addresses.ts';
 import { summariseNodeEntities, type NodeEntitySummary } from './node-entities.ts';
 import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type FieldTone } from './role.ts';
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
@@ -25,9 +25,9 @@ export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'sil
 /** Where a load balancer sends the clients of one database. */
 export interface CardRoute {
   /** The database's short name. */
-  readonly short: string;
+  readonly databaseName: string;
   /** The names of the target nodes, or `no server`, or `unknown`. */
-  readonly to: string;
+  readonly targetText: string;
   readonly tone: FieldTone;
 }
 
@@ -43,7 +43,7 @@ export interface CardMember {
 /** The replication position of a node's replica, for a database with a primary and standbys. */
 export interface CardReplicationPosition {
   /** The product's word for `term`, the counter of promotions, e.g. `timeline`. */
-  readonly counterName: string;
+  readonly termName: string;
   readonly term: string;
   /** The position in the log, as the product prints it. */
   readonly logPosition: string | null;
@@ -61,17 +61,17 @@ export interface NodeCardModel {
   /** The address on the management network. Empty while the node has none. */
   readonly address: string;
   /** The virtual IP addresses that the node holds. */
-  readonly virtualAddresses: readonly MovingAddress[];
+  readonly virtualAddresses: readonly VirtualIpAddress[];
   readonly state: CardState;
   /** What happened to the node, and when, e.g. `killed`. Null while it runs normally. */
-  readonly incident: {
+  readonly condition: {
     /** The text to show, e.g. `killed` or `network cut`. */
-    readonly words: string;
+    readonly label: string;
     /** Whether that text can follow "was", as in "before it was killed". */
-    readonly isParticiple?: boolean;
+    readonly canFollowWas?: boolean;
     readonly since: number | null;
     /** How the time is phrased: `killed 5 s ago`, or `silent for 5 s`. */
-    readonly mode: 'ago' | 'for';
+    readonly timePhrasing: 'ago' | 'for';
   } | null;
   readonly roles: readonly CardRole[];
   /** A load balancer's routes. Only load balancers have routes, and they have no roles. */
@@ -87,10 +87,10 @@ export interface NodeCardModel {
    */
   readonly entitySummary: NodeEntitySummary | null;
   /** Empty if all nodes share one failure domain. */
-  readonly domain: string;
+  readonly failureDomain: string;
   readonly footer: string;
   /** The text at the right of the footer: the exit code or the version. */
-  readonly footerEnd: string;
+  readonly footerRight: string;
   /** Accessible name of the whole card. */
   readonly label: string;
 }
@@ -121,7 +121,7 @@ export function buildNodeCards(
         const key = `${database.id} ${node.name}`;
         return buildCardRole(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
-      const card = { ...buildCard(view, node, roles), domain: domains.get(node.name) ?? '' };
+      const card = { ...buildCard(view, node, roles), failureDomain: domains.get(node.name) ?? '' };
       const previousCard = previousCards.get(node.name);
       const isUnchanged = previousCard !== undefined && JSON.stringify(previousCard) === JSON.stringify(card);
       return [node.name, isUnchanged ? previousCard : card];
@@ -150,37 +150,39 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
 }
 
 /** Describes what happened to a node in this state. For a running node, only a disk fault is reported. */
-function describeIncident(node: NodeView, state: CardState): NodeCardModel['incident'] {
+function describeIncident(node: NodeView, state: CardState): NodeCardModel['condition'] {
   switch (state) {
     case 'running':
-      return node.disk === undefined ? null : { words: formatDiskFaultLabel(node.disk), since: null, mode: 'for' };
+      return node.disk === undefined
+        ? null
+        : { label: formatDiskFaultLabel(node.disk), since: null, timePhrasing: 'for' };
     case 'dead':
       return {
-        words: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'),
+        label: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'),
         since: node.since,
-        mode: 'ago',
-        isParticiple: node.state === 'gone' || node.ended === null || node.ended === 'killed',
+        timePhrasing: 'ago',
+        canFollowWas: node.state === 'gone' || node.ended === null || node.ended === 'killed',
       };
     case 'stopped':
       return node.state === 'created'
-        ? { words: 'not started', since: null, mode: 'ago' }
-        : { words: 'stopped', since: node.since, mode: 'ago', isParticiple: true };
+        ? { label: 'not started', since: null, timePhrasing: 'ago' }
+        : { label: 'stopped', since: node.since, timePhrasing: 'ago', canFollowWas: true };
     case 'paused':
-      return { words: 'paused', since: node.since, mode: 'ago', isParticiple: true };
+      return { label: 'paused', since: node.since, timePhrasing: 'ago', canFollowWas: true };
     case 'cut':
-      return { words: 'network cut', since: null, mode: 'ago' };
+      return { label: 'network cut', since: null, timePhrasing: 'ago' };
     case 'silent':
-      if (node.answers.asking) return { words: 'asking', since: null, mode: 'for' };
+      if (node.answers.asking) return { label: 'asking', since: null, timePhrasing: 'for' };
       return node.answers.observedAt === null
-        ? { words: 'no response yet', since: null, mode: 'for' }
-        : { words: 'silent', since: node.answers.observedAt, mode: 'for' };
+        ? { label: 'no response yet', since: null, timePhrasing: 'for' }
+        : { label: 'silent', since: node.answers.observedAt, timePhrasing: 'for' };
     case 'waiting':
-      return { words: 'not a member', since: null, mode: 'for' };
+      return { label: 'not a member', since: null, timePhrasing: 'for' };
     case 'unknown':
       return {
-        words: `${node.host === undefined ? 'engine' : 'host'} does not respond`,
+        label: `${node.host === undefined ? 'engine' : 'host'} does not respond`,
         since: null,
-        mode: 'for',
+        timePhrasing: 'for',
       };
   }
 }
@@ -194,7 +196,7 @@ function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
     status: member.status,
     isBad,
     respondsAnyway: isBad && node.answers.answers,
-    label: labWords.node.called(node.name, member.status, member.message ?? ''),
+    label: labWords.node.memberStatus(node.name, member.status, member.message ?? ''),
   };
 }
 
@@ -205,9 +207,9 @@ function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
 function findReplicationPosition({ databases }: LabView, node: NodeView): CardReplicationPosition | null {
   const [database] = databases;
   const replica = database?.replicas.find((one) => one.node === node.name);
-  if (databases.length !== 1 || database === undefined || hasVotes(database)) return null;
+  if (databases.length !== 1 || database === undefined || hasElections(database)) return null;
   if (replica?.answers !== true || replica.term === null) return null;
-  const { rank: formatBytesBehind, compared } = labWords.replication;
+  const { bytesBehindBestStandby: formatBytesBehind, comparisonLabel } = labWords.replication;
   const counterName = database.traits.words.term;
   const term = String(replica.term);
   // How many bytes of log this replica lacks compared with the others. It is only set while no replica is primary.
@@ -217,12 +219,12 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
   let tone: FieldTone = 'plain';
   if (bytesBehind !== undefined) tone = bytesBehind === 0 ? 'lead' : 'warn';
   return {
-    counterName,
+    termName: counterName,
     term,
     logPosition: replica.log,
     comparison,
     tone,
-    label: comparison === null ? positionText : `${positionText}. ${compared}: ${comparison}`,
+    label: comparison === null ? positionText : `${positionText}. ${comparisonLabel}: ${comparison}`,
   };
 }
 
@@ -235,15 +237,15 @@ function listBalancerRoutes({ entities: inventory }: LabView): readonly CardRout
   return backends.map(({ name, state, on: placements, facts }): CardRoute => {
     const short = facts.find(({ id }) => id === 'database')?.value ?? name;
     const isUnknown = inventory?.answers !== true || state === 'unknown';
-    if (isUnknown) return { short, to: replicaKindLabels.unknown, tone: 'off' };
+    if (isUnknown) return { databaseName: short, targetText: replicaKindLabels.unknown, tone: 'off' };
     const nodes = placements.map(({ node }) => node);
-    if (nodes.length === 0) return { short, to: labWords.node.noServer, tone: 'warn' };
-    return { short, to: formatList(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
+    if (nodes.length === 0) return { databaseName: short, targetText: labWords.node.noServer, tone: 'warn' };
+    return { databaseName: short, targetText: formatList(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
   });
 }
 
 /** Builds a node's card. The footer lists the node's services or, if the node is down, when it was last seen. */
-function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<NodeCardModel, 'domain'> {
+function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<NodeCardModel, 'failureDomain'> {
   const managementNetwork = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address =
     (node.addresses.find((entry) => entry.network === managementNetwork) ?? node.addresses[0])?.address ?? '';
@@ -259,9 +261,9 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     name: node.name,
     host: node.host ?? '',
     address,
-    virtualAddresses: listMovingAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
+    virtualAddresses: listVirtualIpAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
     state,
-    incident,
+    condition: incident,
     roles,
     routes,
     mostUrgentRole: findMostUrgentRole(roles),
@@ -269,13 +271,13 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     replicationPosition: findReplicationPosition(view, node),
     entitySummary,
     footer: isDown ? lastSeenText : node.services.join(' · '),
-    footerEnd: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
+    footerRight: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
     label: [
       node.name,
       ...(node.host === undefined ? [] : [`on ${node.host}`]),
-      incident === null ? 'running' : incident.words,
-      ...roles.map((role) => `${role.short} ${role.word}`),
-      ...routes.map(({ short, to }) => labWords.node.route(short, to)),
+      incident === null ? 'running' : incident.label,
+      ...roles.map((role) => `${role.databaseShortTitle} ${role.roleName}`),
+      ...routes.map(({ databaseName, targetText }) => labWords.node.route(databaseName, targetText)),
       ...(entitySummary === null ? [] : [entitySummary.label]),
     ].join(', '),
   };

@@ -2,7 +2,7 @@
   import Layers from '@lucide/svelte/icons/layers';
   import Plus from '@lucide/svelte/icons/plus';
   import { Popover } from 'bits-ui';
-  import { hasVotes } from '../../../shared/model/database.ts';
+  import { hasElections } from '../../../shared/model/database.ts';
   import type { GlyphKind } from '../../parts/glyph.svelte';
   import Glyph from '../../parts/glyph.svelte';
   import Icon from '../../parts/icon.svelte';
@@ -40,10 +40,10 @@
    */
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const replicaKinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
-    const quorumDatabases = lab.view?.databases.filter(hasVotes);
+    const quorumDatabases = lab.view?.databases.filter(hasElections);
     const electsLeader = quorumDatabases?.some(({ traits }) => traits.leaderless !== true) ?? true;
     const hasVoters = quorumDatabases === undefined || quorumDatabases.length > 0;
-    const replicationTerms = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
+    const replicationTerms = lab.view?.databases.find((one) => !hasElections(one))?.traits.words;
     return [
       ...(electsLeader ? ([['leader', 'leads']] as const) : []),
       ...(hasVoters ? ([['voter', 'votes']] as const) : []),
@@ -80,7 +80,7 @@
       >
         <div class="lists">
           <div>
-            <b>{words.layers}</b>
+            <b>{words.layersHeading}</b>
             {#each layers as [layer, title] (layer)}
               <label>
                 <input type="checkbox" checked={lab.layers[layer]} onchange={() => lab.toggleLayer(layer)} />{title}
@@ -88,7 +88,7 @@
             {/each}
           </div>
           <div>
-            <b>{words.legend}</b>
+            <b>{words.legendHeading}</b>
             {#each legend as [kind, meaning] (kind)}<span><Glyph {kind} size={14} />{meaning}</span>{/each}
             {#if drawsReplicationArrows}
               {#each Object.entries(labWords.replication.legend) as [kind, meaning] (kind)}<span>
@@ -102,7 +102,7 @@
   </Popover.Root>
   {#if onAddNode !== undefined && lab.recipe?.canResize === true}
     <Segments name={labWords.lab.addNode}>
-      <button title={labWords.lab.addNodeKey} disabled={!isLabIdle} onclick={onAddNode}>
+      <button title={labWords.lab.addNodeWithShortcut} disabled={!isLabIdle} onclick={onAddNode}>
         <Icon icon={Plus} size={14} />{labWords.lab.addNode}
       </button>
     </Segments>

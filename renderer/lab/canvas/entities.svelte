@@ -5,7 +5,7 @@
   import { labWords } from '../words.ts';
   import BeneathNote from './beneath-note.svelte';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { chipSize, formatEntityCounts, type EntityChipModel } from './entities.ts';
+  import { boardSizes, formatEntityCounts, type EntityChipModel } from './entities.ts';
   import EntityChip from './entity-chip.svelte';
   import { getTabStopKey } from './roving.ts';
 
@@ -28,12 +28,12 @@
   const isUnformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
   const caption = $derived(
     [
-      ...(isStale && observed.observedAt !== null ? [words.asOf(observed.observedAt)] : []),
+      ...(isStale && observed.observedAt !== null ? [words.lastKnownAt(observed.observedAt)] : []),
       formatEntityCounts(observed.entities),
     ].join(' · '),
   );
   const chipKeys = $derived(
-    [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.shared ?? [])].map(({ key }) => key),
+    [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.trayChips ?? [])].map(({ key }) => key),
   );
   const tabStopKey = $derived(getTabStopKey(chipKeys, lab.selectedEntityKey));
 </script>
@@ -45,7 +45,7 @@
 {/snippet}
 
 {#if canvas.board !== null && chipKeys.length > 0}
-  {@const { stacks, shared, left, width, bottom } = canvas.board}
+  {@const { stacks, trayChips: shared, left, width, bottom } = canvas.board}
   {@const { contentScale, layout } = canvas}
   <!-- The board starts 8 px below the nodes, which can be drawn taller than the layout assumes. -->
   {@const top =
@@ -57,24 +57,24 @@
     role="group"
     aria-label={words.title}
     style="left:{left}px;top:{top}px;width:{width / contentScale}px;height:{Math.max(0, bottom - top) / contentScale}px"
-    style:--gap="{chipSize.gap}px"
+    style:--gap="{boardSizes.gap}px"
   >
     <div class="own part" style:column-gap="{(layout.pitch.width - layout.nodeSize.width) / contentScale}px">
-      {#each stacks as chips, index (index)}{@render chipGrid(chips, chipSize.minStackedWidth)}{/each}
+      {#each stacks as chips, index (index)}{@render chipGrid(chips, boardSizes.minWidthInStack)}{/each}
     </div>
-    <div class="tray part">{@render chipGrid(shared, chipSize.minSharedWidth)}</div>
+    <div class="tray part">{@render chipGrid(shared, boardSizes.minWidthInTray)}</div>
     <span class="caption cut" title={caption}>{caption}</span>
   </div>
 {:else if canvas.positions.size > 0}
   <BeneathNote x={canvas.centreX} y={canvas.lowerLayerTop + 32}>
     {#if isUnformed}
-      <b>{words.unformed}</b>
-      {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
+      <b>{words.unformedTitle}</b>
+      {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.howToFormCluster}
         <code><Unbroken text={initCommand} /></code>{/if}
-    {:else if !hasSource}{words.unasked}
+    {:else if !hasSource}{words.noSourceYet}
     {:else if observed.observedAt === null}{words.noResponseYet(observed.source)}
-    {:else if isStale}{words.silent(observed.source)}
-    {:else}<b>{words.none}</b> {words.noneText}{/if}
+    {:else if isStale}{words.sourceUnresponsive(observed.source)}
+    {:else}<b>{words.emptyTitle}</b> {words.emptyText}{/if}
   </BeneathNote>
 {/if}
 

@@ -27,10 +27,10 @@ const texts = (chips: readonly EntityChipModel[]) => chips.map(({ name, detail }
 
 test('an object of one node is under it, or names it; failed objects come first, then pending ones', () => {
   const all = [pool, data, c1, thing('instance', 'c9', [2], { state: 'Error' })];
-  const { stacks, shared } = buildEntityBoard(all, nodes, true);
+  const { stacks, trayChips } = buildEntityBoard(all, nodes, true);
   expect(stacks.map(texts)).toEqual([[], ['c9 Error', 'c1 Running'], []]);
-  expect(shared.map(({ name }) => name)).toEqual(['data', 'local']);
-  expect(texts(buildEntityBoard(all, nodes, false).shared)).toEqual([
+  expect(trayChips.map(({ name }) => name)).toEqual(['data', 'local']);
+  expect(texts(buildEntityBoard(all, nodes, false).trayChips)).toEqual([
     'c9 instance · Error · node-2',
     'data storage pool · Pending · node-1',
     'local storage pool · Created · all 3 nodes',
@@ -62,9 +62,9 @@ test('every object is drawn once, under no other node than its own, and its key 
   const lists = fc.array(entity, { maxLength: 200, size: 'max' });
   const property = fc.property(lists, fc.integer({ min: 1, max: 9 }), fc.boolean(), (all, count, isAligned) => {
     const names = Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
-    const { stacks, shared } = buildEntityBoard(all, names, isAligned);
+    const { stacks, trayChips } = buildEntityBoard(all, names, isAligned);
     const byKey = indexEntitiesByKey(all);
-    const drawn = [...stacks.flat(), ...shared].map(({ key }) => all.findIndex((one) => one === byKey.get(key)));
+    const drawn = [...stacks.flat(), ...trayChips].map(({ key }) => all.findIndex((one) => one === byKey.get(key)));
     expect(drawn.toSorted((a, b) => a - b)).toEqual([...all.keys()]);
     for (const [index, chips] of stacks.entries())
       for (const { key } of chips) expect(byKey.get(key)?.on.map(({ node }) => node)).toEqual([names[index]]);

@@ -26,14 +26,14 @@ export interface EntityBoard {
   /** The entities that only one node has, in one stack under each node. Empty unless the nodes are side by side. */
   readonly stacks: readonly (readonly EntityChipModel[])[];
   /** All other entities, in a tray below the stacks. Each chip names its nodes. */
-  readonly shared: readonly EntityChipModel[];
+  readonly trayChips: readonly EntityChipModel[];
 }
 
 /** The board's dimensions in CSS pixels. */
-export const chipSize = {
+export const boardSizes = {
   rowHeight: 28,
-  minStackedWidth: 148,
-  minSharedWidth: 300,
+  minWidthInStack: 148,
+  minWidthInTray: 300,
   gap: 4,
   trayPadding: 10,
   captionHeight: 18,
@@ -96,7 +96,7 @@ export function buildEntityBoard(
     if (stack === undefined) trayChips.push({ ...chip, detail: describeEntity(entity, nodes.length) });
     else stack.push({ ...chip, detail: placement?.state ?? entity.state ?? kind });
   }
-  return { stacks, shared: trayChips };
+  return { stacks, trayChips };
 }
 
 function getSortRank(entity: EntityView): number {
@@ -107,14 +107,14 @@ function getSortRank(entity: EntityView): number {
 
 /** Returns the height at which a board needs no scroll bar, in CSS pixels. */
 export function getBoardHeight(
-  { stacks, shared }: EntityBoard,
+  { stacks, trayChips }: EntityBoard,
   widths: { readonly stackWidthPx: number; readonly boardWidthPx: number },
 ): number {
-  const { rowHeight, gap, trayPadding, captionHeight } = chipSize;
+  const { rowHeight, gap, trayPadding, captionHeight } = boardSizes;
   const countRows = (chips: readonly EntityChipModel[], width: number, minWidth: number): number =>
     Math.ceil(chips.length / Math.max(1, Math.floor((width + gap) / (minWidth + gap))));
-  const stackRows = stacks.map((chips) => countRows(chips, widths.stackWidthPx, chipSize.minStackedWidth));
-  const trayRows = countRows(shared, widths.boardWidthPx - trayPadding, chipSize.minSharedWidth);
+  const stackRows = stacks.map((chips) => countRows(chips, widths.stackWidthPx, boardSizes.minWidthInStack));
+  const trayRows = countRows(trayChips, widths.boardWidthPx - trayPadding, boardSizes.minWidthInTray);
   return (Math.max(0, ...stackRows) + trayRows) * rowHeight + trayPadding + 2 * gap + captionHeight;
 }
 
@@ -137,6 +137,6 @@ export function describeEntity(entity: EntityView, nodeCount: number): string {
 function describeLocation(entity: EntityView, nodeCount: number): string {
   const hasMixedStates = new Set(entity.on.map(({ state }) => state ?? entity.state)).size > 1;
   if (hasMixedStates) return entity.on.map(({ node, state }) => `${node} ${state ?? ''}`.trim()).join(', ');
-  if (entity.on.length === nodeCount && nodeCount > 1) return words.onAll(nodeCount);
-  return entity.on.length === 0 ? words.onNone : formatList(entity.on.map(({ node }) => node));
+  if (entity.on.length === nodeCount && nodeCount > 1) return words.onAllNodes(nodeCount);
+  return entity.on.length === 0 ? words.onNoNode : formatList(entity.on.map(({ node }) => node));
 }

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { NodeCardModel } from './card.ts';
 import { buildFlowNodes, type CardNode } from './flow-nodes.ts';
-import { formBox } from './form.ts';
+import { sizeByForm } from './form.ts';
 import { layoutNodes } from './layout.ts';
 
 function card(name: string, state: NodeCardModel['state'] = 'running'): [string, NodeCardModel] {
   const rest = {
     address: '',
-    incident: null,
+    condition: null,
     roles: [],
     routes: [],
     mostUrgentRole: null,
@@ -15,17 +15,17 @@ function card(name: string, state: NodeCardModel['state'] = 'running'): [string,
     replicationPosition: null,
     entitySummary: null,
     virtualAddresses: [],
-    domain: '',
+    failureDomain: '',
     host: '',
     footer: '',
-    footerEnd: '',
+    footerRight: '',
     label: name,
   };
   return [name, { name, state, ...rest }];
 }
 const cards = new Map([card('node-1'), card('node-2'), card('node-3')]);
 const { positions } = layoutNodes([...cards.keys()], { width: 1096, height: 430 });
-const shown = { cards, positions, selected: [], box: formBox.card };
+const shown = { cards, positions, selectedNames: [], nodeSize: sizeByForm.card };
 const first = buildFlowNodes(shown, []);
 const kept = (after: readonly CardNode[]) => after.map((node, index) => node === first[index]);
 
@@ -36,7 +36,7 @@ it('reuses the object of an unchanged node', () => {
 
 it.each([
   ['place', { positions: new Map([...positions, ['node-2', { x: 16, y: 480 }]]) }],
-  ['selection', { selected: ['node-2'] }],
+  ['selection', { selectedNames: ['node-2'] }],
 ])('replaces the object of a node whose %s changed, with the same data', (_what, change) => {
   const after = buildFlowNodes({ ...shown, ...change }, first);
   expect(kept(after)).toEqual([true, false, true]);
@@ -45,7 +45,7 @@ it.each([
 
 it('draws unhealthy nodes above the others, and the selected node on top', () => {
   const killed = new Map([...cards, card('node-3', 'dead')]);
-  expect(buildFlowNodes({ ...shown, cards: killed, selected: ['node-2'] }, []).map((node) => node.zIndex)).toEqual([
-    1, 3, 2,
-  ]);
+  expect(buildFlowNodes({ ...shown, cards: killed, selectedNames: ['node-2'] }, []).map((node) => node.zIndex)).toEqual(
+    [1, 3, 2],
+  );
 });

@@ -10,9 +10,9 @@ export type CardNode = Node<{ card: NodeCardModel }>;
 export interface FlowNodeInputs {
   readonly cards: ReadonlyMap<string, NodeCardModel>;
   readonly positions: ReadonlyMap<string, WorldPoint>;
-  readonly selected: readonly string[];
+  readonly selectedNames: readonly string[];
   /** In the canvas's own units, before zooming. */
-  readonly box: BoxSize;
+  readonly nodeSize: BoxSize;
 }
 
 /**
@@ -20,20 +20,20 @@ export interface FlowNodeInputs {
  * every new object. Nodes that do not run are stacked above the running ones, and selected nodes above all.
  */
 export function buildFlowNodes(
-  { cards, positions, selected, box }: FlowNodeInputs,
+  { cards, positions, selectedNames, nodeSize }: FlowNodeInputs,
   previousNodes: readonly CardNode[],
 ): CardNode[] {
   const previousById = new Map(previousNodes.map((node) => [node.id, node]));
   return [...cards.values()].map((card) => {
-    const isSelected = selected.includes(card.name);
+    const isSelected = selectedNames.includes(card.name);
     const unselectedZIndex = card.state === 'running' ? 1 : 2;
     const node: CardNode = {
       id: card.name,
       type: 'card',
       position: positions.get(card.name) ?? { x: 0, y: 0 },
       data: { card },
-      width: box.width,
-      height: box.height,
+      width: nodeSize.width,
+      height: nodeSize.height,
       selected: isSelected,
       zIndex: isSelected ? 3 : unselectedZIndex,
     };

@@ -56,11 +56,11 @@
 
   // Rebuilds xyflow's nodes when a card, a position or the selection changes.
   $effect(() => {
-    const { cards, nodes: selected } = lab;
+    const { cards, selectedNodes: selected } = lab;
     const { positions } = canvas;
     const { nodeSize: box } = canvas.layout;
     flowNodes = buildFlowNodes(
-      { cards, positions, selected, box },
+      { cards, positions, selectedNames: selected, nodeSize: box },
       untrack(() => flowNodes),
     );
   });
@@ -79,14 +79,14 @@
 
   // Keep everything in view until the user pans or zooms.
   $effect(() => {
-    const fittedViewport = canvas.fit();
+    const fittedViewport = canvas.computeFittedViewport();
     if (!hasUserMovedViewport) untrack(() => applyViewport(fittedViewport));
   });
 
   // Makes sure that Tab can always reach one existing node: the selected one, or else the first.
   $effect(() => {
-    if (canvas.focused !== null && lab.cards.has(canvas.focused)) return;
-    canvas.focused = lab.node ?? lab.cards.keys().next().value ?? null;
+    if (canvas.focusedNode !== null && lab.cards.has(canvas.focusedNode)) return;
+    canvas.focusedNode = lab.selectedNode ?? lab.cards.keys().next().value ?? null;
   });
 
   // Tracks the size of the canvas.
@@ -95,7 +95,7 @@
     const observer = new ResizeObserver(([entry]) => {
       if (entry === undefined) return;
       const controlsHeight = 44;
-      canvas.screen = {
+      canvas.screenSize = {
         width: entry.contentRect.width,
         height: Math.max(80, entry.contentRect.height - controlsHeight),
       };
@@ -104,7 +104,7 @@
       if (size === lastWindowSize) return;
       lastWindowSize = size;
       hasUserMovedViewport = false;
-      void flow.setViewport(canvas.fit());
+      void flow.setViewport(canvas.computeFittedViewport());
     });
     observer.observe(element);
     return () => observer.disconnect();
@@ -121,7 +121,7 @@
 
   function fit(): void {
     hasUserMovedViewport = false;
-    void flow.setViewport(canvas.fit(), getTransition());
+    void flow.setViewport(canvas.computeFittedViewport(), getTransition());
   }
 
   function zoomBy(factor: number): void {
@@ -130,7 +130,7 @@
   }
 
   function focusNode(name: string): void {
-    canvas.focused = name;
+    canvas.focusedNode = name;
     lab.selectNode(name);
     panToNode(name);
     element?.querySelector<HTMLElement>(`[data-node="${CSS.escape(name)}"]`)?.focus({ preventScroll: true });
@@ -143,7 +143,7 @@
     const x = position.x * viewport.zoom + viewport.x;
     const y = position.y * viewport.zoom + viewport.y;
     const halfNodeSize = { x: canvas.nodeScreenSize.width / 2, y: canvas.nodeScreenSize.height / 2 };
-    const { width, height } = canvas.screen;
+    const { width, height } = canvas.screenSize;
     const isFullyVisible =
       x - halfNodeSize.x >= 0 && y - halfNodeSize.y >= 0 && x + halfNodeSize.x <= width && y + halfNodeSize.y <= height;
     if (isFullyVisible) return;
@@ -178,8 +178,8 @@
       if (start < -1) return -start;
       return end > size + 1 ? size - end : 0;
     };
-    const x = getShiftIntoView(box.left - left, box.right - left, canvas.screen.width);
-    const y = getShiftIntoView(box.top - top, box.bottom - top, canvas.screen.height);
+    const x = getShiftIntoView(box.left - left, box.right - left, canvas.screenSize.width);
+    const y = getShiftIntoView(box.top - top, box.bottom - top, canvas.screenSize.height);
     if (x !== 0 || y !== 0) panBy(x, y);
   }
 
@@ -230,18 +230,18 @@
     }}
     onpaneclick={() => lab.deselect()}
     onnodeclick={({ node, event }) => {
-      canvas.focused = node.id;
+      canvas.focusedNode = node.id;
       const extendsSelection = event instanceof MouseEvent && (event.ctrlKey || event.metaKey);
       lab.selectNode(node.id, extendsSelection);
     }}
     onnodecontextmenu={({ node, event }) => {
       event.preventDefault();
-      canvas.focused = node.id;
-      if (!lab.nodes.includes(node.id)) lab.selectNode(node.id);
+      canvas.focusedNode = node.id;
+      if (!lab.selectedNodes.includes(node.id)) lab.selectNode(node.id);
       onOpenMenu(node.id, { x: event.clientX, y: event.clientY });
     }}
-    onnodepointerenter={({ node }) => (canvas.hovered = node.id)}
-    onnodepointerleave={() => (canvas.hovered = null)}
+    onnodepointerenter={({ node }) => (canvas.hoveredNode = node.id)}
+    onnodepointerleave={() => (canvas.hoveredNode = null)}
     onnodedragstop={({ nodes: moved }) => canvas.moveNodes(moved.map((node) => [node.id, node.position]))}
     onselectionend={() => lab.selectNodes(flowNodes.filter((node) => node.selected === true).map((node) => node.id))}
   >

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { getNodeScreenSize, chooseNodeForm, formBox, formPitch, listAllowedForms, sideMargin } from './form.ts';
+import { getNodeScreenSize, chooseNodeForm, sizeByForm, pitchByForm, listAllowedForms, sideMargin } from './form.ts';
 import { layoutNodes } from './layout.ts';
 import { buildNetworkBus } from './wires.ts';
 
 describe('formAt', () => {
   it('draws cards from 75 %, small cards from 45 %, tiles from 25 %, then cells', () => {
-    const at = (zoom: number): string => chooseNodeForm(formPitch.card, zoom);
+    const at = (zoom: number): string => chooseNodeForm(pitchByForm.card, zoom);
     expect([2, 1, 0.76, 0.74, 0.46, 0.44, 0.26, 0.24].map(at)).toEqual([
       'card',
       'card',
@@ -19,9 +19,9 @@ describe('formAt', () => {
   });
 
   it('turns a layout of tiles into small cards when zoomed in far enough for both sides to fit', () => {
-    expect(chooseNodeForm(formPitch.tile, 1)).toBe('tile');
-    expect(chooseNodeForm(formPitch.tile, 2)).toBe('tile');
-    expect(chooseNodeForm(formPitch.tile, 2.4)).toBe('small');
+    expect(chooseNodeForm(pitchByForm.tile, 1)).toBe('tile');
+    expect(chooseNodeForm(pitchByForm.tile, 2)).toBe('tile');
+    expect(chooseNodeForm(pitchByForm.tile, 2.4)).toBe('small');
   });
 });
 
@@ -29,10 +29,10 @@ describe('boxAt', () => {
   it('never overlaps the neighbour, at any zoom', () => {
     for (const base of ['card', 'small', 'tile'] as const) {
       for (let zoom = 0.2; zoom < 3; zoom += 0.01) {
-        const form = chooseNodeForm(formPitch[base], zoom);
+        const form = chooseNodeForm(pitchByForm[base], zoom);
         if (form === 'cell') continue;
-        expect(getNodeScreenSize(form, { baseForm: base, spacePerNode: formPitch[base] }, zoom).width).toBeLessThan(
-          formPitch[base].width * zoom,
+        expect(getNodeScreenSize(form, { baseForm: base, spacePerNode: pitchByForm[base] }, zoom).width).toBeLessThan(
+          pitchByForm[base].width * zoom,
         );
       }
     }
@@ -41,8 +41,10 @@ describe('boxAt', () => {
   it('stays within the margin of its layout at every zoom that shows the whole layout', () => {
     for (const base of ['card', 'small', 'tile'] as const) {
       for (let zoom = 0.75; zoom <= 1; zoom += 0.01) {
-        const { width } = getNodeScreenSize(base, { baseForm: base, spacePerNode: formPitch[base] }, zoom);
-        expect(width, `${base} at ${String(zoom)}`).toBeLessThanOrEqual((formBox[base].width + 2 * sideMargin) * zoom);
+        const { width } = getNodeScreenSize(base, { baseForm: base, spacePerNode: pitchByForm[base] }, zoom);
+        expect(width, `${base} at ${String(zoom)}`).toBeLessThanOrEqual(
+          (sizeByForm[base].width + 2 * sideMargin) * zoom,
+        );
       }
     }
   });
@@ -52,13 +54,13 @@ describe('boxAt', () => {
     const bus = buildNetworkBus(layout, layout.positions);
     for (let zoom = 0.76; zoom <= 1; zoom += 0.01) {
       const left = -getNodeScreenSize('card', layout, zoom).width / 2 / zoom;
-      expect(left, String(zoom)).toBeGreaterThan(bus.start.x + 2);
+      expect(left, String(zoom)).toBeGreaterThan(bus.topBusLabelPosition.x + 2);
     }
   });
 
   it('keeps the full size at 100 %', () => {
     const full = (form: 'card' | 'small' | 'tile') =>
-      getNodeScreenSize(form, { baseForm: form, spacePerNode: formPitch[form] }, 1);
+      getNodeScreenSize(form, { baseForm: form, spacePerNode: pitchByForm[form] }, 1);
     expect(full('card')).toEqual({ width: 320, height: 112 });
     expect(full('small')).toEqual({ width: 208, height: 84 });
     expect(full('tile')).toEqual({ width: 96, height: 28 });

@@ -11,7 +11,7 @@ export interface BoxSize {
 }
 
 /** Size of each form on the screen in CSS pixels. */
-export const formBox: Readonly<Record<NodeForm, BoxSize>> = {
+export const sizeByForm: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 320, height: 112 },
   small: { width: 208, height: 84 },
   tile: { width: 96, height: 28 },
@@ -19,7 +19,7 @@ export const formBox: Readonly<Record<NodeForm, BoxSize>> = {
 };
 
 /** The pitch of each form: the distance between the centres of neighbours, in world units. */
-export const formPitch: Readonly<Record<NodeForm, BoxSize>> = {
+export const pitchByForm: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 372, height: 208 },
   small: { width: 232, height: 148 },
   tile: { width: 108, height: 40 },
@@ -84,7 +84,7 @@ export function getNodeScreenSize(
   layout: { readonly baseForm: NodeForm; readonly spacePerNode: BoxSize },
   zoom: number,
 ): BoxSize {
-  const fullSize = formBox[form];
+  const fullSize = sizeByForm[form];
   const maxWidthForGap = layout.spacePerNode.width * zoom - minGap[form];
   const maxWidthForMargin = form === layout.baseForm ? (fullSize.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
   const width = Math.max(minSize[form].width, Math.min(fullSize.width, maxWidthForGap, maxWidthForMargin));

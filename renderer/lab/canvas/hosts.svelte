@@ -9,14 +9,14 @@
   const frames = $derived(buildHostFrames(lab.cards, canvas.positions, canvas.nodeWorldSize, canvas.layout.pitch));
 </script>
 
-{#each frames as { id, host, x, y, width, height, isAway } (id)}
+{#each frames as { id, host, x, y, width, height, areAllNodesUnreachable: isAway } (id)}
   <div
     class="host"
     class:away={isAway}
     style="left:{x}px;top:{y}px;width:{width}px;height:{height}px"
     title={isAway ? `${host} does not respond` : `Host ${host}`}
   >
-    {#if canvas.form !== 'cell'}<span>{host}</span>{/if}
+    {#if canvas.nodeStyle !== 'cell'}<span>{host}</span>{/if}
   </div>
 {/each}
 

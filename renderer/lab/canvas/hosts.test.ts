@@ -16,7 +16,7 @@ it('puts nodes of the same host next to each other, with one frame around them',
   expect(sortNodesByHost(lab)).toEqual(['node-1', 'node-3', 'node-2']);
   const { positions, pitch } = layoutNodes(sortNodesByHost(lab), { width: 1400, height: 600 });
   const frames = buildHostFrames(lab, positions, { width: 320, height: 112 }, pitch);
-  expect(frames.map(({ host, width, isAway }) => [host, width, isAway])).toEqual([
+  expect(frames.map(({ host, width, areAllNodesUnreachable }) => [host, width, areAllNodesUnreachable])).toEqual([
     ['m1', pitch.width + 320 + 14, false],
     ['m2', 320 + 14, true],
   ]);

@@ -19,7 +19,7 @@ export interface HostFrame extends WorldPoint, BoxSize {
   /** An id that is unique on the canvas. */
   readonly id: string;
   readonly host: string;
-  readonly isAway: boolean;
+  readonly areAllNodesUnreachable: boolean;
 }
 
 /** The distance of a frame from its nodes, in world units. It is larger at the top, for the host's name. */
@@ -37,7 +37,7 @@ export function buildHostFrames(
   centreSpacing: BoxSize,
 ): readonly HostFrame[] {
   // First collect the groups of nodes that are on the same host and side by side. Each group gets one frame.
-  const groups: { readonly host: string; readonly names: string[]; last: WorldPoint }[] = [];
+  const groups: { readonly host: string; readonly names: string[]; lastCentre: WorldPoint }[] = [];
   for (const name of sortNodesByHost(cards)) {
     const host = cards.get(name)?.host ?? '';
     const centre = centres.get(name);
@@ -45,25 +45,25 @@ export function buildHostFrames(
     if (!hasHost || centre === undefined) continue;
     const group = groups.at(-1);
     const continuesGroup =
-      group?.host === host && centre.y === group.last.y && centre.x - group.last.x === centreSpacing.width;
+      group?.host === host && centre.y === group.lastCentre.y && centre.x - group.lastCentre.x === centreSpacing.width;
     if (group !== undefined && continuesGroup) {
       group.names.push(name);
-      group.last = centre;
-    } else groups.push({ host, names: [name], last: centre });
+      group.lastCentre = centre;
+    } else groups.push({ host, names: [name], lastCentre: centre });
   }
-  return groups.map(({ host, names, last }) => {
+  return groups.map(({ host, names, lastCentre }) => {
     const [firstNode = ''] = names;
     const x = (centres.get(firstNode)?.x ?? 0) - nodeSize.width / 2 - framePadding.side;
-    const y = last.y - nodeSize.height / 2 - framePadding.top;
+    const y = lastCentre.y - nodeSize.height / 2 - framePadding.top;
     const hostCards = [...cards.values()].filter((card) => card.host === host);
     return {
       id: firstNode,
       host,
       x,
       y,
-      width: last.x + nodeSize.width / 2 + framePadding.side - x,
-      height: last.y + nodeSize.height / 2 + framePadding.side - y,
-      isAway: hostCards.every(({ state }) => state === 'unknown'),
+      width: lastCentre.x + nodeSize.width / 2 + framePadding.side - x,
+      height: lastCentre.y + nodeSize.height / 2 + framePadding.side - y,
+      areAllNodesUnreachable: hostCards.every(({ state }) => state === 'unknown'),
     };
   });
 }

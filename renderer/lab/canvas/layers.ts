@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { labWords } from '../words.ts';
@@ -32,13 +32,13 @@ export function listCanvasLayers(view: LabView | null, recipe?: Recipe): readonl
   const hasUnderlay = networks.length > busNetworks.length;
   const hasTunnels = view === null || view.tunnels.length > 0 || hasUnderlay;
   const networkLayerTitle = busNetworks.length > 1 ? words.networks : (busNetworks[0]?.title ?? words.management);
-  const hasStandbys = view?.databases.some((database) => !hasVotes(database)) === true;
+  const hasStandbys = view?.databases.some((database) => !hasElections(database)) === true;
   return [
-    ...(hasStandbys ? ([['replication', labWords.replication.layer]] as const) : []),
+    ...(hasStandbys ? ([['replication', labWords.replication.title]] as const) : []),
     ['management', networkLayerTitle],
     ...(hasTunnels ? ([['tunnels', words.tunnels]] as const) : []),
     ...(view === null || hasLogicalNetwork(view) ? ([['logical', words.logical]] as const) : []),
-    ...(view !== null && shouldDrawEntities(view, recipe) ? ([['logical', labWords.entities.layer]] as const) : []),
+    ...(view !== null && shouldDrawEntities(view, recipe) ? ([['logical', labWords.entities.layerName]] as const) : []),
   ];
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseNodeForm, formBox } from './form.ts';
+import { chooseNodeForm, sizeByForm } from './form.ts';
 import { layoutNodes, applyCustomPositions } from './layout.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, index) => `node-${String(index + 1)}`);
@@ -8,8 +8,8 @@ const narrow = { width: 728, height: 300 };
 
 describe('layoutNodes', () => {
   it('puts three nodes side by side as cards on a 1440 px window, as small cards on a 1024 px one', () => {
-    expect(layoutNodes(names(3), wide, 110)).toMatchObject({ baseForm: 'card', columns: 3, rows: [0] });
-    expect(layoutNodes(names(3), narrow, 90)).toMatchObject({ baseForm: 'small', columns: 3, rows: [0] });
+    expect(layoutNodes(names(3), wide, 110)).toMatchObject({ baseForm: 'card', columns: 3, rowCentresY: [0] });
+    expect(layoutNodes(names(3), narrow, 90)).toMatchObject({ baseForm: 'small', columns: 3, rowCentresY: [0] });
   });
 
   it.each([1, 2, 3, 5, 6, 9, 24, 50, 80, 200])('gives each of %i nodes its own position, row by row', (count) => {
@@ -17,10 +17,10 @@ describe('layoutNodes', () => {
     const places = [...layout.positions.values()];
     expect(places).toHaveLength(count);
     expect(new Set(places.map((at) => `${String(at.x)} ${String(at.y)}`)).size).toBe(count);
-    expect(new Set(places.map((at) => at.y))).toEqual(new Set(layout.rows));
+    expect(new Set(places.map((at) => at.y))).toEqual(new Set(layout.rowCentresY));
     for (const at of places) {
-      expect(at.x - formBox[layout.baseForm].width / 2).toBeGreaterThanOrEqual(layout.bounds.x);
-      expect(at.x + formBox[layout.baseForm].width / 2).toBeLessThanOrEqual(layout.bounds.x + layout.bounds.width);
+      expect(at.x - sizeByForm[layout.baseForm].width / 2).toBeGreaterThanOrEqual(layout.bounds.x);
+      expect(at.x + sizeByForm[layout.baseForm].width / 2).toBeLessThanOrEqual(layout.bounds.x + layout.bounds.width);
     }
   });
 

@@ -1,7 +1,7 @@
 import {
   chooseNodeForm,
-  formBox,
-  formPitch,
+  sizeByForm,
+  pitchByForm,
   listAllowedForms,
   sideMargin,
   type NodeForm,
@@ -35,7 +35,7 @@ const isCardForm = (form: NodeForm): boolean => form === 'card' || form === 'sma
  * Whether nodes still have this form at a zoom. Text does not shrink with the zoom, so zooming out switches to a less
  * detailed form.
  */
-const keepsFormAtZoom = (form: NodeForm, zoom: number): boolean => chooseNodeForm(formPitch[form], zoom) === form;
+const keepsFormAtZoom = (form: NodeForm, zoom: number): boolean => chooseNodeForm(pitchByForm[form], zoom) === form;
 
 /** How the replication arrows are routed past the nodes. Distances are in world units. */
 export interface LinkRouting {
@@ -61,7 +61,7 @@ export interface PartitionZone {
   readonly side: number | null;
   readonly nodes: readonly string[];
   /** The height of the footer, which says what a client can do in this zone. */
-  readonly footer: number;
+  readonly footerHeight: number;
 }
 
 /**
@@ -88,14 +88,14 @@ export interface CanvasLayout {
   readonly hasLowerLayer: boolean;
   readonly columns: number;
   /** The y coordinate of each row's centre, from top to bottom. */
-  readonly rows: readonly number[];
+  readonly rowCentresY: readonly number[];
   readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The area that contains everything. */
   readonly bounds: { readonly x: number; readonly y: number; readonly width: number; readonly height: number };
 }
 
 /** Margins in world units. */
-export const margin = { above: 68, bus: 28, below: 24, belowLogical: 8 };
+export const margin = { aboveNodes: 68, perExtraBus: 28, belowNodes: 24, belowLowerLayer: 8 };
 
 /**
  * Returns the space at both sides for the trunk, the vertical line that connects the buses of several rows, in world
@@ -109,8 +109,8 @@ const getTrunkWidth = (rowCount: number): number => (rowCount > 1 ? 12 : 0);
  */
 export function getBusOffset(form: NodeForm, bus = 0, row = 0): number {
   const gapToFirstBus = form === 'card' ? 34 : 22;
-  const busSpacing = row === 0 ? margin.bus : 10;
-  return formBox[form].height / 2 + gapToFirstBus + bus * busSpacing;
+  const busSpacing = row === 0 ? margin.perExtraBus : 10;
+  return sizeByForm[form].height / 2 + gapToFirstBus + bus * busSpacing;
 }
 
 /**
@@ -127,10 +127,10 @@ export function layoutNodes(
   lowerLayerHeight = 0,
   surroundings: LayoutSurroundings = defaultSurroundings,
 ): CanvasLayout {
-  const above = margin.above + Math.max(0, surroundings.busCount - 1) * margin.bus;
+  const above = margin.aboveNodes + Math.max(0, surroundings.busCount - 1) * margin.perExtraBus;
   const allowedForms = listAllowedForms(nodeNames.length);
   for (const form of allowedForms.filter(isCardForm)) {
-    const reserved: ReservedSpace = { above, below: lowerLayerHeight, hasTunnelArcs: surroundings.hasTunnelArcs };
+    const reserved: ReservedSpace = { topMargin: above, lowerLayerHeight, hasTunnelArcs: surroundings.hasTunnelArcs };
     const oneRowZoom = getFitZoom(measureGrid(nodeNames.length, form, nodeNames.length, reserved), screen);
     const fitsInOneRow = keepsFormAtZoom(form, oneRowZoom);
     if (fitsInOneRow) return buildGridLayout(nodeNames, form, Math.max(1, nodeNames.length), reserved);
@@ -143,7 +143,11 @@ export function layoutNodes(
   }
   for (const form of allowedForms) {
     for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.lowerLayerHeightForTiles ?? 0)) {
-      const reserved: ReservedSpace = { above, below: height, hasTunnelArcs: surroundings.hasTunnelArcs };
+      const reserved: ReservedSpace = {
+        topMargin: above,
+        lowerLayerHeight: height,
+        hasTunnelArcs: surroundings.hasTunnelArcs,
+      };
       const best = findBestColumns(nodeNames.length, form, screen, reserved);
       const fits = keepsFormAtZoom(form, Math.min(1, best.zoom));
       const hasLowerLayer = height !== 0;
@@ -151,7 +155,11 @@ export function layoutNodes(
       if (fits || isLastResort) return buildGridLayout(nodeNames, form, best.columns, reserved);
     }
   }
-  return buildGridLayout(nodeNames, 'cell', 1, { above, below: 0, hasTunnelArcs: surroundings.hasTunnelArcs });
+  return buildGridLayout(nodeNames, 'cell', 1, {
+    topMargin: above,
+    lowerLayerHeight: 0,
+    hasTunnelArcs: surroundings.hasTunnelArcs,
+  });
 }
 
 /**
@@ -166,9 +174,9 @@ function listLowerLayerHeights(form: NodeForm, heightForCards: number, heightFor
 
 /** The space that a grid leaves above and below its nodes. */
 interface ReservedSpace {
-  readonly above: number;
+  readonly topMargin: number;
   /** 0 if there is no lower layer. */
-  readonly below: number;
+  readonly lowerLayerHeight: number;
   readonly hasTunnelArcs: boolean;
 }
 
@@ -177,16 +185,17 @@ function measureGrid(
   nodeCount: number,
   form: NodeForm,
   columns: number,
-  { above, below, hasTunnelArcs }: ReservedSpace,
+  { topMargin, lowerLayerHeight, hasTunnelArcs }: ReservedSpace,
 ): BoxSize {
   const rows = Math.max(1, Math.ceil(nodeCount / columns));
-  const pitch = formPitch[form];
-  const box = formBox[form];
+  const pitch = pitchByForm[form];
+  const box = sizeByForm[form];
   const arcHeight = hasTunnelArcs ? getRowArcHeight(form, Math.min(columns, nodeCount)) : 0;
-  const heightBelowNodes = below === 0 ? margin.below : arcHeight + below + margin.belowLogical;
+  const heightBelowNodes =
+    lowerLayerHeight === 0 ? margin.belowNodes : arcHeight + lowerLayerHeight + margin.belowLowerLayer;
   return {
     width: (columns - 1) * pitch.width + box.width + 2 * (sideMargin + getTrunkWidth(rows)),
-    height: (rows - 1) * pitch.height + box.height + above + heightBelowNodes,
+    height: (rows - 1) * pitch.height + box.height + topMargin + heightBelowNodes,
   };
 }
 
@@ -220,27 +229,27 @@ function buildGridLayout(
   columns: number,
   reserved: ReservedSpace,
 ): CanvasLayout {
-  const pitch = formPitch[form];
+  const pitch = pitchByForm[form];
   const size = measureGrid(nodeNames.length, form, columns, reserved);
   const positions = new Map<string, WorldPoint>();
   nodeNames.forEach((name, index) => {
     positions.set(name, { x: (index % columns) * pitch.width, y: Math.floor(index / columns) * pitch.height });
   });
   const rows = Array.from({ length: Math.ceil(nodeNames.length / columns) }, (_, row) => row * pitch.height);
-  const box = formBox[form];
+  const box = sizeByForm[form];
   return {
     baseForm: form,
     nodeSize: box,
     pitch,
     spacePerNode: pitch,
     hasTunnelArcs: reserved.hasTunnelArcs,
-    hasLowerLayer: isCardForm(form) || reserved.below > 0,
+    hasLowerLayer: isCardForm(form) || reserved.lowerLayerHeight > 0,
     columns,
-    rows,
+    rowCentresY: rows,
     positions,
     bounds: {
       x: -box.width / 2 - sideMargin - getTrunkWidth(rows.length),
-      y: -box.height / 2 - reserved.above,
+      y: -box.height / 2 - reserved.topMargin,
       ...size,
     },
   };

@@ -29,8 +29,8 @@ test('the summary of a node leaves out objects that all nodes have', () => {
   );
   expect(summariseNodeEntities(all, 'node-2', 3)).toEqual({
     count: 3,
-    pending: false,
-    failed: false,
+    hasPending: false,
+    hasFailed: false,
     isStale: false,
     label: 'has 2 instances, 1 storage volume',
   });
@@ -43,16 +43,16 @@ test('pending and failed objects are named even if all nodes have them', () => {
   const broken = { ...pool, on: nodes.map((node) => ({ node, state: node === 'node-3' ? 'Errored' : 'Created' })) };
   expect(summariseNodeEntities(kept(data, broken, c1), 'node-3', 3)).toMatchObject({
     count: 2,
-    pending: true,
-    failed: true,
+    hasPending: true,
+    hasFailed: true,
     label: 'has 2 storage pools; storage pool data Pending; storage pool local Errored',
   });
   expect(summariseNodeEntities(kept(data, broken, c1), 'node-1', 3)).toMatchObject({
     count: 1,
-    pending: true,
-    failed: false,
+    hasPending: true,
+    hasFailed: false,
   });
-  expect(summariseNodeEntities(kept(thing('instance', 'c1', 'Error', ['node-2'])), 'node-2', 3)?.failed).toBe(true);
+  expect(summariseNodeEntities(kept(thing('instance', 'c1', 'Error', ['node-2'])), 'node-2', 3)?.hasFailed).toBe(true);
 });
 
 test('last known objects are not shown as current', () => {

@@ -12,8 +12,8 @@ const words = labWords.entities;
 export interface NodeEntitySummary {
   readonly count: number;
   /** Whether any entity is defined but not yet created. */
-  readonly pending: boolean;
-  readonly failed: boolean;
+  readonly hasPending: boolean;
+  readonly hasFailed: boolean;
   /** Whether these are the last known values, because their source is unresponsive. */
   readonly isStale: boolean;
   /** The full description, e.g. `2 instances, 1 storage volume; c1 Error`. */
@@ -45,9 +45,9 @@ export function summariseNodeEntities(
   const labelPhrases = [formatEntityCounts(notableEntities), ...problems];
   return {
     count: notableEntities.length,
-    pending: notableEntities.some(({ pending }) => pending),
-    failed: notableEntities.some((one) => hasEntityFailed(one, node)),
+    hasPending: notableEntities.some(({ pending }) => pending),
+    hasFailed: notableEntities.some((one) => hasEntityFailed(one, node)),
     isStale: !entitiesView.answers,
-    label: words.holds(labelPhrases.join('; '), entitiesView.answers ? null : entitiesView.observedAt),
+    label: words.nodeSummary(labelPhrases.join('; '), entitiesView.answers ? null : entitiesView.observedAt),
   };
 }

@@ -12,12 +12,12 @@
 <!-- Hidden from screen readers, because the tile's accessible name has the same information. -->
 <span
   class="holds"
-  class:pending={entities.pending}
-  class:failed={entities.failed}
+  class:pending={entities.hasPending}
+  class:failed={entities.hasFailed}
   class:old={entities.isStale}
   aria-hidden="true"
 >
-  {#if entities.failed}<Mark kind="warn" size={12} />{/if}{entities.count}
+  {#if entities.hasFailed}<Mark kind="warn" size={12} />{/if}{entities.count}
 </span>
 
 <style>

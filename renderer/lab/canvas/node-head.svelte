@@ -28,14 +28,14 @@
   const lab = getLab();
   // Read the clock only if there is a time to show, so that a healthy card is not redrawn every second.
   const incidentText = $derived.by(() => {
-    const { incident } = card;
-    if (incident === null || incident.since === null) return incident?.words ?? '';
+    const { condition: incident } = card;
+    if (incident === null || incident.since === null) return incident?.label ?? '';
     // For the first ten seconds, use the clock that ticks in tenths of a second.
-    const now = Date.now() - incident.since < 10_000 ? lab.nowFine : lab.now;
+    const now = Date.now() - incident.since < 10_000 ? lab.preciseShownTime : lab.shownTime;
     const elapsedMs = now - incident.since;
-    const { words: label } = incident;
+    const { label } = incident;
     // E.g. `silent for 5 s`, as opposed to `killed 5 s ago`.
-    const isOngoingState = incident.mode === 'for';
+    const isOngoingState = incident.timePhrasing === 'for';
     return isOngoingState
       ? `${label} for ${formatRoughDuration(elapsedMs)}`
       : `${label} ${formatObservationAge(incident.since, now)}`;
@@ -44,7 +44,7 @@
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
   const isDown = $derived(card.state === 'dead' || card.state === 'stopped' || card.state === 'paused');
   // A small card has room for either the failure domain or the incident, and the incident matters more.
-  const showsFailureDomain = $derived(card.domain !== '' && (isFullSize || card.incident === null));
+  const showsFailureDomain = $derived(card.failureDomain !== '' && (isFullSize || card.condition === null));
   const isIncidentSevere = $derived(card.state === 'dead' || card.state === 'running');
 </script>
 
@@ -61,19 +61,19 @@
     {card.name}
   </b>
   <NodeTag {tag} hasRoomForText={isFullSize} />
-  {#if showsFailureDomain}<span class="domain cut" title="{failureDomainLabel} {card.domain}">
-      {card.domain}
+  {#if showsFailureDomain}<span class="domain cut" title="{failureDomainLabel} {card.failureDomain}">
+      {card.failureDomain}
     </span>{/if}
   {#each card.virtualAddresses as { name, address } (name)}
     <span class="floating cut" title="{name} {address}">
       {name}{#if isFullSize}&nbsp;<code>{address}</code>{/if}
     </span>
   {/each}
-  {#if card.incident !== null && (isFullSize || card.state !== 'waiting')}<span
+  {#if card.condition !== null && (isFullSize || card.state !== 'waiting')}<span
       class="incident cut"
       class:cause={isIncidentSevere}
     >
-      {isFullSize ? incidentText : card.incident.words}
+      {isFullSize ? incidentText : card.condition.label}
     </span>
   {:else if isFullSize}<code class="cut">{card.address}</code>
   {:else}<code>{getLastOctet(card.address)}</code>{/if}

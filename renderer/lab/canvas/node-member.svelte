@@ -19,7 +19,7 @@
 <NodeField
   of="member"
   tone={member.isBad ? 'warn' : 'plain'}
-  name={member.respondsAnyway && !hasRoomForFullText ? words.answers : words.member}
-  word={member.respondsAnyway && hasRoomForFullText ? `${member.status}, ${words.answers}` : member.status}
+  name={member.respondsAnyway && !hasRoomForFullText ? words.responds : words.member}
+  word={member.respondsAnyway && hasRoomForFullText ? `${member.status}, ${words.responds}` : member.status}
   title={member.label}
 />

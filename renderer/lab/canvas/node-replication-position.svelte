@@ -11,7 +11,7 @@
     hasRoomForDetail: boolean;
   }
   let { position, hasRoomForDetail }: Props = $props();
-  const { counterName, term: counterValue, logPosition, comparison, tone, label } = $derived(position);
+  const { termName: counterName, term: counterValue, logPosition, comparison, tone, label } = $derived(position);
   /** Null if there is no room for it. The counter's name and value then take one line each. */
   const detail = $derived(hasRoomForDetail ? (comparison ?? logPosition) : null);
 </script>

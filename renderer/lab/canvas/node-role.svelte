@@ -17,11 +17,11 @@
 
   const lab = getLab();
   const canvas = getCanvas();
-  const databaseId = $derived(role.id);
+  const databaseId = $derived(role.databaseId);
 
   function onclick(event: MouseEvent): void {
     event.stopPropagation();
-    canvas.focused = node;
+    canvas.focusedNode = node;
     lab.selectDatabase(databaseId, node);
   }
 </script>
@@ -30,12 +30,12 @@
   as="button"
   of="role"
   tone={role.tone}
-  name={role.short}
-  word={showsRoleName ? role.word : undefined}
-  linked={lab.database === databaseId}
-  chosen={lab.nodes.includes(node)}
+  name={role.databaseShortTitle}
+  word={showsRoleName ? role.roleName : undefined}
+  linked={lab.selectedDatabaseId === databaseId}
+  chosen={lab.selectedNodes.includes(node)}
   tabindex={-1}
-  title={role.label}
+  title={role.tooltip}
   aria-label={role.accessibleName}
   {onclick}
 >

@@ -11,7 +11,7 @@
     route: CardRoute;
   }
   let { route }: Props = $props();
-  const { short: databaseName, to: targetText } = $derived(route);
+  const { databaseName, targetText } = $derived(route);
 </script>
 
 <!-- The card's accessible name repeats this information for screen readers. -->

@@ -39,7 +39,7 @@
   const faultNumber = $derived(incident?.findFaultNumber(id) ?? null);
 
   const card = $derived(data.card);
-  const form = $derived(canvas.form);
+  const form = $derived(canvas.nodeStyle);
   /**
    * The replication position (e.g. `timeline 2`), if it gets a field in the middle row. That row fits only one field
    * beside the role. If the node has a member status, the status takes that field, and the position goes into the
@@ -48,7 +48,7 @@
   const positionField = $derived(card.memberStatus === null ? card.replicationPosition : null);
   const footerPosition = $derived(positionField === null ? card.replicationPosition : null);
   const footer = $derived(
-    footerPosition === null ? card.footer : `${footerPosition.counterName} ${footerPosition.term} · ${card.footer}`,
+    footerPosition === null ? card.footer : `${footerPosition.termName} ${footerPosition.term} · ${card.footer}`,
   );
   /**
    * The fault tag: the letter of the node's side of a partition, and the number of its faulty links if not all are
@@ -64,13 +64,13 @@
     [
       card.label,
       ...(tagWithSide.side === null ? [] : [labWords.links.side(tagWithSide.side)]),
-      ...(tag.faultyLinkCount === 0 ? [] : [labWords.links.badOf(tag.faultyLinkCount)]),
+      ...(tag.faultyLinkCount === 0 ? [] : [labWords.links.faultyLinkCount(tag.faultyLinkCount)]),
     ].join('; '),
   );
   const isFullCard = $derived(form === 'card');
   const showsRoleNames = $derived(isFullCard || card.roles.length === 1);
-  const selected = $derived(lab.nodes.includes(id));
-  const isTabStop = $derived(canvas.focused === id);
+  const selected = $derived(lab.selectedNodes.includes(id));
+  const isTabStop = $derived(canvas.focusedNode === id);
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
@@ -107,9 +107,9 @@
   {:else}
     <NodeHead {card} {tag} {faultNumber} isFullSize={isFullCard} />
     <div class="roles" class:with-status={card.memberStatus !== null} class:with-position={positionField !== null}>
-      {#each card.roles as role (role.id)}<NodeRole node={id} {role} showsRoleName={showsRoleNames} />{/each}
+      {#each card.roles as role (role.databaseId)}<NodeRole node={id} {role} showsRoleName={showsRoleNames} />{/each}
       {#if lab.view?.concealed}<span class="concealed dim t12">{pageWords.challenge.roleHidden}</span>{/if}
-      {#each card.routes as route (route.short)}<NodeRoute {route} />{/each}
+      {#each card.routes as route (route.databaseName)}<NodeRoute {route} />{/each}
       {#if positionField !== null}<NodeReplicationPosition
           position={positionField}
           hasRoomForDetail={isFullCard}
@@ -117,7 +117,7 @@
       {#if card.memberStatus !== null}<NodeMember member={card.memberStatus} hasRoomForFullText={isFullCard} />{/if}
     </div>
     {#if isFullCard}
-      <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerEnd}</span></footer>
+      <footer><span class="cut" title={footer}>{footer}</span><span>{card.footerRight}</span></footer>
     {/if}
   {/if}
 </article>

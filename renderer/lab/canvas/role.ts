@@ -9,16 +9,16 @@ export type FieldTone = 'lead' | 'plain' | 'warn' | 'off';
 /** The role of a node in one database, ready for display on the node's card. */
 export interface CardRole {
   /** The id of the database. */
-  readonly id: string;
+  readonly databaseId: string;
   /** The short name of the database. */
-  readonly short: string;
+  readonly databaseShortTitle: string;
   readonly kind: ReplicaKind;
   readonly votes: boolean;
   /** The role as the product prints it or, if the replica is unresponsive, Quorate's own label such as `unknown`. */
-  readonly word: string;
+  readonly roleName: string;
   readonly tone: FieldTone;
   /** The tooltip, e.g. `Store on node-2: follower, term 3`. */
-  readonly label: string;
+  readonly tooltip: string;
   /** The accessible name, which starts with the visible text, e.g. `Store follower on node-2, term 3`. */
   readonly accessibleName: string;
 }
@@ -81,15 +81,15 @@ export function buildCardRole(
   const termName = database.traits.words.term;
   const termSuffix =
     replica === undefined || isInactive || replica.term === null ? '' : `, ${termName} ${String(replica.term)}`;
-  const reasonSuffix = isOutOfSync ? `: ${replicationStatus.why}` : '';
+  const reasonSuffix = isOutOfSync ? `: ${replicationStatus.reason}` : '';
   return {
-    id: database.id,
-    short: database.short,
+    databaseId: database.id,
+    databaseShortTitle: database.short,
     kind,
     votes: replica?.votes !== false,
-    word: roleLabel,
+    roleName: roleLabel,
     tone,
-    label: `${database.short} on ${node.name}: ${roleLabel}${termSuffix}${reasonSuffix}`,
+    tooltip: `${database.short} on ${node.name}: ${roleLabel}${termSuffix}${reasonSuffix}`,
     accessibleName: `${database.short} ${roleLabel} on ${node.name}${termSuffix}${reasonSuffix}`,
   };
 }

@@ -4,9 +4,9 @@
   import Glyph from '../../parts/glyph.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
-  import { listMovingAddresses } from './addresses.ts';
+  import { listVirtualIpAddresses } from './addresses.ts';
   import { getCanvas } from './canvas-state.svelte.ts';
-  import { formPitch } from './form.ts';
+  import { pitchByForm } from './form.ts';
   import Lines from './lines.svelte';
   import { listBusNetworks, buildNetworkBus, maxDrawnTunnels, buildTunnelWires, type TunnelWire } from './wires.ts';
 
@@ -26,22 +26,23 @@
   );
   /** The virtual IP addresses that no node holds, which are shown in the label of the management network. */
   const unassignedAddresses = $derived(
-    lab.view === null ? [] : listMovingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
+    lab.view === null ? [] : listVirtualIpAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
-  const areNodesCards = $derived(canvas.form === 'card' || canvas.form === 'small');
+  const areNodesCards = $derived(canvas.nodeStyle === 'card' || canvas.nodeStyle === 'small');
   // Show a count instead of all wires if there are too many tunnels, if nodes are smaller than cards, or if there are
   // several rows, where wires would cross each other and the buses.
   const areTunnelsSummarised = $derived(
-    tunnels.length > maxDrawnTunnels || (tunnels.length > 0 && (!areNodesCards || canvas.layout.rows.length > 1)),
+    tunnels.length > maxDrawnTunnels ||
+      (tunnels.length > 0 && (!areNodesCards || canvas.layout.rowCentresY.length > 1)),
   );
-  const focusedNode = $derived(canvas.hovered ?? lab.node);
+  const focusedNode = $derived(canvas.hoveredNode ?? lab.selectedNode);
   // Beside the count, draw only the tunnels of the hovered or selected node and, between cards, those that are down.
   // Filter before routing, because a full mesh has very many tunnels.
   const drawnTunnels = $derived.by((): readonly TunnelView[] => {
     if (!areTunnelsSummarised) return tunnels;
     // Cells are too small for wires.
-    if (canvas.form === 'cell') return [];
+    if (canvas.nodeStyle === 'cell') return [];
     return tunnels.filter(
       ({ from, to, state }) => from === focusedNode || to === focusedNode || (areNodesCards && state === 'down'),
     );
@@ -58,12 +59,12 @@
   const downTunnelCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
   /** Whether the gaps between the cards have their full width, so that a label fits there. */
   const hasFullWidthGaps = $derived(
-    canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
+    canvas.nodeStyle === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= pitchByForm.card.width,
   );
   /** Whether the network's label and the count of tunnels fit at the two ends of a bus. */
   const hasRoomAtBusEnd = $derived(canvas.layout.bounds.width * canvas.zoom >= (areNodesCards ? 440 : 560));
   const isPartitioned = $derived(lab.faults.sides !== null);
-  const hasRoomForAllLabels = $derived(hasFullWidthGaps && !isPartitioned && canvas.layout.rows.length === 1);
+  const hasRoomForAllLabels = $derived(hasFullWidthGaps && !isPartitioned && canvas.layout.rowCentresY.length === 1);
   /** Whether there is room for a label next to this wire. */
   const hasRoomForLabel = (wire: TunnelWire): boolean =>
     // "unknown" is wider than the gap between two cards.
@@ -73,7 +74,7 @@
    */
   const isArc = (wire: TunnelWire): boolean => wire.path.includes('C');
   const isFaded = (wire: TunnelWire): boolean =>
-    canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
+    canvas.hoveredNode !== null && wire.from !== canvas.hoveredNode && wire.to !== canvas.hoveredNode;
   const getNodeState = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
   const tunnelType = $derived(capitaliseFirstLetter(tunnels[0]?.type ?? ''));
   const getTunnelLabel = (wire: TunnelWire): string =>
@@ -92,10 +93,15 @@
     {#each bus.drops as drop (drop.node)}
       <path
         class="drop {getNodeState(drop.node)}"
-        class:faded={canvas.hovered !== null && canvas.hovered !== drop.node}
+        class:faded={canvas.hoveredNode !== null && canvas.hoveredNode !== drop.node}
         d={drop.path}
       />
-      <circle class="ring {getNodeState(drop.node)}" cx={drop.ring.x} cy={drop.ring.y} r={4 * canvas.contentScale} />
+      <circle
+        class="ring {getNodeState(drop.node)}"
+        cx={drop.junction.x}
+        cy={drop.junction.y}
+        r={4 * canvas.contentScale}
+      />
     {/each}
   {/each}
   {#each wires as wire (wire.key)}
@@ -105,7 +111,7 @@
       class="tunnel {wire.state}"
       class:thin={areTunnelsSummarised}
       class:faded={isFaded(wire)}
-      class:selected={lab.link === wire.key}
+      class:selected={lab.selectedLinkKey === wire.key}
       onclick={(event) => {
         event.stopPropagation();
         lab.selectLink(wire.key);
@@ -124,19 +130,19 @@
 {#each buses as bus, index (bus.network.name)}
   <!-- The label of a lower bus lies between two buses, where there is less space. -->
   {@const isLowerBus = index < buses.length - 1}
-  {@const labelPosition = isLowerBus ? bus.between : bus.start}
+  {@const labelPosition = isLowerBus ? bus.lowerBusLabelPosition : bus.topBusLabelPosition}
   <span class="label start" style="left:{labelPosition.x}px;top:{labelPosition.y}px">
     <b>{bus.network.title}</b>
-    {#if !isLowerBus || canvas.form === 'card'}<code>{bus.network.subnet}</code>{/if}
+    {#if !isLowerBus || canvas.nodeStyle === 'card'}<code>{bus.network.subnet}</code>{/if}
     {#if bus.network.role === 'mgmt'}
       {#each unassignedAddresses as { name, address, isKnown } (name)}
         <span class="unassigned" class:unknown={!isKnown}>
           <Glyph kind={isKnown ? 'gone' : 'unknown'} size={12} />{name} <code>{address}</code>
-          {isKnown ? labWords.entities.onNone : labWords.entities.notKnown}
+          {isKnown ? labWords.entities.onNoNode : labWords.entities.locationUnknown}
         </span>
       {/each}
     {/if}
-    {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim more">
+    {#if index === 0 && (canvas.nodeStyle === 'tile' || canvas.nodeStyle === 'cell')}<span class="dim more">
         {nodeSummary}
       </span>{/if}
     {#if index === 0 && areTunnelsSummarised && !hasRoomAtBusEnd}<span class="more">{@render tunnelCount()}</span>{/if}
@@ -145,7 +151,7 @@
 {#if areTunnelsSummarised && hasRoomAtBusEnd && buses[0]}
   <span
     class="label end"
-    style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].start.y}px"
+    style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].topBusLabelPosition.y}px"
   >
     {@render tunnelCount()}
   </span>
@@ -155,7 +161,11 @@
     <!-- A faulty tunnel is labelled wherever its label fits, but healthy tunnels only if all labels fit. -->
     {@const doesLabelFit = wire.state === 'up' ? hasRoomForAllLabels : hasRoomForLabel(wire)}
     {#if doesLabelFit && !areTunnelsSummarised}
-      <span class="wire {wire.state}" class:faded={isFaded(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
+      <span
+        class="wire {wire.state}"
+        class:faded={isFaded(wire)}
+        style="left:{wire.labelPosition.x}px;top:{wire.labelPosition.y}px"
+      >
         {getTunnelLabel(wire)}
       </span>
     {/if}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formBox } from './form.ts';
+import { sizeByForm } from './form.ts';
 import { getLayoutArcHeight, layoutNodes, type WorldPoint } from './layout.ts';
 import { buildNetworkBus, buildTunnelWires } from './wires.ts';
 
@@ -10,21 +10,21 @@ const numbers = (path: string): number[] => (path.match(/-?\d+(\.\d+)?/g) ?? [])
 describe('busOf', () => {
   it('connects every node to a ring straight above it', () => {
     const bus = buildNetworkBus(three, three.positions);
-    expect(bus.drops.map((drop) => [drop.node, drop.ring.x])).toEqual([
+    expect(bus.drops.map((drop) => [drop.node, drop.junction.x])).toEqual([
       ['node-1', 0],
       ['node-2', 372],
       ['node-3', 744],
     ]);
-    for (const drop of bus.drops) expect(drop.ring.y).toBeLessThan(-formBox.card.height / 2);
+    for (const drop of bus.drops) expect(drop.junction.y).toBeLessThan(-sizeByForm.card.height / 2);
   });
 
   it('draws a line per row with a trunk, and follows a node dragged beyond its end', () => {
     const six = layoutNodes(['a', 'b', 'c', 'd', 'e', 'f'], wide);
-    expect(buildNetworkBus(six, six.positions).path.match(/H/g)).toHaveLength(six.rows.length);
+    expect(buildNetworkBus(six, six.positions).path.match(/H/g)).toHaveLength(six.rowCentresY.length);
     const moved = new Map<string, WorldPoint>([...three.positions, ['node-3', { x: 2000, y: 320 }]]);
     const bus = buildNetworkBus(three, moved);
     expect(Math.max(...numbers(bus.path))).toBe(2160);
-    expect(bus.drops[2]?.path).toBe(`M2000 ${String(bus.start.y)}V320`);
+    expect(bus.drops[2]?.path).toBe(`M2000 ${String(bus.topBusLabelPosition.y)}V320`);
   });
 
   it('draws one line and no drops over tiles', () => {
@@ -57,8 +57,8 @@ describe('tunnelWires', () => {
   it('passes beneath the node in between, within the room kept for arcs', () => {
     const arc = wires.find((wire) => wire.to === 'node-3' && wire.from === 'node-1');
     const lowest = Number(/ (-?[\d.]+)H/.exec(arc?.path ?? '')?.[1]);
-    expect(lowest).toBeGreaterThan(formBox.card.height / 2 + 20);
-    expect(lowest).toBe(formBox.card.height / 2 + getLayoutArcHeight(three));
+    expect(lowest).toBeGreaterThan(sizeByForm.card.height / 2 + 20);
+    expect(lowest).toBe(sizeByForm.card.height / 2 + getLayoutArcHeight(three));
   });
 
   it('takes its ends from the nodes', () => {

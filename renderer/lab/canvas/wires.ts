@@ -8,7 +8,7 @@ const coord = (value: number): string => String(Math.round(value * 10) / 10);
 /** The vertical line from a bus down to one node. It ends at the node's centre, behind the card. */
 export interface BusDrop {
   readonly node: string;
-  readonly ring: WorldPoint;
+  readonly junction: WorldPoint;
   readonly path: string;
 }
 
@@ -17,15 +17,15 @@ export interface NetworkBus {
   /** The SVG path: a line above each row. Several rows are connected by a trunk at the left. */
   readonly path: string;
   /** Where the label of the top bus is drawn: above the left end of its first line. */
-  readonly start: WorldPoint;
+  readonly topBusLabelPosition: WorldPoint;
   /** Where the label of a lower bus is drawn, in the gap between the buses: to the right of the first node's drops. */
-  readonly between: WorldPoint;
+  readonly lowerBusLabelPosition: WorldPoint;
   /** Empty if nodes are drawn as tiles or cells. */
   readonly drops: readonly BusDrop[];
 }
 
 /** The distance between the lines from two networks to the same node, in world units. */
-export const dropGap = 20;
+export const busLineGap = 20;
 
 /**
  * Lists the networks that are drawn as buses (at most two), from the bottom up. The management network is at the
@@ -52,7 +52,7 @@ export function buildNetworkBus(
 ): NetworkBus {
   const areNodesCards = layout.baseForm === 'card' || layout.baseForm === 'small';
   // Cards get a line above each row. Smaller nodes only get one above the first row.
-  const lineYs = (areNodesCards ? layout.rows : layout.rows.slice(0, 1)).map(
+  const lineYs = (areNodesCards ? layout.rowCentresY : layout.rowCentresY.slice(0, 1)).map(
     (y, row) => y - getBusOffset(layout.baseForm, busIndex, row) - (layout.linkRouting?.busLift ?? 0),
   );
   const xs = [...positions.values()].map((centre) => centre.x);
@@ -69,14 +69,17 @@ export function buildNetworkBus(
     ? []
     : [...positions].map(([node, centre]) => {
         const y = lineYs.filter((lineY) => lineY < centre.y).at(-1) ?? top;
-        const x = centre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busIndex * dropGap;
-        return { node, ring: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(centre.y)}` };
+        const x = centre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busIndex * busLineGap;
+        return { node, junction: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(centre.y)}` };
       });
   const firstNodeCentre = [...positions.values()][0] ?? { x: left, y: top };
   return {
     path,
-    start: { x: left, y: top },
-    between: { x: firstNodeCentre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + dropGap + 10, y: top },
+    topBusLabelPosition: { x: left, y: top },
+    lowerBusLabelPosition: {
+      x: firstNodeCentre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busLineGap + 10,
+      y: top,
+    },
     drops,
   };
 }
@@ -89,7 +92,7 @@ export interface TunnelWire {
   readonly state: TunnelView['state'];
   readonly path: string;
   /** The label's position: the middle of a straight line, or a point next to an arc. */
-  readonly label: WorldPoint;
+  readonly labelPosition: WorldPoint;
 }
 
 /** Returns the key that identifies a tunnel, whatever the order of its ends. */
@@ -135,7 +138,7 @@ function routeTunnel(
   layout: CanvasLayout,
   leftCentre: WorldPoint,
   rightCentre: WorldPoint,
-): { path: string; label: WorldPoint } {
+): { path: string; labelPosition: WorldPoint } {
   const columnSpan = (rightCentre.x - leftCentre.x) / layout.pitch.width;
   const middle = { x: (leftCentre.x + rightCentre.x) / 2, y: (leftCentre.y + rightCentre.y) / 2 };
   const areNodesCompact = layout.baseForm === 'tile' || layout.baseForm === 'cell';
@@ -144,7 +147,7 @@ function routeTunnel(
   if (areNodesCompact || isAcrossRows || areNeighbours) {
     return {
       path: `M${coord(leftCentre.x)} ${coord(leftCentre.y)}L${coord(rightCentre.x)} ${coord(rightCentre.y)}`,
-      label: middle,
+      labelPosition: middle,
     };
   }
   const { nodeSize } = layout;
@@ -158,5 +161,5 @@ function routeTunnel(
   const path =
     `M${coord(startX)} ${coord(leftCentre.y)}V${coord(nodeBottom)}C${coord(startX)} ${coord(arcY)} ${coord(startX + curveWidth * 0.45)} ${coord(arcY)} ${coord(startX + curveWidth)} ${coord(arcY)}` +
     `H${coord(endX - curveWidth)}C${coord(endX - curveWidth * 0.45)} ${coord(arcY)} ${coord(endX)} ${coord(arcY)} ${coord(endX)} ${coord(nodeBottom)}V${coord(rightCentre.y)}`;
-  return { path, label: { x: startX + curveWidth + 24, y: arcY } };
+  return { path, labelPosition: { x: startX + curveWidth + 24, y: arcY } };
 }

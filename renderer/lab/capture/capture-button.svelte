@@ -12,7 +12,7 @@
   let { nodes }: Props = $props();
 
   const captures = getCapture();
-  const open = () => captures.open({ nodes: [...nodes], link: true });
+  const open = () => captures.openDialog({ nodes: [...nodes], link: true });
 </script>
 
-<Button small icon={Radar} onclick={open}>{words.item}</Button>
+<Button small icon={Radar} onclick={open}>{words.openDialog}</Button>

@@ -36,7 +36,8 @@
   let filter = $state(initial.filter ?? '');
   /** The requested duration if the list offers it, and otherwise the default. */
   let seconds = $state(
-    words.durations.find(([offeredSeconds]) => offeredSeconds === initial.seconds)?.[0] ?? captureLimits.seconds.usual,
+    words.durations.find(([offeredSeconds]) => offeredSeconds === initial.seconds)?.[0] ??
+      captureLimits.seconds.default,
   );
   let isStarting = $state(false);
   let error = $state.raw<WireError | null>(null);
@@ -73,7 +74,7 @@
 
 <Dialog open title={words.title} width={560} onClose={close} focus={() => filterField}>
   <form {id} onsubmit={start}>
-    <Field title={words.nodes} error={orderedNodes.length === 0 ? words.noNode : undefined}>
+    <Field title={words.nodes} error={orderedNodes.length === 0 ? words.noNodeSelected : undefined}>
       {#snippet control({ describedBy })}
         <div class="nodes" role="group" aria-label={words.nodes} aria-describedby={describedBy}>
           {#each allNodeNames as name (name)}
@@ -81,7 +82,11 @@
           {/each}
         </div>
         <label>
-          <input type="checkbox" disabled={orderedNodes.length < 2} bind:checked={isOnlyBetweenNodes} />{words.link}
+          <input
+            type="checkbox"
+            disabled={orderedNodes.length < 2}
+            bind:checked={isOnlyBetweenNodes}
+          />{words.onlyBetweenNodes}
         </label>
       {/snippet}
     </Field>
@@ -108,7 +113,7 @@
         />
       {/snippet}
     </Field>
-    <Field title={words.seconds} help={words.limits}>
+    <Field title={words.duration} help={words.limits}>
       {#snippet control(field)}
         <select id={field.id} aria-describedby={field.describedBy} bind:value={seconds}>
           {#each words.durations as [value, title] (value)}<option {value}>{title}</option>{/each}
@@ -122,7 +127,7 @@
       {:else if error !== null && error.field !== 'filter'}
         <p class="c-danger"><RichText isAdvice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
         {#if error.detail}<pre class="listing">{error.detail}</pre>{/if}
-      {:else if previousPacketCount > 0}<p class="sub">{words.replaces}</p>{/if}
+      {:else if previousPacketCount > 0}<p class="sub">{words.replacesPreviousCapture}</p>{/if}
     </div>
   </form>
   {#snippet actions()}

@@ -53,24 +53,24 @@ export class CaptureState {
     });
   };
 
-  open(request: CaptureRequest = { nodes: [] }): void {
+  openDialog(request: CaptureRequest = { nodes: [] }): void {
     this.dialogPreset = request;
   }
 
   async stop(): Promise<void> {
-    await this.shell.attempt(this.lab.client.call('capture.stop', { lab: this.lab.name }));
+    await this.shell.awaitOrShowError(this.lab.client.call('capture.stop', { lab: this.lab.name }));
   }
 
   /** Closes the capture. It remains available under Results. */
   async discard(): Promise<void> {
-    await this.shell.attempt(this.lab.client.call('capture.discard', { lab: this.lab.name }));
+    await this.shell.awaitOrShowError(this.lab.client.call('capture.discard', { lab: this.lab.name }));
   }
 
   /** Saves the packets captured so far as a pcap file. */
   async save(): Promise<void> {
     if (this.#capture === null || this.#isSaving) return;
     this.#isSaving = true;
-    await this.shell.attempt(this.#savePcapFile(this.#capture));
+    await this.shell.awaitOrShowError(this.#savePcapFile(this.#capture));
     this.#isSaving = false;
   }
 
@@ -81,13 +81,24 @@ export class CaptureState {
   }
 
   /** Returns the command palette's entries for starting a capture. */
-  actions(): readonly PaletteAction[] {
+  listPaletteActions(): readonly PaletteAction[] {
     const nodeActions = (this.lab.liveView?.nodes ?? []).map(({ name }): PaletteAction => {
-      return { id: `capture:${name}`, title: words.on(name), group: name, run: () => this.open({ nodes: [name] }) };
+      return {
+        id: `capture:${name}`,
+        title: words.openDialogForNode(name),
+        group: name,
+        run: () => this.openDialog({ nodes: [name] }),
+      };
     });
     const searchTerms = 'tcpdump wireshark pcap';
     return [
-      { id: 'capture', title: words.item, group: this.lab.name, keywords: searchTerms, run: () => this.open() },
+      {
+        id: 'capture',
+        title: words.openDialog,
+        group: this.lab.name,
+        keywords: searchTerms,
+        run: () => this.openDialog(),
+      },
       ...nodeActions,
     ];
   }

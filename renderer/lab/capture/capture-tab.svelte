@@ -40,11 +40,11 @@
       <p class="row state" title={scopeText}>
         <Mark kind={isRunning ? 'run' : endMark} size={14} />
         <span class="unseen" role="status">{isRunning ? words.running : words.ended}</span>
-        <span class="cut">{words.sum(capture.packets, capture.bytes)} <span class="dim">{scopeText}</span></span>
+        <span class="cut">{words.totals(capture.packets, capture.bytes)} <span class="dim">{scopeText}</span></span>
       </p>
       <div class="row tools">
-        <Button small onclick={() => (isRunning ? void captureState.stop() : captureState.open(request))}>
-          {isRunning ? words.stop : words.again}
+        <Button small onclick={() => (isRunning ? void captureState.stop() : captureState.openDialog(request))}>
+          {isRunning ? words.stop : words.newCapture}
         </Button>
         <Button
           small
@@ -64,7 +64,7 @@
         </p>{/if}
     </div>
     {#key capture.id}
-      {#if capture.packets === 0}<p class="none sub">{words.none(isRunning)}</p>
+      {#if capture.packets === 0}<p class="none sub">{words.noPackets(isRunning)}</p>
       {:else if captureState.view === 'packets'}<PacketList {capture} />
       {:else if captureState.view === 'sequence'}<SequenceView {capture} />
       {:else}<TrafficTable conversations={capture.conversations} />{/if}

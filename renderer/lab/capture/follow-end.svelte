@@ -60,7 +60,7 @@
 >
   <div bind:offsetHeight={contentHeight}>{@render children()}</div>
 </div>
-{#if !isFollowing}<footer><Button small onclick={resumeFollowing}>{words.follow}</Button></footer>{/if}
+{#if !isFollowing}<footer><Button small onclick={resumeFollowing}>{words.goToNewest}</Button></footer>{/if}
 
 <style>
   .box {

@@ -22,7 +22,9 @@
   const words = captureWords.sequence;
   const longPauseMicros = 500_000;
   /** The indices of the columns that this row touches. For a message, the sender's comes first. */
-  const columns = $derived((row.type === 'fold' ? row.among : [row.from, row.to]).map((name) => parties.indexOf(name)));
+  const columns = $derived(
+    (row.type === 'fold' ? row.participants : [row.from, row.to]).map((name) => parties.indexOf(name)),
+  );
   const [leftColumn, rightColumn] = $derived([Math.min(...columns), Math.max(...columns)]);
   const pointsLeft = $derived(columns[0] === rightColumn);
   /** The time since the previous row ended. It is printed, because the spacing of the rows does not show it. */
@@ -42,9 +44,9 @@
   </span>
   <span class="lanes" style="--left:{leftColumn}; --span:{rightColumn - leftColumn}">
     {#if row.type === 'fold'}
-      <span class="band">{words.folded(row.count)}</span>
+      <span class="band">{words.routineMessageCount(row.count)}</span>
     {:else}
-      <span class="unseen">{words.arrow(row.from, row.to)}</span>
+      <span class="unseen">{words.direction(row.from, row.to)}</span>
       <span class="arrow" class:back={pointsLeft} class:lost={row.fate === 'lost'} title={words.packet(row.packet)}>
         <code>{row.name}</code>
         {#if row.role !== undefined}<span class="start" aria-hidden="true">

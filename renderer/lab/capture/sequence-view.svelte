@@ -64,12 +64,12 @@
 
 {#if service === null}
   <p class="none row sub">
-    {capture.conversations.some(({ encrypted }) => encrypted) ? words.encrypted : words.none}
-    <Button small onclick={() => (captureState.view = 'traffic')}>{words.instead}</Button>
+    {capture.conversations.some(({ encrypted }) => encrypted) ? words.encrypted : words.noMessages}
+    <Button small onclick={() => (captureState.view = 'traffic')}>{words.showTrafficInstead}</Button>
   </p>
 {:else}
   {#if sequence.error !== null}<p class="none c-danger">{sequence.error}</p>{/if}
-  <FollowEnd label={words.of(service)} bind:isFollowing={() => isFollowingEnd, setFollowingEnd}>
+  <FollowEnd label={words.diagramLabel(service)} bind:isFollowing={() => isFollowingEnd, setFollowingEnd}>
     <div class="diagram" style="--parties:{parties.length}">
       <div class="head">
         <select
@@ -89,11 +89,11 @@
               (showsHeartbeats) => ([foldsHeartbeats, isFollowingEnd] = [!showsHeartbeats, true])
             }
           />
-          {words.unfold}
+          {words.showHeartbeats}
         </label>
       </div>
       {#if earlierRowCount > 0}<p class="none">
-          <Button small onclick={showEarlier}>{words.earlier(earlierRowCount)}</Button>
+          <Button small onclick={showEarlier}>{words.showEarlier(earlierRowCount)}</Button>
         </p>{/if}
       <ol>
         {#each rows as row, index (earlierRowCount + index)}

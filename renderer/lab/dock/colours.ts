@@ -63,7 +63,7 @@ const buildMatchColours = (matchColour: string, activeMatchColour: string, activ
   matchBackground: matchColour,
   matchOverviewRuler: matchColour,
   activeMatchBackground: activeMatchColour,
-  activeMatchBorder: activeMatchBorder,
+  activeMatchBorder,
   activeMatchColorOverviewRuler: activeMatchColour,
 });
 

@@ -41,14 +41,14 @@
       () => false,
     );
     if (wasCopied) copiedScript = script;
-    else shell.toasts.show({ mark: 'warn', title: words.noCopy });
+    else shell.toasts.show({ mark: 'warn', title: words.clipboardWriteDenied });
   }
 
   const entries = $derived(history?.entries ?? []);
   const title = $derived.by(() => {
     if (history === null || lab.liveView?.concealed === true) return '';
-    if (entries.length === 0) return words.lab;
-    return entries.some(({ kind }) => kind === 'deploy') ? words.all : words.withoutDeploy;
+    if (entries.length === 0) return words.nothingRecordedNote;
+    return entries.some(({ kind }) => kind === 'deploy') ? words.completeHistoryNote : words.deployNotRecordedNote;
   });
 
   /** An attachment that keeps the list scrolled to the newest entry, unless the user has scrolled up. */
@@ -74,7 +74,7 @@
     <span class="sub t12 cut" {title}>{title}</span>
     <span class="right">
       <Button small icon={Copy} disabled={script === null} onclick={() => void copyScript()}>
-        {script !== null && copiedScript === script ? words.copied : words.copy}
+        {script !== null && copiedScript === script ? words.copied : words.copyDeployScript}
       </Button>
     </span>
   </header>

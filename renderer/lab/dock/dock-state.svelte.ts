@@ -20,7 +20,7 @@ import {
   applyOptionalTabs,
   type DockTabs,
 } from './tabs.ts';
-import type { TerminalChoices, TerminalOptions } from './terminal-options.svelte.ts';
+import type { TerminalOptionValues, TerminalOptions } from './terminal-options.svelte.ts';
 import { dockWords } from './words.ts';
 
 /**
@@ -39,22 +39,22 @@ export class DockState {
   readonly tabs: DockTabs;
   readonly sessions = new SvelteMap<string, ShellSession>();
   private readonly client: BackendClient;
-  private readonly lab: string;
+  private readonly labName: string;
 
   constructor(
     private readonly app: Shell,
-    private readonly screen: Pick<LabState, 'client' | 'name' | 'recipe' | 'sizes' | 'isDockMaximised'>,
+    private readonly labState: Pick<LabState, 'client' | 'name' | 'recipe' | 'sizes' | 'isDockMaximised'>,
     captures: Pick<CaptureState, 'capture'>,
     private readonly storage: Storage,
     readonly options: TerminalOptions,
-    private readonly onKey: (event: KeyboardEvent) => boolean,
+    private readonly handleKey: (event: KeyboardEvent) => boolean,
   ) {
-    const { client, name } = screen;
-    const hasTrace = $derived(screen.recipe?.hasNetwork === true);
+    const { client, name } = labState;
+    const hasTrace = $derived(labState.recipe?.hasNetwork === true);
     const hasCapture = $derived(captures.capture !== null);
     this.tabs = $derived(applyOptionalTabs(this.#storedTabs, { trace: hasTrace, capture: hasCapture }));
     this.client = client;
-    this.lab = name;
+    this.labName = name;
     this.#storedTabs = readStored(storage, name, 'dock', tabsSchema) ?? defaultDockTabs;
     for (const { key, node } of this.#storedTabs.shells) this.#createSession(key, node);
   }
@@ -67,27 +67,27 @@ export class DockState {
   get isCompact(): boolean {
     const { left, right } = this.tabs;
     const showsOnlyRecorder = left === 'recorder' && right === null && !this.#isBroadcasting;
-    const isCollapsed = !this.screen.sizes.dockShown;
-    return isCollapsed || (showsOnlyRecorder && !this.screen.isDockMaximised);
+    const isCollapsed = !this.labState.sizes.dockShown;
+    return isCollapsed || (showsOnlyRecorder && !this.labState.isDockMaximised);
   }
 
   #storeTabs(tabs: DockTabs): void {
     this.#storedTabs = tabs;
-    writeStored(this.storage, this.lab, 'dock', tabs);
+    writeStored(this.storage, this.labName, 'dock', tabs);
   }
 
   #createSession(key: string, node: string): ShellSession {
     const session = new ShellSession(
       this.client,
-      this.lab,
+      this.labName,
       node,
       key,
       {
         onTyped: (sourceSession, data) => this.#forwardInput(sourceSession, data),
-        onLink: (uri) => void openLink(this.app, uri),
-        onKey: this.onKey,
+        onUrlClicked: (uri) => void openLink(this.app, uri),
+        handleKey: this.handleKey,
       },
-      { ...this.options.chosen, theme: this.#buildTheme() },
+      { ...this.options.values, theme: this.#buildTheme() },
     );
     this.sessions.set(key, session);
     return session;
@@ -98,20 +98,20 @@ export class DockState {
   }
 
   /** Applies the page's theme to all terminals. Call it when the theme has changed. */
-  recolour(): void {
+  applyTheme(): void {
     const theme = this.#buildTheme();
     for (const session of this.sessions.values()) session.terminal.options.theme = theme;
   }
 
   /** Toggles a terminal option in all terminals, including those that are opened later. */
-  toggleOption(option: keyof TerminalChoices): void {
+  toggleOption(option: keyof TerminalOptionValues): void {
     this.options.toggle(option);
-    for (const session of this.sessions.values()) session.terminal.options[option] = this.options.chosen[option];
+    for (const session of this.sessions.values()) session.terminal.options[option] = this.options.values[option];
   }
 
   #forwardInput(sourceSession: ShellSession, data: string): void {
     const targets = this.#isBroadcasting ? this.sessions.values() : [sourceSession];
-    for (const session of targets) session.write(data);
+    for (const session of targets) session.sendInput(data);
   }
 
   /**
@@ -120,15 +120,15 @@ export class DockState {
    */
   openShell(node: string, excludedKeys: readonly string[] = []): ShellSession {
     const existing = this.#storedTabs.shells.find((shell) => shell.node === node && !excludedKeys.includes(shell.key));
-    if (existing === undefined) return this.newShell(node);
-    this.show(existing.key);
+    if (existing === undefined) return this.openNewShell(node);
+    this.selectTab(existing.key);
     const session = this.sessions.get(existing.key) ?? this.#createSession(existing.key, node);
     session.focus();
     return session;
   }
 
   /** Opens another shell on a node. */
-  newShell(node: string): ShellSession {
+  openNewShell(node: string): ShellSession {
     const key = crypto.randomUUID();
     const session = this.#createSession(key, node);
     this.#storeTabs(addShell(this.#storedTabs, key, node));
@@ -142,23 +142,23 @@ export class DockState {
     this.#storeTabs(addShell(this.#storedTabs, key, node, inBackground));
   }
 
-  show(id: string): void {
+  selectTab(id: string): void {
     // Showing another kind of tab hides the terminals, so stop broadcasting to them.
     const isShellTab = this.sessions.has(id);
     if (!isShellTab) this.#isBroadcasting = false;
     this.#storeTabs(showTab(this.#storedTabs, id));
   }
   /** Shows the tab at a position, counted from 1. Returns its id, or null if there is no such tab. */
-  showNth(position: number): string | null {
+  showTabAt(position: number): string | null {
     const id = listTabIds(this.tabs)[position - 1] ?? null;
-    if (id !== null) this.show(id);
+    if (id !== null) this.selectTab(id);
     return id;
   }
   /**
    * Splits or unsplits the dock. If it shows its only shell, a second one is opened beside it, on the next running
    * node.
    */
-  split(runningNodes: readonly string[]): void {
+  toggleSplit(runningNodes: readonly string[]): void {
     const [firstShell, ...otherShells] = this.#storedTabs.shells;
     const isSplit = this.#storedTabs.right !== null;
     if (!isSplit && firstShell?.key === this.#storedTabs.left && otherShells.length === 0) {
@@ -167,13 +167,13 @@ export class DockState {
     }
     this.#storeTabs(toggleSplit(this.#storedTabs));
   }
-  move(key: string, direction: -1 | 1): void {
+  moveShell(key: string, direction: -1 | 1): void {
     this.#storeTabs(moveShell(this.#storedTabs, key, direction));
   }
 
   /** Closes a shell, after confirmation if a command is running in it. */
-  async close(key: string): Promise<void> {
-    const words = dockWords.closeBusy;
+  async closeShell(key: string): Promise<void> {
+    const words = dockWords.closeBusyShellDialog;
     const session = this.sessions.get(key);
     const terminalId = session?.terminalId ?? null;
     if (session !== undefined && terminalId !== null && (session.state === 'open' || session.state === 'waiting')) {
@@ -182,13 +182,13 @@ export class DockState {
         .call('terminal.busy', { terminalId })
         .catch(() => ({ busy: false, command: '' }));
       if (busy) {
-        const isConfirmed = await this.app.questions.ask({
+        const isConfirmed = await this.app.questions.confirm({
           title: words.title(session.node),
           lead: words.lead,
-          facts: [[words.command, command]],
+          affectedObjects: [[words.command, command]],
           cancelTitle: dockWords.cancel,
-          confirmTitle: words.go,
-          danger: true,
+          confirmTitle: words.confirm,
+          isDangerous: true,
         });
         if (!isConfirmed) return;
       }
@@ -213,7 +213,7 @@ export class DockState {
     const { left, shells } = this.#storedTabs;
     const key = this.sessions.has(left) ? left : shells[0]?.key;
     if (key === undefined) return;
-    this.show(key);
+    this.selectTab(key);
     this.sessions.get(key)?.focus();
   }
 

@@ -36,7 +36,7 @@
     disabled={runningNodes.length === 0}
     title={words.typeInAll}
     onclick={() => {
-      lab.resize({ dockShown: true });
+      lab.updateLayout({ dockShown: true });
       dock.toggleBroadcast(runningNodes);
     }}
   >
@@ -57,7 +57,7 @@
     name={isSplit ? words.unsplit : words.split}
     aria-pressed={isSplit}
     disabled={dock.isBroadcasting}
-    onclick={() => dock.split(runningNodes)}
+    onclick={() => dock.toggleSplit(runningNodes)}
   />
   <Button
     kind="quiet"
@@ -72,7 +72,7 @@
     icon={isDockShown ? ChevronDown : ChevronUp}
     name={isDockShown ? words.hide : words.show}
     aria-expanded={isDockShown}
-    onclick={() => lab.resize({ dockShown: !isDockShown })}
+    onclick={() => lab.updateLayout({ dockShown: !isDockShown })}
   />
 </span>
 

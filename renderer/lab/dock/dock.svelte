@@ -40,8 +40,8 @@
       title: words.shellOn(name),
       icon: SquareTerminal,
       run: () => {
-        lab.resize({ dockShown: true });
-        const session = dock.newShell(name);
+        lab.updateLayout({ dockShown: true });
+        const session = dock.openNewShell(name);
         void tick().then(() => session.focus());
       },
     })),
@@ -61,8 +61,8 @@
   );
 
   function openTab(tabId: string, shouldFocus = false): void {
-    lab.resize({ dockShown: true });
-    dock.show(tabId);
+    lab.updateLayout({ dockShown: true });
+    dock.selectTab(tabId);
     if (shouldFocus) void tick().then(() => dock.sessions.get(tabId)?.focus());
   }
 </script>
@@ -99,9 +99,9 @@
             {session}
             isVisible={placement !== null}
             title={placement === 'all' ? getTabTitle(tabs, tabId) : null}
-            onMenu={(at) => (menuTarget = { session, at })}
+            onMenu={(at) => (menuTarget = { session, position: at })}
             onReopen={() => {
-              void dock.close(tabId).then(() => dock.newShell(session.node));
+              void dock.closeShell(tabId).then(() => dock.openNewShell(session.node));
             }}
           />
           {#if dock.searchedShellKey === tabId && placement !== null}
@@ -127,7 +127,7 @@
   {dock}
   target={menuTarget}
   onFind={(session) => (dock.searchedShellKey = session.key)}
-  onCloseTerminal={(session) => void dock.close(session.key)}
+  onCloseTerminal={(session) => void dock.closeShell(session.key)}
   onClose={() => (menuTarget = null)}
 />
 

@@ -17,7 +17,7 @@
   }
   let { session, onClose }: Props = $props();
 
-  const words = dockWords.find;
+  const words = dockWords.terminalSearch;
   const shell = getShell();
   let searchText = $state('');
   let field = $state<HTMLInputElement | null>(null);
@@ -28,8 +28,10 @@
   let matches = $state.raw<{ readonly index: number; readonly count: number } | null>(null);
   const statusText = $derived.by(() => {
     if (matches === null || searchText === '') return '';
-    if (matches.count === 0) return words.none;
-    return matches.count >= highlightLimit ? words.many(highlightLimit) : words.count(matches.index + 1, matches.count);
+    if (matches.count === 0) return words.noMatch;
+    return matches.count >= highlightLimit
+      ? words.tooManyMatches(highlightLimit)
+      : words.matchPosition(matches.index + 1, matches.count);
   });
 
   onMount(() => {
@@ -58,12 +60,12 @@
   }
 </script>
 
-<div class="find" role="search" aria-label={words.in(session.node)}>
+<div class="find" role="search" aria-label={words.label(session.node)}>
   <input
     bind:this={field}
     bind:value={searchText}
     type="search"
-    aria-label={words.in(session.node)}
+    aria-label={words.label(session.node)}
     placeholder={words.placeholder}
     oninput={() => find('next', { incremental: true })}
     {onkeydown}

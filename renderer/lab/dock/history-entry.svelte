@@ -45,7 +45,7 @@
       </span>
       <span class="took">
         {formatElapsed(row)}
-        {#if row.lines.length > 1 && row.endedAt !== null}<br />{words.together(row.lines.length)}{/if}
+        {#if row.lines.length > 1 && row.endedAt !== null}<br />{words.sharedByLines(row.lines.length)}{/if}
       </span>
     </div>
   {/each}

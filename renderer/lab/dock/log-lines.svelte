@@ -120,8 +120,10 @@
   onscroll={onScroll}
 >
   {#if availableLines.length > maxShownLines}
-    <Button small onclick={() => void showEarlier()}>{words.earlier(availableLines.length - maxShownLines)}</Button>
-  {:else if completeFromMs !== null}<p class="sub">{words.missing(formatTimeOfDay(completeFromMs))}</p>{/if}
+    <Button small onclick={() => void showEarlier()}>
+      {words.showEarlierLines(availableLines.length - maxShownLines)}
+    </Button>
+  {:else if completeFromMs !== null}<p class="sub">{words.linesOmitted(formatTimeOfDay(completeFromMs))}</p>{/if}
   {#each shownLines as line (line)}
     <div class="line {line.level}" class:marked={line === markedLine} aria-current={line === markedLine || undefined}>
       <span class="time">{line.untimed ? '' : formatTime(line.at)}</span>
@@ -130,10 +132,10 @@
       <span class="text">{line.text}</span>
     </div>
   {/each}
-  {#if hiddenLaterCount > 0}<Button small onclick={showLater}>{words.later(hiddenLaterCount)}</Button>{/if}
+  {#if hiddenLaterCount > 0}<Button small onclick={showLater}>{words.showLaterLines(hiddenLaterCount)}</Button>{/if}
 </div>
 {#if frozenLines !== null}
-  <footer><Button small onclick={resumeFollowing}>{words.follow}</Button></footer>
+  <footer><Button small onclick={resumeFollowing}>{words.goToNewest}</Button></footer>
 {/if}
 
 <style>

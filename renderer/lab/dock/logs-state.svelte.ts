@@ -11,8 +11,8 @@ export class LogsState {
   node = $state<string | null>(null);
   /** The log file whose lines are shown, or null for all files. */
   file = $state<string | null>(null);
-  level = $state<LogLevel>('debug');
-  text = $state('');
+  minLevel = $state<LogLevel>('debug');
+  searchText = $state('');
   /** The quoted error whose line is scrolled to and highlighted, or null. */
   targetQuote = $state.raw<Quote | null>(null);
 
@@ -24,7 +24,7 @@ export class LogsState {
   }
 
   /** Shows an error among the other lines of its log. */
-  openAt(quote: Quote): void {
+  openAtQuote(quote: Quote): void {
     // Copy the quote, so that clicking the same link again counts as a change and scrolls there again.
     this.#show(quote.node, { ...quote });
   }
@@ -32,8 +32,8 @@ export class LogsState {
   #show(node: string, quote: Quote | null): void {
     this.node = node;
     this.file = quote?.log?.file ?? null;
-    this.level = 'debug';
-    this.text = '';
+    this.minLevel = 'debug';
+    this.searchText = '';
     this.targetQuote = quote;
     this.showTab();
   }

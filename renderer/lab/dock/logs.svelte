@@ -15,7 +15,7 @@
   const lab = getLab();
   const logsState = getLogs();
   // `targetQuote` is a warning's quote of a log line that the user asked to see, or null.
-  const { node, file, level, text, targetQuote } = $derived(logsState);
+  const { node, file, minLevel: level, searchText: text, targetQuote } = $derived(logsState);
   let loadedLogs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
 
@@ -75,7 +75,9 @@
    * The time at which the lines end while a past view is shown, or else null. It is extended to include the quoted
    * line.
    */
-  const endTime = $derived(lab.past.shownTime === null ? null : Math.max(lab.past.shownTime, quotedLine?.at ?? 0));
+  const endTime = $derived(
+    lab.pastViews.shownTime === null ? null : Math.max(lab.pastViews.shownTime, quotedLine?.at ?? 0),
+  );
   // The quote and its line filter nothing. They are included so that `{#key filter}` also resets the list when they
   // change.
   const filter = $derived({ node: shownNode, file, level, text, until: endTime, targetQuote, quotedLine });
@@ -86,7 +88,7 @@
   const isFiltered = $derived(shownNode !== null || file !== null || level !== 'debug' || text.trim() !== '');
   /** If old lines were dropped because a log was too long, the time from which none are missing. */
   const completeFrom = $derived(loadedLogs?.completeFrom ?? null);
-  const noLinesText = $derived(endTime === null ? words.none : words.noneBefore);
+  const noLinesText = $derived(endTime === null ? words.nothingLogged : words.nothingLoggedBefore);
 </script>
 
 <div class="logs">
@@ -99,7 +101,7 @@
       <option value={null}>{words.allFiles}</option>
       {#each loadedLogs?.files ?? [] as name (name)}<option value={name}>{name}</option>{/each}
     </select>
-    <select aria-label={words.level} bind:value={logsState.level}>
+    <select aria-label={words.level} bind:value={logsState.minLevel}>
       {#each Object.entries(words.levels) as [value, title] (value)}<option {value}>{title}</option>{/each}
     </select>
     <input
@@ -107,7 +109,7 @@
       aria-label={words.filter}
       placeholder={words.filter}
       spellcheck="false"
-      bind:value={logsState.text}
+      bind:value={logsState.searchText}
     />
     {#if endTime !== null}<span class="c-warn">{words.until(formatTimeOfDay(endTime))}</span>{/if}
   </header>
@@ -121,7 +123,7 @@
     {#key filter}<LogLines
         lines={shownLines}
         markedLine={quotedLine}
-        ariaLabel={words.of(shownNode)}
+        ariaLabel={words.title(shownNode)}
         completeFromMs={olderLines === null ? completeFrom : null}
         onFollow={() => (logsState.targetQuote = null)}
       />{/key}
@@ -130,7 +132,7 @@
   {:else}
     <p class="pad sub">
       {isFiltered ? words.noMatch : noLinesText}
-      {completeFrom === null ? '' : words.missing(formatTimeOfDay(completeFrom))}
+      {completeFrom === null ? '' : words.linesOmitted(formatTimeOfDay(completeFrom))}
     </p>
   {/if}
 </div>

@@ -7,7 +7,7 @@ import { toWireError, type WireError } from '../../../shared/errors.ts';
 import type { TerminalInfo } from '../../../shared/model/terminal.ts';
 import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { TerminalStream } from '../../../shared/rpc/terminal-stream.ts';
-import type { TerminalChoices } from './terminal-options.svelte.ts';
+import type { TerminalOptionValues } from './terminal-options.svelte.ts';
 import { hasGpu } from './gpu.ts';
 import { isUserInput } from './user-input.ts';
 
@@ -24,9 +24,9 @@ export type ShellSessionState = 'opening' | TerminalInfo['state'] | 'away' | 'fa
 export interface ShellSessionCallbacks {
   /** Called when the user types or pastes into this terminal, but not for the terminal's automatic responses. */
   onTyped(session: ShellSession, data: string): void;
-  onLink(uri: string): void;
+  onUrlClicked(uri: string): void;
   /** Returns true if the page handled the key, so that the shell does not get it. */
-  onKey(event: KeyboardEvent): boolean;
+  handleKey(event: KeyboardEvent): boolean;
 }
 
 const scrollbackLines = 10_000;
@@ -58,7 +58,7 @@ export class ShellSession {
   #shouldFocusOnMount = false;
   #isDisposed = false;
   #queuedInput: string[] = [];
-  #pendingCommand: { readonly text: string; readonly until: number } | null = null;
+  #pendingCommand: { readonly text: string; readonly expiresAt: number } | null = null;
   #webglAddon: { dispose(): void } | null = null;
 
   constructor(
@@ -67,7 +67,7 @@ export class ShellSession {
     readonly node: string,
     readonly key: string,
     callbacks: ShellSessionCallbacks,
-    options: TerminalChoices & { readonly theme: ITheme },
+    options: TerminalOptionValues & { readonly theme: ITheme },
   ) {
     this.terminal = new Terminal({
       allowProposedApi: true,
@@ -79,19 +79,19 @@ export class ShellSession {
       cursorBlink: false,
       rightClickSelectsWord: true,
       ...options,
-      linkHandler: { activate: (_event, uri) => callbacks.onLink(uri) },
+      linkHandler: { activate: (_event, uri) => callbacks.onUrlClicked(uri) },
     });
     this.terminal.loadAddon(this.#fitAddon);
     this.terminal.loadAddon(this.search);
     this.terminal.loadAddon(new Unicode11Addon());
     this.terminal.unicode.activeVersion = '11';
-    this.terminal.loadAddon(new WebLinksAddon((_event, uri) => callbacks.onLink(uri)));
+    this.terminal.loadAddon(new WebLinksAddon((_event, uri) => callbacks.onUrlClicked(uri)));
     this.terminal.attachCustomKeyEventHandler((event) => {
-      const wasHandledByPage = event.type === 'keydown' && callbacks.onKey(event);
+      const wasHandledByPage = event.type === 'keydown' && callbacks.handleKey(event);
       // Returning true lets xterm process the key.
       return !wasHandledByPage;
     });
-    this.terminal.onData((data) => (isUserInput(data) ? callbacks.onTyped(this, data) : this.write(data)));
+    this.terminal.onData((data) => (isUserInput(data) ? callbacks.onTyped(this, data) : this.sendInput(data)));
     this.terminal.onBinary((data) => this.#stream?.write(Uint8Array.from(data, (char) => char.charCodeAt(0))));
     this.terminal.onResize(({ cols, rows }) => this.#resize(cols, rows));
   }
@@ -134,7 +134,7 @@ export class ShellSession {
   }
 
   /** Records whether the terminal is visible. Only a visible terminal holds a WebGL context. */
-  show(isVisible: boolean): void {
+  setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
     if (isVisible) this.#hasUnseenOutput = false;
     if (!isVisible) this.#disableWebgl();
@@ -183,9 +183,9 @@ export class ShellSession {
     this.#state = info.state;
     if (info.state !== 'closed' && this.#stream === null) this.#attach(info.terminalId);
     if (info.state !== 'open' || this.#pendingCommand === null) return;
-    const { text, until } = this.#pendingCommand;
+    const { text, expiresAt } = this.#pendingCommand;
     this.#pendingCommand = null;
-    if (Date.now() < until) this.write(text);
+    if (Date.now() < expiresAt) this.sendInput(text);
   }
 
   /**
@@ -215,7 +215,7 @@ export class ShellSession {
         else if (error === null) this.#state = 'closed';
       },
     );
-    for (const text of this.#queuedInput.splice(0)) this.write(text);
+    for (const text of this.#queuedInput.splice(0)) this.sendInput(text);
   }
 
   #showOutput(bytes: Uint8Array): void {
@@ -227,7 +227,7 @@ export class ShellSession {
   }
 
   /** Sends text to the shell as if it were typed. While the shell is opening, the text is queued. */
-  write(text: string): void {
+  sendInput(text: string): void {
     if (this.#stream === null) {
       if (this.#state === 'opening') this.#queuedInput.push(text);
       return;
@@ -239,9 +239,9 @@ export class ShellSession {
    * Like `sendInput`, but if the node is not running yet, it waits for the node's shell to open. For commands that a
    * button types.
    */
-  type(text: string): void {
-    if (this.#state === 'waiting') this.#pendingCommand = { text, until: Date.now() + shellReopenTimeoutMs };
-    else this.write(text);
+  sendCommand(text: string): void {
+    if (this.#state === 'waiting') this.#pendingCommand = { text, expiresAt: Date.now() + shellReopenTimeoutMs };
+    else this.sendInput(text);
   }
 
   #resize(cols: number, rows: number): void {

@@ -43,20 +43,20 @@
       observer.disconnect();
     };
   });
-  $effect(() => session.show(isVisible));
+  $effect(() => session.setVisible(isVisible));
 
   const notice = $derived.by(() => {
     switch (session.state) {
       case 'opening':
         return words.opening;
       case 'waiting':
-        return words.waiting(session.node);
+        return words.nodeNotRunning(session.node);
       case 'closed':
         return words.closed;
       case 'away':
-        return words.away;
+        return words.backendDisconnected;
       case 'failed':
-        return session.error?.message ?? words.failed;
+        return session.error?.message ?? words.openFailed;
       case 'open':
         return '';
     }
@@ -75,9 +75,9 @@
   {#if notice}
     <p class="notice" class:bad={session.state === 'failed'} role="status">
       {notice}
-      {#if session.state === 'closed'}<Button small icon={RotateCw} onclick={onReopen}>{words.new}</Button>{/if}
+      {#if session.state === 'closed'}<Button small icon={RotateCw} onclick={onReopen}>{words.newShell}</Button>{/if}
       {#if session.state === 'failed'}<Button small icon={RotateCw} onclick={() => void session.connect()}>
-          {words.again}
+          {words.retry}
         </Button>{/if}
     </p>
   {/if}

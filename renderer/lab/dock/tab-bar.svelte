@@ -12,7 +12,7 @@
   import Icon from '../../parts/icon.svelte';
   import Menu from '../../parts/menu.svelte';
   import type { DockState } from './dock-state.svelte.ts';
-  import { selectFittingShells, listFixedTabs, listTabIds, getTabTitle } from './tabs.ts';
+  import { selectFittingShells, listNonShellTabIds, listTabIds, getTabTitle } from './tabs.ts';
   import { dockWords as words } from './words.ts';
 
   /**
@@ -30,7 +30,13 @@
   let { dock, isShown, onShow, children }: Props = $props();
 
   /** The width that each element needs, in CSS pixels. */
-  const widthsPx = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
+  const widthsPx = {
+    shellTab: 112,
+    fixedTabWithTitle: 112,
+    fixedTabIconOnly: 40,
+    trailingButton: 92,
+    overflowMenu: 48,
+  } as const;
   const fixedTabIcons: Readonly<Record<string, typeof List>> = {
     recorder: ChartNoAxesGantt,
     history: List,
@@ -40,19 +46,22 @@
   let barWidthPx = $state(Infinity);
 
   const tabs = $derived(dock.tabs);
-  const fixedTabIds = $derived(listFixedTabs(tabs));
+  const fixedTabIds = $derived(listNonShellTabIds(tabs));
   const tabIds = $derived(listTabIds(tabs));
   /**
    * Whether the fixed tabs show their titles. When space is short, the titles go first. If that is not enough, shells
    * move to the overflow menu.
    */
   const showsFixedTitles = $derived(
-    tabs.shells.length * widthsPx.shell + fixedTabIds.length * widthsPx.named + widthsPx.button <= barWidthPx,
+    tabs.shells.length * widthsPx.shellTab +
+      fixedTabIds.length * widthsPx.fixedTabWithTitle +
+      widthsPx.trailingButton <=
+      barWidthPx,
   );
-  const shellSpacePx = $derived(barWidthPx - fixedTabIds.length * widthsPx.icons - widthsPx.button);
-  const allShellsFit = $derived(tabs.shells.length * widthsPx.shell <= shellSpacePx);
+  const shellSpacePx = $derived(barWidthPx - fixedTabIds.length * widthsPx.fixedTabIconOnly - widthsPx.trailingButton);
+  const allShellsFit = $derived(tabs.shells.length * widthsPx.shellTab <= shellSpacePx);
   const maxShellTabs = $derived(
-    Math.floor((allShellsFit ? shellSpacePx : shellSpacePx - widthsPx.more) / widthsPx.shell),
+    Math.floor((allShellsFit ? shellSpacePx : shellSpacePx - widthsPx.overflowMenu) / widthsPx.shellTab),
   );
   const fittingShellKeys = $derived(selectFittingShells(tabs, maxShellTabs));
   const overflowItems = $derived(
@@ -75,16 +84,16 @@
   /** Closes a shell's tab on a click with the middle mouse button. */
   function closeOnMiddleClick(event: MouseEvent, id: string): void {
     const isMiddleButton = event.button === 1;
-    if (isMiddleButton && dock.sessions.has(id)) void dock.close(id);
+    if (isMiddleButton && dock.sessions.has(id)) void dock.closeShell(id);
   }
 
   function onkeydown(event: KeyboardEvent, id: string): void {
     const shortcut = findShortcut('tab', event);
     const step = event.key === 'ArrowRight' ? 1 : -1;
-    if (shortcut === 'move') dock.move(id, step);
+    if (shortcut === 'move') dock.moveShell(id, step);
     else if (shortcut === 'neighbour') showAndFocusTab(tabIds.at((tabIds.indexOf(id) + step) % tabIds.length));
     else if (shortcut === 'ends') showAndFocusTab(tabIds.at(event.key === 'Home' ? 0 : -1));
-    else if (shortcut === 'close' && dock.sessions.has(id)) void dock.close(id);
+    else if (shortcut === 'close' && dock.sessions.has(id)) void dock.closeShell(id);
     else if (shortcut === 'enter') onShow(id, true);
     else return;
     event.preventDefault();
@@ -139,7 +148,7 @@
             tabindex="-1"
             aria-hidden="true"
             title={words.close(title)}
-            onclick={() => void dock.close(id)}
+            onclick={() => void dock.closeShell(id)}
           >
             <Icon icon={X} size={14} />
           </button>

@@ -26,7 +26,7 @@ const optionalTabs = ['trace', 'capture'] as const;
 type OptionalTab = (typeof optionalTabs)[number];
 
 /** Lists the ids of the permanent tabs, and of the optional tabs that are present. */
-export const listFixedTabs = ({ optional = [] }: DockTabs): readonly string[] => [...permanentTabs, ...optional];
+export const listNonShellTabIds = ({ optional = [] }: DockTabs): readonly string[] => [...permanentTabs, ...optional];
 
 /**
  * Sets the optional tabs that the lab currently has, and stops showing any that it lacks. The stored tabs can be those
@@ -54,7 +54,7 @@ export const tabsSchema = v.object({
  * the first.
  */
 export function listTabIds(tabs: DockTabs): readonly string[] {
-  return [...tabs.shells.map((shell) => shell.key), ...listFixedTabs(tabs)];
+  return [...tabs.shells.map((shell) => shell.key), ...listNonShellTabIds(tabs)];
 }
 
 /** Returns a tab's title, e.g. `node-1`, or `node-1 (2)` for a second shell on the same node. */
@@ -109,7 +109,7 @@ export function toggleSplit(tabs: DockTabs): DockTabs {
   if (tabs.right !== null) return { ...tabs, right: null };
   const keys = tabs.shells.map(({ key }) => key);
   const index = keys.indexOf(tabs.left);
-  const right = [keys[index + 1], keys[index - 1], ...listFixedTabs(tabs)].find(
+  const right = [keys[index + 1], keys[index - 1], ...listNonShellTabIds(tabs)].find(
     (id) => id !== undefined && id !== tabs.left,
   );
   return { ...tabs, right: right ?? null };

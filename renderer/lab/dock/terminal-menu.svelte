@@ -4,7 +4,7 @@
   /** The terminal whose context menu is open, and the menu's position in CSS pixels of the window. */
   export interface TerminalMenuTarget {
     readonly session: ShellSession;
-    readonly at: { readonly x: number; readonly y: number };
+    readonly position: { readonly x: number; readonly y: number };
   }
 </script>
 
@@ -33,13 +33,13 @@
   async function copy(session: ShellSession): Promise<void> {
     await navigator.clipboard
       .writeText(session.terminal.getSelection())
-      .catch(() => shell.toasts.show({ mark: 'warn', title: words.noCopy }));
+      .catch(() => shell.toasts.show({ mark: 'warn', title: words.clipboardWriteDenied }));
   }
   async function paste(session: ShellSession): Promise<void> {
     try {
       session.terminal.paste(await navigator.clipboard.readText());
     } catch {
-      shell.toasts.show({ mark: 'warn', title: words.noPaste, note: words.pasteByKey });
+      shell.toasts.show({ mark: 'warn', title: words.clipboardReadDenied, note: words.pasteShortcutHint });
     }
     session.focus();
   }
@@ -47,27 +47,27 @@
     {
       id: 'copy',
       title: words.copy,
-      keys: formatShortcut('terminal', 'copy'),
+      shortcut: formatShortcut('terminal', 'copy'),
       disabled: !session.terminal.hasSelection(),
       run: () => void copy(session),
     },
-    { id: 'paste', title: words.paste, keys: formatShortcut('terminal', 'paste'), run: () => void paste(session) },
-    { id: 'all', title: words.selectAll, separator: true, run: () => session.terminal.selectAll() },
-    { id: 'find', title: words.search, keys: formatShortcut('terminal', 'find'), run: () => onFind(session) },
+    { id: 'paste', title: words.paste, shortcut: formatShortcut('terminal', 'paste'), run: () => void paste(session) },
+    { id: 'all', title: words.selectAll, hasSeparatorAbove: true, run: () => session.terminal.selectAll() },
+    { id: 'find', title: words.search, shortcut: formatShortcut('terminal', 'find'), run: () => onFind(session) },
     { id: 'clear', title: words.clear, run: () => session.terminal.clear() },
-    ...dock.options.offered.map((option, index) => ({
+    ...dock.options.availableOptions.map((option, index) => ({
       id: option,
       title: words.option[option],
-      checked: dock.options.chosen[option],
-      separator: index === 0,
+      checked: dock.options.values[option],
+      hasSeparatorAbove: index === 0,
       run: () => dock.toggleOption(option),
     })),
-    { id: 'close', title: words.close, separator: true, run: () => onCloseTerminal(session) },
+    { id: 'close', title: words.close, hasSeparatorAbove: true, run: () => onCloseTerminal(session) },
   ];
 </script>
 
 <PointMenu
-  position={target?.at ?? null}
+  position={target?.position ?? null}
   name={words.name}
   items={target === null ? [] : buildItems(target.session)}
   {onClose}

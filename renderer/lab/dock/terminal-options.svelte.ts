@@ -13,11 +13,11 @@ const optionsSchema = v.object({
 });
 
 /** The user's options for the terminals of all labs. The keys are those of xterm. */
-export type TerminalChoices = v.InferOutput<typeof optionsSchema>;
+export type TerminalOptionValues = v.InferOutput<typeof optionsSchema>;
 
 /** Holds the user's terminal options, and stores them in the browser. */
 export class TerminalOptions {
-  #values = $state.raw<TerminalChoices>(v.parse(optionsSchema, {}));
+  #values = $state.raw<TerminalOptionValues>(v.parse(optionsSchema, {}));
 
   constructor(
     private readonly storage: Storage,
@@ -32,16 +32,16 @@ export class TerminalOptions {
   }
 
   /** The current value of each option. Reactive. */
-  get chosen(): TerminalChoices {
+  get values(): TerminalOptionValues {
     return this.#values;
   }
 
   /** The options that are offered on this platform. */
-  get offered(): readonly (keyof TerminalChoices)[] {
+  get availableOptions(): readonly (keyof TerminalOptionValues)[] {
     return this.platform.startsWith('Mac') ? ['screenReaderMode', 'macOptionIsMeta'] : ['screenReaderMode'];
   }
 
-  toggle(option: keyof TerminalChoices): void {
+  toggle(option: keyof TerminalOptionValues): void {
     this.#values = { ...this.#values, [option]: !this.#values[option] };
     try {
       this.storage.setItem(storageKey, JSON.stringify(this.#values));

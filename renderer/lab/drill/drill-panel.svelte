@@ -16,7 +16,7 @@
   import type { DrillTasks } from './drill-tasks.svelte.ts';
   import {
     isDrillMeasuring,
-    listLapRows,
+    listDrillEventRows,
     buildDrillFacts,
     formatFaultOffset,
     getDrillStopwatch,
@@ -42,7 +42,7 @@
   const { measured: measurementWords } = labWords;
   // Read the clock only while the drill is measuring, so that a finished drill is not redrawn.
   const stopwatchReading = $derived(
-    getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.nowFine : 0, !drillTasks.isUnderWay),
+    getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.preciseShownTime : 0, !drillTasks.isUnderWay),
   );
   const clientFacts = $derived(buildDrillFacts(drill));
   /** Null until the fault is injected. */
@@ -53,11 +53,11 @@
    * The drill's own repair of the broken node. It is hidden if a standby was promoted meanwhile. The incident card then
    * offers a safer repair, which keeps clients away from the old primary and compares the replicas.
    */
-  const remedy = $derived(nodeTasks.findRejoinRepair(drill.target.node) === null ? drillTasks.remedy : null);
+  const remedy = $derived(nodeTasks.findRejoinRepair(drill.target.node) === null ? drillTasks.repairButton : null);
   const restoredText = $derived(
     drill.restoredAt === undefined || faultAt === null
       ? words.broughtBack(drill.target.node)
-      : measurementWords.backAt(drill.target.node, formatFaultOffset(drill.restoredAt - faultAt)),
+      : measurementWords.nodeBackAfter(drill.target.node, formatFaultOffset(drill.restoredAt - faultAt)),
   );
 </script>
 
@@ -77,11 +77,13 @@
     onClose={drillTasks.isUnderWay ? undefined : () => drillTasks.close()}
   >
     <p class="watch">
-      <time class:c-danger={isDrillMeasuring(drill) && describeDrillWrites(drill).fails}>{stopwatchReading.time}</time>
+      <time class:c-danger={isDrillMeasuring(drill) && describeDrillWrites(drill).isFailing}>
+        {stopwatchReading.time}
+      </time>
       <span class="sub t12"><Unbroken text={stopwatchReading.note} /></span>
     </p>
     <ol aria-live="polite">
-      {#each listLapRows(drill) as row (row.id)}
+      {#each listDrillEventRows(drill) as row (row.id)}
         <li class={row.mark}>
           <Mark kind={row.mark} size={14} />
           <span>{row.title}</span>
@@ -89,10 +91,12 @@
         </li>
       {/each}
     </ol>
-    {#if drillTasks.currentStep !== null}
+    {#if drillTasks.stepAfterMeasurement !== null}
       <p class="doing" role="status">
-        <Mark kind="run" size={14} /><span>{drillTasks.currentStep.title}</span>
-        {#if drillTasks.currentStep.note !== ''}<span class="sub">{drillTasks.currentStep.note}</span>{/if}
+        <Mark kind="run" size={14} /><span>{drillTasks.stepAfterMeasurement.title}</span>
+        {#if drillTasks.stepAfterMeasurement.note !== ''}<span class="sub">
+            {drillTasks.stepAfterMeasurement.note}
+          </span>{/if}
       </p>
     {:else if drill.restored}
       <p class="doing"><Mark kind="ok" size={14} /><span>{restoredText}</span></p>
@@ -108,7 +112,7 @@
     <div class="actions">
       {#if drillTasks.isUnderWay}
         <Button small onclick={() => void drillTasks.cancel()}>
-          {drill.outcome === null ? words.cancel : words.cancelRest}
+          {drill.outcome === null ? words.cancel : words.cancelAfterResult}
         </Button>
       {/if}
       {#if drillTasks.run !== null && !drillTasks.isUnderWay}<ResultLink run={drillTasks.run} />{/if}
@@ -124,7 +128,7 @@
         </Button>
       {/if}
       {#if remedy !== null}
-        <Button small icon={nodeTasks.icon(remedy.action)} onclick={() => void drillTasks.repair()}>
+        <Button small icon={nodeTasks.getIcon(remedy.action)} onclick={() => void drillTasks.repair()}>
           {remedy.title}
         </Button>
       {/if}
@@ -134,14 +138,14 @@
         {@render commandList(remedy.lines)}
       {:else}
         <details>
-          <summary>{words.types(remedy.lines.length)}</summary>
+          <summary>{words.runsCommands(remedy.lines.length)}</summary>
           {@render commandList(remedy.lines)}
         </details>
       {/if}
     {/if}
   </PanelHead>
   {#if faultAt !== null || drillTasks.isUnderWay}
-    <Section title={words.ticks} note={words.canary(drill.database, drill.canary.from, drill.canary.every)}>
+    <Section title={words.canaryTitle} note={words.canaryNote(drill.database, drill.canary.from, drill.canary.every)}>
       <Ticks {drill} />
     </Section>
     <Section title={clientFacts.title} note={clientFacts.note}><Facts facts={clientFacts.facts} /></Section>

@@ -61,7 +61,7 @@ export class DrillTasks {
   }
 
   /** The running step after the measurement, e.g. bringing the node back. Null if there is none. Reactive. */
-  get currentStep(): { readonly title: string; readonly note: string } | null {
+  get stepAfterMeasurement(): { readonly title: string; readonly note: string } | null {
     const step = this.#run?.steps.find(({ state }) => state === 'running');
     const isMeasurementOver = this.drill?.outcome != null;
     return isMeasurementOver && step !== undefined ? step : null;
@@ -88,14 +88,18 @@ export class DrillTasks {
 
   async cancel(): Promise<void> {
     const runId = this.#run?.id;
-    if (runId !== undefined) await this.shell.attempt(this.lab.client.call('run.cancel', { runId }));
+    if (runId !== undefined) await this.shell.awaitOrShowError(this.lab.client.call('run.cancel', { runId }));
   }
 
   /**
    * The button that repairs the node which the drill left broken: its title, the action and its commands. Null if the
    * node is not broken. Reactive.
    */
-  get remedy(): { readonly title: string; readonly action: NodeAction; readonly lines: DrillView['remedy'] } | null {
+  get repairButton(): {
+    readonly title: string;
+    readonly action: NodeAction;
+    readonly lines: DrillView['remedy'];
+  } | null {
     const { drill } = this;
     if (drill === null) return null;
     const { at: faultTime, remedy: repairCommands, restored: isRepaired } = drill;
@@ -107,7 +111,7 @@ export class DrillTasks {
     // If all commands go to the engine, the button is named after the node action, e.g. Start.
     const title =
       action !== null && repairCommands.every(({ on }) => on === 'engine')
-        ? labWords.break.of(labWords.break.titles[action], target.node)
+        ? labWords.break.titleWithNode(labWords.break.titles[action], target.node)
         : words.bringBack(target.node);
     // A `process` fault has no node action, so its button borrows the icon of Start.
     return { title, action: action ?? 'start', lines: repairCommands };
@@ -134,12 +138,12 @@ export class DrillTasks {
     // of the node.
     const action = repairActions[drill.fault] ?? 'restart';
     // Bringing a former primary back can create a second primary. In that case, the user is asked whether to go on.
-    const decision = await new RemedyRunner(this.shell).check(this.lab.name, {
+    const decision = await new RemedyRunner(this.shell).confirmSecondPrimaryRisk(this.lab.name, {
       do: action,
       nodes: [drill.target.node],
     });
     if (decision === 'no') return;
-    const repairRun = await this.shell.attempt(this.lab.client.call('drill.repair', { runId }));
+    const repairRun = await this.shell.awaitOrShowError(this.lab.client.call('drill.repair', { runId }));
     if (repairRun !== undefined) this.shell.followRun(this.lab.name, repairRun.runId, 'drill');
   }
 
@@ -155,12 +159,15 @@ export class DrillTasks {
   }
 
   /** After confirmation, starts a drill that breaks the node, shows the measurement, and leaves the node broken. */
-  async confirmAndBegin(fault: DrillFault, node: string): Promise<void> {
+  async confirmAndStart(fault: DrillFault, node: string): Promise<void> {
     const view = this.lab.liveView;
     if (view === null) return;
-    const question = buildFaultConfirmation(view, node, fault, { lines: this.lab.nodeLines, measured: true });
+    const question = buildFaultConfirmation(view, node, fault, {
+      commandTemplates: this.lab.commandTemplates,
+      isDrill: true,
+    });
     const shouldRepair = false;
-    if (await this.shell.questions.ask(question)) await this.#startOrShowError(fault, node, shouldRepair);
+    if (await this.shell.questions.confirm(question)) await this.#startOrShowError(fault, node, shouldRepair);
   }
 
   /** Whether the drill failed before injecting its fault, so that the lab is unchanged. Reactive. */
@@ -183,7 +190,7 @@ export class DrillTasks {
 
   /** Like `start`, but shows an error to the user instead of throwing it. */
   #startOrShowError(fault: DrillFault, node: string, shouldRepair: boolean): Promise<void> {
-    return this.shell.attempt(this.begin(fault, node, shouldRepair));
+    return this.shell.awaitOrShowError(this.start(fault, node, shouldRepair));
   }
 
   /**
@@ -191,7 +198,7 @@ export class DrillTasks {
    * @param shouldRepair whether the drill repairs the node after the measurement
    * @throws if the backend refuses the drill
    */
-  async begin(fault: DrillFault, target: string, shouldRepair: boolean): Promise<void> {
+  async start(fault: DrillFault, target: string, shouldRepair: boolean): Promise<void> {
     const { name: lab, client } = this.lab;
     this.#shouldRepair = shouldRepair;
     await showTrial(

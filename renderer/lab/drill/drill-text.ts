@@ -9,7 +9,7 @@ const words = drillWords.drill;
 const { measured } = measuredWords;
 
 /** A row in the drill card's list of events. The event has happened, or is still expected. */
-export interface LapRow {
+export interface DrillEventRow {
   readonly id: string;
   readonly mark: MarkKind;
   readonly title: string;
@@ -33,16 +33,18 @@ export function getDrillStopwatch(
   isOver = false,
 ): { readonly time: string; readonly note: string } {
   const { at: faultAt, outcome, stoppedAt: cancelledAt, fault, target, writes } = drill;
-  if (faultAt === null) return { time: formatPreciseDuration(0), note: isOver ? words.neverBegun : words.before };
-  if (cancelledAt !== undefined) return { time: formatPreciseDuration(cancelledAt - faultAt), note: words.stopped };
+  if (faultAt === null)
+    return { time: formatPreciseDuration(0), note: isOver ? words.endedBeforeFault : words.writingBeforeFault };
+  if (cancelledAt !== undefined)
+    return { time: formatPreciseDuration(cancelledAt - faultAt), note: words.cancelledAfterFault };
   const isMeasuring = outcome === null;
   const hasTimedOut = outcome === 'limit';
   if (isMeasuring || hasTimedOut) {
     const endAt = isMeasuring ? now : faultAt + getLastWriteMs(drill);
-    const sinceFaultText = words.since[fault](target.node);
+    const sinceFaultText = words.sinceFault[fault](target.node);
     return {
       time: formatPreciseDuration(endAt - faultAt),
-      note: isMeasuring ? sinceFaultText : `${sinceFaultText}, ${words.ended.limit}`,
+      note: isMeasuring ? sinceFaultText : `${sinceFaultText}, ${words.outcomeNotes.limit}`,
     };
   }
   // Name both ends of the gap in writes. The gap begins at the last successful write, which can be before the fault, so
@@ -51,8 +53,8 @@ export function getDrillStopwatch(
   const gapEndsText =
     lastWrite === undefined || firstWrite === undefined
       ? ''
-      : `, ${measured.between(formatFaultOffset(lastWrite.ms), formatFaultOffset(firstWrite.ms))}`;
-  return { time: formatPreciseDuration(writes.longestGap ?? 0), note: `${words.ended[outcome]}${gapEndsText}` };
+      : `, ${measured.timeRange(formatFaultOffset(lastWrite.ms), formatFaultOffset(firstWrite.ms))}`;
+  return { time: formatPreciseDuration(writes.longestGap ?? 0), note: `${words.outcomeNotes[outcome]}${gapEndsText}` };
 }
 
 /** Whether the stopwatch is running: from the fault until there is an outcome, or the drill is cancelled. */
@@ -66,9 +68,9 @@ export function isDrillMeasuring({ at: faultAt, outcome, stoppedAt: cancelledAt 
  * - `first-write`: the first successful write, if a write has failed
  * - `calm`: the cluster becoming stable, if no write has failed
  */
-export function listLapRows(drill: DrillView): readonly LapRow[] {
+export function listDrillEventRows(drill: DrillView): readonly DrillEventRow[] {
   const { laps: pastEvents } = drill;
-  const pastRows = pastEvents.map(({ id, title, ms }): LapRow => ({
+  const pastRows = pastEvents.map(({ id, title, ms }): DrillEventRow => ({
     id,
     mark: 'ok',
     title,
@@ -84,17 +86,17 @@ export function listLapRows(drill: DrillView): readonly LapRow[] {
   const isWriteExpected = hasFailedSinceFault && findDrillEvent(drill, 'first-write') === undefined;
   // The first is the event that the drill is waiting for now.
   const expectedEvents = [
-    ...(isLeaderExpected ? [{ id: 'leader', title: words.expected.leader }] : []),
-    ...(isWriteExpected ? [{ id: 'first-write', title: words.expected.write }] : []),
-    ...(hasFailedSinceFault ? [] : [{ id: 'calm', title: words.expected.calm }]),
+    ...(isLeaderExpected ? [{ id: 'leader', title: words.expectedEventTitles.leader }] : []),
+    ...(isWriteExpected ? [{ id: 'first-write', title: words.expectedEventTitles.write }] : []),
+    ...(hasFailedSinceFault ? [] : [{ id: 'calm', title: words.expectedEventTitles.calm }]),
   ];
   return [
     ...pastRows,
-    ...expectedEvents.map(({ id, title }, index): LapRow => ({
+    ...expectedEvents.map(({ id, title }, index): DrillEventRow => ({
       id: `expected ${id}`,
       mark: index === 0 ? 'run' : 'todo',
       title,
-      time: index === 0 ? '…' : words.none,
+      time: index === 0 ? '…' : words.noTime,
     })),
   ];
 }
@@ -125,23 +127,25 @@ function listWriteSamples({ canary }: DrillView): readonly DrillSample[] {
 export function buildDrillFacts(drill: DrillView): { title: string; note: string; facts: readonly Fact[] } {
   const { at: faultAt, path: pings, writes } = drill;
   const buildTimeNote = (time: number | undefined) =>
-    time === undefined || faultAt === null ? {} : { aside: measured.at(formatFaultOffset(time - faultAt)) };
+    time === undefined || faultAt === null ? {} : { dimmedNote: measured.atOffset(formatFaultOffset(time - faultAt)) };
   const isOver = faultAt !== null && !isDrillMeasuring(drill);
   // Writes that were stored although the client got no acknowledgement.
   const unacknowledgedCount = writes.unacknowledged ?? 0;
   return {
-    title: isOver ? measured.worked : words.works,
-    note: isOver ? measured.until(formatFaultOffset(getLastWriteMs(drill))) : measured.now,
+    title: isOver ? measured.whatWorkedTitle : words.whatWorksTitle,
+    note: isOver ? measured.untilAfterFault(formatFaultOffset(getLastWriteMs(drill))) : measured.now,
     facts: [
-      { name: words.reads, value: describeReads(drill.reads), plain: true },
-      { name: words.writes, value: describeDrillWrites(drill).text, plain: true },
-      { name: words.lost, value: describeLostWrites(drill), plain: true, ...buildTimeNote(writes.checkedAt) },
-      ...(unacknowledgedCount > 0 ? [{ name: '', value: words.unacknowledged(unacknowledgedCount), plain: true }] : []),
+      { name: words.readsLabel, value: describeReads(drill.reads), plain: true },
+      { name: words.writesLabel, value: describeDrillWrites(drill).text, plain: true },
+      { name: words.lostLabel, value: describeLostWrites(drill), plain: true, ...buildTimeNote(writes.checkedAt) },
+      ...(unacknowledgedCount > 0
+        ? [{ name: '', value: words.storedUnacknowledged(unacknowledgedCount), plain: true }]
+        : []),
       ...(pings === null || faultAt === null
         ? []
         : [
             {
-              name: words.path,
+              name: words.dataPath,
               value: words.pings(pings.from, pings.to, pings.answered, pings.sent, pings.gap),
               plain: true,
             },
@@ -155,24 +159,24 @@ function describeReads(reads: readonly ReadState[]): string {
   const states = ['current', 'stale', 'silent'] as const;
   const texts = states.flatMap((state) => {
     const nodes = reads.filter((read) => read.state === state).map(({ node }) => node);
-    return nodes.length === 0 ? [] : [words.read[state](nodes)];
+    return nodes.length === 0 ? [] : [words.readStates[state](nodes)];
   });
-  return texts.length === 0 ? words.unread : texts.join('; ');
+  return texts.length === 0 ? words.readsNotChecked : texts.join('; ');
 }
 
 /** Describes whether writes work. They count as failing if the most recent completed write has failed. */
-export function describeDrillWrites(drill: DrillView): { readonly text: string; readonly fails: boolean } {
+export function describeDrillWrites(drill: DrillView): { readonly text: string; readonly isFailing: boolean } {
   const { at: faultAt, writes } = drill;
   const completedWrites = listWriteSamples(drill).filter(({ ok }) => ok !== null);
   const lastSuccessIndex = completedWrites.findLastIndex(({ ok }) => ok === true);
   const firstFailure: DrillSample | undefined = completedWrites[lastSuccessIndex + 1];
   if (firstFailure === undefined || faultAt === null)
-    return { text: words.acknowledged(writes.acknowledged, writes.attempted), fails: false };
-  return { text: words.failing(faultAt + firstFailure.ms), fails: true };
+    return { text: words.acknowledged(writes.acknowledged, writes.attempted), isFailing: false };
+  return { text: words.failingSince(faultAt + firstFailure.ms), isFailing: true };
 }
 
 function describeLostWrites(drill: DrillView): string {
   const { lost } = drill.writes;
-  if (lost === null) return words.notLooked;
+  if (lost === null) return words.lossesNotChecked;
   return lost.length === 0 ? words.noneLost : words.someLost(lost.length);
 }

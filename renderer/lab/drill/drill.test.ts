@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { toStoredDrill, type DrillView, type StoredDrill, type DrillSample } from '../../../shared/model/drill.ts';
 import {
-  listLapRows,
+  listDrillEventRows,
   buildDrillFacts,
   formatFaultOffset,
   getDrillStopwatch,
@@ -32,7 +32,10 @@ const drill = (facts: Partial<DrillView> = {}): DrillView => ({
 });
 
 test('the stopwatch runs from the fault, then shows the result', () => {
-  expect(getDrillStopwatch(drill({ at: null }), at)).toEqual({ time: '0.00 s', note: labWords.drill.before });
+  expect(getDrillStopwatch(drill({ at: null }), at)).toEqual({
+    time: '0.00 s',
+    note: labWords.drill.writingBeforeFault,
+  });
   expect(getDrillStopwatch(drill(), at + 940)).toEqual({ time: '0.94 s', note: 'since node-1 was killed' });
   const { writes } = drill();
   const over = drill({ outcome: 'recovered', writes: { ...writes, longestGap: 1310 } });
@@ -44,51 +47,57 @@ test('the stopwatch runs from the fault, then shows the result', () => {
   const cancelled = drill({ stoppedAt: at + 2500 });
   expect(getDrillStopwatch(cancelled, at + 99_000)).toEqual({
     time: '2.50 s',
-    note: labWords.drill.stopped,
+    note: labWords.drill.cancelledAfterFault,
   });
 });
 
 test('the list has all events, then the expected ones until the drill ends', () => {
-  expect(listLapRows(drill()).map(({ id, mark, time }) => `${id} ${mark} ${time}`)).toEqual([
+  expect(listDrillEventRows(drill()).map(({ id, mark, time }) => `${id} ${mark} ${time}`)).toEqual([
     'last-write ok -0.02 s',
     'expected leader run …',
     'expected first-write todo –',
   ]);
   const led = drill({ laps: [{ id: 'leader', title: 'node-2 leads', ms: 1300 }] });
-  expect(listLapRows(led).map(({ id, mark }) => `${id} ${mark}`)).toEqual(['leader ok', 'expected first-write run']);
+  expect(listDrillEventRows(led).map(({ id, mark }) => `${id} ${mark}`)).toEqual([
+    'leader ok',
+    'expected first-write run',
+  ]);
   const calm = drill({
     target: { asked: 'node-3', node: 'node-3', led: false },
     canary: { ...drill().canary, ticks: [tick(100, true)] },
   });
-  expect(listLapRows(calm).at(-1)).toMatchObject({ id: 'expected calm', mark: 'run' });
-  expect(listLapRows(drill({ outcome: 'recovered' }))).toHaveLength(1);
-  expect(listLapRows(drill({ stoppedAt: at }))).toHaveLength(1);
-  expect(listLapRows(drill({ at: null, laps: [] }))).toEqual([]);
+  expect(listDrillEventRows(calm).at(-1)).toMatchObject({ id: 'expected calm', mark: 'run' });
+  expect(listDrillEventRows(drill({ outcome: 'recovered' }))).toHaveLength(1);
+  expect(listDrillEventRows(drill({ stoppedAt: at }))).toHaveLength(1);
+  expect(listDrillEventRows(drill({ at: null, laps: [] }))).toEqual([]);
 });
 
 /** The values by their name, each with its time if it has one. */
 const results = (facts: Partial<DrillView>) =>
   Object.fromEntries(
-    buildDrillFacts(drill(facts)).facts.map(({ name, value, aside }) => [name, aside ? `${value} ${aside}` : value]),
+    buildDrillFacts(drill(facts)).facts.map(({ name, value, dimmedNote }) => [
+      name,
+      dimmedNote ? `${value} ${dimmedNote}` : value,
+    ]),
   );
 
 test('the results say which servers respond to reads, since when writes fail, and how many were lost', () => {
-  expect(results({})).toMatchObject({ Reads: 'not checked yet', Lost: labWords.drill.notLooked });
+  expect(results({})).toMatchObject({ Reads: 'not checked yet', Lost: labWords.drill.lossesNotChecked });
   const reads = [
     { node: 'node-1', state: 'silent' },
     { node: 'node-2', state: 'current' },
     { node: 'node-3', state: 'stale' },
   ] as const;
-  const { read } = labWords.drill;
+  const { readStates } = labWords.drill;
   expect(results({ reads })['Reads']).toBe(
-    [read.current(['node-2']), read.stale(['node-3']), read.silent(['node-1'])].join('; '),
+    [readStates.current(['node-2']), readStates.stale(['node-3']), readStates.silent(['node-1'])].join('; '),
   );
   expect(describeDrillWrites(drill())).toMatchObject({
-    fails: true,
+    isFailing: true,
     text: expect.stringMatching(/^failing since \d\d:\d\d:\d\d$/),
   });
   const recovered = { canary: { ...drill().canary, ticks: [tick(180, false), tick(380, true), tick(580, null)] } };
-  expect(describeDrillWrites(drill(recovered))).toEqual({ fails: false, text: '1 of 3 acknowledged' });
+  expect(describeDrillWrites(drill(recovered))).toEqual({ isFailing: false, text: '1 of 3 acknowledged' });
   const lost = [{ n: 1, ms: -20 }];
   expect(results({ writes: { ...drill().writes, lost, checkedAt: at + 4100 } })['Lost']).toBe(
     '1 acknowledged write at 4.10 s',
@@ -138,13 +147,17 @@ test('results show whether clients use a moving address or a load balancer', () 
 });
 
 test('all bars share one axis, and the longest reaches its end', () => {
-  const { end, bars } = buildDrillBars([
+  const { axisLengthMs, bars } = buildDrillBars([
     earlier(),
     earlier({ leader: 5000, write: 6700 }),
     earlier({ leader: null, write: null, outcome: 'uninterrupted' }),
   ]);
-  expect(end).toBe(6700);
-  expect(bars.map(({ leader, write }) => [leader, write].map((part) => Math.round(part * 6700)))).toEqual([
+  expect(axisLengthMs).toBe(6700);
+  expect(
+    bars.map(({ electionFraction, firstWriteFraction }) =>
+      [electionFraction, firstWriteFraction].map((part) => Math.round(part * 6700)),
+    ),
+  ).toEqual([
     [1300, 40],
     [5000, 1700],
     [0, 0],

@@ -31,8 +31,8 @@
 <div
   class="axis"
   role="img"
-  aria-label={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
-  title={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
+  aria-label={words.canarySummary(drill.writes.acknowledged, drill.writes.failed)}
+  title={words.canarySummary(drill.writes.acknowledged, drill.writes.failed)}
 >
   {#if wasFaultInjected}<i class="fault" style="left:{toAxisPosition(0)}"></i>{/if}
   {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{toAxisPosition(tick.ms)}"></i>{/each}

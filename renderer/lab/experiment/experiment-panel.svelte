@@ -2,7 +2,7 @@
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import type { RunView } from '../../../shared/model/run.ts';
   import Failure from '../../parts/failure.svelte';
-  import ConductedPanel from '../../run/conducted-panel.svelte';
+  import TrialRunPanel from '../../run/trial-run-panel.svelte';
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
   import Findings from '../../results/experiment/findings.svelte';
@@ -29,7 +29,7 @@
   const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
   const title = $derived.by(() => {
     if (run.state === 'running' || run.state === 'done') return view.title;
-    if (run.state === 'undoing') return words.puttingBack;
+    if (run.state === 'undoing') return words.rollingBack;
     return run.error === undefined ? words.cancelled : words.failed;
   });
   const haveWritesBegun = $derived(view.at !== null);
@@ -37,7 +37,7 @@
   const writeResults = ['acknowledged', 'refused', 'unknown', 'lost'] as const;
 </script>
 
-<ConductedPanel {run} {lab} {title} subtitle={words.writes(view.database)} texts={words} {onClose}>
+<TrialRunPanel {run} {lab} {title} subtitle={words.writesTitle(view.database)} texts={words} {onClose}>
   <div class="body">
     {#if run.error !== undefined}<Failure error={run.error} />{/if}
     <div class="result" aria-live="polite">
@@ -59,7 +59,7 @@
       <Plot {view} minDurationMs={axisDurationMs} />
     {/if}
   </div>
-</ConductedPanel>
+</TrialRunPanel>
 
 <style>
   .body {

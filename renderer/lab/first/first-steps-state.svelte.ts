@@ -8,7 +8,7 @@ interface FirstStepsDependencies {
   readonly nodeTasks: NodeTasks;
   typeInto(node: string, command: string): void;
   /** Shows a shell on a node without focusing it. */
-  showShell(node: string): void;
+  showNodeTerminal(node: string): void;
 }
 
 /**
@@ -33,7 +33,7 @@ export class FirstStepsState {
    */
   get isShown(): boolean {
     const { liveView } = this.lab;
-    const hasLabEnded = this.lab.end !== null;
+    const hasLabEnded = this.lab.subscriptionEnd !== null;
     return (
       this.#isFirstLab &&
       !hasLabEnded &&
@@ -48,7 +48,7 @@ export class FirstStepsState {
     if (!this.isShown || this.#hasOpenedShell) return;
     this.#hasOpenedShell = true;
     const node = this.lab.liveView === null ? null : chooseFirstShellNode(this.lab.liveView);
-    if (node !== null) this.dependencies.showShell(node);
+    if (node !== null) this.dependencies.showNodeTerminal(node);
   };
 
   dismiss(): void {
@@ -57,7 +57,7 @@ export class FirstStepsState {
   }
 
   /** A command that shows the state of the cluster. */
-  get command(): string {
+  get inspectCommand(): string {
     return this.lab.recipe?.console[0] ?? '';
   }
 
@@ -65,32 +65,32 @@ export class FirstStepsState {
   typeCommand(): void {
     const node = this.lab.liveView === null ? null : chooseFirstShellNode(this.lab.liveView);
     if (node === null) return;
-    this.dependencies.typeInto(node, this.command);
+    this.dependencies.typeInto(node, this.inspectCommand);
     this.#hasTypedCommand = true;
   }
 
   /** The node that the second step suggests breaking. Null while a node is already broken. */
-  get target(): string | null {
+  get nodeToBreak(): string | null {
     const { liveView } = this.lab;
     return liveView === null || findBrokenNodeRepair(liveView) !== null ? null : chooseNodeToBreak(liveView);
   }
 
   /** Kills the suggested node, after a confirmation that says what will happen. */
-  break(): void {
-    if (this.target !== null) void this.dependencies.nodeTasks.act(this.target, 'kill');
+  breakNode(): void {
+    if (this.nodeToBreak !== null) void this.dependencies.nodeTasks.runAction(this.nodeToBreak, 'kill');
   }
 
   /** The broken node and the action that repairs it, or null if no node is broken. */
-  get repair(): ReturnType<typeof findBrokenNodeRepair> {
+  get suggestedRepair(): ReturnType<typeof findBrokenNodeRepair> {
     return this.lab.liveView === null ? null : findBrokenNodeRepair(this.lab.liveView);
   }
 
   /** Which of the steps are done. */
-  get done(): { readonly look: boolean; readonly break: boolean; readonly repair: boolean } {
+  get isStepDone(): { readonly inspect: boolean; readonly break: boolean; readonly repair: boolean } {
     return {
-      look: this.#hasTypedCommand,
+      inspect: this.#hasTypedCommand,
       break: this.#hasBrokenNode,
-      repair: this.#hasBrokenNode && this.repair === null,
+      repair: this.#hasBrokenNode && this.suggestedRepair === null,
     };
   }
 }

@@ -16,11 +16,15 @@
   }
   let { steps, tasks }: Props = $props();
 
-  const words = labWords.first;
-  const { repair, target, done } = $derived(steps);
-  const breakTitle = $derived(target === null ? words.broken : labWords.break.asks(labWords.break.does.kill(target)));
+  const words = labWords.firstSteps;
+  const { suggestedRepair: repair, nodeToBreak: target, isStepDone: done } = $derived(steps);
+  const breakTitle = $derived(
+    target === null ? words.alreadyBroken : labWords.break.withEllipsis(labWords.break.actionsOnNode.kill(target)),
+  );
   const repairTitle = $derived(
-    repair === null ? words.nothingToRepair : labWords.break.of(labWords.break.titles[repair.action], repair.node),
+    repair === null
+      ? words.nothingToRepair
+      : labWords.break.titleWithNode(labWords.break.titles[repair.action], repair.node),
   );
 </script>
 
@@ -29,23 +33,25 @@
 {/snippet}
 
 <section aria-label={words.name}>
-  <p class="lead">{words.lead}</p>
+  <p class="lead">{words.introduction}</p>
   <ol>
     <li>
-      {@render stepHeading(1, words.look, done.look)}
-      <Button small title={words.type} onclick={() => steps.typeCommand()}><code>{steps.command}</code></Button>
+      {@render stepHeading(1, words.inspect, done.inspect)}
+      <Button small title={words.typeCommandHint} onclick={() => steps.typeCommand()}>
+        <code>{steps.inspectCommand}</code>
+      </Button>
     </li>
     <li>
-      {@render stepHeading(2, words.break, done.break)}
-      <Button small disabled={target === null} onclick={() => steps.break()}>{breakTitle}</Button>
+      {@render stepHeading(2, words.breakStep, done.break)}
+      <Button small disabled={target === null} onclick={() => steps.breakNode()}>{breakTitle}</Button>
     </li>
     <li>
-      {@render stepHeading(3, words.repair, done.repair)}
+      {@render stepHeading(3, words.repairStep, done.repair)}
       <Button
         small
         disabled={repair === null}
         busy={repair !== null && tasks.isBusy(repair.node)}
-        onclick={() => repair !== null && void tasks.act(repair.node, repair.action)}
+        onclick={() => repair !== null && void tasks.runAction(repair.node, repair.action)}
       >
         {repairTitle}
       </Button>

@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
@@ -26,7 +26,7 @@ export function chooseNodeToBreak(view: LabView): string | null {
     .map(({ name }) => name);
   const listLeaders = (databases: LabView['databases']) => databases.map((database) => getQuorum(database).leader);
   const hasFailover = (database: LabView['databases'][number]) =>
-    hasVotes(database) || database.promotedBy !== undefined;
+    hasElections(database) || database.promotedBy !== undefined;
   const replaceableLeaders = listLeaders(view.databases.filter(hasFailover));
   const irreplaceableLeaders = listLeaders(view.databases.filter((database) => !hasFailover(database)));
   return (

@@ -11,7 +11,7 @@
   let { number }: Props = $props();
 </script>
 
-<span class="figures" role="img" aria-label={labWords.incident.fault(number)}>{number}</span>
+<span class="figures" role="img" aria-label={labWords.incident.faultNumber(number)}>{number}</span>
 
 <style>
   span {

@@ -35,34 +35,38 @@
   const incidentState = getIncident();
   const words = labWords.incident;
   const keepWriting = getWriting();
-  const { faults, verdict, risky } = $derived(incident);
+  const { faults, verdict, riskyRepairs: risky } = $derived(incident);
   const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
-  const isShowingPresent = $derived(lab.past.shownTime === null);
-  const atRiskLines = $derived(buildRiskLines(incident.risks, isShowingPresent ? keepWriting.live : null));
-  const [recommendedRepair, ...otherRepairs] = $derived(incident.safe);
+  const isShowingPresent = $derived(lab.pastViews.shownTime === null);
+  const atRiskLines = $derived(buildRiskLines(incident.risks, isShowingPresent ? keepWriting.liveStatus : null));
+  const [recommendedRepair, ...otherRepairs] = $derived(incident.safeRepairs);
   /** The commands that already have a button in the card. The id of a repair is its command. */
-  const commandsWithButton = $derived([...incident.safe, ...risky].map(({ id }) => id));
+  const commandsWithButton = $derived([...incident.safeRepairs, ...risky].map(({ id }) => id));
   /** The causes of all faults except link faults, for which "Why" shows only `linkFaultQuote`. */
-  const causes = $derived(faults.flatMap((fault) => (fault.kind === 'links' ? [] : fault.causes)));
+  const causes = $derived(faults.flatMap((fault) => (fault.kind === 'links' ? [] : fault.warnings)));
   /**
    * The effect to show under "Why" if no fault has a cause, as with a kill or a cut. An effect that quotes the
    * product's error message is preferred.
    */
   const effectUnderWhy = $derived(
-    causes.length > 0 ? undefined : (incident.effects.find(({ quote }) => quote !== undefined) ?? incident.effects[0]),
+    causes.length > 0
+      ? undefined
+      : (incident.explainedWarnings.find(({ quote }) => quote !== undefined) ?? incident.explainedWarnings[0]),
   );
   /** Whether "Why" includes advice. Advice on an effect is omitted if it would compete with the recommended repair. */
   const hasAdvice = $derived(effectUnderWhy === undefined || recommendedRepair === undefined);
   const warningsUnderWhy = $derived(effectUnderWhy === undefined ? causes : [effectUnderWhy]);
-  const linkFaultQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
+  const linkFaultQuote = $derived(faults.find(({ kind }) => kind === 'links')?.warnings[0]?.quote);
   /** The effects listed in the lower part. `effectUnderWhy` is repeated here only if it has advice that "Why" omits. */
   const furtherEffects = $derived(
-    incident.effects.filter((effect) => effect !== effectUnderWhy || (!hasAdvice && effect.fix !== undefined)),
+    incident.explainedWarnings.filter(
+      (effect) => effect !== effectUnderWhy || (!hasAdvice && effect.fix !== undefined),
+    ),
   );
   /** When the first timed link fault heals by itself, or Infinity if no link fault has a duration. */
-  const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
+  const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.allFaults.map(({ until }) => until ?? Infinity)));
   const hasTimedLinkFault = $derived(firstLinkFaultEndsAt !== Infinity);
-  const linkFaultsEndTogether = $derived(lab.faults.all.every(({ until }) => until === firstLinkFaultEndsAt));
+  const linkFaultsEndTogether = $derived(lab.faults.allFaults.every(({ until }) => until === firstLinkFaultEndsAt));
 </script>
 
 <!-- For a repair that types a command into a node's shell, shows that command. -->
@@ -77,9 +81,9 @@
       <ScrollPart label={incident.title}>
         <div class="story">
           {#if faults.length > 0}
-            <h3>{words.happened}</h3>
+            <h3>{words.whatHappened}</h3>
             <ol>
-              {#each timeline as { number, text, at }, index (index)}
+              {#each timeline as { faultNumber: number, text, at }, index (index)}
                 <li>
                   {#if number === null}<i></i>{:else}<FaultNumber {number} />{/if}
                   <span class:sub={number === null}><Unbroken {text} /></span>
@@ -96,9 +100,9 @@
             </ol>
             {#if hasTimedLinkFault}
               <p class="sub t12 figures" role="timer">
-                {labWords.links.bad}: {(linkFaultsEndTogether ? labWords.links.endsIn : labWords.links.someEndIn)(
-                  firstLinkFaultEndsAt - lab.now,
-                )}
+                {labWords.links.faultyLinksTitle}: {(linkFaultsEndTogether
+                  ? labWords.links.endsIn
+                  : labWords.links.nextEndsIn)(firstLinkFaultEndsAt - lab.shownTime)}
               </p>
             {/if}
           {/if}
@@ -125,20 +129,20 @@
       </ScrollPart>
     </div>
     <div class="lower">
-      <ScrollPart label={words.ways}>
+      <ScrollPart label={words.repairSection}>
         <div class="ways">
           {#if recommendedRepair !== undefined}
             <div class="repair" role="group" aria-label={words.repairs}>
               <RepairButton repair={recommendedRepair} isPrimary />
               {@render command(recommendedRepair)}
             </div>
-          {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
-          <Fold title={words.otherWays} count={otherRepairs.length}>
+          {:else if risky.length > 0}<p class="repair sub">{words.noSafeRepair}</p>{/if}
+          <Fold title={words.otherRepairs} count={otherRepairs.length}>
             {#each otherRepairs as other (other.id)}
               <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
             {/each}
           </Fold>
-          <Fold title={words.riskyWays} count={risky.length} open={recommendedRepair === undefined}>
+          <Fold title={words.riskyRepairs} count={risky.length} open={recommendedRepair === undefined}>
             {#each risky as riskyRepair (riskyRepair.id)}
               <div class="way">
                 <p class="t12"><RichText text={riskyRepair.riskWarning ?? ''} /></p>

@@ -21,14 +21,14 @@
 
   const incidentState = getIncident();
   const words = labWords.incident;
-  const [recommendedRepair] = $derived(incident.safe);
+  const [recommendedRepair] = $derived(incident.safeRepairs);
 
   /**
    * Folds or unfolds the card. That can move it between the canvas and the side column, so the focus is restored
    * afterwards.
    */
   async function toggle(): Promise<void> {
-    incidentState.fold(!incidentState.isFolded);
+    incidentState.setFolded(!incidentState.isFolded);
     await tick();
     document.getElementById('incident-toggle')?.focus();
   }

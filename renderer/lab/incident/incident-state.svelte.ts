@@ -13,8 +13,8 @@ export interface IncidentCardModel extends FaultAnalysis {
   readonly verdict: Verdict;
   readonly risks: readonly string[];
   /** The repairs that lose no data, best first. A past view has no repairs. */
-  readonly safe: readonly RepairOption[];
-  readonly risky: readonly RepairOption[];
+  readonly safeRepairs: readonly RepairOption[];
+  readonly riskyRepairs: readonly RepairOption[];
 }
 
 /** Derives the incident (what is wrong) from the displayed view of a lab, and tracks whether its card is folded. */
@@ -23,33 +23,33 @@ export class IncidentState {
    * The user's choice to fold or unfold the card. It only applies while the screen is as crowded, or as uncrowded, as
    * when the user chose.
    */
-  #foldChoice = $state.raw<{ readonly isFolded: boolean; readonly whileCrowded: boolean } | null>(null);
+  #foldChoice = $state.raw<{ readonly isFolded: boolean; readonly wasCrowded: boolean } | null>(null);
 
   /** The current incident, or null if nothing is wrong or a challenge conceals it. */
   readonly incident = $derived.by((): IncidentCardModel | null => {
-    const { view, events, past } = this.lab;
+    const { view, events, pastViews } = this.lab;
     if (view === null || view.concealed === true) return null;
     const verdict = computeVerdict(view, view.at);
-    const { faults, effects } = analyseFaults(view, events);
-    const isLive = past.shownTime === null;
-    const repairs = isLive ? this.repairs.listIncidentRepairs(verdict) : [];
+    const { faults, explainedWarnings } = analyseFaults(view, events);
+    const isLive = pastViews.shownTime === null;
+    const repairs = isLive ? this.repairTasks.listIncidentRepairs(verdict) : [];
     if (faults.length + repairs.length === 0) return null;
     return {
       faults,
-      effects,
+      explainedWarnings,
       verdict,
       title: faults.length === 0 ? verdict.text : formatFaultsTitle(faults),
       risks: listIncidentRisks(view, verdict),
       // A repair's `riskWarning` describes the data that it loses.
-      safe: repairs.filter(({ riskWarning }) => riskWarning === null),
-      risky: repairs.filter(({ riskWarning }) => riskWarning !== null),
+      safeRepairs: repairs.filter(({ riskWarning }) => riskWarning === null),
+      riskyRepairs: repairs.filter(({ riskWarning }) => riskWarning !== null),
     };
   });
 
   /** @param isCrowded a reactive function that returns whether a terminal, a run or the side panel needs the space */
   constructor(
     private readonly lab: LabState,
-    private readonly repairs: RepairTasks,
+    private readonly repairTasks: RepairTasks,
     private readonly isCrowded: () => boolean,
   ) {}
 
@@ -59,12 +59,12 @@ export class IncidentState {
    */
   get isFolded(): boolean {
     const isCrowded = this.isCrowded();
-    if (this.#foldChoice?.whileCrowded === isCrowded) return this.#foldChoice.isFolded;
+    if (this.#foldChoice?.wasCrowded === isCrowded) return this.#foldChoice.isFolded;
     return isCrowded || this.incident?.verdict.healthy === true;
   }
 
-  fold(isFolded: boolean): void {
-    this.#foldChoice = { isFolded, whileCrowded: this.isCrowded() };
+  setFolded(isFolded: boolean): void {
+    this.#foldChoice = { isFolded, wasCrowded: this.isCrowded() };
   }
 
   /** Returns the number of a node's fault, counted from 1, or null if it has none. */
@@ -77,7 +77,7 @@ export class IncidentState {
    * Forgets the user's choice when the incident ends, so that the next incident starts with the default. Call it in an
    * `$effect`.
    */
-  readonly forgetChoice = (): void => {
+  readonly resetFoldChoiceAfterIncident = (): void => {
     if (this.incident === null) this.#foldChoice = null;
   };
 }

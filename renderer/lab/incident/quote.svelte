@@ -22,7 +22,7 @@
   <figcaption>
     {describeQuoteSource(quote)}
     {#if quote.log !== undefined}
-      <button type="button" onclick={() => logs.openAt(quote)}>{labWords.side.showInLogs}</button>
+      <button type="button" onclick={() => logs.openAtQuote(quote)}>{labWords.side.showInLogs}</button>
     {/if}
   </figcaption>
 </figure>

@@ -15,7 +15,7 @@
   let runningId = $state<string | null>(null);
   const { remedy } = $derived(repair);
   /** A remedy of the kind `type` is a command to type in a node's terminal. */
-  const label = $derived(remedy.do === 'type' ? labWords.incident.typeOn(remedy.node) : repair.title);
+  const label = $derived(remedy.do === 'type' ? labWords.incident.typeCommandOn(remedy.node) : repair.title);
 
   async function run(): Promise<void> {
     runningId = repair.id;

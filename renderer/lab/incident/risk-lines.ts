@@ -17,14 +17,14 @@ export interface RiskLine {
  */
 export function buildRiskLines(
   stateRisks: readonly string[],
-  writing: Pick<WritingView, 'acknowledged' | 'lost' | 'atRisk' | 'risks'> | null,
+  writing: Pick<WritingView, 'acknowledged' | 'lost' | 'atRisk' | 'atRiskGroups'> | null,
 ): readonly RiskLine[] {
   const stateRiskLines = stateRisks.map((text): RiskLine => ({ mark: 'warn', text }));
   if (writing === null) return stateRiskLines;
   const { acknowledged: acknowledgedCount, lost: lostCount, atRisk: atRiskCount } = writing;
-  const writesAtRiskLines = writing.risks.map(({ count, nodes }): RiskLine => ({
+  const writesAtRiskLines = writing.atRiskGroups.map(({ count, nodes }): RiskLine => ({
     mark: 'warn',
-    text: words.only(count, nodes),
+    text: words.onlyOnNodes(count, nodes),
   }));
   if (lostCount !== null && lostCount > 0)
     return [{ mark: 'danger', text: words.lost(lostCount) }, ...writesAtRiskLines, ...stateRiskLines];

@@ -62,7 +62,7 @@
 </div>
 {#if hiddenHeadings !== null}
   <button type="button" onclick={scrollDownOnePage}>
-    <Icon icon={ChevronDown} size={14} />{labWords.incident.more(hiddenHeadings)}
+    <Icon icon={ChevronDown} size={14} />{labWords.incident.moreBelow(hiddenHeadings)}
   </button>
 {/if}
 

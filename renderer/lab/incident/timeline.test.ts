@@ -7,10 +7,18 @@ import { buildIncidentTimeline } from './timeline.ts';
 
 const lab = { databases: [activeBackup(['active', 'active'])], at: sampleRecordingStartedAt + 100_000 };
 const fault = (kind: IncidentFault['kind'], happened: string, seconds: number, ...nodes: string[]): IncidentFault => {
-  return { key: happened, kind, nodes, state: '', happened, at: sampleRecordingStartedAt + seconds * 1000, causes: [] };
+  return {
+    key: happened,
+    kind,
+    nodes,
+    stateText: '',
+    eventText: happened,
+    at: sampleRecordingStartedAt + seconds * 1000,
+    warnings: [],
+  };
 };
 const told = (events: readonly LabEvent[], ...faults: IncidentFault[]) =>
-  buildIncidentTimeline(lab, faults, events).map(({ number, text }) => `${number ?? '-'} ${text}`);
+  buildIncidentTimeline(lab, faults, events).map(({ faultNumber, text }) => `${faultNumber ?? '-'} ${text}`);
 const node = (seconds: number, action: string) => buildRecorderEvent(seconds, 'node', action, 'node-1');
 const active = (seconds: number, name: string) => buildRecorderEvent(seconds, 'database', 'active', nb, { node: name });
 const split = (seconds: number) => buildRecorderEvent(seconds, 'database', 'split', nb);

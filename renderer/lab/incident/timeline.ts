@@ -13,7 +13,7 @@ export interface IncidentTimelineEntry {
   readonly text: string;
   readonly at: Millis | null;
   /** Null for a fault that is over, and for an event that is not a fault. */
-  readonly number: number | null;
+  readonly faultNumber: number | null;
 }
 
 type Lab = Pick<LabView, 'databases' | 'at'>;
@@ -58,8 +58,8 @@ export function buildIncidentTimeline(
     .toSorted((a, b) => a.at - b.at)
     .slice(-maxOtherEntries);
   return [
-    ...faults.map(({ happened: description, at }, index) => ({ text: description, at, number: index + 1 })),
-    ...otherEntries.map(({ words, at }) => ({ text: words, at, number: null })),
+    ...faults.map(({ eventText: description, at }, index) => ({ text: description, at, faultNumber: index + 1 })),
+    ...otherEntries.map(({ label, at }) => ({ text: label, at, faultNumber: null })),
     // Lines without a time come last. Comparing two of them gives NaN, which `|| 0` turns into a tie.
   ].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0);
 }
@@ -131,13 +131,15 @@ function listPromotions(events: readonly LabEvent[], { databases }: Lab) {
       const node = event.attributes['node'] ?? '';
       // The first activation is not a promotion, and neither is one on the node that was already the primary.
       if (index === 0 || activations[index - 1]?.attributes['node'] === node) return [];
-      return [{ at: getEventTime(event), words: labWords.incident.promoted(node, getRolePhrases(database).theActive) }];
+      return [
+        { at: getEventTime(event), label: labWords.incident.nodeBecameRole(node, getRolePhrases(database).thePrimary) },
+      ];
     });
   });
   // Of the promotions with the same text at about the same time, only the first remains.
   return promotions.filter((promotion) => {
     const firstSimilar = promotions.find(
-      ({ at, words }) => words === promotion.words && Math.abs(at - promotion.at) < changeSettleMs,
+      ({ at, label }) => label === promotion.label && Math.abs(at - promotion.at) < changeSettleMs,
     );
     return firstSimilar === promotion;
   });

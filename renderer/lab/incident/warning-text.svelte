@@ -15,7 +15,7 @@
 
   const lab = getLab();
   /** Commands in the text can only be run in the live view. */
-  const isLive = $derived(lab.past.shownTime === null);
+  const isLive = $derived(lab.pastViews.shownTime === null);
 </script>
 
 <div class="warning" role="note">

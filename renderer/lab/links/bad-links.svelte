@@ -6,7 +6,7 @@
   import Rows from '../side/rows.svelte';
   import Section from '../side/section.svelte';
   import { labWords } from '../words.ts';
-  import { getSideLetter } from './sides.ts';
+  import { getSideName } from './sides.ts';
 
   /** The side panel's section that lists the links with an injected fault. A click on one selects its two nodes. */
   interface Props {
@@ -21,7 +21,7 @@
   const lab = getLab();
   const words = labWords.links;
   const maxRows = 24;
-  const { all: faultyLinks, sides: partition, otherFaults: linksOutsidePartition } = $derived(lab.faults);
+  const { allFaults: faultyLinks, sides: partition, otherFaults: linksOutsidePartition } = $derived(lab.faults);
   const listedLinks = $derived(
     node === undefined ? linksOutsidePartition : faultyLinks.filter(({ from, to }) => from === node || to === node),
   );
@@ -30,7 +30,7 @@
     node !== undefined || partition === null
       ? []
       : [
-          ...partition.groups.map((nodes, index) => ({ name: words.sideTitle(getSideLetter(index)), nodes })),
+          ...partition.groups.map((nodes, index) => ({ name: words.sideTitle(getSideName(index)), nodes })),
           ...(partition.bridges.length === 0 ? [] : [{ name: words.bridge, nodes: partition.bridges }]),
         ],
   );
@@ -38,7 +38,7 @@
     listedLinks.slice(0, maxRows).map((link) => ({
       key: link.key,
       title: formatLinkEnds(link),
-      note: link.until === undefined ? link.short : `${link.short}, ${words.endsIn(link.until - lab.now)}`,
+      note: link.until === undefined ? link.short : `${link.short}, ${words.endsIn(link.until - lab.shownTime)}`,
       isDown: link.loss === 100,
     })),
   );
@@ -50,13 +50,13 @@
 </script>
 
 {#if rows.length + partitionGroups.length > 0}
-  <Section title={words.bad}>
+  <Section title={words.faultyLinksTitle}>
     {#if partitionGroups.length > 0}<Facts
         facts={partitionGroups.map(({ name, nodes }) => ({ name, value: nodes.join(', ') }))}
       />{/if}
     <Rows {rows} onSelect={select} />
     {#if listedLinks.length > maxRows}<p class="dim t12">
-        {pageWords.common.numberMore(listedLinks.length - maxRows)}
+        {pageWords.common.countMore(listedLinks.length - maxRows)}
       </p>{/if}
   </Section>
 {/if}

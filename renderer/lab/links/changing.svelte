@@ -12,8 +12,8 @@
   may have been closed.
 -->
 {#if links.isChanging}
-  {@const isBuildingImage = links.buildLine !== null}
-  <p><Mark kind="run" size={14} />{isBuildingImage ? words.buildingShort : words.applying}</p>
+  {@const isBuildingImage = links.imageBuildLine !== null}
+  <p><Mark kind="run" size={14} />{isBuildingImage ? words.buildingImageShort : words.applying}</p>
 {/if}
 
 <style>

@@ -43,12 +43,12 @@
   );
   const validationError = $derived(findLinkFormError(form));
   const request = $derived(parseLinkForm(form, from, to));
-  const actionText = $derived(words.does(request.link.loss === 100));
+  const actionText = $derived(words.actionTitle(request.link.loss === 100));
   let firstInput = $state<HTMLElement | null>(null);
 
   $effect(() => {
-    if (!linkFaultState.wantsFocus || firstInput === null) return;
-    linkFaultState.wantsFocus = false;
+    if (!linkFaultState.shouldFocusForm || firstInput === null) return;
+    linkFaultState.shouldFocusForm = false;
     firstInput.focus();
   });
 
@@ -58,20 +58,20 @@
     if (lab.liveView === null || validationError !== null || linkFaultState.isChanging) return;
     const submitted = request;
     const directions = expandLinkDirections(submitted);
-    const isConfirmed = await shell.questions.ask({
-      title: words.question(actionText, from, to),
-      lead: forecastLinkFaults(lab.liveView, directions).map(labWords.side.sentence).join(' '),
-      facts: [
+    const isConfirmed = await shell.questions.confirm({
+      title: words.confirmQuestion(actionText, from, to),
+      lead: forecastLinkFaults(lab.liveView, directions).map(labWords.side.withFullStop).join(' '),
+      affectedObjects: [
         [words.fault, directions.map(describeLinkInput).join('\n')],
         [scopeWords.network, networks.find(({ role }) => role === form.network)?.title ?? scopeWords.allNetworks],
-        [words.lasts, submitted.seconds === null ? scopeWords.untilHealed : words.for(submitted.seconds)],
+        [words.durationLabel, submitted.seconds === null ? scopeWords.untilHealed : words.duration(submitted.seconds)],
         [labWords.break.command, `\`${formatLinkCommand(lab.name, submitted)}\``],
       ],
       cancelTitle: labWords.break.cancel,
       confirmTitle: actionText,
-      danger: true,
+      isDangerous: true,
     });
-    if (isConfirmed) await failure.attempt(linkFaultState.set(submitted));
+    if (isConfirmed) await failure.attempt(linkFaultState.setFault(submitted));
   }
 </script>
 
@@ -81,13 +81,13 @@
   </label>
   {#if !form.isCut}
     <Entry title={words.delayMs}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.delayMs} />
+      <input autocomplete="off" spellcheck="false" placeholder={words.emptyPlaceholder} bind:value={form.delayMs} />
     </Entry>
     <Entry title={words.jitterMs}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.jitterMs} />
+      <input autocomplete="off" spellcheck="false" placeholder={words.emptyPlaceholder} bind:value={form.jitterMs} />
     </Entry>
     <Entry title={words.loss}>
-      <input autocomplete="off" spellcheck="false" placeholder={words.none} bind:value={form.loss} />
+      <input autocomplete="off" spellcheck="false" placeholder={words.emptyPlaceholder} bind:value={form.loss} />
     </Entry>
     <Entry title={words.rateKbit}>
       <input autocomplete="off" spellcheck="false" placeholder={words.noLimit} bind:value={form.rateKbit} />
@@ -95,7 +95,7 @@
   {/if}
   <Entry title={words.direction} wide>
     <select bind:value={form.sender}>
-      <option value="">{words.both}</option>
+      <option value="">{words.bothDirections}</option>
       <option value={from}>{words.oneWay(from, to)}</option>
       <option value={to}>{words.oneWay(to, from)}</option>
     </select>
@@ -113,7 +113,7 @@
     <p class="c-warn t12" class:unseen={validationError === null} aria-live="polite">{validationError ?? ''}</p>
     <div>
       <Button small type="submit" disabled={validationError !== null} busy={linkFaultState.isChanging}>
-        {labWords.break.asks(actionText)}
+        {labWords.break.withEllipsis(actionText)}
       </Button>
     </div>
     <Progress />

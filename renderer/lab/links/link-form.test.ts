@@ -1,12 +1,6 @@
 import { expect, it } from 'vitest';
 import { formatLinkCommand, formatPartitionCommand } from './commands.ts';
-import {
-  parseLinkForm,
-  createLinkForm,
-  findLinkFormError,
-  buildLinkRepairRequest,
-  type LinkForm,
-} from './link-form.ts';
+import { parseLinkForm, createLinkForm, findLinkFormError, buildLinkHealRequest, type LinkForm } from './link-form.ts';
 
 const command = (entered: Partial<LinkForm>) =>
   formatLinkCommand('a', parseLinkForm({ ...createLinkForm(), ...entered }, 'n1', 'n2'));
@@ -24,7 +18,7 @@ it('has a command for each field, and leaves out what a cut makes pointless', ()
   const rest = '--port 6643 --one-way --network mgmt --for 90s';
   expect(command(all)).toBe(`quorate link a n2 n1 --delay 100 --jitter 10 --loss 0.5 --rate 800kbit ${rest}`);
   expect(command({ ...all, isCut: true })).toBe(`quorate link a n2 n1 --cut ${rest}`);
-  expect(formatLinkCommand('a', buildLinkRepairRequest('n1', 'n2'))).toBe('quorate link a n1 n2');
+  expect(formatLinkCommand('a', buildLinkHealRequest('n1', 'n2'))).toBe('quorate link a n1 n2');
 });
 
 it('has a command for each shape of a partition', () => {

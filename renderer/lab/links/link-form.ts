@@ -1,5 +1,5 @@
 import { parseAmount } from '../../../shared/amounts/parse-amount.ts';
-import { linkAmounts, type LinkInput, type LinkState } from '../../../shared/model/link.ts';
+import { linkOptionRanges, type LinkInput, type LinkState } from '../../../shared/model/link.ts';
 import { linkWords } from '../words/links.ts';
 
 const words = linkWords.links;
@@ -61,16 +61,16 @@ export function createLinkForm(fault?: LinkState & { readonly isBothWays: boolea
   };
 }
 
-const { delay, rate } = linkAmounts;
+const { delay, rate } = linkOptionRanges;
 /** For each numeric field, its title and the unit and range that it accepts. */
 const numericFields = {
   delayMs: [words.form.delayMs, delay],
   jitterMs: [words.form.jitterMs, delay],
-  loss: [words.form.loss, linkAmounts.loss],
+  loss: [words.form.loss, linkOptionRanges.loss],
   // Omits the hint about the unit of a bare number, because the field's title names that unit.
   rateKbit: [words.form.rateKbit, { unit: rate.unit, min: rate.min, max: rate.max }],
-  port: [words.form.port, linkAmounts.port],
-  seconds: [words.scope.seconds, linkAmounts.for],
+  port: [words.form.port, linkOptionRanges.port],
+  seconds: [words.scope.seconds, linkOptionRanges.for],
 } as const;
 type Field = keyof typeof numericFields;
 
@@ -85,7 +85,7 @@ function parseField<F extends Field>(form: Record<F, string>, field: F): number 
 function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
   const [title, limits] = numericFields[field];
   const parsed = parseAmount(form[field], limits);
-  return 'value' in parsed || form[field].trim() === '' ? null : words.wrong(title, parsed.reason);
+  return 'value' in parsed || form[field].trim() === '' ? null : words.invalidField(title, parsed.reason);
 }
 
 /** Returns the validation error of the duration, or null if it is valid. */
@@ -107,9 +107,9 @@ const effectFields = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
 export function findLinkFormError(form: LinkForm): string | null {
   const [delayMs, jitterMs, loss, rateKbit] = effectFields.map((field) => parseField(form, field));
   const amountError = effectFields.map((field) => findFieldError(form, field)).find((problem) => problem !== null);
-  const jitterError = (jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null;
+  const jitterError = (jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitterExceedsDelay : null;
   const hasEffect = Boolean(delayMs || loss || rateKbit);
-  const noEffectError = hasEffect ? null : words.form.nothing;
+  const noEffectError = hasEffect ? null : words.form.noEffect;
   const effectError = amountError ?? jitterError ?? noEffectError;
   return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? findScopeError(form);
 }
@@ -138,7 +138,7 @@ export function parseLinkForm(form: LinkForm, nodeA: string, nodeB: string): Lin
 }
 
 /** Builds the request that removes all faults between two nodes. */
-export const buildLinkRepairRequest = (from: string, to: string): LinkFaultRequest => ({
+export const buildLinkHealRequest = (from: string, to: string): LinkFaultRequest => ({
   link: { from, to, delayMs: 0, loss: 0 },
   isBothWays: true,
   seconds: null,

@@ -11,7 +11,7 @@
   import { labWords } from '../words.ts';
   import { formatLinkCommand } from './commands.ts';
   import LinkFields from './link-fields.svelte';
-  import { buildLinkRepairRequest } from './link-form.ts';
+  import { buildLinkHealRequest } from './link-form.ts';
   import { getLinks } from './link-tasks.svelte.ts';
 
   /**
@@ -29,9 +29,9 @@
   const words = labWords.links;
   const failure = new InlineFailure();
   const faults = $derived(
-    lab.faults.all.filter((fault) => [fault.from, fault.to].every((end) => end === from || end === to)),
+    lab.faults.allFaults.filter((fault) => [fault.from, fault.to].every((end) => end === from || end === to)),
   );
-  const healRequest = $derived(buildLinkRepairRequest(from, to));
+  const healRequest = $derived(buildLinkHealRequest(from, to));
 </script>
 
 <Section title={words.form.title}>
@@ -40,13 +40,13 @@
       {#each faults as fault (fault.key)}
         <li>
           <b><Unbroken text="{formatLinkEnds(fault)}: {fault.short}" /></b>
-          {#if fault.until !== undefined}<span class="sub">{words.endsIn(fault.until - lab.now)}</span>{/if}
+          {#if fault.until !== undefined}<span class="sub">{words.endsIn(fault.until - lab.shownTime)}</span>{/if}
         </li>
       {/each}
     </ul>
-    {#if faults.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
+    {#if faults.length === 0}<p class="dim t12">{words.form.noFaults}</p>{/if}
     <!-- A past view is read-only. -->
-    {#if lab.past.shownTime === null}
+    {#if lab.pastViews.shownTime === null}
       {#if faults.length > 0 && links.canHeal}
         <div>
           <Button
@@ -54,9 +54,9 @@
             icon={Plug}
             title={formatLinkCommand(lab.name, healRequest)}
             busy={links.isChanging}
-            onclick={() => void failure.attempt(links.set(healRequest))}
+            onclick={() => void failure.attempt(links.setFault(healRequest))}
           >
-            {words.healOne}
+            {words.healThisLink}
           </Button>
         </div>
       {/if}

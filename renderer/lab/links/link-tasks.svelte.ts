@@ -19,9 +19,9 @@ const maxNodesForPairEntries = 12;
  */
 export class LinkTasks {
   /** The initial partition of the partition dialog, or null while it is closed. */
-  dialog = $state.raw<Partition | null>(null);
+  dialogPartition = $state.raw<Partition | null>(null);
   /** Whether the selected link's form should take the focus. */
-  wantsFocus = $state(false);
+  shouldFocusForm = $state(false);
   #activeChange = $state.raw<AbortController | null>(null);
   #isHealing = $state(false);
   #imageBuildLine = $state<string | null>(null);
@@ -41,7 +41,7 @@ export class LinkTasks {
   }
 
   /** The last output line of the image build that a change is waiting for, or null if it is not waiting for one. */
-  get buildLine(): string | null {
+  get imageBuildLine(): string | null {
     return this.#imageBuildLine;
   }
 
@@ -54,13 +54,13 @@ export class LinkTasks {
   }
 
   /** Sets or removes the fault of one link. @throws if the backend refuses it */
-  set(request: LinkFaultRequest): Promise<void> {
+  setFault(request: LinkFaultRequest): Promise<void> {
     const { client, name: lab } = this.lab;
     return this.#runChange((signal) => client.call('links.set', buildLinkCallInput(lab, request), signal));
   }
 
   /** Creates a partition. @throws if the backend refuses it */
-  partition(partition: Partition, scope: LinkFaultScope): Promise<void> {
+  createPartition(partition: Partition, scope: LinkFaultScope): Promise<void> {
     const { client, name: lab } = this.lab;
     return this.#runChange((signal) =>
       client.call('links.partition', buildPartitionCallInput(lab, partition, scope), signal),
@@ -75,16 +75,16 @@ export class LinkTasks {
   /** Removes all link faults. This needs no confirmation, because it only repairs. */
   readonly heal = async (): Promise<void> => {
     if (this.#isHealing) return;
-    this.lab.past.returnToLive();
+    this.lab.pastViews.returnToLive();
     this.#isHealing = true;
-    await this.shell.attempt(this.lab.client.call('links.heal', { lab: this.lab.name }));
+    await this.shell.awaitOrShowError(this.lab.client.call('links.heal', { lab: this.lab.name }));
     this.#isHealing = false;
   };
 
   /** Runs one change of faults, and shows the image build's output meanwhile. Does nothing during another change. */
   async #runChange(call: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
     if (this.#activeChange !== null) return;
-    this.lab.past.returnToLive();
+    this.lab.pastViews.returnToLive();
     this.#activeChange = new AbortController();
     const unsubscribe = this.lab.client.subscribe('netImage', {}, (line) => (this.#imageBuildLine = line));
     try {
@@ -97,16 +97,16 @@ export class LinkTasks {
   }
 
   openPartitionDialog(partition: Partition): void {
-    this.lab.past.returnToLive();
-    this.dialog = partition;
+    this.lab.pastViews.returnToLive();
+    this.dialogPartition = partition;
   }
 
   /** Selects a link, and focuses its form in the side panel. */
-  edit(from: string, to: string): void {
-    this.lab.past.returnToLive();
+  editLink(from: string, to: string): void {
+    this.lab.pastViews.returnToLive();
     this.lab.selectPair(from, to);
     // Wait one frame, so that a calling menu closes and restores the focus first.
-    requestAnimationFrame(() => (this.wantsFocus = true));
+    requestAnimationFrame(() => (this.shouldFocusForm = true));
   }
 
   get #nodeNames(): readonly string[] {
@@ -117,13 +117,13 @@ export class LinkTasks {
    * Returns the command palette's entries: healing all links, each shape of partition, isolating each node and, in a
    * small lab, editing the link of each pair.
    */
-  actions(): readonly PaletteAction[] {
+  listPaletteActions(): readonly PaletteAction[] {
     const names = this.#nodeNames;
     if (names.length < 2) return [];
     const { group } = words;
     const shapes: readonly Partition[] = [
       { shape: 'isolate' },
-      { shape: 'groups', groups: [[...this.lab.nodes]] },
+      { shape: 'groups', groups: [[...this.lab.selectedNodes]] },
       { shape: 'bridge' },
       { shape: 'ring' },
       { shape: 'one-way' },
@@ -136,7 +136,7 @@ export class LinkTasks {
       ...(this.canHeal ? [{ id: 'heal', title: words.healAll, group, run: () => void this.heal() }] : []),
       ...shapes.map((partition): PaletteAction => ({
         id: `partition:${partition.shape}`,
-        title: words.partition.palette[partition.shape],
+        title: words.partition.paletteTitles[partition.shape],
         group,
         run: () => this.openPartitionDialog(partition),
       })),
@@ -148,10 +148,10 @@ export class LinkTasks {
       })),
       ...pairs.map(({ from, to }): PaletteAction => ({
         id: `link:${from}:${to}`,
-        title: words.between(from, to),
+        title: words.linkBetween(from, to),
         group,
-        keywords: words.also,
-        run: () => this.edit(from, to),
+        keywords: words.searchKeywords,
+        run: () => this.editLink(from, to),
       })),
     ];
   }

@@ -75,7 +75,7 @@
 
   /** Plans a partition's cuts, or returns the reason why it is impossible. */
   function planOrExplain(partition: Partition): PlannedPartition | string {
-    if (partition.shape === 'groups' && partition.groups.length < 2) return words.oneSide;
+    if (partition.shape === 'groups' && partition.groups.length < 2) return words.needsTwoSides;
     try {
       return planPartition(view, partition);
     } catch (thrown) {
@@ -93,16 +93,23 @@
   const partition = $derived(buildPartition(shape));
   /** The planned cuts, or a string with the reason why the partition cannot be applied. */
   const planOrError = $derived(findScopeError(scopeForm) ?? planOrExplain(partition));
-  const close = () => (links.dialog = null);
+  const close = () => (links.dialogPartition = null);
 
   async function apply(): Promise<void> {
     if (links.isChanging) return;
-    const hasSucceeded = await failure.attempt(links.partition(partition, scope));
+    const hasSucceeded = await failure.attempt(links.createPartition(partition, scope));
     if (hasSucceeded) close();
   }
 </script>
 
-<Dialog open title={words.title(view.name)} lead={words.lead} width={760} onClose={close} focus={() => cancelButton}>
+<Dialog
+  open
+  title={words.title(view.name)}
+  lead={words.introduction}
+  width={760}
+  onClose={close}
+  focus={() => cancelButton}
+>
   <div class="columns">
     <div role="radiogroup" aria-label={words.shape}>
       {#each shapes as shapeOption (shapeOption)}
@@ -143,7 +150,7 @@
         {:else}
           <h3><RichText text={planOrError.title} /></h3>
           {#each getForecast(planOrError) as sentence (sentence)}
-            <p><RichText text={labWords.side.sentence(sentence)} /></p>
+            <p><RichText text={labWords.side.withFullStop(sentence)} /></p>
           {/each}
         {/if}
       </section>
@@ -168,7 +175,7 @@
       busy={links.isChanging}
       onclick={() => void apply()}
     >
-      {words.go(view.name)}
+      {words.applyButton(view.name)}
     </Button>
   {/snippet}
 </Dialog>

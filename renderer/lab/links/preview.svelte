@@ -27,7 +27,7 @@
    * response can differ.
    */
   const requestKey = $derived(
-    JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.liveView?.nodes.map(({ state }) => state)]),
+    JSON.stringify([input, lab.faults.allFaults.map(({ key }) => key), lab.liveView?.nodes.map(({ state }) => state)]),
   );
   // `requestKey` is never empty. It is read here only so that the request depends on it, and on nothing else.
   const preview = trackLatestResponse(() =>
@@ -39,12 +39,12 @@
 <TypedCommand lines={[command]} />
 {#if preview.error === null}
   <details class="t12">
-    <summary class="sub">{words.engine}</summary>
-    {#if engineCommands === undefined}<p class="dim">{words.asking}</p>
+    <summary class="sub">{words.engineCommands}</summary>
+    {#if engineCommands === undefined}<p class="dim">{words.loadingPreview}</p>
     {:else if engineCommands.length === 0}<p class="dim">{words.noChange}</p>
     {:else}<TypedCommand lines={engineCommands} />{/if}
   </details>
-  {#if preview.value?.buildsImage}<p class="sub t12">{words.willBuild}</p>{/if}
+  {#if preview.value?.buildsImage}<p class="sub t12">{words.willBuildImage}</p>{/if}
 {:else if preview.error.message !== submitErrorMessage}<Failure error={preview.error} />{/if}
 
 <style>

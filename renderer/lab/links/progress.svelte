@@ -9,16 +9,16 @@
   // shows the build's output and a Cancel button.
   const linkTasks = getLinks();
   const words = labWords.links;
-  const isBuildingImage = $derived(linkTasks.buildLine !== null);
+  const isBuildingImage = $derived(linkTasks.imageBuildLine !== null);
 </script>
 
 {#if linkTasks.isChanging}
   <div class="progress t12">
     <Mark kind="run" size={14} />
-    <span role="status">{isBuildingImage ? words.building : words.applying}</span>
+    <span role="status">{isBuildingImage ? words.buildingImage : words.applying}</span>
     {#if isBuildingImage}
       <Button small onclick={() => linkTasks.cancel()}>{pageWords.common.cancel}</Button>
-      <code class="cut dim" title={linkTasks.buildLine}>{linkTasks.buildLine}</code>
+      <code class="cut dim" title={linkTasks.imageBuildLine}>{linkTasks.imageBuildLine}</code>
     {/if}
   </div>
 {/if}

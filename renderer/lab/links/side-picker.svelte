@@ -23,7 +23,7 @@
 </script>
 
 <div class="nodes t12">
-  <p class="sub">{words.sameSide}</p>
+  <p class="sub">{words.sidesHelp}</p>
   {#each nodes as { name, auxiliary } (name)}
     <span class="cut" title={name}>{name}</span>
     <div role="radiogroup" aria-label={words.sideOf(name)}>

@@ -1,7 +1,7 @@
 import type { PartitionSides } from '../../../shared/links/overview.ts';
 
 /** Returns the name of a partition's side: `A` for the first. Sides after `Z` are numbered. */
-export const getSideLetter = (index: number): string =>
+export const getSideName = (index: number): string =>
   index < 26 ? String.fromCharCode(65 + index) : String(index + 1);
 
 /**
@@ -10,7 +10,7 @@ export const getSideLetter = (index: number): string =>
  */
 export function findNodeSideName(partition: PartitionSides | null, node: string): string | null {
   if (partition?.bridges.includes(node) === true)
-    return partition.groups.map((_group, index) => getSideLetter(index)).join('+');
+    return partition.groups.map((_group, index) => getSideName(index)).join('+');
   const index = partition?.groups.findIndex((group) => group.includes(node)) ?? -1;
-  return index < 0 ? null : getSideLetter(index);
+  return index < 0 ? null : getSideName(index);
 }

@@ -36,7 +36,7 @@ export class NetworkState {
   #isFetching = false;
   readonly #shouldSubscribe: boolean;
 
-  query = $state('');
+  searchQuery = $state('');
   /** The current network, or null until OVN Northbound has responded. */
   readonly live: IndexedNetwork | null = $derived(
     this.#unindexedLive === null ? null : indexNetwork(this.#unindexedLive),
@@ -56,13 +56,13 @@ export class NetworkState {
     this.trace = new TraceState(lab, () => this.live);
     // After the subscription has ended, wait until the lab has a newer view than it had at that moment.
     this.#shouldSubscribe = $derived(
-      this.#isRequested && lab.end === null && this.#subscriptionEnd?.view !== lab.liveView,
+      this.#isRequested && lab.subscriptionEnd === null && this.#subscriptionEnd?.view !== lab.liveView,
     );
     this.shown = $derived.by(() => {
       if (this.#recorded === null) return this.live;
       return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
     });
-    this.searchResults = $derived(this.shown === null ? [] : searchNetwork(this.shown, this.query));
+    this.searchResults = $derived(this.shown === null ? [] : searchNetwork(this.shown, this.searchQuery));
   }
 
   /** Whether `shown` is a recorded network. */
@@ -101,7 +101,7 @@ export class NetworkState {
 
   /** Keeps `shown` at the time selected in the flight recorder. Call it in an `$effect`. */
   readonly followRecorder = (): void => {
-    this.#wantedPastTime = this.lab.canvas === 'network' ? this.lab.past.requestedTime : null;
+    this.#wantedPastTime = this.lab.canvasMode === 'network' ? this.lab.pastViews.requestedTime : null;
     if (this.#wantedPastTime === null) this.#recorded = null;
     else if (!this.#isFetching) void this.#fetchRecorded();
   };
@@ -133,25 +133,30 @@ export class NetworkState {
 
   /** Selects a switch, router or port, and shows it in the diagram and the side panel. */
   select(id: string): void {
-    this.lab.showCanvas('network');
+    this.lab.setCanvasMode('network');
     this.lab.selectObject(id);
   }
 
   /** Shows the dock's Trace tab, and the Network view above it. */
   openTrace(): void {
-    this.lab.showCanvas('network');
-    this.lab.resize({ dockShown: true });
-    this.dock.show('trace');
+    this.lab.setCanvasMode('network');
+    this.lab.updateLayout({ dockShown: true });
+    this.dock.selectTab('trace');
   }
 
   /** Returns the command palette's entries for the Network view and the trace. */
-  actions(): readonly PaletteAction[] {
+  listPaletteActions(): readonly PaletteAction[] {
     const { lab } = this;
     if (lab.recipe?.hasNetwork !== true) return [];
     const { group } = words.palette;
-    const otherCanvas = lab.canvas === 'network' ? 'cluster' : 'network';
+    const otherCanvas = lab.canvasMode === 'network' ? 'cluster' : 'network';
     return [
-      { id: `canvas:${otherCanvas}`, title: words.palette[otherCanvas], group, run: () => lab.showCanvas(otherCanvas) },
+      {
+        id: `canvas:${otherCanvas}`,
+        title: words.palette[otherCanvas],
+        group,
+        run: () => lab.setCanvasMode(otherCanvas),
+      },
       { id: 'network:trace', title: words.palette.trace, group, run: () => this.openTrace() },
     ];
   }

@@ -30,27 +30,31 @@
     shownNetwork === null ? 0 : shownNetwork.switches.length + shownNetwork.routers.length,
   );
   const connectionCount = $derived(shownNetwork?.connections.length ?? 0);
-  const isTooLarge = $derived(switchAndRouterCount > maxDiagramSize.boxes || connectionCount > maxDiagramSize.lines);
+  const isTooLarge = $derived(
+    switchAndRouterCount > maxDiagramSize.switchesAndRouters || connectionCount > maxDiagramSize.connections,
+  );
   const diagram = $derived(
     shownNetwork === null || isTooLarge || wantsList
       ? null
       : buildNetworkDiagram(shownNetwork, {
-          trace: networkState.isPast ? null : networkState.trace.current,
-          found: networkState.searchResults,
-          selected: lab.selectedObjectId,
+          trace: networkState.isPast ? null : networkState.trace.upToDateTrace,
+          searchMatchIds: networkState.searchResults,
+          selectedId: lab.selectedObjectId,
         }),
   );
   const diagramLayout = new DiagramLayoutState(networkState.elk, () => diagram);
-  $effect(diagramLayout.follow);
+  $effect(diagramLayout.trackDiagram);
 
   const cannotDrawDiagram = $derived(isTooLarge || diagramLayout.failure !== null);
   /** The warnings above the diagram: that a database is unresponsive, and that the network is too large to draw. */
   const warningNotes = $derived.by(() => {
     if (shownNetwork === null) return [];
-    const unresponsiveNote = !shownNetwork.northbound.answers ? words.northboundSilent : words.southboundSilent;
+    const unresponsiveNote = !shownNetwork.northbound.answers
+      ? words.northboundUnresponsive
+      : words.southboundUnresponsive;
     return [
       ...(shownNetwork.northbound.answers && shownNetwork.southbound.answers ? [] : [unresponsiveNote]),
-      ...(isTooLarge ? [words.tooLarge(maxDiagramSize.boxes, maxDiagramSize.lines)] : []),
+      ...(isTooLarge ? [words.tooLarge(maxDiagramSize.switchesAndRouters, maxDiagramSize.connections)] : []),
     ];
   });
   const noNetworkReason = $derived(
@@ -59,12 +63,12 @@
   const isNetworkUnavailable = $derived(
     networkState.isPast || networkState.error !== null || lab.liveView?.logical.nb.answers === false,
   );
-  const hasLabView = $derived(lab.past.noViewReason === '');
+  const hasLabView = $derived(lab.pastViews.noViewReason === '');
   let notesHeightPx = $state(0);
 </script>
 
 {#snippet listButton()}
-  <Button icon={List} name={words.list} aria-pressed={wantsList} onclick={() => (wantsList = !wantsList)} />
+  <Button icon={List} name={words.showAsList} aria-pressed={wantsList} onclick={() => (wantsList = !wantsList)} />
 {/snippet}
 
 <!-- If nothing was recorded at the selected past time, this stays empty, and past-banner.svelte explains why. -->
@@ -75,20 +79,20 @@
       {#each warningNotes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
       {#if diagramLayout.failure !== null}
         <p>
-          <Mark kind="warn" size={14} />{words.failed(diagramLayout.failure)}
-          <Button small onclick={() => diagramLayout.retry()}>{words.again}</Button>
+          <Mark kind="warn" size={14} />{words.layoutFailed(diagramLayout.failure)}
+          <Button small onclick={() => diagramLayout.retry()}>{words.retry}</Button>
         </p>
       {/if}
     </div>
     {#if shownNetwork === null}
       <div class="middle">
         {#if isNetworkUnavailable}
-          <Empty title={words.unknown} text={noNetworkReason} />
+          <Empty title={words.unknownNetworkTitle} text={noNetworkReason} />
         {:else}<p class="sub">{words.loading}</p>{/if}
       </div>
     {:else if switchAndRouterCount === 0}
       <div class="middle">
-        <Empty title={words.empty} text={words.emptyText(formatFirstSwitchCommand(lab.recipe))} />
+        <Empty title={words.emptyNetworkTitle} text={words.emptyHint(formatFirstSwitchCommand(lab.recipe))} />
       </div>
     {:else}
       {#if wantsList || cannotDrawDiagram}

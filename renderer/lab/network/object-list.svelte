@@ -22,7 +22,7 @@
   const networkState = getNetwork();
   /** Without a query, the switches and routers, but not their ports. */
   const objects = $derived(
-    networkState.query.trim() === ''
+    networkState.searchQuery.trim() === ''
       ? [...shownNetwork.objects.values()].filter(({ port }) => port === null)
       : networkState.searchResults.flatMap((id) => shownNetwork.objects.get(id) ?? []),
   );
@@ -43,7 +43,7 @@
 </script>
 
 <div class="list" style="top:{topMarginPx + notesHeightPx}px">
-  <ul aria-label={words.view.listed}>
+  <ul aria-label={words.view.listLabel}>
     {#each objects.slice(0, maxRows) as object (getNorthboundRow(object).id)}
       {@const row = getNorthboundRow(object)}
       <li>
@@ -55,8 +55,8 @@
       </li>
     {/each}
   </ul>
-  {#if objects.length > maxRows}<p>{words.view.first(maxRows, objects.length)}</p>{/if}
-  {#if objects.length === 0}<p>{words.search.none}</p>{/if}
+  {#if objects.length > maxRows}<p>{words.view.listTruncated(maxRows, objects.length)}</p>{/if}
+  {#if objects.length === 0}<p>{words.search.noMatches}</p>{/if}
 </div>
 
 <style>

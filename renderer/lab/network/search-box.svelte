@@ -17,7 +17,7 @@
     const shortcut = findShortcut('search', event);
     if (shortcut === null) return;
     event.preventDefault();
-    if (shortcut === 'close') network.query = '';
+    if (shortcut === 'close') network.searchQuery = '';
     // Both directions wrap around: an index of -1 is the last match.
     const previousIndex = Math.max(selectedIndex, 0) - 1;
     const nextIndex = (selectedIndex + 1) % matches.length;
@@ -32,11 +32,11 @@
     aria-label={words.name}
     placeholder={words.placeholder}
     spellcheck="false"
-    bind:value={network.query}
+    bind:value={network.searchQuery}
     {onkeydown}
   />
   <small aria-live="polite">
-    {network.query.trim() === '' ? '' : words.count(selectedIndex + 1, network.searchResults.length)}
+    {network.searchQuery.trim() === '' ? '' : words.matchPosition(selectedIndex + 1, network.searchResults.length)}
   </small>
 </label>
 

@@ -1,5 +1,5 @@
 import type { OwnedPort } from '../../../shared/network/graph.ts';
-import type { ChassisPlace, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
+import type { ChassisLocation, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
 import type { IndexedNetwork } from './objects.ts';
 import { networkWords as words } from './words.ts';
 
@@ -13,7 +13,7 @@ export interface NetworkObjectStatus {
 }
 
 /** Returns the name of a chassis's node, or of the chassis itself if it is not a node of the lab. */
-export const getChassisLabel = ({ node, chassis }: ChassisPlace): string => node ?? chassis;
+export const getChassisLabel = ({ node, chassis }: ChassisLocation): string => node ?? chassis;
 
 /**
  * Describes where a port is bound, or what is wrong with the port. It never names the port's peer, which the caller can
@@ -34,7 +34,7 @@ function getSwitchPortStatus({ state, boundTo, type }: SwitchPort, isUnconnected
     case 'up':
       return { text: node, tone: 'plain' };
     case 'node-down':
-      return { text: words.isDown(node), tone: 'fault' };
+      return { text: words.nodeIsDown(node), tone: 'fault' };
     case 'down':
       return { text: words.states.down, tone: 'fault' };
     // A port that no single chassis binds, such as a router port, has no state.
@@ -57,10 +57,12 @@ export function getGatewayStatus(
 ): NetworkObjectStatus | null {
   if (gateways.length === 0) return null;
   if (!southbound.answers) return { text: words.gatewayUnknown, tone: 'idle' };
-  if (activeOn === null) return { text: words.unclaimed, tone: 'fault' };
+  if (activeOn === null) return { text: words.noGateway, tone: 'fault' };
   const node = getChassisLabel(activeOn);
   const { runs: isNodeRunning } = activeOn;
-  return isNodeRunning ? { text: words.gatewayOn(node), tone: 'plain' } : { text: words.isDown(node), tone: 'fault' };
+  return isNodeRunning
+    ? { text: words.gatewayOn(node), tone: 'plain' }
+    : { text: words.nodeIsDown(node), tone: 'fault' };
 }
 
 /** Summarises the ports that do not work, e.g. `1 down, 2 unbound`. The text is empty if all ports work. */

@@ -6,7 +6,7 @@
   import Button from '../../parts/button.svelte';
   import RichText from '../../parts/rich-text.svelte';
   import ProofTable from '../../results/proof/proof-table.svelte';
-  import ConductedPanel from '../../run/conducted-panel.svelte';
+  import TrialRunPanel from '../../run/trial-run-panel.svelte';
   import { SnapshotTasks } from '../../snapshots/snapshot-tasks.ts';
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -27,13 +27,13 @@
 
   const isInProgress = $derived(run.state === 'running' || run.state === 'undoing');
   const title = $derived.by(() => {
-    if (isInProgress) return run.state === 'running' ? run.title : proofWords.puttingBack;
+    if (isInProgress) return run.state === 'running' ? run.title : proofWords.restoringLab;
     if (run.error !== undefined) return proofWords.failed;
     return summariseProof(proof) ?? (run.state === 'done' ? proofWords.nothingTried : proofWords.cancelled);
   });
 </script>
 
-<ConductedPanel {run} {lab} {title} subtitle={proofWords.claim(proof.headline)} texts={proofWords} {onClose}>
+<TrialRunPanel {run} {lab} {title} subtitle={proofWords.testedHeadline(proof.headline)} texts={proofWords} {onClose}>
   {#snippet progress()}
     <div
       class="progress"
@@ -54,9 +54,9 @@
       <p><b><RichText text={run.error.message} /></b></p>
       <!-- The lab could not be restored after the proof, so its snapshot was kept. -->
       {#if run.state === 'kept'}
-        <p>{proofWords.notBack}</p>
+        <p>{proofWords.labNotRestored}</p>
         <Button small kind="primary" onclick={() => void new SnapshotTasks(shell).finishRestore(run.lab)}>
-          {proofWords.finish}
+          {proofWords.finishRestore}
         </Button>
       {/if}
     </div>
@@ -64,14 +64,14 @@
   <ProofTable {proof} isRunning={run.state === 'running'} />
   {#if proof.changes !== null}
     <div class="afterwards">
-      <h3>{proofWords.afterwards}</h3>
+      <h3>{proofWords.changesHeading}</h3>
       {#each describeProofRestore(proof) as line (line)}<p class="sub t12">{line}</p>{/each}
       <ul class="t12">
         {#each proof.changes as change, index (index)}<li><RichText text={change} /></li>{/each}
       </ul>
     </div>
   {/if}
-</ConductedPanel>
+</TrialRunPanel>
 
 <style>
   .progress {

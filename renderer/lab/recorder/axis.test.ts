@@ -12,23 +12,23 @@ it('has round times, not more than allowed', () => {
 
 it('leaves out labels that would overlap a more important or a later one', () => {
   const marks = [
-    { at: 0.5, words: 'node-1 killed', danger: true },
-    { at: 0.52, words: 'node-1 started', danger: false },
-    { at: 0.9, words: 'node-2 started', danger: false },
+    { at: 0.5, label: 'node-1 killed', isDanger: true },
+    { at: 0.52, label: 'node-1 started', isDanger: false },
+    { at: 0.9, label: 'node-2 started', isDanger: false },
   ];
   expect(selectFittingMarks(marks, (at) => at, 1000).map((mark) => mark.at)).toEqual([0.5, 0.9]);
 });
 
 it('accounts for labels that are moved to stay on the axis', () => {
   const marks = [
-    { at: 0.88, words: 'node-3 joined', danger: false },
-    { at: 1, words: 'Deploy microovn-1: done', danger: false },
+    { at: 0.88, label: 'node-3 joined', isDanger: false },
+    { at: 1, label: 'Deploy microovn-1: done', isDanger: false },
   ];
   const at = (mark: (typeof marks)[number]) => mark.at;
   expect(selectFittingMarks(marks, (time) => time, 1000).map(at)).toEqual([1]);
-  expect(getMarkCentre({ at: 1, words: 'Deploy microovn-1: done', danger: false }, (time) => time, 1000)).toBeLessThan(
-    1000 - 60,
-  );
+  expect(
+    getMarkCentre({ at: 1, label: 'Deploy microovn-1: done', isDanger: false }, (time) => time, 1000),
+  ).toBeLessThan(1000 - 60);
 });
 
 it('shows seconds unless all times are whole minutes', () => {

@@ -1,10 +1,10 @@
 /** A mark: the label of an event on the flight recorder's time axis. */
 export interface RecorderMark {
   readonly at: number;
-  readonly words: string;
-  readonly danger: boolean;
+  readonly label: string;
+  readonly isDanger: boolean;
   /** If the event is a fault that still lasts: the fault's number in the list of the incident's faults. */
-  readonly number?: number;
+  readonly faultNumber?: number;
 }
 
 const minuteMs = 60_000;
@@ -45,9 +45,9 @@ export function formatAxisTimes(times: readonly number[], formatTime: (at: numbe
 }
 
 /** Estimates half the width of a mark in CSS pixels, allowing for wide fonts. */
-export const getMarkHalfWidth = (mark: Pick<RecorderMark, 'words' | 'number'>): number =>
+export const getMarkHalfWidth = (mark: Pick<RecorderMark, 'label' | 'faultNumber'>): number =>
   // Half a character is about 3.3 pixels wide. The rest is padding, and the badge of a fault's number.
-  mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
+  mark.label.length * 3.3 + (mark.faultNumber === undefined ? 6 : 16);
 
 /**
  * Returns the centre of a mark on the axis, in CSS pixels. It is at the event, unless the mark would then extend beyond
@@ -69,7 +69,7 @@ export function selectFittingMarks<T extends RecorderMark>(
   const occupiedRanges: [number, number][] = [];
   const selected = new Set<T>();
   // The sort is stable, so later marks stay first among those of equal danger.
-  const byPriority = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
+  const byPriority = [...marks].reverse().sort((a, b) => Number(b.isDanger) - Number(a.isDanger));
   for (const mark of byPriority) {
     const x = getMarkCentre(mark, toAxisFraction, axisWidth);
     const halfWidth = getMarkHalfWidth(mark);

@@ -33,7 +33,7 @@
       {describeLabEvent(event, lab.liveView?.databases)}
     </span>
   {:else}<span class="dim">{words.nothingBefore}</span>{/each}
-  {#if events.length > maxEvents}<span class="dim">{words.more(events.length - maxEvents)}</span>{/if}
+  {#if events.length > maxEvents}<span class="dim">{words.moreCount(events.length - maxEvents)}</span>{/if}
 </div>
 
 <style>

@@ -22,7 +22,7 @@
         return [{ sentAt, ok }];
       });
     const writeLane = {
-      title: labWords.drill.ticksLabel(writes.acknowledged, writes.failed),
+      title: labWords.drill.canarySummary(writes.acknowledged, writes.failed),
       ticks: listVisibleTicks(canary.ticks),
     };
     if (pings === null) return [writeLane];

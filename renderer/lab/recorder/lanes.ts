@@ -56,7 +56,7 @@ export function listLaneSubjects(
     ...databases.map(({ id, title, traits }): LaneSubject => ({
       id,
       title,
-      noPrimaryLabel: getRolePhrases({ traits }).none,
+      noPrimaryLabel: getRolePhrases({ traits }).noActiveServer,
     })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
     ...listGatewaySubjects(logical, events),
@@ -144,7 +144,7 @@ export function buildRecorderLanes(
     return {
       id,
       title,
-      bars: bars.map((bar) => (isSnapshotGap(bar) ? { ...bar, kind: 'held', label: words.held } : bar)),
+      bars: bars.map((bar) => (isSnapshotGap(bar) ? { ...bar, kind: 'held', label: words.pausedBySnapshot } : bar)),
     };
   });
 }
@@ -176,12 +176,12 @@ function buildBarStartedBy(event: LabEvent, noPrimaryLabel: string | undefined):
   if (action === 'leader' || action === 'active') {
     const term = attributes['term'] ?? '';
     const node = attributes['node'] ?? '';
-    return buildBar('lead', term === '' ? node : words.inTerm(node, term));
+    return buildBar('lead', term === '' ? node : words.withTerm(node, term));
   }
-  if (action === 'quorum') return buildBar('lead', words.quorum);
-  if (action === 'split') return buildBar('gap', words.split(attributes['nodes'] ?? ''));
+  if (action === 'quorum') return buildBar('lead', words.hasQuorum);
+  if (action === 'split') return buildBar('gap', words.splitBetween(attributes['nodes'] ?? ''));
   // Each action that leaves a database without a leader, such as `no-leader`, has a label. Other actions start no bar.
   const productLabel = action === 'none-active' ? noPrimaryLabel : undefined;
-  const label = productLabel ?? words.nobody[action];
+  const label = productLabel ?? words.unavailableStates[action];
   return label === undefined ? null : buildBar('gap', label);
 }

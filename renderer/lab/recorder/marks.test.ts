@@ -9,23 +9,23 @@ import {
 
 it('labels the end of a node once, although the engine reports several events', () => {
   expect(buildRecorderMarks(failoverRecording)).toEqual([
-    { at: sampleRecordingStartedAt + 60_000, words: 'node-1 killed', danger: true },
+    { at: sampleRecordingStartedAt + 60_000, label: 'node-1 killed', isDanger: true },
   ]);
 });
 
 it('labels the cause if a node stopped responding shortly before', () => {
   const silent = buildRecorderEvent(59.9, 'node', 'silent', 'node-1');
   expect(buildRecorderMarks([silent, ...failoverRecording])).toEqual([
-    { at: sampleRecordingStartedAt + 59_900, words: 'node-1 killed', danger: true },
+    { at: sampleRecordingStartedAt + 59_900, label: 'node-1 killed', isDanger: true },
   ]);
-  expect(buildRecorderMarks([silent])).toMatchObject([{ words: 'node-1 not responding' }]);
+  expect(buildRecorderMarks([silent])).toMatchObject([{ label: 'node-1 not responding' }]);
 });
 
 it('does not label a silence that is noticed late, unless the node was started meanwhile', () => {
   const after = (...actions: string[]) =>
     buildRecorderMarks(actions.map((action, index) => buildRecorderEvent(2 * index, 'node', action, 'node-1')));
-  expect(after('kill', 'silent').map(({ words }) => words)).toEqual(['node-1 killed']);
-  expect(after('kill', 'start', 'silent').at(-1)?.words).toBe('node-1 not responding');
+  expect(after('kill', 'silent').map(({ label }) => label)).toEqual(['node-1 killed']);
+  expect(after('kill', 'start', 'silent').at(-1)?.label).toBe('node-1 not responding');
 });
 
 it('gives a short silence one label, which is not red', () => {
@@ -35,9 +35,9 @@ it('gives a short silence one label, which is not red', () => {
       buildRecorderEvent(at, 'node', 'answers', 'node-1'),
     ]);
   expect(until(3)).toMatchObject([
-    { words: expect.stringMatching(/^node-1: no response for 2/) as unknown, danger: false },
+    { label: expect.stringMatching(/^node-1: no response for 2/) as unknown, isDanger: false },
   ]);
-  expect(until(30).map(({ danger }) => danger)).toEqual([true, false]);
+  expect(until(30).map(({ isDanger }) => isDanger)).toEqual([true, false]);
 });
 
 it('tells a normal stop from a kill, although both begin with a signal', () => {
@@ -47,7 +47,7 @@ it('tells a normal stop from a kill, although both begin with a signal', () => {
   const killed = ['kill', 'die', 'start'].map((action, index) =>
     buildRecorderEvent(10 + index / 10, 'node', action, 'node-1'),
   );
-  expect(buildRecorderMarks([...stopped, ...killed]).map((mark) => mark.words)).toEqual([
+  expect(buildRecorderMarks([...stopped, ...killed]).map((mark) => mark.label)).toEqual([
     'node-1 stopped',
     'node-1 started',
     'node-1 killed',
@@ -72,7 +72,7 @@ it('labels a snapshot and a restore, but not what they do to the nodes', () => {
     buildRecorderEvent(61, 'node', 'destroy', 'node-1'),
   ];
   const named = (of: readonly LabEvent[]) =>
-    buildRecorderMarks(of).map(({ at, words }) => [(at - sampleRecordingStartedAt) / 1000, words]);
+    buildRecorderMarks(of).map(({ at, label }) => [(at - sampleRecordingStartedAt) / 1000, label]);
   const before = [
     [1, 'Snapshot before-upgrade'],
     [50, 'node-2 killed'],
@@ -87,7 +87,7 @@ it('labels a snapshot and a restore, but not what they do to the nodes', () => {
     run(1, 'end', 'take-snapshot', 'Take snapshot step-2-39e9b7 of a', { state: 'done', snapshot: 'step-2-39e9b7' }),
     run(9, 'end', 'restore-snapshot', 'Restore a to step-2-39e9b7', { state: 'done', snapshot: 'step-2-39e9b7' }),
   ];
-  expect(buildRecorderMarks(ofSteps).map(({ words }) => words)).toEqual(['Step 2', 'Back to step 2']);
+  expect(buildRecorderMarks(ofSteps).map(({ label }) => label)).toEqual(['Step 2', 'Back to step 2']);
 });
 
 it('steps through the events and back to live, with simultaneous events as one step', () => {
@@ -118,7 +118,7 @@ it('labels a command of a terminal with its beginning', () => {
   const entered = buildRecorderEvent(1, 'terminal', 'command', 'node-2', {
     command: 'ovn-nbctl --wait=hv ls-add my-switch',
   });
-  expect(buildRecorderMarks([entered]).map(({ words }) => words)).toEqual(['node-2: ovn-nbctl --wait=hv ls-…']);
+  expect(buildRecorderMarks([entered]).map(({ label }) => label)).toEqual(['node-2: ovn-nbctl --wait=hv ls-…']);
 });
 
 it('labels a partition once, although its links change one after the other', () => {
@@ -129,8 +129,8 @@ it('labels a partition once, although its links change one after the other', () 
     buildRecorderEvent(9.2, 'link', 'heal', 'all links'),
   ];
   expect(buildRecorderMarks(events)).toEqual([
-    { at: sampleRecordingStartedAt + 1000, words: 'Partition node-1 | node-2', danger: true },
-    { at: sampleRecordingStartedAt + 9200, words: 'Links healed', danger: false },
+    { at: sampleRecordingStartedAt + 1000, label: 'Partition node-1 | node-2', isDanger: true },
+    { at: sampleRecordingStartedAt + 9200, label: 'Links healed', isDanger: false },
   ]);
 });
 
@@ -141,7 +141,7 @@ it('numbers the label of each fault that lasts, and no other', () => {
   const faults = [2, 1].map(
     (node) => ({ kind: 'node', at: sampleRecordingStartedAt + 60_100, nodes: [`node-${node}`] }) as const,
   );
-  expect(addFaultNumbers(marks, faults).map(({ number }) => number)).toEqual([undefined, 2, 1]);
+  expect(addFaultNumbers(marks, faults).map(({ faultNumber }) => faultNumber)).toEqual([undefined, 2, 1]);
   expect(addFaultNumbers(marks, [{ kind: 'warning', at: sampleRecordingStartedAt + 60_100, nodes: [] }])).toEqual(
     marks,
   );
@@ -149,6 +149,6 @@ it('numbers the label of each fault that lasts, and no other', () => {
 
 it('does not call a refused action failed', () => {
   const end = (more: object) =>
-    buildRecorderMarks([buildRecorderEvent(1, 'run', 'end', 'Promote', { state: 'failed', ...more })])[0]?.words;
+    buildRecorderMarks([buildRecorderEvent(1, 'run', 'end', 'Promote', { state: 'failed', ...more })])[0]?.label;
   expect([end({ refused: 'true' }), end({})]).toEqual(['Promote: refused', 'Promote: failed']);
 });

@@ -40,19 +40,19 @@ const dangerActions = new Set([
  */
 function findEventLabel(event: LabEvent): string | null {
   const { type, action, actor_name: name, attributes } = event;
-  if (type === 'node') return words.nodeDid(name, words.node[action] ?? action);
+  if (type === 'node') return words.subjectWithAction(name, words.nodeActions[action] ?? action);
   if (type === 'member') {
-    if (action === 'added') return words.joined(name);
-    if (action === 'removed') return words.left(name);
-    return words.nodeDid(name, attributes['is'] ?? action);
+    if (action === 'added') return words.memberJoined(name);
+    if (action === 'removed') return words.memberLeft(name);
+    return words.subjectWithAction(name, attributes['is'] ?? action);
   }
   if (type === 'link') return action === 'heal' ? labWords.links.healed : name;
-  if (type === 'terminal') return words.entered(name, truncateCommand(attributes['command'] ?? ''));
+  if (type === 'terminal') return words.commandEntered(name, truncateCommand(attributes['command'] ?? ''));
   if (type === 'run' && action === 'step') return null;
   const snapshotLabel = type === 'run' ? findSnapshotLabel(event) : null;
   if (snapshotLabel !== null) return snapshotLabel;
-  if (type === 'run' && 'refused' in attributes) return words.runDid(name, words.refused);
-  if (type === 'run') return action === 'end' ? words.runDid(name, attributes['state'] ?? words.ended) : name;
+  if (type === 'run' && 'refused' in attributes) return words.runWithStatus(name, words.refused);
+  if (type === 'run') return action === 'end' ? words.runWithStatus(name, attributes['state'] ?? words.ended) : name;
   return null;
 }
 
@@ -69,27 +69,33 @@ export function describeLabEvent(
 ): string {
   const { type, action, actor_name: name, attributes } = event;
   const attribute = (key: string): string => attributes[key] ?? '';
-  const termSuffix = attribute('term') === '' ? '' : words.sentenceTerm(attribute('term'));
-  if (type === 'recorder') return words.observing[action] ?? action;
-  if (type === 'terminal') return words.entered(name, attribute('command'));
-  if (type === 'database' && action === 'leader') return words.leads(name, attribute('node'), termSuffix);
-  if (type === 'database' && action === 'split') return words.splits(name, attribute('nodes'));
+  const termSuffix = attribute('term') === '' ? '' : words.termSuffix(attribute('term'));
+  if (type === 'recorder') return words.recorderActions[action] ?? action;
+  if (type === 'terminal') return words.commandEntered(name, attribute('command'));
+  if (type === 'database' && action === 'leader') return words.leaderElected(name, attribute('node'), termSuffix);
+  if (type === 'database' && action === 'split') return words.databaseSplit(name, attribute('nodes'));
   // `active` and `none-active` are about the primary. Use the product's own term for that role if the database is
   // known.
   const database = type === 'database' ? databases.find(({ id }) => id === event.actor_id) : undefined;
   if (database !== undefined && action === 'active')
-    return `${name}: ${getRolePhrases(database).areActive([attribute('node')])}`;
+    return `${name}: ${getRolePhrases(database).formatActiveNodes([attribute('node')])}`;
   if (database !== undefined && action === 'none-active')
-    return words.leaderless(name, getRolePhrases(database).none, termSuffix);
-  if (type === 'database' && action === 'active') return words.isActive(name, attribute('node'));
-  const state = action === 'quorum' ? words.quorum : words.nobody[action];
-  if (type === 'database' && state !== undefined) return words.leaderless(name, state, termSuffix);
+    return words.databaseWithState(name, getRolePhrases(database).noActiveServer, termSuffix);
+  if (type === 'database' && action === 'active') return words.nodeIsActive(name, attribute('node'));
+  const state = action === 'quorum' ? words.hasQuorum : words.unavailableStates[action];
+  if (type === 'database' && state !== undefined) return words.databaseWithState(name, state, termSuffix);
   // Any other database event reports that one field of a replica has changed, from `was` to `is`.
   if (type === 'database')
-    return words.change(name, attribute('node'), action, attribute('was'), attributes['is'] ?? attribute('term'));
-  if (type === 'entity' && action === 'on') return words.isOn(name, attribute('is'));
-  if (type === 'run' && action === 'step') return words.runDid(name, attributes['title'] ?? attribute('step'));
-  return findEventLabel(event) ?? words.nodeDid(name, action);
+    return words.replicaFieldChanged(
+      name,
+      attribute('node'),
+      action,
+      attribute('was'),
+      attributes['is'] ?? attribute('term'),
+    );
+  if (type === 'entity' && action === 'on') return words.entityOnNodes(name, attribute('is'));
+  if (type === 'run' && action === 'step') return words.runWithStatus(name, attributes['title'] ?? attribute('step'));
+  return findEventLabel(event) ?? words.subjectWithAction(name, action);
 }
 
 /**
@@ -111,7 +117,7 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
   for (const [index, event] of events.entries()) {
     if (snapshotEvents.has(event)) continue;
     const label = isKillOfNormalStop(events, index)
-      ? words.nodeDid(event.actor_name, words.stopped)
+      ? words.subjectWithAction(event.actor_name, words.stopped)
       : findEventLabel(event);
     if (label === null) continue;
     const at = getEventTime(event);
@@ -122,8 +128,8 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
     if (endedFault?.isOnlyUnresponsive === true && at - endedFault.at < briefUnresponsiveMs) {
       marks[endedFault.markIndex] = {
         at: endedFault.at,
-        words: words.wasSilent(event.actor_name, at - endedFault.at),
-        danger: false,
+        label: words.wasUnresponsive(event.actor_name, at - endedFault.at),
+        isDanger: false,
       };
       lastFaultByNode.delete(event.actor_name);
       continue;
@@ -137,7 +143,7 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
       if (previousFault !== undefined && at - previousFault.at < mergeWindowMs) {
         const explainsUnresponsiveness = previousFault.isOnlyUnresponsive && !isOnlyUnresponsive;
         if (!explainsUnresponsiveness) continue;
-        marks[previousFault.markIndex] = { at: previousFault.at, words: label, danger: true };
+        marks[previousFault.markIndex] = { at: previousFault.at, label, isDanger: true };
         lastFaultByNode.set(event.actor_name, { ...previousFault, isOnlyUnresponsive });
         continue;
       }
@@ -153,11 +159,11 @@ export function buildRecorderMarks(events: readonly LabEvent[]): readonly Record
       const isFault = event.action !== 'heal';
       // A fault keeps the time at which its burst began, and a heal takes the time of the last event.
       const burstStartAt = marks[markIndex]?.at ?? at;
-      marks[markIndex] = { at: isFault ? burstStartAt : at, words: label, danger: isFault };
+      marks[markIndex] = { at: isFault ? burstStartAt : at, label, isDanger: isFault };
       lastLinkMark = { at, markIndex };
       continue;
     }
-    marks.push({ at, words: label, danger: dangerActions.has(event.action) });
+    marks.push({ at, label, isDanger: dangerActions.has(event.action) });
   }
   return marks;
 }
@@ -173,13 +179,15 @@ export function addFaultNumbers(
   const faultMarks = faults.map(({ kind, at, nodes }) =>
     marks.findLast(
       (mark) =>
-        mark.danger &&
+        mark.isDanger &&
         at !== null &&
         Math.abs(mark.at - at) < changeSettleMs &&
-        (kind === 'links' || nodes.some((node) => mark.words.startsWith(`${node} `))),
+        (kind === 'links' || nodes.some((node) => mark.label.startsWith(`${node} `))),
     ),
   );
-  return marks.map((mark) => (faultMarks.includes(mark) ? { ...mark, number: faultMarks.indexOf(mark) + 1 } : mark));
+  return marks.map((mark) =>
+    faultMarks.includes(mark) ? { ...mark, faultNumber: faultMarks.indexOf(mark) + 1 } : mark,
+  );
 }
 
 /** Whether the event at `index` is a `kill` that belongs to a normal stop, because a `stop` follows it. */

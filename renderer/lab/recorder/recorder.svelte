@@ -45,50 +45,50 @@
    */
   const timeRange = $derived(
     drill === null || drill.at === null
-      ? { since: firstEventAt, minSpanMs: 60_000 }
-      : { since: drill.at - 1000, minSpanMs: 10_000 },
+      ? { fitFrom: firstEventAt, minSpanMs: 60_000 }
+      : { fitFrom: drill.at - 1000, minSpanMs: 10_000 },
   );
   /**
    * The clock is read once for the whole timeline. Otherwise the lanes and the marks could use different times, and
    * would not line up.
    */
-  const windowInput = $derived({ present: lab.presentTime, cursor: lab.past.cursor, marks, ...timeRange });
+  const windowInput = $derived({ present: lab.presentTime, cursor: lab.pastViews.cursor, marks, ...timeRange });
   const timeWindow = new RecorderWindow(() => windowInput);
   const cursorToleranceMs = $derived(timeWindow.spanMs / 150);
   /** The lanes of Keep writing. They are shown while it is on, or while some of its writes are still in the window. */
   const writeLanes = $derived.by(() => {
-    const spans = keepWriting.view?.spans ?? [];
+    const spans = keepWriting.status?.spans ?? [];
     if (!keepWriting.isOn && !spans.some(({ to }) => to >= timeWindow.from)) return [];
     return buildWriteLanes(spans, lab.events, timeWindow);
   });
   /** The events within a few pixels of the cursor. */
   const eventsAtCursor = $derived(
-    lab.past.cursor === null ? [] : listEventsNear(lab.events, lab.past.cursor, cursorToleranceMs),
+    lab.pastViews.cursor === null ? [] : listEventsNear(lab.events, lab.pastViews.cursor, cursorToleranceMs),
   );
   /** Whether there is nothing to show: no writes, and no events but the recorder's own starts and stops. */
   const isEmpty = $derived(writeLanes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
   /** Moves the cursor to the previous or next event. After the last event, it returns to the live view. */
   function stepToEvent(direction: -1 | 1): void {
-    const adjacentTime = findAdjacentEventTime(lab.events, lab.past.cursor, direction);
+    const adjacentTime = findAdjacentEventTime(lab.events, lab.pastViews.cursor, direction);
     const isEventTime = true;
-    if (adjacentTime === null) lab.past.returnToLive();
-    else lab.past.seek(adjacentTime, isEventTime);
+    if (adjacentTime === null) lab.pastViews.returnToLive();
+    else lab.pastViews.seek(adjacentTime, isEventTime);
   }
 </script>
 
 <section class="rec" aria-label={words.name}>
   <div class="names">
     <div class="head">
-      {#if lab.past.cursor === null}<span class="live">{words.live}</span>
-      {:else}<button class="back" onclick={() => lab.past.returnToLive()} title={pastWords.backKey}>
-          {pastWords.backFrom(lab.past.cursor)}
+      {#if lab.pastViews.cursor === null}<span class="live">{words.live}</span>
+      {:else}<button class="back" onclick={() => lab.pastViews.returnToLive()} title={pastWords.backToLiveTooltip}>
+          {pastWords.backToLiveFrom(lab.pastViews.cursor)}
         </button>{/if}
     </div>
     {#each lanes as lane (lane.id)}<span class="cut lane" title={lane.title}>{lane.title}</span>{/each}
     {#each writeLanes as { title } (title)}<span class="cut lane" {title}>{title}</span>{/each}
     {#if drill !== null}
-      {@const canaryLaneTitle = labWords.drill.lane(drill.database)}
+      {@const canaryLaneTitle = labWords.drill.writeLaneTitle(drill.database)}
       <span class="cut lane" title={canaryLaneTitle}>{canaryLaneTitle}</span>
       {@const pingPath = drill.path}
       {#if pingPath !== null}
@@ -98,11 +98,11 @@
     {/if}
   </div>
   <Tracks {timeWindow} {lanes} {writeLanes} {drill} {marks} {eventsAtCursor} onStepToEvent={stepToEvent} {firstEventAt}>
-    {#if isHiddenByChallenge}<p class="empty">{words.concealed}</p>
+    {#if isHiddenByChallenge}<p class="empty">{words.hiddenByChallenge}</p>
     {:else if isEmpty}
       <p class="empty">
         {words.noEvents}
-        {firstEventAt === null ? words.notStarted : words.startedAt(firstEventAt)}
+        {firstEventAt === null ? words.notStarted : words.recordingSince(firstEventAt)}
       </p>
     {/if}
   </Tracks>
@@ -110,9 +110,9 @@
     <Button kind="quiet" small icon={ZoomIn} name={words.zoomIn} onclick={() => timeWindow.zoom(0.5)} />
     <Button kind="quiet" small icon={ZoomOut} name={words.zoomOut} onclick={() => timeWindow.zoom(2)} />
   </div>
-  {#if lab.past.cursor !== null}<CursorEvents
-      at={lab.past.cursor}
-      positionFraction={timeWindow.toFraction(lab.past.cursor)}
+  {#if lab.pastViews.cursor !== null}<CursorEvents
+      at={lab.pastViews.cursor}
+      positionFraction={timeWindow.toFraction(lab.pastViews.cursor)}
       events={eventsAtCursor}
     />{/if}
 </section>

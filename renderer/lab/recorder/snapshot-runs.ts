@@ -20,7 +20,7 @@ export function findSnapshotLabel({ action, attributes }: LabEvent): string | nu
   const step = parseSnapshotStep(name);
   const isTaking = attributes['kind'] === 'take-snapshot';
   if (step !== null) return (isTaking ? words.stepBegins : words.backToStep)(step);
-  if (isTaking) return (isEnd ? words.snapshot : words.taking)(name);
+  if (isTaking) return (isEnd ? words.snapshotTaken : words.takingSnapshot)(name);
   return (isEnd ? words.restored : words.restoring)(name);
 }
 
@@ -30,7 +30,7 @@ export function findSnapshotLabel({ action, attributes }: LabEvent): string | nu
  */
 export function listSnapshotRuns(
   events: readonly LabEvent[],
-): readonly { start: LabEvent; from: number; to: number }[] {
+): readonly { startEvent: LabEvent; from: number; to: number }[] {
   const runEvents = events.filter(isSnapshotRunEvent);
   return runEvents
     .filter(({ action }) => action === 'start')
@@ -39,7 +39,7 @@ export function listSnapshotRuns(
       const end = runEvents.find(
         (event) => event.action === 'end' && event.actor_id === start.actor_id && getEventTime(event) >= from,
       );
-      return { start, from, to: end === undefined ? Infinity : getEventTime(end) };
+      return { startEvent: start, from, to: end === undefined ? Infinity : getEventTime(end) };
     });
 }
 
@@ -50,9 +50,9 @@ export function listSnapshotRuns(
  */
 export function collectSnapshotEvents(events: readonly LabEvent[], lagMs: number): ReadonlySet<LabEvent> {
   const snapshotEvents = new Set<LabEvent>();
-  for (const { start, from, to } of listSnapshotRuns(events)) {
+  for (const { startEvent, from, to } of listSnapshotRuns(events)) {
     const hasEnded = to !== Infinity;
-    if (hasEnded) snapshotEvents.add(start);
+    if (hasEnded) snapshotEvents.add(startEvent);
     for (const event of events)
       if (event.type !== 'run' && getEventTime(event) >= from && getEventTime(event) <= to + lagMs)
         snapshotEvents.add(event);

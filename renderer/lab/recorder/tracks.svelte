@@ -48,16 +48,16 @@
   const timeLabels = $derived(formatAxisTimes(axisTimes, formatTimeOfDay));
   /** Whether a bar is wide enough for its label. Otherwise the label is only in the bar's tooltip. */
   const isLabelFitting = (from: number, to: number): boolean =>
-    (timeWindow.toFraction(to) - timeWindow.toFraction(from)) * timeWindow.width > minLabelWidthPx;
+    (timeWindow.toFraction(to) - timeWindow.toFraction(from)) * timeWindow.widthPx > minLabelWidthPx;
   const isVisible = (from: number, to = from): boolean => to >= timeWindow.from && from <= timeWindow.to;
-  const cursor = $derived(lab.past.cursor);
+  const cursor = $derived(lab.pastViews.cursor);
 
   /** Moves the cursor to the time under the pointer. At the right edge, it returns to the live view. */
   function scrubTo(event: PointerEvent): void {
     const bounds = (event.currentTarget as HTMLElement).getBoundingClientRect();
     const at = timeWindow.toTime((event.clientX - bounds.left) / bounds.width);
-    if (at === null) lab.past.returnToLive();
-    else lab.past.seek(at);
+    if (at === null) lab.pastViews.returnToLive();
+    else lab.pastViews.seek(at);
   }
   function onpointerdown(event: PointerEvent): void {
     const isPrimaryButton = event.button === 0;
@@ -76,7 +76,7 @@
   function onkeydown(event: KeyboardEvent): void {
     const shortcut = findShortcut('recorder', event);
     if (shortcut === 'event') onStepToEvent(event.key === 'ArrowLeft' ? -1 : 1);
-    else if (shortcut === 'live') lab.past.returnToLive();
+    else if (shortcut === 'live') lab.pastViews.returnToLive();
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -85,10 +85,10 @@
 
 <div
   class="tracks"
-  bind:clientWidth={timeWindow.width}
+  bind:clientWidth={timeWindow.widthPx}
   role="slider"
   tabindex="0"
-  aria-label={words.slider}
+  aria-label={words.sliderLabel}
   aria-valuemin={Math.round((firstEventAt ?? timeWindow.from) / 1000)}
   aria-valuemax={Math.round(lab.presentTime / 1000)}
   aria-valuenow={Math.round((cursor ?? lab.presentTime) / 1000)}
@@ -104,12 +104,12 @@
     {#each axisTimes as at, index (at)}<span style="left:{timeWindow.toPercent(at)}">{timeLabels[index]}</span>{/each}
   </div>
   {#each marks as mark, index (index)}
-    {#if isVisible(mark.at)}<i class="line" class:danger={mark.danger} style="left:{timeWindow.toPercent(mark.at)}"
+    {#if isVisible(mark.at)}<i class="line" class:danger={mark.isDanger} style="left:{timeWindow.toPercent(mark.at)}"
       ></i>{/if}
   {/each}
-  {#each timeWindow.visibleMarks as mark (`${String(mark.at)} ${mark.words}`)}
-    <span class="flag" class:danger={mark.danger} style="left:{timeWindow.getLabelCentre(mark)}px">
-      {#if mark.number !== undefined}<FaultNumber number={mark.number} />{/if}{mark.words}
+  {#each timeWindow.visibleMarks as mark (`${String(mark.at)} ${mark.label}`)}
+    <span class="flag" class:danger={mark.isDanger} style="left:{timeWindow.getMarkCentrePx(mark)}px">
+      {#if mark.faultNumber !== undefined}<FaultNumber number={mark.faultNumber} />{/if}{mark.label}
     </span>
   {/each}
   {#each lanes as lane (lane.id)}
@@ -120,7 +120,7 @@
           <span
             class={bar.kind}
             class:now={bar.to === null}
-            title={words.bar(lane.title, bar.label, bar.from, bar.to)}
+            title={words.barLabel(lane.title, bar.label, bar.from, bar.to)}
             style="left:{timeWindow.toPercent(bar.from)};width:calc({timeWindow.toPercent(end)} - {timeWindow.toPercent(
               bar.from,
             )})"
@@ -131,7 +131,7 @@
       {/each}
     </div>
   {/each}
-  {#each writeLanes as { title, spans, asSide } (title)}<WriteLane
+  {#each writeLanes as { title, spans, partitionedPeriods: asSide } (title)}<WriteLane
       {timeWindow}
       {spans}
       partitionPeriods={asSide}

@@ -10,7 +10,7 @@ export interface RecorderWindowInput {
    * The time from which the window should show everything: the start of the drill, or the first event. Null if there is
    * neither.
    */
-  readonly since: number | null;
+  readonly fitFrom: number | null;
   /** The shortest span to show, in milliseconds. */
   readonly minSpanMs: number;
   readonly marks: readonly RecorderMark[];
@@ -22,7 +22,7 @@ export interface RecorderWindowInput {
  */
 export class RecorderWindow {
   /** The width of the tracks in CSS pixels. */
-  width = $state(800);
+  widthPx = $state(800);
   /** The span that the user has zoomed to, or null for the automatic span. */
   #chosenSpanMs = $state<number | null>(null);
 
@@ -34,10 +34,10 @@ export class RecorderWindow {
    * left edge.
    */
   get spanMs(): number {
-    const { since, minSpanMs, present, marks } = this.getInput();
+    const { fitFrom, minSpanMs, present, marks } = this.getInput();
     const lastMarkAgeMs = present - (marks.at(-1)?.at ?? present);
     const maxSpanMs = Math.max(5 * minuteMs, lastMarkAgeMs * 1.1);
-    const recordedSpanMs = since === null ? minSpanMs : (present - since) * 1.04;
+    const recordedSpanMs = fitFrom === null ? minSpanMs : (present - fitFrom) * 1.04;
     return this.#chosenSpanMs ?? Math.min(maxSpanMs, Math.max(minSpanMs, recordedSpanMs));
   }
   /**
@@ -79,26 +79,26 @@ export class RecorderWindow {
   get visibleMarks(): readonly RecorderMark[] {
     const { from, to } = this;
     const marks = this.getInput().marks.filter((mark) => mark.at >= from && mark.at <= to);
-    return selectFittingMarks(marks, this.toFraction, this.width);
+    return selectFittingMarks(marks, this.toFraction, this.widthPx);
   }
 
   /** Returns the centre of a mark, in CSS pixels. */
-  getLabelCentre(mark: RecorderMark): number {
-    return getMarkCentre(mark, this.toFraction, this.width);
+  getMarkCentrePx(mark: RecorderMark): number {
+    return getMarkCentre(mark, this.toFraction, this.widthPx);
   }
 
   /** The round times to print on the axis, where they do not collide with marks. */
   get axisTimes(): readonly number[] {
-    const { visibleMarks, width } = this;
+    const { visibleMarks, widthPx } = this;
     const timeSpacingPx = 110;
     const markClearancePx = 34;
     const edgeClearancePx = 30;
-    return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(width / timeSpacingPx))).filter((at) => {
-      const offsetPx = this.toFraction(at) * width;
+    return listAxisTimes(this.from, this.to, Math.max(2, Math.floor(widthPx / timeSpacingPx))).filter((at) => {
+      const offsetPx = this.toFraction(at) * widthPx;
       const isClear = visibleMarks.every(
-        (mark) => Math.abs(this.getLabelCentre(mark) - offsetPx) > getMarkHalfWidth(mark) + markClearancePx,
+        (mark) => Math.abs(this.getMarkCentrePx(mark) - offsetPx) > getMarkHalfWidth(mark) + markClearancePx,
       );
-      return offsetPx > edgeClearancePx && offsetPx < width - edgeClearancePx && isClear;
+      return offsetPx > edgeClearancePx && offsetPx < widthPx - edgeClearancePx && isClear;
     });
   }
 }

@@ -36,10 +36,10 @@
   const pathsByKind = $derived.by(() => {
     const slotCount = Math.max(
       1,
-      Math.floor(Math.min(timeWindow.width / minSpacing.pixels, timeWindow.spanMs / minSpacing.ms)),
+      Math.floor(Math.min(timeWindow.widthPx / minSpacing.pixels, timeWindow.spanMs / minSpacing.ms)),
     );
     const ticks = assignWriteTicks(spans, timeWindow, slotCount);
-    const getSlotCentre = (slot: number) => Math.round(((slot + 0.5) / slotCount) * timeWindow.width);
+    const getSlotCentre = (slot: number) => Math.round(((slot + 0.5) / slotCount) * timeWindow.widthPx);
     return tickKinds.map((kind) => ({
       kind,
       d: ticks
@@ -48,7 +48,7 @@
     }));
   });
   const toPixel = (time: number) =>
-    Math.round(Math.min(1, Math.max(0, timeWindow.toFraction(time))) * timeWindow.width);
+    Math.round(Math.min(1, Math.max(0, timeWindow.toFraction(time))) * timeWindow.widthPx);
 </script>
 
 <div class="track" title={writingWords.laneTip}>

@@ -17,7 +17,11 @@ const spans = [span(0, 0, 50), span(1, 8, 29), span(2, 17, 29)];
 
 it('draws a side only while it existed, and marks when the first lane was a side', () => {
   expect(buildWriteLanes(spans, events, time(0, 60))).toMatchObject([
-    { title: 'Writes (shaded: side A)', asSide: [time(10, 20), time(20, 30)], spans: [time(0, 50), time(8, 10)] },
+    {
+      title: 'Writes (shaded: side A)',
+      partitionedPeriods: [time(10, 20), time(20, 30)],
+      spans: [time(0, 50), time(8, 10)],
+    },
     { title: 'Writes, side B', spans: [time(10, 20), time(20, 29)] },
     { title: 'Writes, side C', spans: [time(20, 29)] },
   ]);

@@ -13,7 +13,7 @@ export interface WriteLane {
   /** The lane's writes. A span is a period in which all writes had the same outcome. */
   readonly spans: readonly WriteSpan[];
   /** The periods in which the first lane stood for one side of a partition. Empty for the other lanes. */
-  readonly asSide: readonly TimeRange[];
+  readonly partitionedPeriods: readonly TimeRange[];
 }
 
 const overlap = (a: TimeRange, b: TimeRange): boolean => a.to >= b.from && a.from <= b.to;
@@ -56,12 +56,12 @@ export function buildWriteLanes(
     (period) => period.sideCount > 0 && overlap(period, visible) && hasWrites(period),
   );
   const laneIndices = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
-  const firstLaneTitle = partitionedPeriods.length > 0 ? words.firstLane : words.lane;
+  const firstLaneTitle = partitionedPeriods.length > 0 ? words.firstSideLane : words.unpartitionedLane;
   return [...laneIndices]
     .toSorted((a, b) => a - b)
     .map((lane) => ({
       title: lane > 0 ? words.sideLane(lane) : firstLaneTitle,
       spans: spans.filter((span) => span.lane === lane),
-      asSide: lane === 0 ? partitionedPeriods : [],
+      partitionedPeriods: lane === 0 ? partitionedPeriods : [],
     }));
 }

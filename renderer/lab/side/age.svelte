@@ -19,9 +19,9 @@
   // Show no age in a past view: the flight recorder stores no new view when only observation times change, so the exact
   // age is unknown.
   const ageText = $derived(
-    observedAt === null || lab.past.shownTime !== null ? '' : formatObservationAge(observedAt, lab.now),
+    observedAt === null || lab.pastViews.shownTime !== null ? '' : formatObservationAge(observedAt, lab.shownTime),
   );
-  const isOverdue = $derived(observedAt !== null && lab.now - observedAt > overdueAfterMs);
+  const isOverdue = $derived(observedAt !== null && lab.shownTime - observedAt > overdueAfterMs);
 </script>
 
 {#if ageText}<span class="age" class:late={isOverdue}>{hasLeadingSeparator ? ' · ' : ''}{ageText}</span>{/if}

@@ -1,9 +1,9 @@
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
-import { hasVotes, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
+import { hasElections as hasVotes, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 
-const words = labWords.beliefs;
+const words = labWords.leaderReports;
 
 /**
  * A belief: which node leads a database, according to one node. It fills one cell of the side panel's table "Leader
@@ -85,7 +85,7 @@ function buildGroupBelief(replica: Replica): LeaderBelief {
     };
   // In a leaderless database, the kind `candidate` means that the server is outside the group.
   const disagrees = kind === 'candidate';
-  const membershipText = disagrees ? words.outside : words.inside;
+  const membershipText = disagrees ? words.outsideGroup : words.inGroup;
   const text = replica.votes === false ? null : membershipText;
   return { ...belief, state: 'answers', text, term, isCandidate: false, disagrees };
 }
@@ -139,14 +139,14 @@ function explainReplication(database: DatabaseView): string | null {
   if (state === 'split') return labWords.sync.split(leaders);
   const outOfSync = database.replicas.flatMap((replica) => {
     const status = getReplicationStatus(replica, database);
-    return status?.state === 'outOfSync' ? [labWords.sync.nodeAstray(replica.node, status.why)] : [];
+    return status?.state === 'outOfSync' ? [labWords.sync.nodeOutOfSync(replica.node, status.reason)] : [];
   });
   // In the state `no-leader`, a primary that is still listed is one that clients cannot reach.
   const [unreachablePrimary] = leaders;
   const noPrimaryText =
     unreachablePrimary === undefined
-      ? labWords.sync.noneActive(database.short)
-      : labWords.sync.unreached(unreachablePrimary);
+      ? labWords.sync.noPrimary(database.short)
+      : labWords.sync.activeButUnreachable(unreachablePrimary);
   const sentences = [...(state === 'no-leader' ? [noPrimaryText] : []), ...outOfSync];
   return sentences.length === 0 ? null : sentences.join(' ');
 }
@@ -154,8 +154,8 @@ function explainReplication(database: DatabaseView): string | null {
 /** Explains a leaderless database: which nodes are outside its group, and how many votes it has and needs. */
 function explainGroup(database: DatabaseView, outsideNodes: readonly string[]): string {
   const { voting, needed: neededVotes } = getQuorum(database);
-  const outsideSentences = outsideNodes.length === 0 ? [] : [words.areOutside(outsideNodes)];
-  return [...outsideSentences, words.group(database.short, voting.length, neededVotes)].join(' ');
+  const outsideSentences = outsideNodes.length === 0 ? [] : [words.nodesOutsideGroup(outsideNodes)];
+  return [...outsideSentences, words.groupVotes(database.short, voting.length, neededVotes)].join(' ');
 }
 
 /**
@@ -167,7 +167,7 @@ export function explainDisagreement(database: DatabaseView): string | null {
   const responding = beliefs.filter((belief) => belief.state === 'answers');
   const disagreeing = responding.filter((belief) => belief.disagrees);
   if (beliefs.some((belief) => belief.state === 'asking')) return null;
-  if (responding.length === 0) return beliefs.length === 0 ? null : words.nobodyAnswers(database.short);
+  if (responding.length === 0) return beliefs.length === 0 ? null : words.noReplicaResponds(database.short);
   if (!hasVotes(database)) return explainReplication(database);
   if (database.traits.leaderless === true) return explainGroup(database, listNodes(disagreeing));
   if (disagreeing.length === 0) return null;
@@ -182,14 +182,16 @@ export function explainDisagreement(database: DatabaseView): string | null {
   if (staleLeader !== null) {
     const isUnresponsive = beliefs.some((belief) => belief.node === staleLeader && belief.state !== 'answers');
     const believers = staleBeliefs.filter((belief) => belief.leader === staleLeader).map((belief) => belief.node);
-    sentences.push(words.stillNames(believers, staleLeader, isUnresponsive));
+    sentences.push(words.stillNameFormerLeader(believers, staleLeader, isUnresponsive));
   }
   if (candidates.length > 0) {
     const highestTerm = Math.max(...candidates.map((belief) => belief.term ?? 0));
-    sentences.push(words.ask(listNodes(candidates), highestTerm));
+    sentences.push(words.askForVotes(listNodes(candidates), highestTerm));
   }
   const { needed: neededVotes } = getQuorum(database);
-  sentences.push(responding.length < neededVotes ? words.tooFew(responding.length, neededVotes) : words.higherWins);
+  sentences.push(
+    responding.length < neededVotes ? words.tooFewToElect(responding.length, neededVotes) : words.higherTermWins,
+  );
   return sentences.join(' ');
 }
 
@@ -205,11 +207,11 @@ function explainOutdatedNodes(
   actualLeader: LeaderBelief,
 ): string {
   const termSuffix = formatTermSuffix(actualLeader.term);
-  if (claimants.length > 1) return words.claims(listNodes(claimants), `${actualLeader.node}${termSuffix}`);
+  if (claimants.length > 1) return words.severalClaimToLead(listNodes(claimants), `${actualLeader.node}${termSuffix}`);
   const firstDisagreeing = disagreeing[0];
   const namedLeader =
     firstDisagreeing === undefined || firstDisagreeing.leader === null
       ? null
       : `${firstDisagreeing.text}${formatTermSuffix(firstDisagreeing.term)}`;
-  return words.behind(listNodes(disagreeing), namedLeader, words.leads(actualLeader.node, termSuffix));
+  return words.haveOutdatedLeader(listNodes(disagreeing), namedLeader, words.nodeLeads(actualLeader.node, termSuffix));
 }

@@ -17,17 +17,19 @@
 
   const lab = getLab();
   const words = labWords.side.connect;
-  const showsPresent = $derived(lab.past.shownTime === null);
+  const showsPresent = $derived(lab.pastViews.shownTime === null);
 </script>
 
 {#if connections.length > 0 && showsPresent}
   <Section title={words.title} note={words.note} startsCollapsed>
-    {#if lab.recipe !== undefined && isUserRecipe(lab.recipe)}<p class="sub t12">{words.foreign}</p>{/if}
+    {#if lab.recipe !== undefined && isUserRecipe(lab.recipe)}<p class="sub t12">
+        {words.untrustedCommandsWarning}
+      </p>{/if}
     {#each connections as { title, forward: forwardCommand, commands: clientCommands }, index (index)}
       <div class="way" role="group" aria-label={title}>
         <h4 class="t12">{title}</h4>
         <TypedCommand lines={[forwardCommand]} />
-        <p class="sub t12">{words.then}</p>
+        <p class="sub t12">{words.whileThatRuns}</p>
         <TypedCommand lines={clientCommands} />
       </div>
     {/each}

@@ -12,16 +12,16 @@
     onOpen: (name: string) => void;
   }
   let { title, documents, onOpen }: Props = $props();
-  const words = labWords.made;
+  const words = labWords.creation;
 </script>
 
 <Section {title}>
   <ul>
     {#each documents as { name, node } (name)}
       <li>
-        <button onclick={() => onOpen(name)} title={words.show(name)}>
+        <button onclick={() => onOpen(name)} title={words.showFile(name)}>
           <Icon icon={FileText} size={14} /><code>{name}</code>
-          <span class="dim">{node ?? words.anyNode}</span>
+          <span class="dim">{node ?? words.forAnotherLab}</span>
         </button>
       </li>
     {/each}

@@ -37,7 +37,7 @@
     new Map([...indexEntitiesByKey(inventory.entities)].map(([key, entity]) => [entity, key])),
   );
   const title = $derived.by(() => {
-    if (kind !== undefined) return words.traffic;
+    if (kind !== undefined) return words.trafficTargetsTitle;
     return node === undefined ? words.title : words.onNode(node);
   });
   const getKey = (entity: EntityView): string => keyByEntity.get(entity) ?? '';
@@ -66,7 +66,7 @@
     {#if showsNodes || showsFacts}
       <span class="more">
         {#if node === undefined && isSameOnAllNodes}
-          <span>{words.onAll(entity.on.length)}</span>
+          <span>{words.onAllNodes(entity.on.length)}</span>
         {:else if node === undefined}
           {#each entity.on as placement (placement.node)}
             <span>
@@ -85,7 +85,7 @@
 {#if shownEntities.length > 0 || node === undefined}
   <Section {title} {isStale}>
     {#snippet note()}
-      {#if isStale && inventory.observedAt !== null}{labWords.past.lastKnown(inventory.observedAt, null)}
+      {#if isStale && inventory.observedAt !== null}{labWords.past.asOfTime(inventory.observedAt, null)}
       {:else}{inventory.source}<Age
           observedAt={inventory.observedAt}
           hasLeadingSeparator
@@ -93,7 +93,7 @@
         />{/if}
     {/snippet}
     {#if inventory.observedAt === null}<p class="sub">{words.noResponseYet(inventory.source)}</p>
-    {:else if shownEntities.length === 0}<p class="sub">{words.none}</p>{/if}
+    {:else if shownEntities.length === 0}<p class="sub">{words.emptyTitle}</p>{/if}
     {#if kind !== undefined || node !== undefined}
       <ul>
         {#each shownEntities as entity (getKey(entity))}{@render row(entity)}{/each}

@@ -8,7 +8,7 @@
     readonly value: string;
     readonly plain?: boolean;
     /** Dimmed text beside the value, e.g. the node that an id belongs to. */
-    readonly aside?: string;
+    readonly dimmedNote?: string;
   }
 </script>
 
@@ -32,7 +32,7 @@
       <dt><WholeWords text={fact.name} /></dt>
       <dd class:plain={fact.plain}>
         {#if fact.plain}<Unbroken text={fact.value} />{:else}<WholeWords text={fact.value} />{/if}
-        {#if fact.aside}<span class="dim"><WholeWords text={fact.aside} /></span>{/if}
+        {#if fact.dimmedNote}<span class="dim"><WholeWords text={fact.dimmedNote} /></span>{/if}
       </dd>
     {/each}
   </dl>
@@ -41,7 +41,7 @@
 {@render factList(facts)}
 {#if collapsedFacts.length > 0}
   <details>
-    <summary>{words.common.numberMore(collapsedFacts.length)}</summary>
+    <summary>{words.common.countMore(collapsedFacts.length)}</summary>
     {@render factList(collapsedFacts)}
   </details>
 {/if}

@@ -21,7 +21,7 @@
     onContinue: ((actionNumber: number) => void) | null;
   }
   let { origin, onContinue }: Props = $props();
-  const words = labWords.made;
+  const words = labWords.creation;
   const marks: Readonly<Record<FollowUpState, MarkKind>> = {
     todo: 'todo',
     begun: 'warn',
@@ -30,15 +30,17 @@
     unknown: 'warn',
   };
   const formatTitle = ({ title, on: node, with: settings }: FollowUp): string =>
-    pageWords.options.nextAction(title, node, settings);
+    pageWords.options.followUp(title, node, settings);
   const isSkipped = ({ state }: FollowUp): boolean => state === 'left';
   const isUnfinished = (followUp: FollowUp): boolean => followUp.state !== 'done' && !isSkipped(followUp);
 </script>
 
-{#if origin.error !== null}
-  <Section title={words.after}><p class="sub">{words.notKnown} {origin.error.message}</p></Section>
+{#if origin.followUpsError !== null}
+  <Section title={words.followUpsTitle}>
+    <p class="sub">{words.followUpsUnknown} {origin.followUpsError.message}</p>
+  </Section>
 {:else if origin.hasPendingFollowUps}
-  <Section title={words.after} note={words.kept}>
+  <Section title={words.followUpsTitle} note={words.followUpsNote}>
     <ol>
       {#each origin.followUps as action, index (index)}
         {@const title = formatTitle(action)}
@@ -47,14 +49,14 @@
           <span class="what">
             <b class:finished={!isUnfinished(action)}>{title}</b>
             <span class="state" class:uncertain={action.state === 'begun' || action.state === 'unknown'}>
-              {words.states[action.state]}
+              {words.followUpStates[action.state]}
             </span>
           </span>
           {#if isUnfinished(action) && onContinue !== null}
             {@const wasStarted = action.state === 'begun'}
-            {@const tooltip = wasStarted ? words.againName(title) : words.fromName(title)}
+            {@const tooltip = wasStarted ? words.repeatFromHereTooltip(title) : words.continueHereTooltip(title)}
             <Button small title={tooltip} aria-label={tooltip} onclick={() => onContinue(index + 1)}>
-              {wasStarted ? words.again : words.from}
+              {wasStarted ? words.repeatFromHere : words.continueHere}
             </Button>
           {/if}
         </li>
@@ -62,7 +64,7 @@
     </ol>
     {#if onContinue !== null}
       <div class="leave">
-        <Button small kind="quiet" onclick={() => onContinue(origin.followUps.length + 1)}>{words.leave}</Button>
+        <Button small kind="quiet" onclick={() => onContinue(origin.followUps.length + 1)}>{words.skipAll}</Button>
       </div>
     {/if}
   </Section>

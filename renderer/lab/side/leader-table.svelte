@@ -17,7 +17,7 @@
   let { databases, hidesExplanation = false }: Props = $props();
 
   const lab = getLab();
-  const words = labWords.matrix;
+  const words = labWords.leaderTable;
   /**
    * A row for each node that has a replica. Each cell is the node's belief about who leads one database. It is null or
    * has the state `none` if the node has no replica of that database.
@@ -43,15 +43,15 @@
   }
 
   function describeUnresponsiveNode(cells: readonly (LeaderBelief | null)[]): string {
-    if (isAwaitingResponse(cells)) return words.asking;
+    if (isAwaitingResponse(cells)) return words.awaitingFirstResponse;
     const lastSeenAt = getLastSeenAt(cells);
-    return lastSeenAt === null ? words.never : words.noResponseFor(lab.nowFine - lastSeenAt);
+    return lastSeenAt === null ? words.noResponseYet : words.noResponseFor(lab.preciseShownTime - lastSeenAt);
   }
 
   const explanation = $derived.by(() => {
     if (disagreements.length > 0) return disagreements.join(' ');
-    if (rows.some((row) => isAwaitingResponse(row.cells))) return words.asking;
-    return rows.length === 0 ? words.noCopyResponds : words.agree;
+    if (rows.some((row) => isAwaitingResponse(row.cells))) return words.awaitingFirstResponse;
+    return rows.length === 0 ? words.noReplicaResponds : words.allAgreeOnLeader;
   });
 </script>
 
@@ -59,7 +59,7 @@
   <table>
     <thead>
       <tr>
-        <th scope="col">{words.answers}</th>
+        <th scope="col">{words.nodeColumn}</th>
         {#each databases as database (database.id)}<th scope="col">{database.short}</th>{/each}
       </tr>
     </thead>
@@ -73,15 +73,15 @@
             <td class="off" colspan={databases.length}>{describeUnresponsiveNode(row.cells)}</td>
           {:else}
             {#each row.cells as cell, index (databases[index]?.id)}
-              {#if cell === null || cell.state === 'none'}<td class="dim">{words.cell.none}</td>
-              {:else if cell.state !== 'answers'}<td class="off">{words.cell[cell.state]}</td>
-              {:else if cell.text === null}<td class="dim">{words.nonVotingCopy}</td>
+              {#if cell === null || cell.state === 'none'}<td class="dim">{words.cellByState.none}</td>
+              {:else if cell.state !== 'answers'}<td class="off">{words.cellByState[cell.state]}</td>
+              {:else if cell.text === null}<td class="dim">{words.nonVoter}</td>
               {:else}
                 <td class:warn={cell.disagrees}>
                   <b>{cell.text}</b>
                   <span class="named-leader">
                     {#if cell.term !== null}<span>{databases[index]?.traits.words.term} {cell.term}</span>{/if}
-                    {#if cell.isCandidate}<span>{words.votesItself}</span>{/if}
+                    {#if cell.isCandidate}<span>{words.votedForItself}</span>{/if}
                     <Age observedAt={cell.observedAt} hasLeadingSeparator={cell.term !== null || cell.isCandidate} />
                   </span>
                 </td>

@@ -33,14 +33,14 @@
         <th scope="col">{words.name}</th>
         {#if !hasExtraFacts}<th scope="col" class="address">{words.address}</th>{/if}
         <th scope="col">{words.role}</th><th scope="col">{words.status}</th>
-        {#if hasExtraFacts}<th scope="col">{words.answers}</th>{/if}
+        {#if hasExtraFacts}<th scope="col">{words.responds}</th>{/if}
       </tr>
     </thead>
     <tbody>
       {#each members as member (member.name)}
         {@const node = findNode(member)}
         {@const isNodeResponding = node?.answers.answers}
-        {@const respondsText = isNodeResponding ? words.answersNow : words.answersNot}
+        {@const respondsText = isNodeResponding ? words.respondsYes : words.respondsNo}
         {@const distinctFacts = hasExtraFacts ? listDistinctMemberFacts(member, members) : []}
         {@const hasUnusualStatus =
           hasExtraFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}
@@ -58,10 +58,10 @@
           <td class:odd={hasUnusualStatus}>
             {member.status ?? ''}
             {#if isMemberListStale && member.observedAt !== null}<span>
-                {labWords.past.lastKnown(member.observedAt, null)}
+                {labWords.past.asOfTime(member.observedAt, null)}
               </span>{/if}
             {#if onRemove !== null && node === undefined}
-              <button aria-label={words.removeOf(member.name)} onclick={() => onRemove(member.name)}>
+              <button aria-label={words.removeNode(member.name)} onclick={() => onRemove(member.name)}>
                 {words.remove}
               </button>
             {/if}
@@ -77,7 +77,7 @@
     </tbody>
   </table>
   {#if hasExtraFacts && commonFacts.length > 0}<p class="all">
-      <b>{labWords.lab.membersAll}</b>
+      <b>{labWords.lab.allMembers}</b>
       {commonFacts.join(' · ')}
     </p>{/if}
 </div>

@@ -44,8 +44,8 @@ it('a replica without a vote does not name a leader', () => {
 });
 
 it('shows that a network is cut, and the exit code', () => {
-  const { main, more } = listContainerFacts('a', node);
-  const facts = new Map([...main, ...more].map(({ name, value }) => [name, value]));
+  const { main, collapsed } = listContainerFacts('a', node);
+  const facts = new Map([...main, ...collapsed].map(({ name, value }) => [name, value]));
   expect(facts.get('Addresses')).toBe('172.28.31.11 (disconnected)');
   expect(facts.get('Last exit')).toBe('137');
   expect(facts.get('Container')).toBe('a-node-1');
@@ -53,7 +53,7 @@ it('shows that a network is cut, and the exit code', () => {
 
 it('says what happened to a node after its last facts', () => {
   const card = (words: string, isParticiple: boolean) =>
-    ({ incident: { words, isParticiple } }) as unknown as NodeCardModel;
+    ({ condition: { label: words, canFollowWas: isParticiple } }) as unknown as NodeCardModel;
   expect(
     ['killed', 'paused', 'silent', 'network cut'].map((words, at) => findIncidentParticiple(card(words, at < 2))),
   ).toEqual(['killed', 'paused', null, null]);

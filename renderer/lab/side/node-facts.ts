@@ -16,7 +16,7 @@ export interface ReplicaRow {
   readonly database: DatabaseView;
   readonly replica: Replica;
   /** Whether the replica disagrees with the others about the leader. */
-  readonly disagrees: boolean;
+  readonly disagreesAboutLeader: boolean;
   /** The leader according to this replica. Null if it names none, or the database has no leaders. */
   readonly believedLeader: string | null;
 }
@@ -28,7 +28,7 @@ export function listReplicaRows(view: LabView, node: string): readonly ReplicaRo
     if (replica === undefined) return [];
     const belief = listLeaderBeliefs(database).find((one) => one.node === node);
     const believedLeader = database.traits.leaderless === true ? null : (belief?.text ?? null);
-    return [{ database, replica, disagrees: belief?.disagrees === true, believedLeader }];
+    return [{ database, replica, disagreesAboutLeader: belief?.disagrees === true, believedLeader }];
   });
 }
 
@@ -37,7 +37,7 @@ export function listReplicaRows(view: LabView, node: string): readonly ReplicaRo
  * facts date from before that event. Returns null if the node is merely unresponsive.
  */
 export function findIncidentParticiple(card: NodeCardModel | undefined): string | null {
-  return card?.incident?.isParticiple === true ? card.incident.words : null;
+  return card?.condition?.canFollowWas === true ? card.condition.label : null;
 }
 
 /** Lists the state of each service on a node, for the side panel. */
@@ -75,7 +75,7 @@ export function listMemberFacts({ status, message, role, address, facts = [] }: 
 export function listContainerFacts(
   lab: string,
   node: NodeView,
-): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
+): { readonly main: readonly Fact[]; readonly collapsed: readonly Fact[] } {
   const { facts: factWords } = words;
   const addresses = node.addresses.map((one) => (one.connected ? one.address : factWords.cutAddress(one.address)));
   const memoryLimitMiB = node.memoryLimitMiB;
@@ -85,14 +85,14 @@ export function listContainerFacts(
       ...(version === '' ? [] : [{ name: factWords.version, value: version }]),
       { name: factWords.addresses, value: addresses.join(', ') || factWords.none },
       ...(node.usage === null
-        ? [{ name: factWords.memory, value: factWords.atMost(memoryLimitMiB) }]
+        ? [{ name: factWords.memory, value: factWords.memoryLimit(memoryLimitMiB) }]
         : [
-            { name: factWords.memory, value: factWords.memoryOf(node.usage.memoryMiB, memoryLimitMiB) },
-            { name: factWords.cpu, value: factWords.cpuOf(node.usage.cpuPercent) },
+            { name: factWords.memory, value: factWords.memoryUsage(node.usage.memoryMiB, memoryLimitMiB) },
+            { name: factWords.cpu, value: factWords.cpuUsage(node.usage.cpuPercent) },
           ]),
       ...(node.exitCode === null ? [] : [{ name: factWords.lastExit, value: String(node.exitCode) }]),
     ],
-    more: [
+    collapsed: [
       { name: factWords.container, value: `${lab}-${node.name}` },
       { name: factWords.engineId, value: node.id.slice(0, 12) },
     ],

@@ -41,16 +41,16 @@
   const rejoinRepair = $derived(tasks.findRejoinRepair(node.name));
   /** The note beside the name: the node's state or its incident, and how long that has lasted. */
   const stateNote = $derived.by(() => {
-    const durationText = node.since === null ? '' : words.since(lab.now - node.since);
+    const durationText = node.since === null ? '' : words.duration(lab.shownTime - node.since);
     if (node.state === 'running') return words.running(node.cut, durationText);
-    const stateText = card?.incident?.words ?? node.state;
-    return card?.incident && durationText !== '' ? words.incident(stateText, durationText) : stateText;
+    const stateText = card?.condition?.label ?? node.state;
+    return card?.condition && durationText !== '' ? words.incident(stateText, durationText) : stateText;
   });
 </script>
 
 <PanelHead title={node.name} note={stateNote} onClose={() => lab.deselect()}>
   <!-- A past view is read-only. -->
-  {#if lab.past.shownTime === null}
+  {#if lab.pastViews.shownTime === null}
     <div class="actions">
       {#if rejoinRepair !== null}<Button kind="primary" small onclick={() => void rejoinRepair.run()}>
           {rejoinRepair.title}
@@ -67,30 +67,41 @@
       {/if}
       {#if repairAction !== undefined}
         <Button
-          kind={canOpenShell || tasks.isRisky(node.name, repairAction) ? 'plain' : 'primary'}
+          kind={canOpenShell || tasks.risksSecondPrimary(node.name, repairAction) ? 'plain' : 'primary'}
           small
-          icon={tasks.icon(repairAction)}
+          icon={tasks.getIcon(repairAction)}
           busy={tasks.isBusy(node.name)}
-          onclick={() => void tasks.act(node.name, repairAction)}
+          onclick={() => void tasks.runAction(node.name, repairAction)}
         >
-          {tasks.shortTitle(node.name, repairAction)}
+          {tasks.getShortTitle(node.name, repairAction)}
         </Button>
       {/if}
-      {#if breakState.has(node.name)}
-        <Button small icon={Zap} aria-label={words.breakName(node.name)} onclick={() => breakState.open(node.name)}>
-          {labWords.break.item}
+      {#if breakState.canBreak(node.name)}
+        <Button
+          small
+          icon={Zap}
+          aria-label={words.breakMenuLabel(node.name)}
+          onclick={() => breakState.open(node.name)}
+        >
+          {labWords.break.menuItem}
         </Button>
       {/if}
       {#if actions.hasActions(node.name)}
         {@const menuHead = actions.getMenuHead(node.name)}
-        <Menu items={actions.items(node.name)} header={menuHead} label={menuHead.title} kind="plain" align="start">
+        <Menu
+          items={actions.listNodeMenuEntries(node.name)}
+          header={menuHead}
+          label={menuHead.title}
+          kind="plain"
+          align="start"
+        >
           {#snippet trigger()}<Icon icon={ListChecks} size={14} /><span class="t12">
-              {labWords.actions.item}
+              {labWords.actions.submenuTitle}
             </span>{/snippet}
         </Menu>
       {/if}
       <span class="right">
-        <Menu items={tasks.items(node.name)} label={words.more(node.name)}>
+        <Menu items={tasks.buildMenuItems(node.name)} label={words.more(node.name)}>
           {#snippet trigger()}<Icon icon={Ellipsis} />{/snippet}
         </Menu>
       </span>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { shortHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
+  import { shortenHash, type RecipeVersion } from '../../../shared/model/recipe-folder.ts';
   import { formatShellLine } from '../../../shared/text/shell-line.ts';
   import { formatTimeWithDay } from '../../lib/format.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
@@ -23,7 +23,7 @@
 
   const shell = getShell();
   const lab = getLab();
-  const words = labWords.made.recipe;
+  const words = labWords.creation.recipe;
   const { hash, origin, folder, test: lastTest } = $derived(version);
   const isUsersOwn = $derived(origin !== 'shipped');
   /** The note that the folder has changed since the deploy, or undefined if it has not. */
@@ -36,43 +36,47 @@
    */
   const canTestThisVersion = $derived(!hasFolderChanged && origin !== 'lab');
   const facts = $derived<readonly Fact[]>([
-    { name: pageWords.recipe.version, value: shortHash(hash) },
+    { name: pageWords.recipe.version, value: shortenHash(hash) },
     ...(folder === undefined ? [] : [{ name: pageWords.recipe.folder, value: folder }]),
     ...(lastTest === undefined
       ? []
       : [
           {
-            name: words.test,
-            value: words.result(
-              pageWords.recipe.test(lastTest),
+            name: words.testLabel,
+            value: words.testResult(
+              pageWords.recipe.testResult(lastTest),
               lastTest.cases,
               formatTimeWithDay(lastTest.endedAt, lab.presentTime),
             ),
             plain: true,
           },
         ]),
-    ...(lastTest?.failed.length ? [{ name: words.failed, value: lastTest.failed.join('; '), plain: true }] : []),
-    ...(lastTest?.warnings.length ? [{ name: words.warnings, value: lastTest.warnings.join(' '), plain: true }] : []),
+    ...(lastTest?.failed.length
+      ? [{ name: words.failedCasesLabel, value: lastTest.failed.join('; '), plain: true }]
+      : []),
+    ...(lastTest?.warnings.length
+      ? [{ name: words.warningsLabel, value: lastTest.warnings.join(' '), plain: true }]
+      : []),
   ]);
 </script>
 
 <Section
   title={words.title}
-  note={hasFolderChanged ? words.changed : shortHash(hash)}
+  note={hasFolderChanged ? words.changedSinceDeploy : shortenHash(hash)}
   startsCollapsed={!needsAttention}
 >
   <div class="parts">
     {#if changeNote !== undefined}<p class="t12"><RichText text={changeNote} /></p>{/if}
     <Facts {facts} />
     {#if isUsersOwn && lastTest?.passed !== true}
-      <p class="sub t12">{lastTest === undefined ? words.untested : words.doubtful}</p>
+      <p class="sub t12">{lastTest === undefined ? words.headlineUntested : words.headlineMayBeWrong}</p>
       {#if canTestThisVersion}
         <TypedCommand lines={[formatShellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
       {/if}
     {/if}
     <div>
       <Button small onclick={() => void shell.recipeDialogs.review({ source: { hash }, purpose: 'show' })}>
-        {pageWords.recipe.show}
+        {pageWords.recipe.showFiles}
       </Button>
     </div>
   </div>

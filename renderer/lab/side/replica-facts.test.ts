@@ -37,10 +37,10 @@ const database: DatabaseView = {
 
 it('shows the node that got the vote, shows 0, and leaves out unknown values', () => {
   const facts = new Map(listReplicaFacts(replica, database).main.map((fact) => [fact.name, fact]));
-  expect(facts.get('Vote')).toMatchObject({ value: '03a5', aside: 'node-1' });
+  expect(facts.get('Vote')).toMatchObject({ value: '03a5', dimmedNote: 'node-1' });
   expect(facts.get('Not committed')?.value).toBe('0');
   expect(facts.get('Connections')?.value).toBe('->03a5 <-03a5');
-  const names = listReplicaFacts(replica, database).more.map(({ name }) => name);
+  const names = listReplicaFacts(replica, database).collapsed.map(({ name }) => name);
   expect([names.includes('Term'), names.includes('Cluster ID')]).toEqual([true, false]);
 });
 

@@ -18,7 +18,7 @@ function formatYesNo(value: boolean | null): string | null {
 export function listReplicaFacts(
   replica: Replica,
   database: DatabaseView,
-): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
+): { readonly main: readonly Fact[]; readonly collapsed: readonly Fact[] } {
   const findNodeByServerId = (id: string | null): string | undefined =>
     replica.servers.find((server) => server.id === id)?.node ?? undefined;
   const factIfPresent = (name: string, value: string | number | null, extra: Partial<Fact> = {}): readonly Fact[] =>
@@ -26,21 +26,21 @@ export function listReplicaFacts(
   const votedForNode = findNodeByServerId(replica.vote);
   const productTerms = database.traits.words;
   const leaderLabel = capitaliseFirstLetter(productTerms.leader);
-  const leaderText = replica.leader === replica.node ? labWords.beliefs.itself : replica.leader;
+  const leaderText = replica.leader === replica.node ? labWords.leaderReports.itself : replica.leader;
   return {
     main: [
       ...factIfPresent(words.status, replica.status, { plain: true }),
       ...listSyncFacts(replica, database),
       ...(replica.facts ?? []).flatMap(({ label, value }) => factIfPresent(label, value)),
-      ...factIfPresent(words.passedOver, replica.passedOver ?? null, { plain: true }),
+      ...factIfPresent(words.notPromoted, replica.passedOver ?? null, { plain: true }),
       ...factIfPresent(productTerms.id, replica.serverId),
       ...factIfPresent(words.address, replica.address),
-      ...factIfPresent(words.vote, replica.vote, votedForNode === undefined ? {} : { aside: votedForNode }),
+      ...factIfPresent(words.vote, replica.vote, votedForNode === undefined ? {} : { dimmedNote: votedForNode }),
       ...factIfPresent(words.log, replica.log),
       ...factIfPresent(words.notCommitted, replica.notCommitted),
       ...factIfPresent(words.connections, replica.connections.join(' ')),
     ],
-    more: [
+    collapsed: [
       ...factIfPresent(words.role, replica.role, { plain: true }),
       ...factIfPresent(words.connected, formatYesNo(replica.connected), { plain: true }),
       ...factIfPresent(words.votes, formatYesNo(replica.votes), { plain: true }),
@@ -48,7 +48,10 @@ export function listReplicaFacts(
       ...factIfPresent(leaderLabel, leaderText, { plain: true }),
       ...factIfPresent(words.clusterId, replica.clusterId),
       ...factIfPresent(words.index, replica.index),
-      ...factIfPresent(words.electionTimer, database.electionTimer === null ? null : words.ms(database.electionTimer)),
+      ...factIfPresent(
+        words.electionTimer,
+        database.electionTimer === null ? null : words.milliseconds(database.electionTimer),
+      ),
       ...factIfPresent(
         words.servers,
         replica.servers.map((server) => `${server.id} ${server.node ?? server.address}`).join(', '),
@@ -68,16 +71,16 @@ function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[
   const syncWords = labWords.sync;
   const status = getReplicationStatus(replica, database);
   const lagText = formatReplicationLag(sync) ?? syncWords.notMeasured;
-  const connectedText = sync.connected ? syncWords.seen : syncWords.notSeen;
+  const connectedText = sync.connected ? syncWords.connected : syncWords.notConnected;
   const connection = sync.connected === null ? labWords.side.unknown : connectedText;
   return [
-    { name: syncWords.from, value: sync.from, ...(sync.node === null ? {} : { aside: sync.node }) },
+    { name: syncWords.from, value: sync.from, ...(sync.node === null ? {} : { dimmedNote: sync.node }) },
     { name: syncWords.connection, value: connection, plain: true },
     {
       name: syncWords.behind,
-      value: status?.state === 'outOfSync' ? syncWords.outOfSync(status.why) : lagText,
+      value: status?.state === 'outOfSync' ? syncWords.outOfSync(status.reason) : lagText,
       plain: true,
     },
-    ...(sync.exclude.length === 0 ? [] : [{ name: syncWords.exclude, value: sync.exclude.join(', ') }]),
+    ...(sync.exclude.length === 0 ? [] : [{ name: syncWords.excludedTables, value: sync.exclude.join(', ') }]),
   ];
 }

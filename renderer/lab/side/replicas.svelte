@@ -51,7 +51,7 @@
   <tbody>
     {#each rows as row (row.database.id)}
       {@const replica = row.replica}
-      <tr class:on={row.database.id === selectedDatabaseId} class:warn={row.disagrees}>
+      <tr class:on={row.database.id === selectedDatabaseId} class:warn={row.disagreesAboutLeader}>
         <td>
           <button
             aria-pressed={row.database.id === selectedDatabaseId}
@@ -64,7 +64,7 @@
           <span class="with">
             <Glyph
               kind={getRoleGlyph({ kind: replica.kind, votes: replica.votes !== false })}
-              disagreesAboutLeader={row.disagrees}
+              disagreesAboutLeader={row.disagreesAboutLeader}
             />{formatReplicaRole(replica, row.database)}
           </span>
         </td>

@@ -13,9 +13,9 @@
 
   const lab = getLab();
   const rows = $derived(
-    lab.links
+    lab.replicationLinks
       .filter(({ from, to }) => node === undefined || from === node || to === node)
-      .map(({ key, head, detail, state }) => ({
+      .map(({ key, labelTitle: head, detail, state }) => ({
         key,
         title: key,
         note: detail === '' ? head : `${head} · ${detail}`,
@@ -25,5 +25,5 @@
 </script>
 
 {#if rows.length > 0}
-  <Section title={labWords.replication.layer}><Rows {rows} onSelect={(key) => lab.selectLink(key)} /></Section>
+  <Section title={labWords.replication.title}><Rows {rows} onSelect={(key) => lab.selectLink(key)} /></Section>
 {/if}

@@ -24,7 +24,7 @@
     { name: words.recipe, value: view.recipeTitle, plain: true },
     {
       name: words.nodes,
-      value: words.asked(memberCount, view.request.nodes),
+      value: words.actualOfRequested(memberCount, view.request.nodes),
       plain: true,
     },
     { name: words.memory, value: words.memoryEach(view.request.memoryMiB), plain: true },
@@ -34,7 +34,7 @@
     }),
     ...(view.createdAt === null
       ? []
-      : [{ name: words.made, value: words.madeAt(view.createdAt, lab.now), plain: true }]),
+      : [{ name: words.created, value: words.createdAt(view.createdAt, lab.shownTime), plain: true }]),
   ]);
   /**
    * The multi-line settings, except those that the side panel already lists among the files from which the lab was

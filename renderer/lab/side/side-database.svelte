@@ -40,8 +40,8 @@
     const hasNoTerms = quorum.term === null && database.replicas.some(({ answers }) => answers);
     return [
       proseFact(words.voters, [...allVoters].sort().join(', ') || words.unknown),
-      proseFact(words.answer, [...respondingVoters].sort().join(', ') || words.nobody),
-      proseFact(words.needed, neededVotes === 0 ? words.unknown : String(neededVotes)),
+      proseFact(words.respondingVoters, [...respondingVoters].sort().join(', ') || words.nobody),
+      proseFact(words.neededVotes, neededVotes === 0 ? words.unknown : String(neededVotes)),
       ...(hasNoTerms ? [] : [proseFact(termName, termText)]),
       ...(database.electionTimer === null ? [] : [proseFact(words.electionTimer, words.ms(database.electionTimer))]),
     ];
@@ -55,7 +55,7 @@
   /** For a database without votes: the primary, the standbys that could take over, and who promotes one of them. */
   const roleFacts = $derived.by((): readonly Fact[] => [
     proseFact(capitaliseFirstLetter(database.traits.words.leader), quorum.leaders.join(', ') || words.nobody),
-    proseFact(syncWords.backups, listFailoverReadyNodes(database).join(', ') || words.nobody),
+    proseFact(syncWords.canTakeOver, listFailoverReadyNodes(database).join(', ') || words.nobody),
     proseFact(syncWords.promotion, describePromoter(database)),
   ]);
   /** One fact for each standby: its source and lag, or why it is out of sync, and the tables that it leaves out. */
@@ -65,12 +65,12 @@
       if (status === null || replica.sync === undefined) return [];
       const { from: sourceAddress, node: sourceNode, exclude: excludedTables } = replica.sync;
       const lag = formatReplicationLag(replica.sync);
-      const lagText = lag === null ? syncWords.lagNotMeasured : syncWords.behindWords(lag);
+      const lagText = lag === null ? syncWords.lagNotMeasured : syncWords.lagBehind(lag);
       const syncText =
         status.state === 'outOfSync'
-          ? syncWords.outOfSync(status.why)
+          ? syncWords.outOfSync(status.reason)
           : syncWords.follows(sourceNode ?? sourceAddress, lagText);
-      const exclusions = excludedTables.length === 0 ? '' : `; ${syncWords.without(excludedTables.join(', '))}`;
+      const exclusions = excludedTables.length === 0 ? '' : `; ${syncWords.withoutTables(excludedTables.join(', '))}`;
       return [proseFact(replica.node, `${syncText}${exclusions}`)];
     }),
   );
@@ -101,7 +101,7 @@
 {/if}
 <Connections connections={(view.connections ?? []).filter(({ port }) => port === database.ports?.clients)} />
 {#if view.databases.length > 1}
-  <Section title={words.all} note={String(view.databases.length)} startsCollapsed>
+  <Section title={words.allDatabases} note={String(view.databases.length)} startsCollapsed>
     <!-- `unexplained` omits the sentence below the table that explains disagreements about the leader. -->
     <LeaderTable databases={view.databases} hidesExplanation />
   </Section>

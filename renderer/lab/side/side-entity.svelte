@@ -22,10 +22,10 @@
 
   const lab = getLab();
   const words = labWords.entities;
-  const isShowingPresent = $derived(lab.past.shownTime === null);
+  const isShowingPresent = $derived(lab.pastViews.shownTime === null);
   /** Says when the entities were last observed. Null while they are current. */
   const staleNote = $derived(
-    entities.answers || entities.observedAt === null ? null : labWords.past.lastKnown(entities.observedAt, null),
+    entities.answers || entities.observedAt === null ? null : labWords.past.asOfTime(entities.observedAt, null),
   );
   const isStale = $derived(staleNote !== null);
   const facts = $derived([
@@ -38,9 +38,9 @@
    */
   const nodeRows = $derived(
     entity.on.map(({ node, state }) => {
-      const incident = lab.cards.get(node)?.incident;
+      const incident = lab.cards.get(node)?.condition;
       const unresponsiveNote = lab.cards.get(node)?.state === 'silent' ? labWords.side.unknown : undefined;
-      return { key: node, title: node, note: unresponsiveNote ?? incident?.words ?? state ?? '' };
+      return { key: node, title: node, note: unresponsiveNote ?? incident?.label ?? state ?? '' };
     }),
   );
   /** The node on which to type the command: a running one, preferably one that has the entity. */
@@ -64,7 +64,7 @@
 </Section>
 <Section title={labWords.side.nodes} {isStale}>
   <Rows rows={nodeRows} onSelect={(name) => lab.selectNode(name)} />
-  {#if nodeRows.length === 0}<p class="sub">{words.onNone}</p>{/if}
+  {#if nodeRows.length === 0}<p class="sub">{words.onNoNode}</p>{/if}
 </Section>
 {#if entity.command !== undefined && commandNode !== undefined && isShowingPresent}
   <TryCommands node={commandNode} commands={[entity.command]} onTry={onRunCommand} />

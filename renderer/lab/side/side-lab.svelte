@@ -42,26 +42,26 @@
 
   const lab = getLab();
   const words = labWords.lab;
-  const isLive = $derived(lab.past.shownTime === null);
+  const isLive = $derived(lab.pastViews.shownTime === null);
   /** Whether the lab can be changed now: no run is in progress here or in another process, and the view is live. */
   const canChangeLab = $derived(view.runId === null && !isChangedByOtherProcess(view) && isLive);
   const canRemoveMembers = $derived(lab.recipe?.canResize === true && canChangeLab);
   const nodeRows = $derived(
-    [...lab.cards.values()].map(({ name, address, incident }) => ({
+    [...lab.cards.values()].map(({ name, address, condition: incident }) => ({
       key: name,
       title: name,
       code: address,
-      note: incident?.words ?? words.running,
+      note: incident?.label ?? words.running,
     })),
   );
   const networkFacts = $derived(
-    view.networks.map((network): Fact => ({ name: network.title, value: network.subnet, aside: network.name })),
+    view.networks.map((network): Fact => ({ name: network.title, value: network.subnet, dimmedNote: network.name })),
   );
   const chassisFacts = $derived(
     view.logical.chassis.map((chassis): Fact => ({
       name: chassis.hostname === '' ? chassis.name : chassis.hostname,
       value: chassis.encapIp,
-      aside: chassis.encapType,
+      dimmedNote: chassis.encapType,
     })),
   );
 </script>

@@ -28,7 +28,7 @@
 </script>
 
 <PanelHead title={labWords.lab.tunnelEnds(tunnel.from, tunnel.to)} onClose={() => lab.deselect()} />
-<Section title={words.tunnel} note={words.tested}>
+<Section title={words.tunnel} note={words.testedWithPackets}>
   <Facts
     facts={[
       { name: words.type, value: tunnel.type, plain: true },
@@ -37,7 +37,7 @@
       { name: tunnel.to, value: getUnderlayAddress(tunnel.to) },
     ]}
   />
-  <p class="sub">{words.link[tunnel.state]}</p>
+  <p class="sub">{words.tunnelStateText[tunnel.state]}</p>
 </Section>
 <LinkPanel from={tunnel.from} to={tunnel.to} />
 

@@ -50,7 +50,7 @@
    * kind `none` if the node has no replica of its database.
    */
   const selectedRow = $derived(
-    replicaRows.find((row) => row.database.id === lab.database) ??
+    replicaRows.find((row) => row.database.id === lab.selectedDatabaseId) ??
       replicaRows.find((row) => row.replica.kind !== 'none'),
   );
   /** The product's record of this node as a member, but only if it has facts or a message to show. */
@@ -64,7 +64,7 @@
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
   const containerFacts = $derived(listContainerFacts(lab.name, node));
-  const canRunCommands = $derived(node.state === 'running' && lab.past.shownTime === null);
+  const canRunCommands = $derived(node.state === 'running' && lab.pastViews.shownTime === null);
   const suggestedCommands = $derived(canRunCommands ? (recipeCommands ?? []) : []);
   const nodeDocuments = $derived(origin.documents.filter((one) => one.node === node.name));
   // Set if the replica has become unresponsive. Its facts then come from its last response, and this note says when
@@ -72,7 +72,7 @@
   const lastResponseNote = $derived(
     selectedRow === undefined || selectedRow.replica.answers || selectedRow.replica.observedAt === null
       ? null
-      : labWords.past.lastKnown(selectedRow.replica.observedAt, findIncidentParticiple(lab.cards.get(node.name))),
+      : labWords.past.asOfTime(selectedRow.replica.observedAt, findIncidentParticiple(lab.cards.get(node.name))),
   );
 </script>
 
@@ -89,18 +89,18 @@
 <ReplicationLinks node={node.name} />
 
 {#if selectedRow !== undefined}
-  <Section title={words.on(selectedRow.database.short, node.name)} isStale={lastResponseNote !== null}>
+  <Section title={words.databaseOnNode(selectedRow.database.short, node.name)} isStale={lastResponseNote !== null}>
     {#snippet note()}{#if lastResponseNote !== null}{lastResponseNote}{:else}<Age
           observedAt={selectedRow.replica.observedAt}
         />{/if}{/snippet}
     {#if selectedRow.replica.kind === 'none'}
-      <p class="sub">{words.noCopy(node.name)}</p>
+      <p class="sub">{words.noReplica(node.name)}</p>
     {:else if selectedRow.replica.observedAt === null && !selectedRow.replica.answers}
-      <p class="sub">{(selectedRow.replica.asking ? words.asking : words.never)(node.name)}</p>
+      <p class="sub">{(selectedRow.replica.asking ? words.awaitingResponse : words.noResponseYet)(node.name)}</p>
     {:else}
-      {#if lastResponseNote !== null}<p class="sub after">{labWords.past.noLonger}</p>{/if}
+      {#if lastResponseNote !== null}<p class="sub after">{labWords.past.lastKnownValues}</p>{/if}
       {@const facts = listReplicaFacts(selectedRow.replica, selectedRow.database)}
-      <Facts facts={facts.main} collapsedFacts={facts.more} />
+      <Facts facts={facts.main} collapsedFacts={facts.collapsed} />
     {/if}
   </Section>
 {/if}
@@ -113,7 +113,7 @@
   {@const isMemberStale = !member.answers && member.observedAt !== null}
   <Section
     title={words.memberTitle}
-    note={isMemberStale ? labWords.past.lastKnown(member.observedAt ?? 0, null) : member.source}
+    note={isMemberStale ? labWords.past.asOfTime(member.observedAt ?? 0, null) : member.source}
     isStale={isMemberStale}
   >
     <Facts facts={listMemberFacts(member)} />
@@ -128,13 +128,13 @@
 {:else if lab.view?.entities}<Entities inventory={lab.view.entities} node={node.name} />{/if}
 
 {#if nodeDocuments.length > 0}<Documents
-    title={labWords.made.gave}
+    title={labWords.creation.nodeFilesTitle}
     documents={nodeDocuments}
     onOpen={onOpenDocument}
   />{/if}
 
 <Section title={words.container}>
-  <Facts facts={containerFacts.main} collapsedFacts={containerFacts.more} />
+  <Facts facts={containerFacts.main} collapsedFacts={containerFacts.collapsed} />
 </Section>
 
 {#if suggestedCommands.length > 0}

@@ -22,29 +22,33 @@
   const lab = getLab();
   const links = getLinks();
   const words = labWords.side;
-  const [from, to] = $derived(lab.nodes.length === 2 ? lab.nodes : []);
-  const areAllSelected = $derived(lab.nodes.length >= view.nodes.length);
-  const isShowingPresent = $derived(lab.past.shownTime === null);
+  const [from, to] = $derived(lab.selectedNodes.length === 2 ? lab.selectedNodes : []);
+  const areAllSelected = $derived(lab.selectedNodes.length >= view.nodes.length);
+  const isShowingPresent = $derived(lab.pastViews.shownTime === null);
 </script>
 
-<PanelHead title={words.selected(lab.nodes.length)} closeLabel={words.clear} onClose={() => lab.deselect()}>
+<PanelHead
+  title={words.selectedCount(lab.selectedNodes.length)}
+  closeLabel={words.clearSelection}
+  onClose={() => lab.deselect()}
+>
   <ul>
-    {#each lab.nodes as name (name)}<li><button onclick={() => lab.selectNode(name)}>{name}</button></li>{/each}
+    {#each lab.selectedNodes as name (name)}<li><button onclick={() => lab.selectNode(name)}>{name}</button></li>{/each}
   </ul>
 </PanelHead>
 {#if from !== undefined && to !== undefined}<LinkPanel {from} {to} />{/if}
 {#if isShowingPresent}
-  <Section title={words.ifAllLost} note={words.arithmetic}>
-    {#each forecastNodeLoss(view, lab.nodes) as sentence (sentence)}<p>{words.sentence(sentence)}</p>
-    {:else}<p>{words.noVote}</p>{/each}
+  <Section title={words.ifAllSelectedFail} note={words.forecastBasisNote}>
+    {#each forecastNodeLoss(view, lab.selectedNodes) as sentence (sentence)}<p>{words.withFullStop(sentence)}</p>
+    {:else}<p>{words.noVoteLost}</p>{/each}
     {#if !areAllSelected}
       <div class="actions">
         <Button
           small
           icon={Split}
-          onclick={() => links.openPartitionDialog({ shape: 'groups', groups: [[...lab.nodes]] })}
+          onclick={() => links.openPartitionDialog({ shape: 'groups', groups: [[...lab.selectedNodes]] })}
         >
-          {labWords.links.partition.selected}
+          {labWords.links.partition.isolateSelected}
         </Button>
       </div>
     {/if}

@@ -23,7 +23,7 @@
 
   const lab = getLab();
   const words = labWords.replication;
-  const isPast = $derived(lab.past.shownTime !== null);
+  const isPast = $derived(lab.pastViews.shownTime !== null);
   /** The node at each end of the link, with its role. The source is null if it is not a node of the lab. */
   const ends = $derived([
     [link.from, 'source'],
@@ -40,7 +40,7 @@
   );
 </script>
 
-<PanelHead title={link.key} note={words.layer} onClose={() => lab.deselect()} />
+<PanelHead title={link.key} note={words.title} onClose={() => lab.deselect()} />
 {#each link.streams as stream (stream.database.id)}
   {@const stages = stream.state === 'up' ? (stream.sync.lag?.stages ?? []) : []}
   <Section title={stream.database.title}>

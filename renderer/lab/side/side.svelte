@@ -37,12 +37,12 @@
   const lab = getLab();
   const words = labWords.side;
   const view = $derived(lab.view);
-  const pastTime = $derived(lab.past.shownTime);
-  const hasRecordedView = $derived(lab.past.noViewReason === '');
-  const node = $derived(view?.nodes.find((one) => one.name === lab.node));
-  const database = $derived(view?.databases.find((one) => one.id === lab.database));
-  const tunnel = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.link));
-  const replicationLink = $derived(lab.links.find(({ key }) => key === lab.link));
+  const pastTime = $derived(lab.pastViews.shownTime);
+  const hasRecordedView = $derived(lab.pastViews.noViewReason === '');
+  const node = $derived(view?.nodes.find((one) => one.name === lab.selectedNode));
+  const database = $derived(view?.databases.find((one) => one.id === lab.selectedDatabaseId));
+  const tunnel = $derived(view?.tunnels.find((one) => getTunnelKey(one) === lab.selectedLinkKey));
+  const replicationLink = $derived(lab.replicationLinks.find(({ key }) => key === lab.selectedLinkKey));
   /** The selected object of the product, such as an instance. */
   const entity = $derived(
     lab.selectedEntityKey === null
@@ -53,10 +53,10 @@
 
 <aside class="side" data-region="side" aria-label={node?.name ?? database?.title ?? words.lab}>
   {#if pastTime !== null}<p class="then">
-      {hasRecordedView ? labWords.past.asItWas(pastTime) : labWords.past.unseen(pastTime)}
+      {hasRecordedView ? labWords.past.asItWasAt(pastTime) : labWords.past.notObservedAt(pastTime)}
     </p>{/if}
   {#if view === null}
-    <p class="wait">{pastTime === null ? words.waiting : lab.past.noViewReason}</p>
+    <p class="wait">{pastTime === null ? words.waiting : lab.pastViews.noViewReason}</p>
   {:else if lab.selectedObjectId !== null}
     <!-- An object of OVN's logical network, such as a switch. -->
     {#key lab.selectedObjectId}<ObjectPanel
@@ -67,9 +67,9 @@
       />{/key}
   {:else if node !== undefined}
     <SideNode {node} {tasks} {actions} {origin} {breakMenu} {onOpenShell} {onRunCommand} {onOpenDocument} />
-  {:else if pastTime !== null && lab.node !== null}
-    <p class="wait">{labWords.past.notThere(lab.node, pastTime)}</p>
-  {:else if lab.nodes.length > 1}
+  {:else if pastTime !== null && lab.selectedNode !== null}
+    <p class="wait">{labWords.past.nodeDidNotExist(lab.selectedNode, pastTime)}</p>
+  {:else if lab.selectedNodes.length > 1}
     <SideNodes {view} />
   {:else if database !== undefined}
     <SideDatabase {view} {database} />

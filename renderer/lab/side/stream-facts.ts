@@ -13,7 +13,7 @@ const words = labWords.replication;
  * @param isPastView whether the view comes from the flight recorder, which stores no lag
  */
 export function listStreamFacts(stream: ReplicationStream, isPastView: boolean): readonly Fact[] {
-  const { database, replica, sync, state, why } = stream;
+  const { database, replica, sync, state, reason } = stream;
   const optionalFact = (name: string, value: string | undefined): readonly Fact[] =>
     value === undefined || value === '' ? [] : [{ name, value, plain: true }];
   const isUp = state === 'up';
@@ -25,26 +25,26 @@ export function listStreamFacts(stream: ReplicationStream, isPastView: boolean):
   const downstreamStandbys = database.replicas.filter(
     (other) => other !== replica && other.answers && other.sync?.node === replica.node,
   );
-  const formatMode = (mode: string) => (isUp ? describeMode(stream, mode) : words.was(mode));
+  const formatMode = (mode: string) => (isUp ? describeMode(stream, mode) : words.lastKnownMode(mode));
   const isCascading = isUp && sync.cascades === true && downstreamStandbys.length > 0;
   const lag = formatReplicationLag(sync) ?? (isPastView ? words.notRecorded : labWords.sync.notMeasured);
   return [
-    ...optionalFact(words.state, why === '' ? words.states[state] : `${words.states[state]}: ${why}`),
+    ...optionalFact(words.state, reason === '' ? words.states[state] : `${words.states[state]}: ${reason}`),
     ...optionalFact(words.mode, sync.mode === undefined ? undefined : formatMode(sync.mode)),
     ...optionalFact(labWords.sync.behind, isUp ? lag : undefined),
     ...optionalFact(
-      words.amongCopies,
-      replica.answers && sync.lacks !== undefined ? words.rank(sync.lacks) : undefined,
+      words.amongReplicas,
+      replica.answers && sync.lacks !== undefined ? words.bytesBehindBestStandby(sync.lacks) : undefined,
     ),
-    ...optionalFact(words.replay, replica.answers && sync.paused === true ? words.paused : undefined),
+    ...optionalFact(words.replay, replica.answers && sync.paused === true ? words.replayPaused : undefined),
     ...optionalFact(labWords.replica.status, replica.answers ? replica.impaired?.message : undefined),
     ...optionalFact(capitaliseFirstLetter(database.traits.words.term), [...new Set(termTexts)].join(', ')),
     ...optionalFact(
       words.cascade,
-      isCascading ? words.passesOn(formatList(downstreamStandbys.map(({ node }) => node))) : undefined,
+      isCascading ? words.cascadesTo(formatList(downstreamStandbys.map(({ node }) => node))) : undefined,
     ),
     { name: labWords.sync.from, value: sync.from },
-    ...(sync.exclude.length === 0 ? [] : [{ name: labWords.sync.exclude, value: sync.exclude.join(', ') }]),
+    ...(sync.exclude.length === 0 ? [] : [{ name: labWords.sync.excludedTables, value: sync.exclude.join(', ') }]),
   ];
 }
 
@@ -54,10 +54,10 @@ export function listStreamFacts(stream: ReplicationStream, isPastView: boolean):
  * synchronous standby is one of a group that confirms commits.
  */
 function describeMode({ database, replica: { node }, sync }: ReplicationStream, mode: string): string {
-  if (sync.synchronous !== true) return `${mode}: ${words.commits.not(node)}`;
+  if (sync.synchronous !== true) return `${mode}: ${words.commits.neverWait(node)}`;
   const isOnlySynchronous = !database.replicas.some(
     (other) => other.node !== node && other.sync?.node === sync.node && other.sync.synchronous === true,
   );
   const commitsAlwaysWait = isOnlySynchronous || database.commitsNeed?.includes(node) === true;
-  return `${mode}: ${(commitsAlwaysWait ? words.commits.needed : words.commits.group)(node)}`;
+  return `${mode}: ${(commitsAlwaysWait ? words.commits.alwaysWait : words.commits.waitForGroup)(node)}`;
 }

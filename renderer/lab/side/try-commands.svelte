@@ -17,7 +17,7 @@
   const words = labWords.node;
 </script>
 
-<Section title={words.tryOn(node)} note={words.typed}>
+<Section title={words.tryOn(node)} note={words.clickToType}>
   <ul>
     {#each commands as command (command)}
       <li>

@@ -16,9 +16,9 @@
 <div class="unformed" role="note">
   <Mark kind="todo" />
   <p>
-    <b>{words.unformed}</b>
-    {isUnformedOnPurpose ? words.unformedText : words.unfinished}
-    {#if isUnformedOnPurpose && initCommand !== undefined}{words.unformedTry}
+    <b>{words.unformedTitle}</b>
+    {isUnformedOnPurpose ? words.unformedOnPurpose : words.unformedAfterStoppedDeploy}
+    {#if isUnformedOnPurpose && initCommand !== undefined}{words.howToFormCluster}
       <code><Unbroken text={initCommand} /></code>.{/if}
   </p>
 </div>

@@ -17,10 +17,10 @@
 
   const lab = getLab();
   const words = labWords.strip;
-  const hasSelectedNodes = $derived(lab.nodes.length > 0);
-  const isSelected = $derived(lab.database === cell.id && !hasSelectedNodes);
+  const hasSelectedNodes = $derived(lab.selectedNodes.length > 0);
+  const isSelected = $derived(lab.selectedDatabaseId === cell.id && !hasSelectedNodes);
   const hasElections = $derived(cell.quorum.votes);
-  const hasLeaderText = $derived(cell.leader !== '');
+  const hasLeaderText = $derived(cell.leaderText !== '');
   /** Whether all nodes respond, but none has a replica of this database. */
   const hasNoReplicas = $derived(
     lab.view?.databases
@@ -36,29 +36,31 @@
   });
 
   const meterTone = $derived.by(() => {
-    if (cell.ground === 'danger') return 'danger';
+    if (cell.severityColour === 'danger') return 'danger';
     return cell.quorum.state === 'unknown' ? 'dimmed' : 'plain';
   });
   /** The text about the leader, or else the reason why there is none. */
   const leaderText = $derived.by(() => {
-    if (hasLeaderText) return cell.leader;
-    if (hasNoReplicas) return words.nobodyHolds;
+    if (hasLeaderText) return cell.leaderText;
+    if (hasNoReplicas) return words.noReplicas;
     if (cell.traits.leaderless === true && cell.quorum.state !== 'unknown') return words.leaderless;
-    return cell.quorum.asking ? words.askingFor : words.noResponse;
+    return cell.quorum.asking ? words.checking : words.noResponse;
   });
   /**
    * While there is a quorum, the meter already shows the status, so the leader text takes the place of the status text.
    * Screen readers get both.
    */
   const showsLeader = $derived(hasElections && cell.quorum.state !== 'lost' && hasLeaderText);
-  const [visibleText, hiddenText] = $derived(showsLeader ? [leaderText, cell.words] : [cell.words, leaderText]);
+  const [visibleText, hiddenText] = $derived(
+    showsLeader ? [leaderText, cell.statusText] : [cell.statusText, leaderText],
+  );
 </script>
 
 <button
-  class="cell {cell.ground}"
+  class="cell {cell.severityColour}"
   data-database={cell.id}
   aria-pressed={isSelected}
-  title={[`${cell.title} (${cell.traits.label})`, cell.words, leaderText].join('\n')}
+  title={[`${cell.title} (${cell.traits.label})`, cell.statusText, leaderText].join('\n')}
   onclick={() => lab.selectDatabase(isSelected ? null : cell.id)}
 >
   {#if hasElections && cell.quorum.voters > 0}

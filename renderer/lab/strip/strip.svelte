@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { hasFaultDuringDeploy, formingVerdict } from '../../../shared/verdict/half-formed.ts';
+  import { hasFaultDuringDeploy, buildFormingVerdict } from '../../../shared/verdict/half-formed.ts';
   import type { StripCell } from '../../../shared/verdict/strip-cell.ts';
   import { computeVerdict } from '../../../shared/verdict/verdict.ts';
   import type { Verdict as LabVerdict } from '../../../shared/verdict/verdict-types.ts';
@@ -27,26 +27,28 @@
   // Only during an election does the headline show an elapsed time, and so depend on the clock.
   const isElecting = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
   const verdict = $derived.by((): LabVerdict | null => {
-    const computedVerdict = view === null ? null : computeVerdict(view, isElecting ? lab.nowFine : view.at);
+    const computedVerdict = view === null ? null : computeVerdict(view, isElecting ? lab.preciseShownTime : view.at);
     const isGreen = computedVerdict?.mark === 'ok';
     const isInProgress = computedVerdict?.mark === 'run';
     if (deployProgress === undefined || isGreen) return computedVerdict;
     // During a deploy, a headline that is not green is shown only if it reports a real fault.
     if (view !== null && !isInProgress && hasFaultDuringDeploy(view)) return computedVerdict;
-    return formingVerdict(words.run.starting, deployProgress, computedVerdict?.cells ?? []);
+    return buildFormingVerdict(words.run.starting, deployProgress, computedVerdict?.databaseCells ?? []);
   });
-  const isPast = $derived(lab.past.shownTime !== null);
+  const isPast = $derived(lab.pastViews.shownTime !== null);
 
   /** The order of the cells' background colours (`ground`), worst first. */
   const rankByBackground = { danger: 0, warn: 1, none: 2 } as const;
   const shownCells = $derived.by((): readonly StripCell[] => {
-    const cells = verdict?.cells ?? [];
+    const cells = verdict?.databaseCells ?? [];
     if (cells.length <= 4) return cells;
-    const worstCells = [...cells].sort((a, b) => rankByBackground[a.ground] - rankByBackground[b.ground]).slice(0, 3);
+    const worstCells = [...cells]
+      .sort((a, b) => rankByBackground[a.severityColour] - rankByBackground[b.severityColour])
+      .slice(0, 3);
     return cells.filter((cell) => worstCells.includes(cell));
   });
-  const hiddenCells = $derived((verdict?.cells ?? []).filter((cell) => !shownCells.includes(cell)));
-  const hiddenProblemCount = $derived(hiddenCells.filter((cell) => cell.ground !== 'none').length);
+  const hiddenCells = $derived((verdict?.databaseCells ?? []).filter((cell) => !shownCells.includes(cell)));
+  const hiddenProblemCount = $derived(hiddenCells.filter((cell) => cell.severityColour !== 'none').length);
   // Past views are not announced.
   const announcedVerdict = $derived(isPast ? null : verdict);
 </script>
@@ -55,19 +57,23 @@
   class="strip"
   class:past={isPast}
   data-region="strip"
-  aria-label={lab.past.shownTime === null ? labWords.strip.name : labWords.strip.nameAt(lab.past.shownTime)}
+  aria-label={lab.pastViews.shownTime === null
+    ? labWords.strip.accessibleName
+    : labWords.strip.accessibleNameAt(lab.pastViews.shownTime)}
 >
   <Verdict {verdict} />
   <div class="cells">
     {#each shownCells as cell (cell.id)}<Cell {cell} />{/each}
-    {#if hiddenCells.length > 0}<p class="more">{labWords.strip.more(hiddenCells.length, hiddenProblemCount)}</p>{/if}
+    {#if hiddenCells.length > 0}<p class="more">
+        {labWords.strip.moreDatabases(hiddenCells.length, hiddenProblemCount)}
+      </p>{/if}
   </div>
   {@render children?.()}
   <p class="unseen" aria-live="polite">
-    {announcedVerdict === null || announcedVerdict.ground === 'danger' ? '' : announcedVerdict.text}
+    {announcedVerdict === null || announcedVerdict.background === 'danger' ? '' : announcedVerdict.text}
   </p>
   <p class="unseen" aria-live="assertive">
-    {announcedVerdict?.ground === 'danger' ? `${announcedVerdict.text}. ${announcedVerdict.detail}` : ''}
+    {announcedVerdict?.background === 'danger' ? `${announcedVerdict.text}. ${announcedVerdict.detail}` : ''}
   </p>
 </section>
 

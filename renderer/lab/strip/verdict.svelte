@@ -20,27 +20,28 @@
 
   const lab = getLab();
   const words = labWords.strip;
-  const pastTime = $derived(lab.past.shownTime);
+  const pastTime = $derived(lab.pastViews.shownTime);
   const mark = $derived(verdict?.mark ?? (pastTime === null ? 'run' : 'todo'));
-  const title = $derived(verdict?.text ?? (pastTime === null ? words.firstAnswer : labWords.past.notRecorded));
+  const title = $derived(verdict?.text ?? (pastTime === null ? words.connecting : labWords.past.notRecorded));
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
   /** The line below the headline. If the headline has no detail of its own, the line counts the responding members. */
   const detail = $derived.by(() => {
     const view = lab.view;
-    if (verdict === null || view === null) return pastTime === null ? words.asking : lab.past.noViewReason;
+    if (verdict === null || view === null)
+      return pastTime === null ? words.awaitingFirstResponse : lab.pastViews.noViewReason;
     if (verdict.detail !== '') return verdict.detail;
     const members = view.nodes.filter(({ outside }) => outside !== true);
-    return words.answering(members.filter((node) => node.answers.answers).length, members.length);
+    return words.respondingCount(members.filter((node) => node.answers.answers).length, members.length);
   });
   /** Follows the count of members if the headline covers several databases. `cells` has one entry for each. */
   const databasesNote = $derived(
-    verdict === null || verdict.detail !== '' || verdict.cells.length < 2
+    verdict === null || verdict.detail !== '' || verdict.databaseCells.length < 2
       ? ''
-      : words.inDatabases(verdict.cells.length),
+      : words.inDatabases(verdict.databaseCells.length),
   );
   // In a past view, a narrow strip has no room for both the time and the count of members, so it keeps the time.
   const isDetailOptional = $derived(pastTime !== null && verdict !== null && verdict.detail === '');
-  const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.at(pastTime));
+  const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.atTime(pastTime));
 </script>
 
 <div data-verdict class="verdict {severity}" class:long={title.length > 30}>

@@ -34,7 +34,7 @@
    * starts as the leader. It is a name and not a role, so that the drill matches the forecast even if the leader
    * changes.
    */
-  let chosenNode = $state(untrack(() => (preset.fault === undefined ? lab.node : null) ?? getLeader()));
+  let chosenNode = $state(untrack(() => (preset.fault === undefined ? lab.selectedNode : null) ?? getLeader()));
   let shouldRepair = $state(true);
   const breakableNodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.canBreak(fault, name)));
   const targetNode = $derived(breakableNodes.find((name) => name === chosenNode) ?? breakableNodes[0]);
@@ -43,13 +43,13 @@
     return leadership === null ? nodeName : `${nodeName}, ${leadership}`;
   }
 
-  const startDrill = () => drills.begin(fault, targetNode ?? '', shouldRepair);
+  const startDrill = () => drills.start(fault, targetNode ?? '', shouldRepair);
 </script>
 
 <TestFrame
   {tests}
   onStart={startDrill}
-  startLabel={words.go}
+  startLabel={words.startButton}
   commandArgs={targetNode === undefined
     ? null
     : ['drill', view.name, '--fault', fault, '--target', targetNode, ...(shouldRepair ? ['--restore'] : [])]}
@@ -60,7 +60,7 @@
       {#each drillFaults as faultOption (faultOption)}
         <Choice
           group="fault"
-          title={faultOption === 'process' ? breakWords.process : breakWords.titles[faultOption]}
+          title={faultOption === 'process' ? breakWords.killServerItem : breakWords.titles[faultOption]}
           checked={fault === faultOption}
           onChoose={() => (fault = faultOption)}
         />
@@ -78,27 +78,27 @@
     {/if}
   {/snippet}
   {#if targetNode === undefined}
-    {#if tests.obstacle === null}<p class="sub">{words.noNode}</p>{/if}
+    {#if tests.unavailableReason === null}<p class="sub">{words.noNode}</p>{/if}
   {:else}
     <div>
-      <h2>{breakWords.does[fault](targetNode)}</h2>
-      <p class="sub">{breakWords.means[fault]}.</p>
+      <h2>{breakWords.actionsOnNode[fault](targetNode)}</h2>
+      <p class="sub">{breakWords.actionExplanations[fault]}.</p>
     </div>
     <dl>
       <dt>{testWords.plan}</dt>
       <dd>
         <ol>
-          {#each words.steps(database?.title ?? '', breakWords.does[fault](targetNode)) as step (step)}<li>
+          {#each words.steps(database?.title ?? '', breakWords.actionsOnNode[fault](targetNode)) as step (step)}<li>
               {step}
             </li>{/each}
         </ol>
       </dd>
       <dt>{testWords.forecast}</dt>
       <dd><Unbroken text={describeNodeLoss(view, targetNode, /* isDrill */ true)} /></dd>
-      <dt>{testWords.afterwards}</dt>
-      <dd><label><input type="checkbox" bind:checked={shouldRepair} />{words.restore(targetNode)}</label></dd>
-      <dt>{testWords.data}</dt>
-      <dd>{words.data}</dd>
+      <dt>{testWords.afterwardsHeading}</dt>
+      <dd><label><input type="checkbox" bind:checked={shouldRepair} />{words.repairCheckbox(targetNode)}</label></dd>
+      <dt>{testWords.dataHeading}</dt>
+      <dd>{words.dataNote}</dd>
     </dl>
   {/if}
 </TestFrame>

@@ -62,7 +62,7 @@
    */
   const selectedOption = $derived.by(() => {
     if (userPick !== null || shippedList.value === null) return userPick;
-    const first = shippedExperiments.find(({ name }) => name === preset.shipped) ?? shippedExperiments[0];
+    const first = shippedExperiments.find(({ name }) => name === preset.shippedExperimentName) ?? shippedExperiments[0];
     return first === undefined ? 'seed' : { shipped: first.name };
   });
   /** The experiment to run. Null while no file is chosen, or the seed is invalid. */
@@ -94,7 +94,9 @@
   function describeForecast(fault: FirstFault): string {
     const sentences =
       'lost' in fault ? forecastNodeLoss(view, fault.lost) : forecastLinkFaults(view, fault.links, fault.how);
-    return (sentences.length === 0 ? [labWords.break.noVote] : sentences).map((sentence) => `${sentence}.`).join(' ');
+    return (sentences.length === 0 ? [labWords.break.noDatabaseAffected] : sentences)
+      .map((sentence) => `${sentence}.`)
+      .join(' ');
   }
 
   async function readFile(): Promise<void> {
@@ -107,14 +109,15 @@
   }
 
   async function start(): Promise<void> {
-    if (source !== null) await tests.follow('experiment', client.call('lab.experiment', { lab, source, force }));
+    if (source !== null)
+      await tests.showRunOnceStarted('experiment', client.call('lab.experiment', { lab, source, force }));
   }
 </script>
 
-<TestFrame {tests} onStart={start} commandArgs={command} planError={error} startLabel={words.go}>
+<TestFrame {tests} onStart={start} commandArgs={command} planError={error} startLabel={words.startButton}>
   {#snippet choices()}
-    <div role="radiogroup" aria-label={words.source}>
-      <h3>{words.source}</h3>
+    <div role="radiogroup" aria-label={words.scheduleHeading}>
+      <h3>{words.scheduleHeading}</h3>
       {#each shippedExperiments as { name, title } (name)}
         <Choice
           group="experiment"
@@ -125,34 +128,34 @@
       {/each}
       <Choice
         group="experiment"
-        title={words.seed}
+        title={words.randomOption}
         checked={selectedOption === 'seed'}
         onChoose={() => (userPick = 'seed')}
       >
         <div class="row">
           <input type="number" min="0" max={maxSeed} aria-label={words.seedField} bind:value={seed} />
-          <Button small onclick={() => (seed = generateSeed())}>{words.draw}</Button>
+          <Button small onclick={() => (seed = generateSeed())}>{words.newSeed}</Button>
         </div>
       </Choice>
       <Choice
         group="experiment"
-        title={words.file}
+        title={words.fileOption}
         note={file?.fileName ?? ''}
         checked={selectedOption === 'file'}
         onChoose={() => (userPick = 'file')}
       >
-        <Button small onclick={() => void fileFailure.attempt(readFile())}>{words.choose}</Button>
+        <Button small onclick={() => void fileFailure.attempt(readFile())}>{words.chooseFile}</Button>
       </Choice>
     </div>
   {/snippet}
   {#if preview.value !== null && source !== null}
     {@const { title, description, steps, waits: totalWaitMs, problems, mayErase, firstFault } = preview.value}
     {#if problems.length > 0}
-      <Problems title={words.mistakes(problems.length)} {problems} />
+      <Problems title={words.problemsTitle(problems.length)} {problems} />
     {:else}
       <div>
         <h2>{title}</h2>
-        <p class="sub">{description} {words.lasts(totalWaitMs)}</p>
+        <p class="sub">{description} {words.minimumDuration(totalWaitMs)}</p>
       </div>
       <dl>
         {#if existingOutage !== null}
@@ -160,20 +163,20 @@
           <dd><Unbroken text={existingOutage} /></dd>
         {:else if firstFault !== null}
           <dt>{commonWords.forecast}</dt>
-          <dd><b>{words.first(firstFault.title)}</b> <Unbroken text={describeForecast(firstFault)} /></dd>
+          <dd><b>{words.firstFaultLabel(firstFault.title)}</b> <Unbroken text={describeForecast(firstFault)} /></dd>
         {/if}
-        <dt>{commonWords.data}</dt>
+        <dt>{commonWords.dataHeading}</dt>
         <dd>
-          {#if !force}<p>{words.data}</p>{/if}
+          {#if !force}<p>{words.dataNote}</p>{/if}
           {#if mayErase}
             <label>
               <input type="checkbox" checked={force} onchange={() => (forcedSource = force ? null : source)} />
-              <span>{words.force}. <span class="sub">{words.forceNote}</span></span>
+              <span>{words.forceCheckbox}. <span class="sub">{words.forceNote}</span></span>
             </label>
           {/if}
         </dd>
-        <dt>{commonWords.afterwards}</dt>
-        <dd>{words.afterwards}</dd>
+        <dt>{commonWords.afterwardsHeading}</dt>
+        <dd>{words.afterwardsNote}</dd>
         <dt>{commonWords.plan}</dt>
         <dd>
           <ol>

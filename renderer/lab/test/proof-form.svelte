@@ -33,22 +33,22 @@
   );
   // Starts the proof with the default timeout (`limit`), and shows its run beside the canvas.
   const startProof = () =>
-    tests.follow(
+    tests.showRunOnceStarted(
       'prove',
-      client.call('lab.prove', { lab: labName, nodes: allNodes, limit: proofTimeoutSeconds.usual }),
+      client.call('lab.prove', { lab: labName, nodes: allNodes, limit: proofTimeoutSeconds.default }),
     );
 </script>
 
 <TestFrame
   {tests}
   onStart={startProof}
-  startLabel={proofWords.go}
+  startLabel={proofWords.startButton}
   commandArgs={preview.value === null ? null : ['prove', labName]}
   planError={preview.error}
 >
   {#snippet choices()}
     {#if preview.value !== null}
-      <h3>{proofWords.nodes}</h3>
+      <h3>{proofWords.killOrderHeading}</h3>
       <!-- Focusable, so that a long list can be scrolled with the keyboard. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <ul tabindex="0" aria-label={testWords.forecast}>
@@ -64,11 +64,11 @@
   {/snippet}
   {#if preview.value !== null}
     {@const [plan = '', ...afterwards] = describeProofPlan(preview.value)}
-    <h2><Unbroken text={labWords.proof.ask(preview.value.headline)} /></h2>
+    <h2><Unbroken text={labWords.proof.title(preview.value.headline)} /></h2>
     <dl>
       <dt>{testWords.plan}</dt>
       <dd><Unbroken text={plan} /></dd>
-      <dt>{testWords.afterwards}</dt>
+      <dt>{testWords.afterwardsHeading}</dt>
       <dd><Unbroken text={afterwards.join(' ')} /></dd>
     </dl>
   {:else if preview.error === null}<p class="dim">{testWords.loading}</p>{/if}

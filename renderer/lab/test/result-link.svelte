@@ -16,4 +16,4 @@
   const route = $derived(findStoredResult(shell, run) === undefined ? null : findResultRoute(run));
 </script>
 
-{#if route !== null}<Button small onclick={() => shell.router.go(route)}>{labWords.test.result}</Button>{/if}
+{#if route !== null}<Button small onclick={() => shell.router.go(route)}>{labWords.test.showResult}</Button>{/if}

@@ -14,7 +14,7 @@ export async function showTrial(
 ): Promise<void> {
   const { runId } = await startRequest;
   const { route } = shell.router;
-  lab.past.returnToLive();
+  lab.pastViews.returnToLive();
   lab.setLabSelected(false);
   shell.followRun(lab.name, runId, kind);
   // Go to the canvas, in case the lab's Results tab is open. Do not pull the user back if they have left the lab

@@ -55,7 +55,7 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <section tabindex="0" aria-label={labWords.test.plan}>
     {#if shownError !== null}<Failure error={shownError} />
-    {:else if tests.obstacle !== null && !isStarting}<p class="sub">{tests.obstacle}.</p>{/if}
+    {:else if tests.unavailableReason !== null && !isStarting}<p class="sub">{tests.unavailableReason}.</p>{/if}
     {@render children()}
   </section>
 </div>
@@ -67,7 +67,7 @@
   <Button
     kind="primary"
     icon={Play}
-    disabled={commandArgs === null || tests.obstacle !== null}
+    disabled={commandArgs === null || tests.unavailableReason !== null}
     busy={isStarting}
     onclick={() => void startTest()}
   >

@@ -34,9 +34,9 @@
   onClose={tests.close}
   focus={() => kindsGroup?.querySelector<HTMLElement>(':checked') ?? null}
 >
-  <div class="kinds" role="radiogroup" aria-label={words.kind} bind:this={kindsGroup}>
+  <div class="kinds" role="radiogroup" aria-label={words.kindsLabel} bind:this={kindsGroup}>
     {#each testKinds as kind (kind)}
-      {@const { name, question, does: description } = words.kinds[kind]}
+      {@const { name, question, description } = words.kinds[kind]}
       <label>
         <input
           type="radio"

@@ -17,7 +17,7 @@ export interface TestPreset {
   readonly kind: (typeof testKinds)[number];
   /** The fault of a drill. */
   readonly fault?: DrillFault;
-  readonly shipped?: string;
+  readonly shippedExperimentName?: string;
   /** The seed of an experiment with random faults. */
   readonly seed?: number;
 }
@@ -33,13 +33,13 @@ export function getPresetForResult(result: ResultEntry): TestPreset {
   if (result.figures === null) return { kind: 'experiment' };
   const { name, seed } = result.figures;
   const isRandom = seed != null;
-  return { kind: 'experiment', ...(isRandom ? { seed } : { shipped: name }) };
+  return { kind: 'experiment', ...(isRandom ? { seed } : { shippedExperimentName: name }) };
 }
 
 /** The state of a lab's Test sheet, the dialog that starts drills, proofs and experiments. */
 export class TestState {
   /** The sheet's current preset, or null while it is closed. */
-  dialogPreset = $state.raw<TestPreset | null>(null);
+  sheetPreset = $state.raw<TestPreset | null>(null);
 
   constructor(
     private readonly shell: Shell,
@@ -52,28 +52,28 @@ export class TestState {
   }
 
   /** Why no test can be started at present, or null if one can. */
-  get obstacle(): string | null {
+  get unavailableReason(): string | null {
     const isLabIdle = this.lab.liveView?.runId === null;
-    return isLabIdle ? null : words.busy;
+    return isLabIdle ? null : words.labIsBusy;
   }
 
   /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
   readonly open = (preset: TestPreset = { kind: 'drill' }): void => {
-    this.lab.past.returnToLive();
-    this.dialogPreset = preset;
+    this.lab.pastViews.returnToLive();
+    this.sheetPreset = preset;
   };
 
   readonly close = (): void => {
-    this.dialogPreset = null;
+    this.sheetPreset = null;
   };
 
   /** Waits until a test has started, and shows its run beside the canvas. @throws if the backend refuses to start it */
-  follow(kind: RunKind, startRequest: Promise<{ readonly runId: string }>): Promise<void> {
+  showRunOnceStarted(kind: RunKind, startRequest: Promise<{ readonly runId: string }>): Promise<void> {
     return showTrial(this.shell, this.lab, kind, startRequest);
   }
 
   /** Returns the command palette's entries for tests. */
-  actions(): readonly PaletteAction[] {
+  listPaletteActions(): readonly PaletteAction[] {
     const { liveView, recipe } = this.lab;
     const database = liveView?.databases.find(({ id }) => id === recipe?.drills?.database);
     if (database === undefined) return [];
@@ -81,19 +81,19 @@ export class TestState {
       id,
       title,
       keywords: searchKeywords,
-      group: words.group,
-      ...(this.obstacle === null ? {} : { unavailableReason: this.obstacle }),
+      group: words.paletteGroup,
+      ...(this.unavailableReason === null ? {} : { unavailableReason: this.unavailableReason }),
       run: () => this.open(preset),
     });
     return [
       ...drillFaults.map((fault) =>
-        buildEntry(`drill:${fault}`, words.drill.palette(fault, database.short), words.drill.also, {
+        buildEntry(`drill:${fault}`, words.drill.paletteTitle(fault, database.short), words.drill.searchKeywords, {
           kind: 'drill',
           fault,
         }),
       ),
-      buildEntry('prove', words.proof.palette, words.proof.also, { kind: 'proof' }),
-      buildEntry('experiment', words.experiment.palette, words.experiment.also, { kind: 'experiment' }),
+      buildEntry('prove', words.proof.paletteTitle, words.proof.searchKeywords, { kind: 'proof' }),
+      buildEntry('experiment', words.experiment.paletteTitle, words.experiment.searchKeywords, { kind: 'experiment' }),
     ];
   }
 }

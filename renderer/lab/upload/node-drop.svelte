@@ -50,7 +50,7 @@
     style="left:{box.left}px;top:{box.top}px;width:{box.width}px;height:{box.height}px"
     aria-hidden="true"
   >
-    <span>{isRunning ? labWords.upload.dropOn(node) : labWords.upload.notRunning(node)}</span>
+    <span>{isRunning ? labWords.upload.dropHint(node) : labWords.upload.nodeNotRunning(node)}</span>
   </div>
 {/if}
 

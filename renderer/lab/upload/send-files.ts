@@ -9,7 +9,7 @@ interface UploadCallbacks {
   /** Called with the number of bytes that the node has received so far. */
   onProgress(bytes: number): void;
   /** Called when all data has arrived. From then on, the upload cannot be cancelled. */
-  onArrived(): void;
+  onAllDataSent(): void;
   readonly signal: AbortSignal;
 }
 
@@ -31,7 +31,7 @@ export async function sendFiles(
         // Only an entry's first chunk has its path and size. A size of null marks a folder.
         const entryHeader = offset === 0 ? { entry: { path, size: file?.size ?? null } } : {};
         await client.call('upload.write', { id, ...entryHeader, base64: toBase64(bytes) }, callbacks.signal);
-        offset += uploadLimits.chunkBytes;
+        offset += uploadLimits.partBytes;
         sentBytes += bytes.length;
         callbacks.onProgress(sentBytes);
       } while (offset < (file?.size ?? 0));
@@ -42,7 +42,7 @@ export async function sendFiles(
     client.call('upload.cancel', { id }).catch(() => undefined);
     throw error;
   }
-  callbacks.onArrived();
+  callbacks.onAllDataSent();
   await client.call('upload.end', { id });
 }
 
@@ -53,8 +53,8 @@ export async function sendFiles(
  */
 export async function readFileChunk(file: File, path: string, offset: number): Promise<Uint8Array> {
   try {
-    return new Uint8Array(await file.slice(offset, offset + uploadLimits.chunkBytes).arrayBuffer());
+    return new Uint8Array(await file.slice(offset, offset + uploadLimits.partBytes).arrayBuffer());
   } catch (cause) {
-    throw new LabError('input/invalid', labWords.upload.unreadable(path), { cause });
+    throw new LabError('input/invalid', labWords.upload.unreadableFile(path), { cause });
   }
 }

@@ -25,13 +25,13 @@
   const upload = untrack(() => initialUpload);
   const shell = getShell();
   const words = labWords.upload;
-  const pickedNames = $derived(listPickedNames(upload.picked));
-  const totalBytes = $derived(sumPickedBytes(upload.picked));
+  const pickedNames = $derived(listPickedNames(upload.pickedEntries));
+  const totalBytes = $derived(sumPickedBytes(upload.pickedEntries));
   const isCopying = $derived(upload.stage === 'sending' || upload.stage === 'placing');
   const isWaitingForUser = $derived(upload.stage === 'asking');
-  const hasConflicts = $derived(upload.existing.length > 0);
+  const hasConflicts = $derived(upload.conflictingNames.length > 0);
   // The other entries are folders.
-  const fileCount = $derived(upload.picked.filter(({ file }) => file !== null).length);
+  const fileCount = $derived(upload.pickedEntries.filter(({ file }) => file !== null).length);
   const isFolderRelative = $derived(!upload.folder.startsWith('/'));
   const folderError = $derived(upload.error?.field === 'folder' ? upload.error.message : undefined);
   let cancelButton = $state<HTMLButtonElement | null>(null);
@@ -54,7 +54,7 @@
     // Move the focus to Cancel, so that a second Enter does not replace files.
     cancelButton?.focus();
     if (await upload.copy()) {
-      shell.toasts.show({ mark: 'ok', title: words.done(pickedNames, upload.folder, upload.node) });
+      shell.toasts.show({ mark: 'ok', title: words.filesCopied(pickedNames, upload.folder, upload.node) });
       if (isOpen) onClose();
     } else if (!isOpen && upload.error !== null) shell.showError(upload.error);
     else if (folderError !== undefined) await tick().then(() => folderInput?.focus());
@@ -84,11 +84,11 @@
       <b>{words.files}</b>
       <div>
         <p role="status">
-          {#if upload.stage === 'listing'}{words.listing}
-          {:else if pickedNames.length === 0}<span class="sub">{words.none}</span>
-          {:else}{words.names(pickedNames)}
+          {#if upload.stage === 'listing'}{words.readingFolders}
+          {:else if pickedNames.length === 0}<span class="sub">{words.noFilesChosen}</span>
+          {:else}{words.fileNames(pickedNames)}
             <span class="dim">
-              {words.size(fileCount, totalBytes)}
+              {words.countAndSize(fileCount, totalBytes)}
             </span>{/if}
         </p>
         <div class="row">
@@ -99,7 +99,11 @@
         </div>
       </div>
     </div>
-    <Field title={words.folder} help={words.folderHelp} error={isFolderRelative ? words.relative : folderError}>
+    <Field
+      title={words.targetFolder}
+      help={words.targetFolderHelp}
+      error={isFolderRelative ? words.relativePathError : folderError}
+    >
       {#snippet control({ id, describedBy, invalid })}
         <input
           {id}
@@ -120,7 +124,7 @@
         ></progress>
         <p class="sub t12">
           {upload.stage === 'placing'
-            ? words.placing
+            ? words.movingFiles
             : words.progress(formatDiskSize(upload.sentBytes), formatDiskSize(totalBytes))}
         </p>
       </div>
@@ -129,8 +133,13 @@
         {#if upload.error.detail}<pre class="listing">{upload.error.detail}</pre>{/if}
       </Notice>
     {:else if hasConflicts}
-      <Notice kind="warn" urgent title={words.exist(upload.existing.length, upload.folder)} text={words.replacing}>
-        <p class="mono existing">{upload.existing.join('\n')}</p>
+      <Notice
+        kind="warn"
+        urgent
+        title={words.namesExist(upload.conflictingNames.length, upload.folder)}
+        text={words.replaceExplanation}
+      >
+        <p class="mono existing">{upload.conflictingNames.join('\n')}</p>
       </Notice>
     {/if}
   </form>
@@ -147,7 +156,7 @@
           if (clickCount < 2) void copy();
         }}
       >
-        {words.replace}
+        {words.replaceButton}
       </Button>
     {:else}
       <Button
@@ -157,7 +166,7 @@
         disabled={pickedNames.length === 0 || isFolderRelative}
         busy={isCopying}
       >
-        {words.go}
+        {words.copyButton}
       </Button>
     {/if}
   {/snippet}

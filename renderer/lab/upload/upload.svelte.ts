@@ -25,14 +25,14 @@ export class UploadState {
     readonly node: string,
   ) {}
 
-  get picked(): readonly PickedEntry[] {
+  get pickedEntries(): readonly PickedEntry[] {
     return this.#pickedEntries;
   }
   get stage() {
     return this.#stage;
   }
   /** The chosen names that already exist in the target folder. The next {@link copy} replaces them. */
-  get existing(): readonly string[] {
+  get conflictingNames(): readonly string[] {
     return this.#conflictingNames;
   }
   /** The number of bytes sent so far. */
@@ -56,8 +56,8 @@ export class UploadState {
   async setFiles(pendingEntries: Promise<readonly PickedEntry[]>): Promise<void> {
     await this.#runStage('listing', async () => {
       const entries = await pendingEntries;
-      if (listPickedNames(entries).length > uploadLimits.names)
-        throw new Error(labWords.upload.tooMany(uploadLimits.names));
+      if (listPickedNames(entries).length > uploadLimits.maxNames)
+        throw new Error(labWords.upload.tooManyFiles(uploadLimits.maxNames));
       if (entries.length === 0) return;
       this.#pickedEntries = entries;
       this.#conflictingNames = [];
@@ -86,7 +86,7 @@ export class UploadState {
       if (needsConfirmation) return false;
       await sendFiles(this.client, { ...target, replace: namesToReplace }, this.#pickedEntries, {
         onProgress: (bytes) => (this.#sentBytes = bytes),
-        onArrived: () => (this.#stage = 'placing'),
+        onAllDataSent: () => (this.#stage = 'placing'),
         signal,
       });
       return true;

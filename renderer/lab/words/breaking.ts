@@ -9,7 +9,7 @@ const conjugate = (databaseCount: number, singular: string, plural: string) =>
   databaseCount === 1 ? singular : plural;
 const isOrAre = (count: number) => (count === 1 ? 'is' : 'are');
 const describeTakeover = (standbyCount: number, phrases: RolePhrases) =>
-  `${standbyCount === 0 ? `no ${phrases.backup}` : phrases.backups(standbyCount)} can take over`;
+  `${standbyCount === 0 ? `no ${phrases.backupNoun}` : phrases.formatBackupCount(standbyCount)} can take over`;
 
 /**
  * The texts of the Break menu and of the confirmations for actions on nodes, including the forecasts of what they do to
@@ -18,31 +18,31 @@ const describeTakeover = (standbyCount: number, phrases: RolePhrases) =>
 export const breakWords = {
   break: {
     titles: nodeVerbs,
-    process: 'Kill database server',
+    killServerItem: 'Kill database server',
     /** Appends the ellipsis that marks an item which asks for confirmation. */
-    asks: (title: string) => `${title}…`,
-    of: (title: string, node: string) => `${title} ${node}`,
+    withEllipsis: (title: string) => `${title}…`,
+    titleWithNode: (title: string, node: string) => `${title} ${node}`,
 
-    item: 'Break…',
-    name: 'Break',
+    menuItem: 'Break…',
+    menuName: 'Break',
     node: 'Node',
     links: 'Links',
     forecast: 'Forecast',
     isolate: 'Isolate from the others…',
-    isolateMeans: 'The node keeps running with its own clients, but its packets to the other members are lost',
+    isolateExplanation: 'The node keeps running with its own clients, but its packets to the other members are lost',
     partitionKinds: 'Sides, bridge, ring or one way',
-    partitionMeans: 'Splits the network. The next step has the forecast for the shape that you choose',
+    partitionExplanation: 'Splits the network. The next step has the forecast for the shape that you choose',
     link: 'Slow or lossy link to',
     linkKinds: 'Delay, loss, rate or one port',
-    linkMeans: 'Degrades or cuts the link to one other node. The next step has its forecast',
+    linkExplanation: 'Degrades or cuts the link to one other node. The next step has its forecast',
     disk: {
       item: 'Bad disk',
-      kinds: 'Slow, full or failing',
+      persistentKinds: 'Slow, full or failing',
       effects:
         'A slow disk delays its commits. On a full or failing one, a write of its server fails, so the headline no longer counts on it',
       needsSetting:
         'A slow, full or failing disk, and a power failure, need a lab that was deployed with Faults of disks',
-      lasts: 'The fault lasts until you heal the lab, even if the node restarts',
+      durationNote: 'The fault lasts until you heal the lab, even if the node restarts',
       titles: {
         power: 'Cut the power',
         slow: 'Slow: 300 ms for each sync',
@@ -51,7 +51,7 @@ export const breakWords = {
         errors: 'I/O errors',
         wipe: 'Wipe the data',
       },
-      does: {
+      actionsOnNode: {
         power: (node: string) => `Cut the power of ${node}`,
         slow: (node: string) => `Slow the disk of ${node}`,
         stall: (node: string) => `Stall the disk of ${node}`,
@@ -59,7 +59,7 @@ export const breakWords = {
         errors: (node: string) => `Let the disk of ${node} fail`,
         wipe: (node: string) => `Wipe the data of ${node}`,
       },
-      means: {
+      explanations: {
         power: 'SIGKILL, and the servers lose what they have not synced',
         slow: 'Each sync of the servers takes 300 ms longer',
         stall: 'Each sync of the servers takes 3 s longer',
@@ -68,26 +68,26 @@ export const breakWords = {
         wipe: 'The data of the servers is erased, and the node restarts. Refused if no other node has it',
       },
     },
-    otherNode: (node: string) => `Node to break: ${node}`,
+    chosenNodeLabel: (node: string) => `Node to break: ${node}`,
     outlook: {
       unknown: 'Not known now',
       already: 'Writes already fail',
-      goOn: 'Writes go on',
-      elects: 'New leader, then writes go on',
-      fails: 'Failover, then writes go on',
-      mayStop: 'Writes may stop',
-      byHand: 'No writes until you promote',
+      writesContinue: 'Writes go on',
+      electsNewLeader: 'New leader, then writes go on',
+      failsOver: 'Failover, then writes go on',
+      writesMayStop: 'Writes may stop',
+      needsManualPromotion: 'No writes until you promote',
       badSuccessor: 'Writes stop, or some are lost',
-      noEffect: 'Changes stop taking effect',
-      stop: 'Writes stop',
-      atRisk: 'Its writes fail or are at risk',
-      notOn: (node: string) => `Clients on ${node} cannot write`,
-      others: 'Writes on the others can stop',
+      writesHaveNoEffect: 'Changes stop taking effect',
+      writesStop: 'Writes stop',
+      ownWritesAtRisk: 'Its writes fail or are at risk',
+      localClientsCannotWrite: (node: string) => `Clients on ${node} cannot write`,
+      otherNodesMayStop: 'Writes on the others can stop',
     },
-    leading: (databases: readonly string[]) => `leads ${formatList(databases)}`,
+    leadsDatabases: (databases: readonly string[]) => `leads ${formatList(databases)}`,
 
     /** Each action with its node, as on the button that confirms it. */
-    does: {
+    actionsOnNode: {
       kill: (node: string) => `Kill ${node}`,
       stop: (node: string) => `Stop ${node}`,
       restart: (node: string) => `Restart ${node}`,
@@ -97,7 +97,7 @@ export const breakWords = {
     } satisfies Record<DisruptiveAction, (node: string) => string>,
     question: (actionText: string) => `${actionText}?`,
     andMeasure: (actionText: string) => `${actionText} and measure`,
-    means: {
+    actionExplanations: {
       kill: 'SIGKILL: no clean shutdown',
       stop: 'SIGTERM: a clean shutdown',
       restart: 'SIGTERM: a clean shutdown, then a start',
@@ -105,75 +105,77 @@ export const breakWords = {
       cut: 'The node keeps running, but cannot reach any other node',
       process: 'SIGKILL for the server only: the node keeps running',
     } satisfies Record<DisruptiveAction, string>,
-    how: 'How',
+    howLabel: 'How',
     command: 'Command',
     measured: 'Measured',
-    gap: 'how long writes stop',
+    measuredQuantity: 'how long writes stop',
     cancel: 'Cancel',
 
     addQuestion: (lab: string) => `Add a node to ${lab}?`,
-    addGo: 'Add node',
-    adds: 'Quorate creates one more node and joins it to the cluster.',
-    grows: (databases: readonly string[], voters: number, tolerableFailures: number) =>
+    addButton: 'Add node',
+    addExplanation: 'Quorate creates one more node and joins it to the cluster.',
+    quorumGrows: (databases: readonly string[], voters: number, tolerableFailures: number) =>
       `${formatList(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${formatCountWithNoun(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(tolerableFailures)}.`,
-    mayVote: (product: string) => `${product} decides whether the node gets a vote.`,
-    copies: (databases: readonly string[], backup: string) =>
+    productDecidesVote: (product: string) => `${product} decides whether the node gets a vote.`,
+    becomesStandby: (databases: readonly string[], backup: string) =>
       `The node becomes a ${backup} of ${formatList(databases)}.`,
-    noCopy: 'The node gets no copy of the database, so fault tolerance stays the same.',
+    getsNoReplica: 'The node gets no copy of the database, so fault tolerance stays the same.',
 
-    remove: (node: string) => `Remove ${node} from the cluster?`,
-    removes: 'Removes',
+    removeQuestion: (node: string) => `Remove ${node} from the cluster?`,
+    removedResourcesLabel: 'Removes',
     container: (lab: string, node: string) => `container ${lab}-${node} with its data`,
-    forced: (node: string) => `By force: even if ${node} does not respond, or has data that no other node has.`,
-    removeGo: (node: string) => `Remove ${node}`,
+    forcedRemovalNote: (node: string) =>
+      `By force: even if ${node} does not respond, or has data that no other node has.`,
+    removeButton: (node: string) => `Remove ${node}`,
     shell: 'Shell',
     logs: 'Logs',
-    replace: (node: string) => `Replace ${node}?`,
-    replaceLead: (node: string) =>
+    replaceQuestion: (node: string) => `Replace ${node}?`,
+    replaceExplanation: (node: string) =>
       `${node} leaves the cluster. An empty node with its name and addresses joins, and copies the data from the others.`,
-    replaceGo: (node: string) => `Replace ${node}`,
+    replaceButton: (node: string) => `Replace ${node}`,
     replaceItem: 'Replace…',
     removeItem: 'Remove from the cluster…',
 
     // The following forecasts complete a sentence whose subject names some databases.
-    keeps: (databaseCount: number, remaining: number, voters: number, electsNewLeader: boolean) =>
+    keepsQuorum: (databaseCount: number, remaining: number, voters: number, electsNewLeader: boolean) =>
       `${conjugate(databaseCount, 'keeps', 'keep')} quorum (${String(remaining)} of ${String(voters)})${electsNewLeader ? ` and ${conjugate(databaseCount, 'elects', 'elect')} a new leader` : ''}`,
-    loses: (databaseCount: number, remaining: number, voters: number, needed: number) =>
+    losesQuorum: (databaseCount: number, remaining: number, voters: number, needed: number) =>
       `${conjugate(databaseCount, 'loses', 'lose')} quorum: ${String(remaining)} of ${String(voters)} ${remaining === 1 ? 'responds' : 'respond'}, ${String(needed)} ${isOrAre(needed)} needed`,
     losesOnlyQuorum: (databaseCount: number, remaining: number, voters: number, manager = 'the cluster') =>
       `${conjugate(databaseCount, 'loses', 'lose')} quorum (${String(remaining)} of ${String(voters)}), but ${manager} does not stop what runs`,
     /** @param isUncertain whether the outcome depends on which replica is promoted */
-    stops: (databaseCount: number, isUncertain: boolean) =>
+    stopsTakingWrites: (databaseCount: number, isUncertain: boolean) =>
       isUncertain
         ? 'may stop taking writes, or lose some'
         : `${conjugate(databaseCount, 'stops', 'stop')} taking writes`,
     noEffect: (why: string) => `Changes no longer take effect: ${why}`,
-    keepsActive: (databaseCount: number, standbyCount: number, phrases: RolePhrases) =>
-      `${conjugate(databaseCount, 'keeps its', 'keep their')} ${phrases.missing}, and ${describeTakeover(standbyCount, phrases)}`,
+    keepsPrimary: (databaseCount: number, standbyCount: number, phrases: RolePhrases) =>
+      `${conjugate(databaseCount, 'keeps its', 'keep their')} ${phrases.activeNoun}, and ${describeTakeover(standbyCount, phrases)}`,
     /** @param failoverManager e.g. `Pacemaker`, or null if the user has to promote a standby */
-    losesActive: (
+    losesPrimary: (
       databaseCount: number,
       failoverManager: string | null,
       standbyCount: number,
       phrases: RolePhrases,
     ) => {
       if (standbyCount === 0)
-        return `${conjugate(databaseCount, 'loses its', 'lose their')} ${phrases.missing}, and ${describeTakeover(0, phrases)}`;
-      const candidates = standbyCount === 1 ? `the ${phrases.backup}` : `one of the ${phrases.backups(standbyCount)}`;
+        return `${conjugate(databaseCount, 'loses its', 'lose their')} ${phrases.activeNoun}, and ${describeTakeover(0, phrases)}`;
+      const candidates =
+        standbyCount === 1 ? `the ${phrases.backupNoun}` : `one of the ${phrases.formatBackupCount(standbyCount)}`;
       return `${conjugate(databaseCount, 'takes', 'take')} no writes until ${failoverManager === null ? 'you promote' : `${failoverManager} promotes`} ${candidates}`;
     },
     theDrill: 'the drill',
-    noVote: 'No database loses a vote',
-    already: (why: string) => `Writes already fail: ${why}.`,
-    noClient: 'Clients can no longer reach the databases',
-    leads: (node: string, databases: readonly string[]) => `${node} leads ${formatList(databases)}.`,
-    isActive: (node: string, phrases: RolePhrases) => `${node} is ${phrases.theActive}.`,
-    notCounted: 'No database counts its vote.',
-    noAnswer: (databases: readonly string[]) => `No response yet from ${formatList(databases)}.`,
+    noDatabaseAffected: 'No database loses a vote',
+    writesAlreadyFail: (why: string) => `Writes already fail: ${why}.`,
+    clientsCutOff: 'Clients can no longer reach the databases',
+    nodeLeads: (node: string, databases: readonly string[]) => `${node} leads ${formatList(databases)}.`,
+    nodeIsPrimary: (node: string, phrases: RolePhrases) => `${node} is ${phrases.thePrimary}.`,
+    voteNotCounted: 'No database counts its vote.',
+    noResponseYet: (databases: readonly string[]) => `No response yet from ${formatList(databases)}.`,
     onlyVoter: (node: string, databases: readonly string[]) => `${node} is the only voter of ${formatList(databases)}.`,
     endsQuorum: (databases: readonly string[]) =>
       `${formatList(databases)} ${databases.length > 1 ? 'lose' : 'loses'} quorum: writes stop until a majority responds again.`,
-    shrinks: (databases: readonly string[], voters: number, votersAfter: number, tolerableFailures: number) =>
+    quorumShrinks: (databases: readonly string[], voters: number, votersAfter: number, tolerableFailures: number) =>
       `${formatList(databases)} ${databases.length > 1 ? 'shrink' : 'shrinks'} from ${String(voters)} voters to ${String(votersAfter)} and can then lose ${String(tolerableFailures)}.`,
   },
 } as const;

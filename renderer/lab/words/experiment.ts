@@ -6,10 +6,10 @@ export const experimentWords = {
   experiment: {
     panel: {
       close: 'Close the experiment',
-      puttingBack: 'Ending the faults…',
+      rollingBack: 'Ending the faults…',
       failed: 'The experiment has failed',
       cancelled: 'The experiment was cancelled',
-      writes: (database: string) => `Writes to ${database}`,
+      writesTitle: (database: string) => `Writes to ${database}`,
       results: { acknowledged: 'acknowledged', refused: 'refused', unknown: 'unknown', lost: 'lost' },
       cancel: {
         title: 'Cancel the experiment?',

@@ -5,12 +5,12 @@
 export const measuredWords = {
   measured: {
     /** Follows a duration such as `1.36 s without an acknowledged write`. */
-    between: (from: string, to: string) => `from ${from} to ${to}`,
+    timeRange: (from: string, to: string) => `from ${from} to ${to}`,
     faultAt: (time: string) => `fault at ${time}`,
-    worked: 'What still worked',
+    whatWorkedTitle: 'What still worked',
     now: 'now',
-    until: (time: string) => `until ${time} after the fault`,
-    at: (time: string) => `at ${time}`,
-    backAt: (node: string, time: string) => `${node} is back, after ${time}`,
+    untilAfterFault: (time: string) => `until ${time} after the fault`,
+    atOffset: (time: string) => `at ${time}`,
+    nodeBackAfter: (node: string, time: string) => `${node} is back, after ${time}`,
   },
 } as const;

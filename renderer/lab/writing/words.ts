@@ -11,7 +11,7 @@ export const writingWords = {
   tip: 'Runs a client that writes until you switch it off, and then removes its rows',
   start: 'Keep writing',
   stop: 'Stop writing',
-  also: 'keep writing client canary load lost writes measure',
+  searchKeywords: 'keep writing client canary load lost writes measure',
   counts: {
     acknowledged: { label: 'acknowledged', tip: 'A server confirmed that they are committed' },
     atRisk: { label: 'at risk', tip: 'Acknowledged, but only one side or one copy has them' },
@@ -22,27 +22,27 @@ export const writingWords = {
     noneLost: 'No acknowledged write is lost.',
     lost: (writes: number) =>
       `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} lost.`,
-    only: (writes: number, nodes: readonly string[]) =>
+    onlyOnNodes: (writes: number, nodes: readonly string[]) =>
       `${formatCountWithNoun(writes, 'acknowledged write is', 'acknowledged writes are')} only on ${nodes.length === 0 ? 'one node' : formatNodeList(nodes)}.`,
   },
-  unknown: 'unknown',
-  unknownTip: 'Unknown: the rows have not been checked in the last seconds',
+  unknownCount: 'unknown',
+  unknownCountTip: 'Unknown: the rows have not been checked in the last seconds',
   starting: 'Connecting',
   stopping: 'Removing rows',
   waiting: 'Waiting',
-  waits: {
+  waitReasons: {
     trial: 'Waiting for the test',
     snapshot: 'Waiting for the snapshot',
     change: 'Waiting for the change',
     copies: 'Too many writes at risk',
   } satisfies Record<WritingWait, string>,
-  failing: (ms: number) => `Failing for ${formatRoughDuration(ms)}`,
-  failingOnSide: (ms: number) => `One side fails, ${formatRoughDuration(ms)}`,
-  stopped: (ms: number) => `Last outage ${ms < 60_000 ? formatPreciseDuration(ms) : formatRoughDuration(ms)}`,
-  stoppedTip: 'The latest period without an acknowledged write. In a partition, it is measured on the largest side',
-  problem: 'Not ended cleanly',
-  lane: 'Writes',
-  firstLane: 'Writes (shaded: side A)',
+  ongoingOutage: (ms: number) => `Failing for ${formatRoughDuration(ms)}`,
+  ongoingOutageOnOneSide: (ms: number) => `One side fails, ${formatRoughDuration(ms)}`,
+  lastOutage: (ms: number) => `Last outage ${ms < 60_000 ? formatPreciseDuration(ms) : formatRoughDuration(ms)}`,
+  lastOutageTip: 'The latest period without an acknowledged write. In a partition, it is measured on the largest side',
+  cleanupFailed: 'Not ended cleanly',
+  unpartitionedLane: 'Writes',
+  firstSideLane: 'Writes (shaded: side A)',
   /** In a partition, each side has its own lane. Lane 0 is side A, lane 1 is side B, and so on. */
   sideLane: (laneIndex: number) => `Writes, side ${String.fromCharCode(65 + laneIndex)}`,
   laneTip: 'Line: acknowledged. Ring: at risk. Cross: failed. Square: lost',

@@ -27,7 +27,7 @@ export class WritingState {
   }
 
   /** The latest status, which remains after Keep writing has stopped. Null if it was never on. */
-  get view(): WritingView | null {
+  get status(): WritingView | null {
     return this.#status;
   }
 
@@ -36,30 +36,32 @@ export class WritingState {
   }
 
   /** The status while Keep writing is on, otherwise null. */
-  get live(): WritingView | null {
+  get liveStatus(): WritingView | null {
     return this.isOn ? this.#status : null;
   }
 
   /** Finds the test client on the side of a partition that has these nodes. Returns null if that side has none. */
   findSideClient(sideNodes: readonly string[]): WritingClient | null {
-    return this.live?.clients.find((client) => client.side !== null && sideNodes.includes(client.node)) ?? null;
+    return this.liveStatus?.clients.find((client) => client.side !== null && sideNodes.includes(client.node)) ?? null;
   }
 
-  async toggle(shell: Pick<Shell, 'attempt'>): Promise<void> {
+  async toggle(shell: Pick<Shell, 'awaitOrShowError'>): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    await shell.attempt(this.lab.client.call(this.isOn ? 'writing.stop' : 'writing.start', { lab: this.lab.name }));
+    await shell.awaitOrShowError(
+      this.lab.client.call(this.isOn ? 'writing.stop' : 'writing.start', { lab: this.lab.name }),
+    );
     this.#isBusy = false;
   }
 
   /** Returns the command palette's entry for the switch. */
-  actions(shell: Pick<Shell, 'attempt'>): readonly PaletteAction[] {
+  listPaletteActions(shell: Pick<Shell, 'awaitOrShowError'>): readonly PaletteAction[] {
     const title = this.isOn ? words.stop : words.start;
     const action = {
       id: 'writing',
       title,
       group: this.lab.name,
-      keywords: words.also,
+      keywords: words.searchKeywords,
       run: () => void this.toggle(shell),
     };
     return this.isOffered ? [action] : [];

@@ -10,8 +10,8 @@
   const shell = getShell();
   const lab = getLab();
   const writing = getWriting();
-  const activeWriting = $derived(writing.view?.state === 'ended' ? null : writing.view);
-  const problem = $derived(writing.view?.problem ?? null);
+  const activeWriting = $derived(writing.status?.state === 'ended' ? null : writing.status);
+  const problem = $derived(writing.status?.problem ?? null);
   const isWide = $derived((innerWidth.current ?? 1440) > 1200);
 
   /**
@@ -19,17 +19,18 @@
    */
   const note = $derived.by((): { text: string; tip?: string; isBad?: true } | null => {
     if (activeWriting === null) return null;
-    const { state, waitsFor, pause: outage } = activeWriting;
+    const { state, waitsFor, lastPause: outage } = activeWriting;
     if (state === 'starting' || state === 'stopping') return { text: words[state] };
-    if (waitsFor !== null) return { text: isWide ? words.waits[waitsFor] : words.waiting, tip: words.waits[waitsFor] };
+    if (waitsFor !== null)
+      return { text: isWide ? words.waitReasons[waitsFor] : words.waiting, tip: words.waitReasons[waitsFor] };
     // `outage` is the latest period without an acknowledged write.
     if (outage === null) return null;
     const { from: startedAt, to: endedAt } = outage;
-    if (endedAt !== null) return { text: words.stopped(endedAt - startedAt), tip: words.stoppedTip };
+    if (endedAt !== null) return { text: words.lastOutage(endedAt - startedAt), tip: words.lastOutageTip };
     // If some client can still write, only one side of a partition is failing.
     const canSomeClientWrite = activeWriting.clients.some(({ writes }) => writes === 'acknowledged');
-    const formatFailing = canSomeClientWrite ? words.failingOnSide : words.failing;
-    return { text: formatFailing(Math.max(0, lab.presentTime - startedAt)), tip: words.stoppedTip, isBad: true };
+    const formatFailing = canSomeClientWrite ? words.ongoingOutageOnOneSide : words.ongoingOutage;
+    return { text: formatFailing(Math.max(0, lab.presentTime - startedAt)), tip: words.lastOutageTip, isBad: true };
   });
   const counts = $derived.by(() => {
     if (activeWriting === null) return [];
@@ -57,10 +58,10 @@
     {#if activeWriting !== null}
       <dl>
         {#each counts as { id, value, label, tip } (id)}
-          <div class={id} class:some={(value ?? 0) > 0} title={value === null ? words.unknownTip : tip}>
+          <div class={id} class:some={(value ?? 0) > 0} title={value === null ? words.unknownCountTip : tip}>
             <dt>{label}</dt>
             <dd>
-              {#if value === null}<span aria-hidden="true">?</span><span class="unseen">{words.unknown}</span>
+              {#if value === null}<span aria-hidden="true">?</span><span class="unseen">{words.unknownCount}</span>
               {:else}{value.toLocaleString('en-US')}{/if}
             </dd>
           </div>
@@ -68,7 +69,7 @@
       </dl>
     {:else if problem !== null}
       <button class="problem" onclick={() => shell.showError({ code: 'engine/refused', message: problem })}>
-        {words.problem}
+        {words.cleanupFailed}
       </button>
     {/if}
   </div>

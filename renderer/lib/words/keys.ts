@@ -1,4 +1,4 @@
-import type { KeyName, KeyScope } from '../keys.ts';
+import type { ShortcutName, KeyScope } from '../keys.ts';
 
 /**
  * The texts of the list of keyboard shortcuts. The types ensure that every shortcut in `keyTable` has a description.
@@ -6,8 +6,8 @@ import type { KeyName, KeyScope } from '../keys.ts';
 export const keyWords = {
   keys: {
     title: 'Keyboard shortcuts',
-    lead: 'On a Mac, Cmd works in place of Ctrl. Single-key shortcuts do not work in fields and terminals.',
-    scopes: {
+    introduction: 'On a Mac, Cmd works in place of Ctrl. Single-key shortcuts do not work in fields and terminals.',
+    scopeTitles: {
       page: 'On every screen',
       lab: 'In a lab',
       node: 'On a node, switch, router or port',
@@ -18,7 +18,7 @@ export const keyWords = {
       tab: 'On a tab of the dock',
       splitter: 'On a splitter',
     } satisfies Record<KeyScope, string>,
-    does: {
+    descriptions: {
       page: {
         palette: 'Search, or run a command',
         keys: 'This list',
@@ -55,6 +55,6 @@ export const keyWords = {
         close: 'Close the shell',
       },
       splitter: { move: 'Resize', reset: 'Default size' },
-    } satisfies { [S in KeyScope]: Record<KeyName<S>, string> },
+    } satisfies { [S in KeyScope]: Record<ShortcutName<S>, string> },
   },
 } as const;

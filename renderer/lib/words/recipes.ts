@@ -8,72 +8,75 @@ export const recipeWords = {
   files: {
     drop: 'Drop a lab file, a walkthrough or the folder of a recipe',
     dropInLab: 'Drop files on a node to copy them there. Elsewhere, a lab file, a walkthrough or a recipe is opened.',
-    tooMany: (limit: number) => `These are more than ${limit} files. Use the command line for so many.`,
+    tooManyFiles: (limit: number) => `These are more than ${limit} files. Use the command line for so many.`,
   },
 
   recipe: {
     add: 'Add a recipe…',
     addFolder: 'Add a recipe from a folder…',
-    show: 'Show the files…',
-    showOf: (title: string) => `Show the files of ${title}…`,
+    showFiles: 'Show the files…',
+    showRecipe: (title: string) => `Show the files of ${title}…`,
     remove: 'Remove…',
-    removeOf: (title: string) => `Remove the recipe ${title}…`,
+    removeRecipe: (title: string) => `Remove the recipe ${title}…`,
     removeQuestion: (title: string) => `Remove the recipe ${title}?`,
-    removeLead: 'It is taken off the list, and has to be approved again before it runs. Its folder is not changed.',
-    labsKept: (labs: readonly string[]) => `These labs keep working: ${labs.join(', ')}.`,
-    removeGo: (name: string) => `Remove ${name}`,
+    removeExplanation:
+      'It is taken off the list, and has to be approved again before it runs. Its folder is not changed.',
+    labsKeepWorking: (labs: readonly string[]) => `These labs keep working: ${labs.join(', ')}.`,
+    removeButton: (name: string) => `Remove ${name}`,
     added: (title: string) => `Added ${title} to your recipes`,
-    wholeFolder: 'A browser cannot read the files beside recipe.yaml. Drop the whole folder, or use "Add a recipe…".',
+    dropWholeFolder:
+      'A browser cannot read the files beside recipe.yaml. Drop the whole folder, or use "Add a recipe…".',
     tooLarge: (limit: number) =>
       `A browser can send at most ${limit} KiB of a recipe. Use \`quorate recipe add FOLDER\`, or the desktop app.`,
 
     /** A short line with the result of a recipe's test, e.g. `Passed quick recipe test`. */
-    test: (result: RecipeTestResult | undefined) =>
+    testResult: (result: RecipeTestResult | undefined) =>
       result === undefined ? 'Recipe not tested' : `${result.passed ? 'Passed' : 'Failed'} ${testKinds[result.scope]}`,
 
-    reading: 'Reading the recipe…',
+    readingRecipe: 'Reading the recipe…',
     cannotRead: 'Cannot read the recipe',
-    mistakes: (number: number) => `${formatCountWithNoun(number, 'mistake')}. Nothing has run.`,
+    validationErrorCount: (number: number) => `${formatCountWithNoun(number, 'mistake')}. Nothing has run.`,
     checkAgain: 'Check again',
     chooseAgain: 'Choose the folder again…',
     warnings: 'Possible mistakes',
     addQuestion: (title: string) => `Add the recipe ${title}?`,
     runQuestion: (title: string) => `Run the recipe ${title}?`,
     title: (title: string) => `The recipe ${title}`,
-    lead: 'Its Dockerfile runs with access to the network, and its scripts run in the nodes. Nothing has run yet. Only approve what you trust.',
-    approved: 'You have approved this version.',
-    shipped: 'It is part of Quorate.',
+    approvalWarning:
+      'Its Dockerfile runs with access to the network, and its scripts run in the nodes. Nothing has run yet. Only approve what you trust.',
+    alreadyApproved: 'You have approved this version.',
+    shippedWithQuorate: 'It is part of Quorate.',
     name: 'Name',
     summary: 'Summary',
     version: 'Version',
     folder: 'Folder',
-    replaces: (hash: string) => `replaces ${hash} for new labs`,
-    partial: 'Only its recipe.yaml is known, from a lab. Its image cannot be built here.',
+    replacesVersion: (hash: string) => `replaces ${hash} for new labs`,
+    onlyRecipeFileKnown: 'Only its recipe.yaml is known, from a lab. Its image cannot be built here.',
     privileges: 'Privileges of its nodes',
     noPrivileges: 'None: the nodes get no capability and no device.',
-    levels: { usual: '', network: 'network', host: 'dangerous for this machine' } satisfies Record<
+    privilegeLevels: { usual: '', network: 'network', host: 'dangerous for this machine' } satisfies Record<
       ReviewedPrivilege['level'],
       string
     >,
-    isNew: 'new',
-    reason: (reason: string) => `The author's reason: ${reason}`,
-    allowHost: (needs: readonly string[]) =>
+    newBadge: 'new',
+    authorsReason: (reason: string) => `The author's reason: ${reason}`,
+    allowHostPrivileges: (needs: readonly string[]) =>
       `Also grant what is dangerous for this machine (${needs.join(', ')}). Otherwise it only runs in virtual machines.`,
     files: 'Files',
     comparedWith: (hash: string) => `compared with ${hash}, which you have approved`,
-    changes: { new: 'new', changed: 'changed', same: 'unchanged' } satisfies Record<
+    changeLabels: { new: 'new', changed: 'changed', same: 'unchanged' } satisfies Record<
       NonNullable<ReviewedFile['change']>,
       string
     >,
     removed: 'removed',
-    difference: (path: string) => `Changes of ${path}`,
+    changesOfFile: (path: string) => `Changes of ${path}`,
     wholeFile: 'Show the whole file',
     onlyChanges: 'Show only the changes',
-    notShown: (bytes: number) => `not shown: binary or too long (${formatCountWithNoun(bytes, 'byte')})`,
+    fileNotShown: (bytes: number) => `not shown: binary or too long (${formatCountWithNoun(bytes, 'byte')})`,
     trustFolder:
       'I am the author of this recipe: also approve later versions in its folder, unless they need more privileges',
     approve: 'Approve',
     approveAndAdd: 'Approve and add',
-    addGo: 'Add',
+    addButton: 'Add',
   },
 } as const;

@@ -1,5 +1,5 @@
 import { formatCountWithNoun } from '../format.ts';
-import { noRole } from '../../../shared/model/members.ts';
+import { pendingMemberRole } from '../../../shared/model/members.ts';
 
 const inQuotes = (title: string) => `"${title}"`;
 
@@ -8,16 +8,16 @@ const inQuotes = (title: string) => `"${title}"`;
  * lead is the explanation under the question.
  */
 export const runWords = {
-  ask: {
+  confirmations: {
     startAll: 'Start all nodes',
-    anyway: (actionTitle: string) => `${actionTitle} anyway`,
-    stopAll: (lab: string) => `Stop all nodes of ${lab}?`,
+    proceedAnyway: (actionTitle: string) => `${actionTitle} anyway`,
+    stopAllQuestion: (lab: string) => `Stop all nodes of ${lab}?`,
     stopAllLead: 'Its databases are not available until you start the nodes again. No data is lost.',
     nodes: 'Nodes',
-    stopAllGo: (lab: string) => `Stop ${lab}`,
-    destroy: (lab: string) => `Destroy ${lab}?`,
+    stopAllConfirm: (lab: string) => `Stop ${lab}`,
+    destroyQuestion: (lab: string) => `Destroy ${lab}?`,
     destroyLead: 'This permanently removes:',
-    destroyOthers: (owner: string) => `${owner} deployed this lab. This permanently removes:`,
+    destroyForeignLabLead: (owner: string) => `${owner} deployed this lab. This permanently removes:`,
     containers: 'Containers',
     networks: 'Networks',
     terminals: 'Terminals',
@@ -27,26 +27,26 @@ export const runWords = {
     snapshotsUnknown: 'all (their names could not be loaded yet)',
     snapshotsKept: (snapshots: string) => `The node image and these snapshots are kept: ${snapshots}.`,
     keepSnapshots: (lab: string) => `Keep the snapshots, to restore ${lab} later`,
-    destroyGo: (lab: string) => `Destroy ${lab}`,
-    cancel: (runName: string, stepNumber: number, stepCount: number) =>
+    destroyConfirm: (lab: string) => `Destroy ${lab}`,
+    cancelQuestion: (runName: string, stepNumber: number, stepCount: number) =>
       `Cancel ${runName} at step ${stepNumber} of ${stepCount}?`,
     cancelLead: (objects: string) => `This removes everything created so far: ${objects}.`,
-    cancelGo: 'Cancel and remove',
-    cancelRestore: (lab: string) =>
+    cancelRunButton: 'Cancel and remove',
+    cancelRestoreLead: (lab: string) =>
       `${lab} stays partly restored: some of its nodes may be missing. You can finish the restore later.`,
-    cancelRestoreGo: 'Cancel the restore',
-    partOfSnapshot: (lab: string) => `This removes what was saved so far. ${lab} itself does not change.`,
+    cancelRestoreButton: 'Cancel the restore',
+    discardSnapshotLead: (lab: string) => `This removes what was saved so far. ${lab} itself does not change.`,
     continue: 'Continue',
-    undo: (runName: string) => `Undo ${runName}?`,
+    undoQuestion: (runName: string) => `Undo ${runName}?`,
     undoLead: (objects: string) => `This removes everything this run created: ${objects}.`,
-    undoGo: 'Undo and remove',
-    nothing: 'nothing yet',
+    undoButton: 'Undo and remove',
+    nothingYet: 'nothing yet',
   },
 
   run: {
     stepCount: (count: number) => `Steps (${count})`,
     /** The name of each kind of run, as it follows "Cancel" and "Undo". */
-    what: {
+    kindNames: {
       deploy: 'the deploy',
       finish: 'the deploy',
       'add-node': 'adding the node',
@@ -61,7 +61,7 @@ export const runWords = {
       destroy: 'destroying the lab',
     },
     starting: 'Starting…',
-    step: (stepNumber: number, stepCount: number) => `Step ${stepNumber} of ${stepCount}`,
+    stepProgress: (stepNumber: number, stepCount: number) => `Step ${stepNumber} of ${stepCount}`,
     stoppedAt: (stepNumber: number, stepCount: number) => `Stopped at step ${stepNumber} of ${stepCount}`,
     undoing: 'Removing what this run created…',
     state: {
@@ -83,55 +83,55 @@ export const runWords = {
       undone: 'Undone',
       cancelled: 'Cancelled',
     },
-    soFar: (time: string) => `${time} so far`,
-    lastTime: (time: string) => `${time} last time`,
-    inTotal: (time: string) => `${time} in total`,
-    failed: (title: string) => `${inQuotes(title)} failed.`,
-    wentBack: 'Earlier steps were undone.',
-    earlierSteps: 'Earlier steps were kept.',
+    timeSoFar: (time: string) => `${time} so far`,
+    lastDuration: (time: string) => `${time} last time`,
+    totalTime: (time: string) => `${time} in total`,
+    stepFailed: (title: string) => `${inQuotes(title)} failed.`,
+    earlierStepsUndone: 'Earlier steps were undone.',
+    earlierStepsKept: 'Earlier steps were kept.',
     cancelling: 'Cancelling…',
     cancellingNote: 'Waiting for the running commands to end. Then everything created so far is removed.',
     cancellingDestroy: 'Waiting for the running commands to end. What was already removed is gone.',
-    undone: (leftoverCount: number) =>
+    undoneNote: (leftoverCount: number) =>
       leftoverCount === 0 ? 'Everything it created was removed.' : 'Some of what it created could not be removed.',
     destroyCancelled: 'What was already removed is gone. Everything else was kept.',
     cancellingRestore: 'Waiting for the current step to end.',
     partlyRestored: (lab: string) => `${lab} is only partly restored.`,
     finishRestore: 'Finish restoring',
-    restoring: (lab: string) =>
+    restoringNote: (lab: string) =>
       `The nodes of ${lab} are created from the snapshot. Open terminals reconnect automatically.`,
     retryRestore: 'Retry restores the rest.',
-    saving: 'The nodes are paused until they are saved.',
-    notSaved: 'Undo removes what was saved so far.',
-    unchanged: (lab: string) => `${lab} itself did not change.`,
+    savingSnapshotNote: 'The nodes are paused until they are saved.',
+    undoRemovesSnapshot: 'Undo removes what was saved so far.',
+    labUnchanged: (lab: string) => `${lab} itself did not change.`,
     cancel: 'Cancel…',
     asScript: 'Show as script',
     retry: 'Retry',
     refused: 'Refused',
     closeRefusal: 'Close',
     startAndRetry: (node: string) => `Start ${node} and retry`,
-    keep: 'Keep as is',
+    keepAsItIs: 'Keep as is',
     undo: 'Undo…',
-    shell: (node: string) => `Shell on ${node}`,
+    openShellOn: (node: string) => `Shell on ${node}`,
     openLab: (lab: string) => `Open ${lab}`,
-    more: (count: number) => `and ${count} more`,
-    commands: (count: number) => formatCountWithNoun(count, 'command'),
-    reveal: 'Show secret',
-    hide: 'Hide secret',
-    finished: (title: string, time: string) => `${title}: done in ${time}`,
+    moreCommands: (count: number) => `and ${count} more`,
+    commandCount: (count: number) => formatCountWithNoun(count, 'command'),
+    showSecret: 'Show secret',
+    hideSecret: 'Hide secret',
+    finishedIn: (title: string, time: string) => `${title}: done in ${time}`,
     steps: 'Steps',
     stillRuns: (title: string) => `${title}: still running.`,
     needsDecision: (title: string) => `${title}: a step failed. Choose how to continue.`,
     showSteps: 'Show the steps',
-    exit: (code: number) => `exit ${code}`,
+    exitCode: (code: number) => `exit ${code}`,
     expectedExit: (code: number) => `failed as expected, exit ${code}`,
-    expectedExitWhy: 'This step shows that the command is refused.',
-    output: (commandLine: string) => `Output of ${commandLine}`,
-    created: (containerCount: number, networkCount: number) =>
+    expectedExitExplanation: 'This step shows that the command is refused.',
+    outputOf: (commandLine: string) => `Output of ${commandLine}`,
+    createdObjects: (containerCount: number, networkCount: number) =>
       `${formatCountWithNoun(containerCount, 'container')} and ${formatCountWithNoun(networkCount, 'network')}`,
     createdSoFar: (objects: string) => `Created so far: ${objects}. Cancel removes all of it.`,
     createdNothing: 'Nothing created so far.',
-    actionChanges: 'Changes that the commands made in the cluster are kept.',
+    actionChangesNote: 'Changes that the commands made in the cluster are kept.',
     undoRemoves: (objects: string) => `Undo removes what this run created: ${objects}.`,
     announceStep: (stepNumber: number, stepCount: number, title: string) =>
       `Step ${stepNumber} of ${stepCount}: ${title}`,
@@ -142,29 +142,31 @@ export const runWords = {
      */
     join: {
       title: (node: string) => `Stages of the join of ${node}`,
-      token: (node: string) => ({ title: 'token', when: `a member creates a token for ${node}` }),
-      trust: (node: string) => ({ title: 'trust', when: `the cluster accepts the token and lists ${node}` }),
-      member: (node: string) => ({ title: 'member', when: `the cluster reports ${node} as ONLINE` }),
-      copy: (database: string, node: string) => `${database} has a server on ${node}`,
+      token: (node: string) => ({ title: 'token', doneWhen: `a member creates a token for ${node}` }),
+      trust: (node: string) => ({ title: 'trust', doneWhen: `the cluster accepts the token and lists ${node}` }),
+      member: (node: string) => ({ title: 'member', doneWhen: `the cluster reports ${node} as ONLINE` }),
+      replicaDoneWhen: (database: string, node: string) => `${database} has a server on ${node}`,
       role: 'role',
-      roleWhen: (node: string, role: string) =>
-        role === noRole ? `${node} has a role other than ${noRole}` : `${node} is listed as ${role}`,
-      done: (condition: string, time: string) =>
+      roleDoneWhen: (node: string, role: string) =>
+        role === pendingMemberRole
+          ? `${node} has a role other than ${pendingMemberRole}`
+          : `${node} is listed as ${role}`,
+      observed: (condition: string, time: string) =>
         time === '' ? `Observed: ${condition}.` : `Observed at ${time}: ${condition}.`,
-      notYet: (condition: string) => `Not observed yet: ${condition}.`,
-      noCopy: (node: string) => `${node} joined, but has no copy.`,
-      earlier: 'earlier',
+      notObservedYet: (condition: string) => `Not observed yet: ${condition}.`,
+      noReplica: (node: string) => `${node} joined, but has no copy.`,
+      beforeStep: 'earlier',
     },
-    unknown: 'Unknown run',
-    unknownWhy: 'The backend was restarted since then, or the address is wrong. Home lists all labs.',
+    unknownRunTitle: 'Unknown run',
+    unknownExplanation: 'The backend was restarted since then, or the address is wrong. Home lists all labs.',
     receipt: {
       title: 'Receipt',
       removed: 'Removed',
-      remained: 'Remaining',
+      remaining: 'Remaining',
       nothingRemained: 'Nothing is left.',
-      keptSnapshots: 'You can restore the lab from them in Results.',
-      terminals: (count: number) => `${count} closed`,
-      in: (time: string) => `in ${time}`,
+      keptSnapshotsHint: 'You can restore the lab from them in Results.',
+      closedTerminalCount: (count: number) => `${count} closed`,
+      inDuration: (time: string) => `in ${time}`,
       kinds: { container: 'Containers', network: 'Networks', volume: 'Volumes', snapshot: 'Snapshots' },
     },
   },

@@ -14,7 +14,7 @@ export const captureText: ResultKindFormatter<StoredCapture> = {
   }),
   // A capture tests nothing, so it has no subject.
   getSubject: () => '',
-  getLead: ({ notes }) => `${notes} ${words.lead(captureLimits.files)}`.trim(),
+  getSummary: ({ notes }) => `${notes} ${words.retentionNote(captureLimits.files)}`.trim(),
   listFigures: ({ packets, bytes }) => [
     { name: words.figures.packets, value: packets.toLocaleString('en-US') },
     { name: words.figures.size, value: formatByteSize(bytes) },

@@ -9,11 +9,11 @@ const { result: words, givenUp } = pageWords.challenge;
 export const challengeText: ResultKindFormatter<StoredChallenge> = {
   getOutcome: ({ outcome, hints: hintCount, hasErased: hasErasedData }) => {
     if (outcome === 'solved') return { mark: 'ok', title: words.solved(hintCount) };
-    if (hasErasedData) return { mark: 'danger', title: words.erased };
-    return { mark: null, title: outcome === 'left' ? words.left : givenUp };
+    if (hasErasedData) return { mark: 'danger', title: words.dataErased };
+    return { mark: null, title: outcome === 'left' ? words.leftUnsolved : givenUp };
   },
   getSubject: ({ recipe, level, seed }) => words.subject(recipe, level, seed),
-  getLead: ({ report: symptom }) => `${pageWords.challenge.reported}: ${symptom}`,
+  getSummary: ({ report: symptom }) => `${pageWords.challenge.userReportTitle}: ${symptom}`,
   listFigures: ({ at: startedAt, until: endedAt, hints: hintCount, checks: checkCount }) => [
     { name: words.time, value: formatObservedDuration(endedAt - startedAt) },
     { name: words.hints, value: String(hintCount) },

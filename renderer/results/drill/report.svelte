@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { DrillView } from '../../../shared/model/drill.ts';
-  import { listLapRows, buildDrillFacts } from '../../lab/drill/drill-text.ts';
+  import { listDrillEventRows, buildDrillFacts } from '../../lab/drill/drill-text.ts';
   import Ticks from '../../lab/drill/ticks.svelte';
   import { drillWords } from '../../lab/words/drill.ts';
   import Unbroken from '../../parts/unbroken.svelte';
@@ -32,13 +32,13 @@
 </script>
 
 {#if cleanupFailure !== null}<p class="c-warn">{cleanupFailure}</p>{/if}
-<Part title={words.ticks} note={drillWords.drill.canary(drill.database, canaryNode, writeIntervalMs)}>
+<Part title={words.allWritesTitle} note={drillWords.drill.canaryNote(drill.database, canaryNode, writeIntervalMs)}>
   <div><Ticks {drill} /></div>
 </Part>
 <div class="both">
-  <Part title={words.laps} note={words.sinceFault}>
+  <Part title={words.eventsTitle} note={words.sinceFault}>
     <ol>
-      {#each listLapRows(drill) as { id, title, time } (id)}<li>
+      {#each listDrillEventRows(drill) as { id, title, time } (id)}<li>
           <time class="sub">{time}</time><span><Unbroken text={title} /></span>
         </li>{/each}
     </ol>

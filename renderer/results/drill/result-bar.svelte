@@ -9,7 +9,8 @@
 </script>
 
 <span class="bars" aria-hidden="true">
-  <b style="width:{String(bar.leader * 100)}%"></b><u style="width:{String(bar.write * 100)}%"></u>
+  <b style="width:{String(bar.electionFraction * 100)}%"></b><u style="width:{String(bar.firstWriteFraction * 100)}%"
+  ></u>
 </span>
 
 <style>

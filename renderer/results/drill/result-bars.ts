@@ -4,9 +4,9 @@ import type { StoredDrill } from '../../../shared/model/drill.ts';
 export interface DrillBar {
   readonly drill: StoredDrill;
   /** The time from the fault until there was a new leader. */
-  readonly leader: number;
+  readonly electionFraction: number;
   /** The time from then until the first successful write. */
-  readonly write: number;
+  readonly firstWriteFraction: number;
 }
 
 /**
@@ -23,7 +23,7 @@ export function describeDrillVariant({
 
 /** Builds the drills' bars on a shared axis, which is as long as the longest bar. */
 export function buildDrillBars(drills: readonly StoredDrill[]): {
-  readonly end: number;
+  readonly axisLengthMs: number;
   readonly bars: readonly DrillBar[];
 } {
   // A drill has the times from the fault until the new leader (`leader`) and until the first write (`write`). A time is
@@ -34,11 +34,11 @@ export function buildDrillBars(drills: readonly StoredDrill[]): {
   );
   const toFraction = (ms: number) => (axisLengthMs === 0 ? 0 : ms / axisLengthMs);
   return {
-    end: axisLengthMs,
+    axisLengthMs,
     bars: drills.map((drill) => {
       const electionMs = Math.max(0, drill.leader ?? 0);
       const electionToWriteMs = Math.max(0, (drill.write ?? 0) - electionMs);
-      return { drill, leader: toFraction(electionMs), write: toFraction(electionToWriteMs) };
+      return { drill, electionFraction: toFraction(electionMs), firstWriteFraction: toFraction(electionToWriteMs) };
     }),
   };
 }

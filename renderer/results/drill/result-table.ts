@@ -11,7 +11,7 @@ export const formatDrillTime = (ms: number | null | undefined): string =>
 /** Formats how long writes stopped, which is the number on the drill's stopwatch. */
 export function formatWriteGap({ outcome, gap: gapMs, write: firstWriteAfterFaultMs }: StoredDrill): string {
   if (outcome === 'uninterrupted') return words.noneFailed;
-  return firstWriteAfterFaultMs === null ? words.never : formatDrillTime(gapMs);
+  return firstWriteAfterFaultMs === null ? words.neverResumed : formatDrillTime(gapMs);
 }
 
 /** The columns of the CSV file: each column's heading, and the function that reads its value from a drill. */

@@ -14,12 +14,12 @@ const words = resultWords.drill;
 function describeOutcome({ outcome, lost: lostWrites, gap: gapMs, write: firstWriteMs }: StoredDrill): ResultOutcome {
   if (lostWrites !== null && lostWrites > 0) return { mark: 'danger', title: words.lost(lostWrites) };
   const hasTimedOut = outcome === 'limit';
-  if (hasTimedOut) return { mark: 'danger', title: gapMs === null ? words.neverBack : words.notStable };
+  if (hasTimedOut) return { mark: 'danger', title: gapMs === null ? words.writesNeverResumed : words.notStable };
   const mark = lostWrites === null ? 'warn' : 'ok';
   if (outcome === 'uninterrupted') return { mark, title: words.noneFailed };
   // Results from earlier versions of Quorate have no gap, only the time from the fault to the first write.
-  if (gapMs == null) return { mark, title: words.back(formatExperimentDuration(firstWriteMs ?? 0)) };
-  return { mark, title: words.stopped(formatExperimentDuration(gapMs)) };
+  if (gapMs == null) return { mark, title: words.writesResumedAfter(formatExperimentDuration(firstWriteMs ?? 0)) };
+  return { mark, title: words.writesStoppedFor(formatExperimentDuration(gapMs)) };
 }
 
 /** Formats a stored drill for the Results page. */
@@ -36,6 +36,6 @@ export const drillText: ResultKindFormatter<StoredDrill> = {
   // Drills with the same fault count as the same test if both broke the leader (`led`), or neither did.
   identifyTest: (drill) => ({
     key: `${drill.fault} ${String(drill.led)}`,
-    traits: [describeDrillVariant(drill), drill.node].filter((trait) => trait !== ''),
+    variations: [describeDrillVariant(drill), drill.node].filter((trait) => trait !== ''),
   }),
 };

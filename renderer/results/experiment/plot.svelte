@@ -45,8 +45,8 @@
 
 <figure bind:clientWidth={width}>
   {#if plot !== null}
-    <svg width={plot.width} height={plot.height} role="img" aria-label={words.name}>
-      {#each plot.faults as { kind, x, y, width: faultWidth, certain }, index (index)}
+    <svg width={plot.width} height={plot.height} role="img" aria-label={words.accessibleName}>
+      {#each plot.faults as { kind, x, y, width: faultWidth, certainSpan: certain }, index (index)}
         {@const shade = kind === 'action' ? 'action' : 'fault'}
         <!--
           The translucent shade covers the whole time in which the fault may have been in place. A second layer darkens

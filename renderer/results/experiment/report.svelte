@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { clientTable, faultTable, listExperimentFindings } from '../../../shared/experiment/report-text.ts';
+  import { buildClientTable, buildFaultTable, listExperimentFindings } from '../../../shared/experiment/report-text.ts';
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import FigureTable from '../figure-table.svelte';
   import Fold from '../../parts/fold.svelte';
@@ -33,13 +33,13 @@
     <Findings experiment={view} />
   </Fold>
   <Fold title={words.clients} count={view.clients.length}>
-    <FigureTable name={words.clients} rows={clientTable(view)} />
+    <FigureTable name={words.clients} rows={buildClientTable(view)} />
     {#each view.clients as { node, why: lastError } (node)}
       {#if lastError !== null}<p class="sub t12">{words.lastError(node, lastError)}</p>{/if}
     {/each}
   </Fold>
   <Fold title={words.faults} count={view.faults.length}>
-    <FigureTable name={words.faults} rows={faultTable(view)} />
+    <FigureTable name={words.faults} rows={buildFaultTable(view)} />
   </Fold>
   {@render steps()}
 </div>

@@ -12,11 +12,11 @@ function describeOutcome(stored: StoredExperiment): ResultOutcome {
   const { verdict, lost: lostCount, acknowledged: acknowledgedCount, staleReads, complete: ranToEnd } = stored;
   if (verdict === 'unknown') return { mark: 'warn', title: words.unknown };
   if (verdict === 'lost') return { mark: 'danger', title: words.lost(lostCount ?? 0, acknowledgedCount) };
-  return { mark: ranToEnd && staleReads === 0 ? 'ok' : 'warn', title: words.kept(staleReads ?? 0) };
+  return { mark: ranToEnd && staleReads === 0 ? 'ok' : 'warn', title: words.noWriteLost(staleReads ?? 0) };
 }
 
 /** Formats a stored experiment for the Results page. */
-export const experimentText: ResultKindFormatter<StoredExperiment> = {
+export const experimentFormatter: ResultKindFormatter<StoredExperiment> = {
   getOutcome: describeOutcome,
   getSubject: ({ title, settings, seed, complete: ranToEnd }) =>
     [
@@ -36,7 +36,7 @@ export const experimentText: ResultKindFormatter<StoredExperiment> = {
     const labNameShowsRecipe = lab.startsWith(recipe);
     return {
       key: `${name} ${String(seed)}`,
-      traits: [
+      variations: [
         ...(labNameShowsRecipe ? [] : [recipe]),
         ...(settings.length === 0 ? [words.defaults] : settings),
         ...(ranToEnd ? [] : [words.incomplete]),

@@ -24,7 +24,7 @@
   );
 </script>
 
-<Part title={words.happened}>
+<Part title={words.faultsTitle}>
   <ol>
     {#each incident.faults as { happened: description, at, quote } (description)}
       <li>
@@ -35,7 +35,7 @@
     {/each}
   </ol>
 </Part>
-<MarkedList title={words.headlines} lines={headlineRows} />
+<MarkedList title={words.headlinesTitle} lines={headlineRows} />
 
 <style>
   li {

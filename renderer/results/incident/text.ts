@@ -45,9 +45,9 @@ export const incidentText: ResultKindFormatter<StoredIncident> = {
     const worst = findWorstHeadline(headlines);
     return worst !== undefined && isRed(worst) ? worst.text : '';
   },
-  getLead: ({ isRepaired, isReplaced, until: lastFaultSeenAt }) => {
-    const describeUnrepairedEnd = isReplaced === true ? words.replaced : words.open;
-    const describeEnd = isRepaired ? words.repaired : describeUnrepairedEnd;
+  getSummary: ({ isRepaired, isReplaced, until: lastFaultSeenAt }) => {
+    const describeUnrepairedEnd = isReplaced === true ? words.nextIncidentBeganAt : words.stillOpenAt;
+    const describeEnd = isRepaired ? words.repairedAt : describeUnrepairedEnd;
     return `${describeEnd(formatTimeOfDay(lastFaultSeenAt))} ${words.notMeasured}`;
   },
   listFigures: ({ faults, headlines }) => {

@@ -20,19 +20,19 @@
   const nodes = $derived([...new Set([...proof.nodes, ...proof.skipped.map(({ node }) => node)])]);
   /** Returns the mark and the text of a node that has no result: it is being tested, is pending, or was not tested. */
   function describeUntestedNode(isCurrent: boolean, isPending: boolean, skipReason: string | undefined) {
-    if (isCurrent) return { mark: 'run', text: tableWords.runs } as const;
-    if (isPending) return { mark: 'todo', text: tableWords.waits } as const;
+    if (isCurrent) return { mark: 'run', text: tableWords.beingTested } as const;
+    if (isPending) return { mark: 'todo', text: tableWords.pending } as const;
     return { mark: 'stopped', text: tableWords.notTried(skipReason) } as const;
   }
 </script>
 
-<table aria-label={tableWords.table}>
+<table aria-label={tableWords.tableLabel}>
   <thead>
     <tr>
       <th scope="col">{tableWords.columns.node}</th>
       <th scope="col">{tableWords.columns.predicted}</th>
       <th scope="col">{tableWords.columns.happened}</th>
-      <th scope="col" class="number">{tableWords.columns.seconds}</th>
+      <th scope="col" class="number">{tableWords.columns.secondsWithoutWrites}</th>
     </tr>
   </thead>
   {#each nodes as node (node)}

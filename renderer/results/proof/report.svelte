@@ -20,7 +20,7 @@
 <div class="table"><ProofTable {proof} isRunning={false} /></div>
 {@render earlierResults()}
 <div>
-  <Fold title={resultWords.proof.afterwards} count={restoreLines.length} open={hasLabChanged}>
+  <Fold title={resultWords.proof.labAfterwardsTitle} count={restoreLines.length} open={hasLabChanged}>
     {#each restoreLines as line, index (index)}<p class="t12"><RichText text={line} /></p>{/each}
   </Fold>
   {@render steps()}

@@ -23,7 +23,7 @@ export const judgementMarks: Readonly<Record<ProofJudgement, MarkKind>> = {
 function describeOutcomeTitle(proof: StoredProof): string {
   // `no-first-write` means that writes failed even before the kill, so the node was not killed.
   const wasAnyNodeKilled = proof.trials.some(({ happened: outcome }) => outcome !== 'no-first-write');
-  if (proof.judgement === 'right' && wasAnyNodeKilled) return words.right(proof.trials.length);
+  if (proof.judgement === 'right' && wasAnyNodeKilled) return words.headlineWasRight(proof.trials.length);
   return summariseProof(proof)?.replace(/\.$/, '') ?? '';
 }
 
@@ -44,13 +44,13 @@ export const proofText: ResultKindFormatter<StoredProof> = {
   getOutcome: (proof) => ({ mark: judgementMarks[proof.judgement], title: describeOutcomeTitle(proof) }),
   getSubject: () => '',
   listFigures: (proof) => [
-    { name: words.figures.tried, value: String(proof.trials.length) },
+    { name: words.figures.trialCount, value: String(proof.trials.length) },
     {
-      name: words.figures.right,
+      name: words.figures.rightPredictions,
       value: String(proof.trials.filter(({ judgement }) => judgement === 'right').length),
       isBad: proof.judgement === 'too-much',
     },
-    { name: words.figures.longest, value: formatLongestOutage(proof) },
+    { name: words.figures.longestOutage, value: formatLongestOutage(proof) },
   ],
-  identifyTest: ({ recipe, headline }) => ({ key: recipe, traits: [headline] }),
+  identifyTest: ({ recipe, headline }) => ({ key: recipe, variations: [headline] }),
 };

@@ -2,7 +2,7 @@
   import type { ResultEntry } from '../../../shared/model/result.ts';
   import type { StoredWriting } from '../../../shared/model/writing.ts';
   import { formatTimeOfDay } from '../../lib/format.ts';
-  import { resultsRoute, formatRouteHash } from '../../lib/route.svelte.ts';
+  import { buildResultsRoute, formatRouteHash } from '../../lib/route.svelte.ts';
   import { describeResult } from '../describe-result.ts';
   import MarkedList from '../marked-list.svelte';
   import { resultWords } from '../words.ts';
@@ -30,7 +30,7 @@
           mark,
           text: title,
           time: formatTimeOfDay(result.at),
-          href: formatRouteHash(resultsRoute(lab, result.id)),
+          href: formatRouteHash(buildResultsRoute(lab, result.id)),
         };
       }),
   );

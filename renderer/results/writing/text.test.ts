@@ -23,6 +23,6 @@ it('does not say "so far" once it was interrupted', () => {
   expect(describeResult({ kind: 'writing', id: 'a', lab: 'a', at: 0, figures, stop })).toMatchObject({
     mark: 'warn',
     title: 'No write lost, then interrupted',
-    lead: expect.stringContaining('Later writes were not counted') as unknown,
+    summary: expect.stringContaining('Later writes were not counted') as unknown,
   });
 });

@@ -8,18 +8,18 @@ const { writing: words, experiment: experimentWords, drill: drillWords } = resul
 
 /** Describes the worst finding of a session. `lost` and `atRisk` are null if they are unknown. */
 function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWriting): ResultOutcome {
-  if (acknowledged === 0) return { mark: 'warn', title: words.none };
+  if (acknowledged === 0) return { mark: 'warn', title: words.noWriteAcknowledged };
   if (lost !== null && lost > 0) return { mark: 'danger', title: experimentWords.lost(lost, acknowledged) };
   if (atRisk !== null && atRisk > 0) return { mark: 'warn', title: words.atRisk(atRisk) };
   if (lost === null || unchecked > 0) return { mark: 'warn', title: experimentWords.unknown };
   const staleReads = 0;
-  return { mark: 'ok', title: experimentWords.kept(staleReads) };
+  return { mark: 'ok', title: experimentWords.noWriteLost(staleReads) };
 }
 
 /** Describes a session that has not ended: it was interrupted, or is still running. Its counts are from `storedAt`. */
 function describeUnfinishedSession(storedAt: number, wasInterrupted: boolean): string {
   const time = formatTimeOfDay(storedAt);
-  return wasInterrupted ? words.interrupted(time) : words.running(time);
+  return wasInterrupted ? words.interruptedAt(time) : words.stillWritingAt(time);
 }
 
 /** Formats a stored Keep writing session for the Results page. */
@@ -31,7 +31,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
     return { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
   },
   getSubject: () => '',
-  getLead: ({ at: startedAt, until: countedUntil, hasEnded, lost, atRisk, unchecked, problem }, wasInterrupted) => {
+  getSummary: ({ at: startedAt, until: countedUntil, hasEnded, lost, atRisk, unchecked, problem }, wasInterrupted) => {
     // Unless writes were lost, the title already reports those at risk.
     const hasLostWrites = (lost ?? 0) > 0;
     return [

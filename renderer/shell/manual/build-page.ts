@@ -30,9 +30,9 @@ export function buildManualPage(markdown: string): BuiltManualPage {
   return {
     title,
     // The table of contents.
-    listed: listContentsGroups(elements),
+    contentsGroups: listContentsGroups(elements),
     sections: listSections(elements),
-    json: JSON.stringify(pieces),
+    contentJson: JSON.stringify(pieces),
   };
 }
 
@@ -71,7 +71,7 @@ function listSections(elements: readonly ManualElement[]): readonly ManualSectio
   return headings.map(({ heading, anchor, position }, index) => {
     const sectionElements = elements.slice(position, headings[index + 1]?.position);
     const codeElements = listFirstCellElements(sectionElements).filter(({ tag }) => tag === 'code');
-    return { heading, anchor, keys: codeElements.map(getText).join(' ') };
+    return { heading, anchor, searchKeywords: codeElements.map(getText).join(' ') };
   });
 }
 

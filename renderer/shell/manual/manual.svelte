@@ -39,7 +39,7 @@
 
 <Dialog open title={words.manual.title} width={1120} {onClose} focus={() => articleElement}>
   <div class="manual">
-    <nav bind:this={navElement} aria-label={words.manual.pages}>
+    <nav bind:this={navElement} aria-label={words.manual.pageListLabel}>
       {#each manualGroups as group (group.title)}
         <div role="group" aria-label={group.title}>
           <div class="caption" aria-hidden="true">{group.title}</div>
@@ -58,8 +58,8 @@
     </article>
   </div>
   {#snippet actions()}
-    <Button onclick={onShowAbout}>{words.top.about}</Button>
-    <Button onclick={onShowShortcuts}>{words.manual.keys}</Button>
+    <Button onclick={onShowAbout}>{words.topBar.about}</Button>
+    <Button onclick={onShowShortcuts}>{words.manual.shortcutsTitle}</Button>
     <Button onclick={onClose}>{words.common.close}</Button>
   {/snippet}
 </Dialog>

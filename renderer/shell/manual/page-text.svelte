@@ -15,7 +15,7 @@
   }
   let { page, onNavigate }: Props = $props();
   const shell = getShell();
-  const pieces = $derived(JSON.parse(page.json) as readonly ManualPiece[]);
+  const pieces = $derived(JSON.parse(page.contentJson) as readonly ManualPiece[]);
 
   /**
    * Whether a link leads to the web or to a page of the manual. Other files of the project are not part of the app, so

@@ -15,7 +15,7 @@ const pages = Object.entries(texts).map(([file, text]) => ({
 }));
 
 test("the README's table has every page once, in one of three groups", () => {
-  const listed = pages.find(({ path }) => path === 'README.md')?.listed ?? [];
+  const listed = pages.find(({ path }) => path === 'README.md')?.contentsGroups ?? [];
   const paths = pages.map(({ path }) => path).filter((path) => path !== 'README.md');
   expect(listed.map(({ title }) => title)).toEqual(['Guide', 'Concepts', 'Reference']);
   expect(listed.flatMap(({ urls }) => urls).toSorted()).toEqual(paths.toSorted());

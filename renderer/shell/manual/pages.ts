@@ -44,7 +44,7 @@ export function findManualPage(path: string): ManualPage | undefined {
 
 const findPages = (paths: readonly string[]) => paths.flatMap((path) => findManualPage(path) ?? []);
 
-const readmeContentsGroups = pagesByPath.get('README.md')?.listed ?? [];
+const readmeContentsGroups = pagesByPath.get('README.md')?.contentsGroups ?? [];
 
 /**
  * The manual's navigation: the groups of the README's table of contents, with their pages. The first group also has the

@@ -32,7 +32,7 @@ test.each([
 });
 
 test.each(['', 'de', 'dstry', 'this'])('"%s" finds no heading', (query) => {
-  expect(find(query).filter(({ lookUp }) => lookUp)).toEqual([]);
+  expect(find(query).filter(({ isReference }) => isReference)).toEqual([]);
 });
 
 test('only a few headings are listed, after all other entries, each with its own id', () => {

@@ -12,7 +12,7 @@ export function buildManualSectionActions(
   openSection: (path: string, anchor: string) => void,
 ): readonly PaletteAction[] {
   return pages.flatMap(({ path, title, sections }) =>
-    sections.flatMap(({ heading, anchor, keys: ownKeywords }, index): PaletteAction[] => {
+    sections.flatMap(({ heading, anchor, searchKeywords: ownKeywords }, index): PaletteAction[] => {
       const keywords = [ownKeywords, ...listFormerPageNames(path, anchor)].join(' ');
       const isPageTitle = index === 0;
       return isPageTitle && keywords === ''
@@ -22,9 +22,9 @@ export function buildManualSectionActions(
               // The id uses the index, because a page can have the same heading twice.
               id: `manual:${path}:${index}`,
               group: words.palette.groups.help,
-              title: words.manual.page(isPageTitle ? heading : `${title}, ${heading}`),
+              title: words.manual.pageTitle(isPageTitle ? heading : `${title}, ${heading}`),
               keywords,
-              lookUp: true,
+              isReference: true,
               run: () => openSection(path, anchor),
             },
           ];

@@ -21,7 +21,7 @@ export interface ManualSection {
    * Terms for the command palette's search, separated by spaces: the inline code in the first column of the section's
    * tables, e.g. settings and warning codes.
    */
-  readonly keys: string;
+  readonly searchKeywords: string;
 }
 
 /**
@@ -39,10 +39,10 @@ export interface BuiltManualPage {
   /** The first heading, up to a colon. */
   readonly title: string;
   /** The groups of the page's table of contents, if it has one. */
-  readonly listed: readonly ManualContentsGroup[];
+  readonly contentsGroups: readonly ManualContentsGroup[];
   readonly sections: readonly ManualSection[];
   /** The page's list of {@link ManualPiece}, as JSON. It is not parsed until the page is opened. */
-  readonly json: string;
+  readonly contentJson: string;
 }
 
 /**

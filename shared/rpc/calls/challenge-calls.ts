@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { challengeInput, type ChallengeOffer, type ChallengeView } from '../../model/challenge.ts';
+import { challengeInput, type RecipeChallengeCounts, type ChallengeView } from '../../model/challenge.ts';
 import { labNameInput } from '../names.ts';
 
 /** The calls about challenges. */
@@ -26,7 +26,7 @@ export const challengeCalls = {
 } as const;
 
 export interface ChallengeOutputs {
-  'challenge.list': readonly ChallengeOffer[];
+  'challenge.list': readonly RecipeChallengeCounts[];
   'challenge.start': { readonly lab: string; readonly runId: string };
   'challenge.again': { readonly lab: string; readonly runId: string };
   'challenge.check': ChallengeView;

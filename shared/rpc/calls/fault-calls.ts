@@ -1,8 +1,8 @@
 import * as v from 'valibot';
-import { diskBreak } from '../../model/disk.ts';
+import { diskBreakInputSchema } from '../../model/disk.ts';
 import {
   linkInput,
-  linkSeconds,
+  faultDurationSchema,
   partitionInput,
   type KernelCheck,
   type LinksChanged,
@@ -13,13 +13,13 @@ import { labNameInput, labAndForceFields } from '../names.ts';
 const linksInput = v.strictObject({
   ...labAndForceFields,
   links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
-  seconds: linkSeconds,
+  seconds: faultDurationSchema,
 });
 const labPartitionInput = v.strictObject({
   ...labAndForceFields,
   partition: partitionInput,
   network: v.optional(v.string()),
-  seconds: linkSeconds,
+  seconds: faultDurationSchema,
 });
 
 /** The calls for faults of links and disks. */
@@ -46,7 +46,7 @@ export const faultCalls = {
    */
   'links.check': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
   /** Breaks the disk of a node, or cuts its power. */
-  'disk.break': diskBreak,
+  'disk.break': diskBreakInputSchema,
 } as const;
 
 /** The results of {@link faultCalls}. */

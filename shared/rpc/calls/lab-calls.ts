@@ -4,7 +4,7 @@ import type { LabView, PastView } from '../../model/lab.ts';
 import { nodeActions } from '../../model/node-action.ts';
 import type { LabDocument } from '../../model/recipe.ts';
 import { requestInput, settingsInput, type FollowUp, type LabRequest } from '../../model/request.ts';
-import type { NodeCommandTemplates } from '../../node-lines.ts';
+import type { NodeCommandTemplates } from '../../node-command-templates.ts';
 import { labNameInput, runIdInput, labAndForceFields } from '../names.ts';
 import type { ResolvedNode } from '../../verdict/roles.ts';
 

@@ -9,7 +9,7 @@ import {
 } from '../../model/experiment.ts';
 import { proofInput, type ProofPreview } from '../../model/proof.ts';
 import type { ResultReport } from '../../model/result-report.ts';
-import { resultKind } from '../../model/result.ts';
+import { resultKindSchema } from '../../model/result.ts';
 import { labNameInput, runIdInput } from '../names.ts';
 
 const offsetSchema = v.pipe(v.number(), v.integer(), v.minValue(0));
@@ -38,7 +38,7 @@ export const trialCalls = {
   /** The whole report of an experiment, by its id in the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),
   /** The stored report of an entry of the topic `results`. Null if the entry has none. */
-  'result.report': v.strictObject({ kind: resultKind, id: v.pipe(v.string(), v.maxLength(200)) }),
+  'result.report': v.strictObject({ kind: resultKindSchema, id: v.pipe(v.string(), v.maxLength(200)) }),
   /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
   'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
   /** Kills each node in turn while a client writes, and repairs the lab. The run's `proof` has the result. */

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { labNameInput, walkthroughName } from '../names.ts';
+import { labNameInput, walkthroughNameField } from '../names.ts';
 import type { WalkthroughDraft } from '../../walkthrough/walkthrough.ts';
 
 /** A step of the walkthrough of a lab, by its index. */
@@ -10,7 +10,7 @@ const walkthroughCommand = v.strictObject({ lab: v.string(), command: v.string()
 export const walkthroughCalls = {
   /** Starts a walkthrough, or continues it. */
   'walkthrough.start': v.strictObject({
-    ...walkthroughName,
+    ...walkthroughNameField,
     /**
      * The lab to use, if it is suitable. Default: the lab in which the walkthrough last ran, or a new one if that lab
      * is gone.

@@ -24,7 +24,8 @@ export function documentsFor({ request, nodes }: LabView): LabDocuments {
   })) as never;
   return {
     request,
-    documents: lxd.listDocuments?.({ request, subnets, found: { nodes: found, networks: [], missing: [] } }) ?? [],
+    documents:
+      lxd.listDocuments?.({ request, subnets, resources: { nodes: found, networks: [], listingErrors: [] } }) ?? [],
   };
 }
 

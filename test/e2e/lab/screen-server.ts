@@ -258,7 +258,7 @@ export class ScreenServer {
     if (name === 'recipe.list') return ok([recipe, lxdRecipe('lxd')]);
     if (name === 'lab.script') return ok({ script: '#!/bin/sh\nset -eu\ndocker network create microovn-1-mgmt\n' });
     if (name === 'lab.documents') return ok({ request: this.#view.request, documents: [] });
-    if (name === 'lab.nodeLines') return ok(createDockerCommandLines('docker').actions);
+    if (name === 'lab.nodeLines') return ok(createDockerCommandLines('docker').nodeActionTemplates);
     if (name === 'links.preview') return ok({ title: '', lines: ['docker run quorate/net'], buildsImage: false });
     if (name === 'lab.followUps') return ok([]);
     if (name === 'lab.past') return ok(this.past(Number(input['at'])));

@@ -86,10 +86,10 @@ export function viewOfStep(
     steps: walkthrough.steps.map(({ id, title }, index) => ({
       id,
       title,
-      saved: index <= at,
+      hasSnapshot: index <= at,
       state: index < at ? 'done' : 'todo',
     })),
-    firstNode: commands.find(({ node }) => node !== null)?.node ?? null,
+    nextCommandNode: commands.find(({ node }) => node !== null)?.node ?? null,
     checks: Object.fromEntries(
       listStepChecks(step.blocks).map(({ id }) => [id, { state: 'open', message: 'There is no switch yet', since: 0 }]),
     ),
@@ -100,8 +100,8 @@ export function viewOfStep(
       ]),
     ),
     complete: false,
-    missed: [],
-    waiting: false,
+    missedStepIndices: [],
+    isResolvingNodes: false,
     end: null,
     work: null,
     error: null,

@@ -11,7 +11,7 @@ export const preview: ProofPreview = {
   database: 'OVN Northbound',
   nodes: ['node-2', 'node-3', 'node-1'],
   skipped: [{ node: 'node-4', why: 'it is paused' }],
-  held: ['ovn-northd is stopped on node-3'],
+  haltedDaemons: ['ovn-northd is stopped on node-3'],
 };
 
 export const trial = (node: string, facts: Partial<TrialResult> = {}): TrialResult => ({

@@ -15,7 +15,7 @@ import { listRequestedLabs } from '../../../shared/walkthrough/rights.ts';
 import type { WalkthroughCard, WalkthroughFile } from '../../../shared/walkthrough/walkthrough.ts';
 
 /** Without those that the user of this machine has added. */
-const withFolders = createRecipeStore({ state: join(import.meta.dirname, '..', '..', 'output', 'no-recipes') });
+const withFolders = createRecipeStore({ stateFolder: join(import.meta.dirname, '..', '..', 'output', 'no-recipes') });
 
 /** The shipped recipes, as Home gets them. */
 export const realRecipes: readonly RecipeCard[] = [...withFolders.values()].map(({ info, canary, version }) => ({

@@ -1,4 +1,4 @@
-import { restoreSnapshotTitle, takeSnapshotTitle } from '../../../shared/model/snapshot.ts';
+import { formatRestoreSnapshotTitle, formatTakeSnapshotTitle } from '../../../shared/model/snapshot.ts';
 import { labView } from '../lab/views.ts';
 import { button, fromMenu, labs, type Screen } from './screen.ts';
 import { snapshot, snapshots } from './snapshots.ts';
@@ -7,12 +7,12 @@ import { lab, run, type Scene } from './stage.ts';
 const saved = { labs, calls: { 'snapshot.list': snapshots() } };
 const restoring = {
   kind: 'restore-snapshot',
-  title: restoreSnapshotTitle('a', 'before-upgrade'),
+  title: formatRestoreSnapshotTitle('a', 'before-upgrade'),
   snapshot: 'before-upgrade',
 } as const;
 const taking = {
   kind: 'take-snapshot',
-  title: takeSnapshotTitle('a', 'before-upgrade'),
+  title: formatTakeSnapshotTitle('a', 'before-upgrade'),
   snapshot: 'before-upgrade',
 } as const;
 

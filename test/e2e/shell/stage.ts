@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
-import type { RpcHandlers, Topic } from '../../../electron/lib/rpc/handlers.ts';
+import type { RpcHandlers, TopicHandler } from '../../../electron/lib/rpc/handlers.ts';
 import { startWebServer, type WebServer } from '../../../electron/web/web-server.ts';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { LabError } from '../../../shared/errors.ts';
@@ -156,7 +156,7 @@ export async function setScene(scene: Scene): Promise<WebServer> {
 function serve(scene: Scene, port: number): Promise<WebServer> {
   const never = () => new Promise<never>(() => undefined);
   const always =
-    <N extends TopicName>(value: TopicValue<N> | undefined): Topic<N> =>
+    <N extends TopicName>(value: TopicValue<N> | undefined): TopicHandler<N> =>
     (_input, push, end) => {
       if (scene.mute) return () => undefined;
       if (value === undefined) end({ code: 'input/unknown', message: 'Not known.' });
@@ -193,7 +193,7 @@ function serve(scene: Scene, port: number): Promise<WebServer> {
   return startWebServer({
     port,
     log: pino({ level: 'silent' }),
-    folder: process.env['QUORATE_PAGE'] ?? fileURLToPath(new URL('../../../dist/renderer', import.meta.url)),
+    rendererFolder: process.env['QUORATE_PAGE'] ?? fileURLToPath(new URL('../../../dist/renderer', import.meta.url)),
     handlers: {
       calls,
       topics: {
@@ -230,7 +230,7 @@ function serve(scene: Scene, port: number): Promise<WebServer> {
         recording: always<'recording'>(null),
         walkthroughFile: always<'walkthroughFile'>(scene.walkthroughFile),
       },
-      attach: () => {
+      attachTerminal: () => {
         throw new LabError('input/unknown', 'The test has no terminals.');
       },
     },

@@ -19,7 +19,7 @@ import { buildCapturedPacket } from './frames.ts';
 export async function createCaptureFixture() {
   const engine = new FakeEngine();
   const { signal } = new AbortController();
-  const labels = { [labelKeys.spec]: '{"recipe":"ovn-raft"}', [labelKeys.role]: 'mgmt' };
+  const labels = { [labelKeys.request]: '{"recipe":"ovn-raft"}', [labelKeys.role]: 'mgmt' };
   await engine.images.import({ tag: 'image', tar: Readable.from([]) }, signal);
   await engine.networks.create(
     { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.0.0.0/24', internal: false, labels },
@@ -59,7 +59,7 @@ export async function createCaptureFixture() {
   };
   const deps = {
     engine,
-    labs: { find },
+    labs: { requireResources: find },
     images: { ensure: () => Promise.resolve('image') },
     recipes,
     pollIntervalMs: 5,
@@ -89,6 +89,6 @@ export async function createCaptureFixture() {
  */
 export async function readCaptureToEnd(capture: Capture) {
   const times: number[] = [];
-  for await (const batch of capture.batches()) times.push(...batch.map(({ micros }) => micros));
+  for await (const batch of capture.batches()) times.push(...batch.map(({ epochMicros }) => epochMicros));
   return { times, ...(await capture.stop()) };
 }

@@ -16,8 +16,8 @@ export const readRecordedFrames = (name: string): readonly CapturedFrame[] =>
 /** Decodes frames captured in an OVN lab whose three nodes have addresses that end in .11, .12 and .13. */
 export function decodeOvnFrames(frames: readonly CapturedFrame[]) {
   const nodeAt = (address: string) => /^172\..*\.1([1-3])$/.exec(address)?.[1]?.replace(/^/, 'node-');
-  const decoder = new PacketDecoder({ nodeAt, ports: ovnRaftPorts });
-  const results = frames.map((frame) => decoder.push({ ...frame, network: 'mgmt' }));
+  const decoder = new PacketDecoder({ findNodeByAddress: nodeAt, ports: ovnRaftPorts });
+  const results = frames.map((frame) => decoder.decode({ ...frame, network: 'mgmt' }));
   return {
     rows: results.map(({ row }) => row),
     messages: results.flatMap(({ messages }) => messages),
@@ -46,7 +46,10 @@ export function buildIsolationCuts(node: string, from: number, until: number): C
       labels: {},
       links: at >= from && at < until ? links : [],
     };
-    cuts.recordPoll({ nodes: [], networks: [network], missing: [] } satisfies FoundResources, { from: at, to: at });
+    cuts.recordPoll({ nodes: [], networks: [network], listingErrors: [] } satisfies FoundResources, {
+      queriedAt: at,
+      respondedAt: at,
+    });
   }
   return cuts;
 }

@@ -50,8 +50,8 @@ export const udpFrame = (from: TestEndpoint, to: TestEndpoint, payload: string |
 /** Wraps a frame as a packet that node-1 captured on the `mgmt` network at `micros`. */
 export const buildCapturedPacket = (bytes: Buffer, micros = 0): TappedPacket => ({
   bytes,
-  micros,
-  length: bytes.length,
+  epochMicros: micros,
+  wireLength: bytes.length,
   node: 'node-1',
   network: 'mgmt',
 });

@@ -60,7 +60,7 @@ export class FakeEngine implements Engine, Engines {
   ) {
     const { cli = 'docker', unsupportedFeatures } = traits;
     const lines = createDockerCommandLines(cli, unsupportedFeatures);
-    this.traits = { kind: 'fake', cli, lines, script: lines, hasSidecars: true, ...traits };
+    this.traits = { kind: 'fake', cli, commandLines: lines, scriptCommandLines: lines, hasSidecars: true, ...traits };
     this.sentEvents = new FakeEvents(now);
     this.storedNodes = new FakeNodes(this.sentEvents, now);
     this.storedNetworks = new FakeNetworks(this.sentEvents, () => this.newId());
@@ -115,8 +115,8 @@ export class FakeEngine implements Engine, Engines {
     return Promise.resolve(this);
   }
 
-  alternatives(): Promise<AlternativeEngines> {
-    return Promise.resolve({ others: [], dockerFix: null });
+  findAlternatives(): Promise<AlternativeEngines> {
+    return Promise.resolve({ respondingEngines: [], dockerFix: null });
   }
 
   getForLab(): Promise<Engine> {
@@ -124,7 +124,7 @@ export class FakeEngine implements Engine, Engines {
   }
 
   readonly images: EngineImages = {
-    has: (tag) => this.callLog.run('hasImage', [tag], () => this.imageTags.has(tag)),
+    exists: (tag) => this.callLog.run('hasImage', [tag], () => this.imageTags.has(tag)),
     pull: (tag, _onLine, signal) => this.callLog.run('pullImage', [tag], () => this.storedImages.pull(tag, signal)),
     import: (source, signal) =>
       this.callLog.run('importImage', [source.tag], () => this.storedImages.add(source, signal)),
@@ -145,7 +145,7 @@ export class FakeEngine implements Engine, Engines {
       }),
     remove: (name) =>
       this.callLog.run('removeNetwork', [name], () => this.storedNetworks.remove(name, this.storedNodes.all)),
-    subnets: () =>
+    listSubnets: () =>
       this.callLog.run('subnets', [], () => this.storedNetworks.all.map(({ subnet, name }) => ({ subnet, name }))),
     list: () => this.callLog.run('listNetworks', [], () => this.storedNetworks.all),
   };
@@ -203,7 +203,7 @@ export class FakeEngine implements Engine, Engines {
       const before = normaliseLinks(this.storedNetworks.links(lab));
       return JSON.stringify(normaliseLinks(edit(before))) === JSON.stringify(before) ? [] : [`fake links ${lab}`];
     },
-    check: async () => kernelAbilities.map((ability) => ({ ability, works: true })),
+    checkKernelFeatures: async () => kernelAbilities.map((ability) => ({ ability, works: true })),
   };
 
   readonly sidecars: EngineSidecars = {
@@ -288,9 +288,9 @@ export class FakeEngine implements Engine, Engines {
     return this.runNodeCall('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
   }
 
-  async copyEndFrom(id: string, path: string, maxBytes: number): ReturnType<Engine['copyEndFrom']> {
+  async copyTailFrom(id: string, path: string, maxBytes: number): ReturnType<Engine['copyTailFrom']> {
     const content = await this.copyFrom(id, path);
-    return content && { size: content.length, bytes: content.subarray(Math.max(0, content.length - maxBytes)) };
+    return content && { fileSize: content.length, bytes: content.subarray(Math.max(0, content.length - maxBytes)) };
   }
 
   listFolder(id: string, path: string): Promise<readonly string[] | null> {
@@ -313,12 +313,13 @@ export class FakeEngine implements Engine, Engines {
   }
 
   list(lab?: string): Promise<FoundResources> {
-    if (this.callLog.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
+    if (this.callLog.away)
+      return Promise.resolve({ nodes: [], networks: [], listingErrors: ['fake: The engine is away.'] });
     return this.callLog.run('list', lab === undefined ? [] : [lab], () => {
       const isInScope = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
       const nodes = this.storedNodes.all.map(({ found }) => found).filter(isInScope);
       nodes.sort((a, b) => compareNames(a.name, b.name));
-      return { nodes, networks: this.storedNetworks.all.filter(isInScope), missing: [] };
+      return { nodes, networks: this.storedNetworks.all.filter(isInScope), listingErrors: [] };
     });
   }
 

@@ -39,7 +39,7 @@ export function simulateExec(
       };
       finish(() => (reason === 'aborted' ? reject(new LabError('cancelled', 'Cancelled.')) : resolve(killedResult)));
     };
-    const timer = setTimeout(() => stop('late'), options.timeout);
+    const timer = setTimeout(() => stop('late'), options.timeoutMs);
     const onAbort = () => stop(options.signal?.aborted === true ? 'aborted' : 'died');
     for (const signal of signals) signal.addEventListener('abort', onAbort);
     if (options.signal?.aborted === true) return stop('aborted');

@@ -1,7 +1,7 @@
 import type { FoundNetwork } from '../../../electron/engines/found-resources.ts';
 import type { NetworkSpec } from '../../../electron/engines/specs.ts';
 import { labelKeys } from '../../../electron/engines/labels.ts';
-import { listFoundLinks } from '../../../electron/engines/links.ts';
+import { listLinkFaultsOfResources } from '../../../electron/engines/links.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { listNetworkLinks } from '../../../shared/links/reach.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
@@ -45,7 +45,7 @@ export class FakeNetworks {
     const network = this.networks.get(name);
     if (network === undefined) return;
     const users = [...nodes].filter(
-      ({ found }) => found.state !== 'stopped' && found.attached.some((end) => end.network === name),
+      ({ found }) => found.state !== 'stopped' && found.attachedNetworks.some((end) => end.network === name),
     );
     if (users.some(({ found }) => found.state !== 'created')) {
       throw fakeConflictError(`Nodes are still attached to the network ${name}.`);
@@ -56,7 +56,7 @@ export class FakeNetworks {
 
   /** Returns the link faults (cuts and impairments) of a lab, across all its networks. */
   links(lab: string): readonly LabLink[] {
-    return listFoundLinks({ networks: this.all.filter((network) => network.lab === lab) });
+    return listLinkFaultsOfResources({ networks: this.all.filter((network) => network.lab === lab) });
   }
 
   /** Replaces the link faults of a lab, and sends an event for each network whose faults change. */

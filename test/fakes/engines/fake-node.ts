@@ -25,7 +25,7 @@ export function buildFoundNode(spec: NodeSpec, id: string, at: number): FoundNod
     name: spec.name,
     lab: spec.lab,
     node: spec.node,
-    state: spec.labels[labelKeys.idle] === undefined ? 'created' : 'stopped',
+    state: spec.labels[labelKeys.staysStopped] === undefined ? 'created' : 'stopped',
     since: at,
     exitCode: null,
     createdAt: at,
@@ -39,7 +39,7 @@ export function buildFoundNode(spec: NodeSpec, id: string, at: number): FoundNod
         : { [labelKeys.volumes]: JSON.stringify(spec.volumes.map(({ name }) => name)) }),
       ...spec.labels,
     },
-    attached: spec.networks
+    attachedNetworks: spec.networks
       .map(({ name, address }) => ({ network: name, address }))
       .sort((a, b) => a.network.localeCompare(b.network)),
   };

@@ -64,7 +64,7 @@ export class FakeNodes {
     if (isRunningOrPaused(node)) return;
     node.life = new AbortController();
     this.update(node, { state: 'running', since: this.now(), exitCode: null });
-    node.found.attached.forEach(() => this.events.sendNode(node.found, 'connect'));
+    node.found.attachedNetworks.forEach(() => this.events.sendNode(node.found, 'connect'));
     this.events.sendNode(node.found, 'start');
   }
 
@@ -102,15 +102,15 @@ export class FakeNodes {
   }
 
   connect(node: FakeNode, network: string, address: string): void {
-    if (node.found.attached.some((end) => end.network === network)) return;
-    const attached = [...node.found.attached, { network, address }];
-    this.update(node, { attached: attached.sort((a, b) => a.network.localeCompare(b.network)) });
+    if (node.found.attachedNetworks.some((end) => end.network === network)) return;
+    const attached = [...node.found.attachedNetworks, { network, address }];
+    this.update(node, { attachedNetworks: attached.sort((a, b) => a.network.localeCompare(b.network)) });
     if (isRunningOrPaused(node)) this.events.sendNode(node.found, 'connect');
   }
 
   disconnect(node: FakeNode, network: string): void {
-    if (!node.found.attached.some((end) => end.network === network)) return;
-    this.update(node, { attached: node.found.attached.filter((end) => end.network !== network) });
+    if (!node.found.attachedNetworks.some((end) => end.network === network)) return;
+    this.update(node, { attachedNetworks: node.found.attachedNetworks.filter((end) => end.network !== network) });
     if (isRunningOrPaused(node)) this.events.sendNode(node.found, 'disconnect');
   }
 
@@ -120,7 +120,7 @@ export class FakeNodes {
     node.life.abort();
     for (const process of node.processes) process.exit(null);
     this.events.sendNode(node.found, 'die', exitCode);
-    node.found.attached.forEach(() => this.events.sendNode(node.found, 'disconnect'));
+    node.found.attachedNetworks.forEach(() => this.events.sendNode(node.found, 'disconnect'));
   }
 
   private update(node: FakeNode, change: Partial<FoundNode>): void {

@@ -59,7 +59,7 @@ export class FakeProcess implements AttachedProcess, FakeProgram {
     this.flush();
   }
 
-  onError(listener: BytesListener): void {
+  onStderr(listener: BytesListener): void {
     this.listeners.error.push(listener);
     this.flush();
   }

@@ -33,11 +33,12 @@ export class FakeSnapshots {
     const matching = [...this.snapshots.values()].filter((one) => lab === undefined || one.lab === lab);
     return matching.map(({ disks, ...rest }) => ({
       ...rest,
-      saved: [...disks].map(([node, files]) => ({
+      savedNodes: [...disks].map(([node, files]) => ({
         node,
         bytes: [...files.values()].reduce((sum, content) => sum + content.byteLength, 0),
       })),
-      underWay: this.underWay.get(rest.lab)?.name === rest.name ? (this.underWay.get(rest.lab)?.work ?? null) : null,
+      operationInProgress:
+        this.underWay.get(rest.lab)?.name === rest.name ? (this.underWay.get(rest.lab)?.work ?? null) : null,
     }));
   }
 

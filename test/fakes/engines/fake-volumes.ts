@@ -32,8 +32,8 @@ export class FakeVolumes {
       }
       if (existing !== undefined && takesOver === true) {
         existing.files.forEach((content, path) => files.set(path, content));
-        const added = existing.labels[labelKeys.added];
-        if (added !== undefined) inherited[labelKeys.added] = added;
+        const added = existing.labels[labelKeys.isAddedLater];
+        if (added !== undefined) inherited[labelKeys.isAddedLater] = added;
       } else this.volumes.set(name, { lab, node, labels, files: new Map() });
     }
     return { files, labels: inherited };

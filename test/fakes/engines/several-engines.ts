@@ -42,7 +42,7 @@ export async function detectFakeEngine(
 /** Creates a lab with one network and one running node, and returns the node's id. */
 export async function createSingleNodeLab(engine: FakeEngine, lab: string): Promise<string> {
   const common = { lab, labels: {} };
-  const subnet = `10.9.${(await engine.networks.subnets()).length}.0/24`;
+  const subnet = `10.9.${(await engine.networks.listSubnets()).length}.0/24`;
   await engine.networks.create({ ...common, name: `${lab}-mgmt`, role: 'mgmt', subnet, internal: false }, signal);
   const limits = { needs: [], memoryMiB: 128, pids: 64, environment: {} };
   const node = { ...common, ...limits, name: `${lab}-node-1`, node: 'node-1', image: 'i', networks: [] };

@@ -23,11 +23,11 @@ export async function runMicroovnInProcess(
   const lines = [...(options.stdin ?? [])];
   let [stdout, stderr] = ['', ''];
   const code = await dispatch(microOvnRootCommand, args, {
-    out: (text) => void (stdout += text),
-    err: (text) => void (stderr += text),
+    print: (text) => void (stdout += text),
+    printError: (text) => void (stderr += text),
     readLine: async () => lines.shift() ?? null,
-    readAll: async () => lines.splice(0).join('\n'),
-    environment: { STATE_DIR: options.stateDir ?? '/nowhere' },
+    readAllStdin: async () => lines.splice(0).join('\n'),
+    variables: { STATE_DIR: options.stateDir ?? '/nowhere' },
     hostName: () => 'node-1',
     hostAddress: () => (options.hostAddress === undefined ? '172.30.0.11' : options.hostAddress),
     packageVersion: async (name) => `${name}-1.2`,

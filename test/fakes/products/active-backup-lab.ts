@@ -8,13 +8,13 @@ export const subnets = { mgmt: '172.28.31' };
 /** The deploy request of the sample lab. */
 export const request = { name: 'a', recipe: 'ovn-active-backup', nodes: 3, memoryMiB: 256, settings: { demo: true } };
 /** An engine listing without nodes or networks. */
-export const emptyListing: FoundResources = { nodes: [], networks: [], missing: [] };
+export const emptyListing: FoundResources = { nodes: [], networks: [], listingErrors: [] };
 /** The path of `ovn-ctl` in a node. */
 export const ovnCtlPath = '/usr/share/ovn/scripts/ovn-ctl';
 
 /** A sample lab, as the engine lists it (`found`) and as the observer reports it (`view`). */
 export interface SampleActiveBackupLab {
-  readonly found: FoundResources;
+  readonly resources: FoundResources;
   readonly view: LabView;
 }
 
@@ -37,7 +37,7 @@ export function buildActiveBackupLab(
   }));
   const databases = [nb, { ...sb, id: 'sb', short: 'OVN SB', title: 'OVN Southbound' }];
   return {
-    found: { ...emptyListing, nodes: found },
+    resources: { ...emptyListing, nodes: found },
     view: { name: 'a', nodes, networks: [], databases },
   } as unknown as SampleActiveBackupLab;
 }

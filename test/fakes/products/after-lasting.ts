@@ -6,6 +6,6 @@ import { ProblemDebouncer, type HasPersisted } from '../../../electron/core/obse
  */
 export function evaluateAfterDebounce<T>(ms: number, check: (lasts: HasPersisted) => T): T {
   const lasting = new ProblemDebouncer();
-  lasting.round(0, check);
-  return lasting.round(ms, check);
+  lasting.runRound(0, check);
+  return lasting.runRound(ms, check);
 }

@@ -6,11 +6,11 @@ import { FaultDelays, type IsDue } from '../../../electron/products/ovn/observe/
  */
 export function createManualFaultDelays(openedAt: number) {
   let now = openedAt;
-  const delays = new FaultDelays({ now: () => now, settledFor: () => now - openedAt, reportChange: () => {} });
+  const delays = new FaultDelays({ now: () => now, getSettledMs: () => now - openedAt, reportChange: () => {} });
   return {
     round<T>(at: number, check: (isDue: IsDue) => T): T {
       now = at;
-      const result = delays.round(check);
+      const result = delays.runRound(check);
       // Cancel the timer that would trigger the next round.
       delays.close();
       return result;

@@ -119,7 +119,7 @@ export function planLxdAction(id: string, overrides: LxdActionOverrides = {}): r
     subnets: { mgmt: '172.28.31' },
     image: `quorate/${kind}:1`,
     nextImage: `quorate/${kind}-next:1`,
-    found: { nodes, networks: [], missing: [] },
+    resources: { nodes, networks: [], listingErrors: [] },
     view: overrides.view ?? buildLxdView(roles),
     ...(overrides.upgraded === undefined ? {} : { upgradedNodes: overrides.upgraded }),
     node: overrides.node ?? null,

@@ -16,18 +16,18 @@ export function buildLxdEvidence(
   const member = (n: number): MemberEvidence => ({
     node: `node-${n}`,
     address: `172.28.31.1${n}:8443`,
-    isOwnAddress: true,
-    otherSetting: null,
-    serves: true,
+    isAddressPersistent: true,
+    mismatchedAddressSetting: null,
+    isServing: true,
     trustedFingerprints: fingerprints,
-    certificate: { fingerprint: `f${n}`, validFrom: now - 1000, validTo: now + 1000 },
-    clusterCertificate: 'c',
-    disk: null,
-    errors: [],
+    serverCertificate: { fingerprint: `f${n}`, validFrom: now - 1000, validTo: now + 1000 },
+    clusterCertificateFingerprint: 'c',
+    diskProblem: null,
+    loggedErrors: [],
     addressError: null,
     ...members[n],
   });
-  return { members: [1, 2, 3].map(member), trustStore: fingerprints, reports: [], now, ...overrides };
+  return { members: [1, 2, 3].map(member), trustStore: fingerprints, productWarnings: [], now, ...overrides };
 }
 
 /** Builds an error line that `node-<n>` wrote to its LXD log a second before the evidence was collected. */

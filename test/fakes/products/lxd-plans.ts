@@ -32,16 +32,16 @@ export const lxdFoundNode = (name: string, state: FoundNode['state'] = 'running'
   createdAt: 1,
   memoryMiB: 256,
   labels: {},
-  attached: [],
+  attachedNetworks: [],
   id: name,
   name: `a-${name}`,
   node: name,
   state,
 });
 /** Builds an engine listing with these nodes and no networks. */
-export const lxdListing = (...nodes: FoundNode[]): FoundResources => ({ nodes, networks: [], missing: [] });
+export const lxdListing = (...nodes: FoundNode[]): FoundResources => ({ nodes, networks: [], listingErrors: [] });
 /** The state before the first deploy: no nodes and no view. */
-export const undeployedLxdLab: CurrentLabState = { found: lxdListing(), view: null };
+export const undeployedLxdLab: CurrentLabState = { resources: lxdListing(), view: null };
 
 /** A node's dqlite role, or `none` if it is not a cluster member. */
 export type LxdMemberRole = 'leader' | 'voter' | 'standby' | 'spare' | 'none';
@@ -84,7 +84,7 @@ export function buildLxdLabState(
   const databases = [{ id: 'dqlite', short: 'dqlite', ...dqlite, replicas }];
   const view = { name: 'a', nodes, members, databases } as unknown as LabView;
   const states = Object.keys(roles).map((name) => lxdFoundNode(name, getState(name)));
-  return { found: lxdListing(...states), view };
+  return { resources: lxdListing(...states), view };
 }
 
 /** The roles in a healthy three-node lab. */
@@ -92,7 +92,7 @@ export const healthyLxdRolesByNode = { 'node-1': 'leader', 'node-2': 'voter', 'n
 
 /** Returns the plan that deploys `request`, starting from the lab state `present`. */
 export const planLxdDeploy = (recipe: Recipe, request: LabRequest, present = undeployedLxdLab) =>
-  recipe.deploy({
+  recipe.planDeploy({
     request,
     subnets: request.settings['separate'] === true ? separateApiSubnets : subnets,
     image: 'tag',

@@ -25,7 +25,7 @@ export function buildPacemakerOpinion(node: string, change: Partial<NodeClusterV
     configuredNodes: ['1', '2', '3'].map((one) => ({ id: one, name: `p${one}` })),
     unstartedServices: [],
     corosync: { ...parseQuorumtool(readPacemakerFixture('quorumtool.txt')), nodeId: id },
-    links: parseCfgtool(readPacemakerFixture('cfgtool.txt').replace('10.233.0.21', nodeAddress)),
+    corosyncLinks: parseCfgtool(readPacemakerFixture('cfgtool.txt').replace('10.233.0.21', nodeAddress)),
     pacemaker: readHealthyCrmMon(),
     stoppedDaemons: [],
     unresponsiveDaemons: [],
@@ -50,11 +50,11 @@ export function buildIsolatedOpinion(node: string): NodeClusterView {
     corosync:
       healthyOpinion.corosync === null
         ? null
-        : { ...healthyOpinion.corosync, quorate: false, blocked: true, totalVotes: 1 },
+        : { ...healthyOpinion.corosync, isQuorate: false, isActivityBlocked: true, totalVotes: 1 },
     pacemaker: {
       ...mon,
       dc: node,
-      quorate: false,
+      hasQuorum: false,
       noQuorumPolicy: 'ignore',
       instances: [
         { ...getPromotedInstance(mon, node), nodes: [node] },

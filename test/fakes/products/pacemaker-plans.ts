@@ -35,16 +35,16 @@ export const pacemakerFoundNode = (node: string, state: FoundNode['state']): Fou
   createdAt: 1,
   memoryMiB: 512,
   labels: {},
-  attached: [],
+  attachedNetworks: [],
 });
 /** Builds an engine listing with these nodes and no networks. */
-export const pacemakerListing = (...nodes: FoundNode[]): FoundResources => ({ nodes, networks: [], missing: [] });
+export const pacemakerListing = (...nodes: FoundNode[]): FoundResources => ({ nodes, networks: [], listingErrors: [] });
 /** An engine listing in which all three nodes are running. */
 export const runningPacemakerListing = pacemakerListing(
   ...pacemakerNodeNames.map((name) => pacemakerFoundNode(name, 'running')),
 );
 /** The state before the first deploy: no nodes and no view. */
-export const undeployedPacemakerLab: CurrentLabState = { found: pacemakerListing(), view: null };
+export const undeployedPacemakerLab: CurrentLabState = { resources: pacemakerListing(), view: null };
 
 /** The resource for the databases, promoted on node-1. */
 export const ovnDatabasesResource: EntityView = {
@@ -130,7 +130,7 @@ export const buildPacemakerPlanInput = (state: CurrentLabState, request = buildP
 });
 /** Returns the plan that deploys `request`, starting from the lab state `present`. */
 export const planSamplePacemakerDeploy = (request: LabRequest, present = undeployedPacemakerLab) =>
-  ovnPacemaker.deploy(buildPacemakerPlanInput(present, request));
+  ovnPacemaker.planDeploy(buildPacemakerPlanInput(present, request));
 /** Lists the nodes on which a plan starts Corosync and Pacemaker. */
 export const listClusterStartNodes = (steps: readonly Step[]) =>
   listPacemakerCommands(steps).flatMap((line) => /^(.*): systemctl start corosync pacemaker$/.exec(line)?.[1] ?? []);

@@ -22,20 +22,20 @@ const cases = JSON.parse(
  * not recorded.
  */
 export function loadRecordedSimulation(name: string): {
-  readonly mon: CrmMon;
+  readonly crmMon: CrmMon;
   readonly answers: ClusterQueryResults;
   readonly runQuery: ClusterQueryRunner;
 } {
   const recording = cases[name];
   if (recording === undefined) throw new Error(`${name} is not one of ${Object.keys(cases).join(', ')}`);
   const { mon, answers } = recording;
-  const runQuery: ClusterQueryRunner = ({ label }) => {
-    const answer = answers[label];
+  const runQuery: ClusterQueryRunner = ({ cacheKey }) => {
+    const answer = answers[cacheKey];
     return answer === undefined
-      ? Promise.reject(new Error(`${name}: "${label}" was not recorded`))
+      ? Promise.reject(new Error(`${name}: "${cacheKey}" was not recorded`))
       : Promise.resolve(answer);
   };
-  return { mon: parseCrmMon(mon), answers, runQuery };
+  return { crmMon: parseCrmMon(mon), answers, runQuery };
 }
 
 /** Computes the failover forecast for a recorded case. */

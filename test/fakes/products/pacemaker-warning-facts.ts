@@ -15,19 +15,19 @@ export const buildPacemakerWarningFacts = (
   change: Partial<PacemakerWarningFacts> = {},
 ): PacemakerWarningFacts => ({
   corosync: buildCorosyncView(
-    reports.map((one) => ({ ...one, state: 'running', asking: false, lastAnswerAt: 1 })),
+    reports.map((one) => ({ ...one, state: 'running', asking: false, lastResponseAt: 1 })),
     null,
   ),
   databases: [],
   reports,
   placementInputs: readRecordedReasons(),
-  outlook: { forecast: null, failure: null },
+  failoverOutlook: { forecast: null, forecastError: null },
   findLogLine: () => null,
-  addresses: buildPacemakerEntities(reports, readRecordedReasons()).filter(({ kind }) => kind === 'address'),
+  addressResources: buildPacemakerEntities(reports, readRecordedReasons()).filter(({ kind }) => kind === 'address'),
   entities: buildPacemakerEntities(reports, readRecordedReasons()),
-  roles: [],
-  resource: 'ovndb_servers',
-  running: reports.map(({ node }) => node),
+  selfReportedRoles: [],
+  databaseResource: 'ovndb_servers',
+  respondingNodes: reports.map(({ node }) => node),
   ...change,
 });
 

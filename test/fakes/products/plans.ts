@@ -31,7 +31,7 @@ export const buildSamplePlanInput = (
 
 /** Builds a node of the lab `a` as the engine lists it. */
 export function sampleFoundNode(name: string, state: FoundNode['state']): FoundNode {
-  const fixed = { lab: 'a', since: 1, exitCode: null, createdAt: 1, memoryMiB: 256, labels: {}, attached: [] };
+  const fixed = { lab: 'a', since: 1, exitCode: null, createdAt: 1, memoryMiB: 256, labels: {}, attachedNetworks: [] };
   return { ...fixed, id: name, name: `a-${name}`, node: name, state };
 }
 
@@ -47,7 +47,7 @@ const network = (role: string, subnet: string) => ({
 export const sampleListing = (...nodes: FoundNode[]): FoundResources => ({
   nodes,
   networks: [network('mgmt', '172.28.0.0/24'), network('underlay', '172.28.1.0/24')],
-  missing: [],
+  listingErrors: [],
 });
 
 /**

@@ -4,16 +4,16 @@ import type { ServerReport } from '../../../electron/products/postgres/observe/r
 
 /** Maps between the nodes of the sample PostgreSQL lab and their addresses: `node-N` is 172.28.0.1N. */
 export const postgresAddressBook: AddressBook = {
-  nodeAt: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),
-  addressOf: (node) => `172.28.0.1${node.slice(-1)}`,
+  findNodeByHost: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),
+  findNodeAddress: (node) => `172.28.0.1${node.slice(-1)}`,
 };
 
 const buildWatchedNode = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
   id: name,
   name,
   state: 'running',
-  since: 1,
-  detached: [],
+  startedAt: 1,
+  disconnectedAddresses: [],
   ...facts,
 });
 
@@ -28,8 +28,8 @@ const defaultReport: ServerReport = {
   paused: false,
   limits: { max_connections: 100 },
   error: null,
-  neededLimits: {},
-  limitsQuote: null,
+  requiredSettings: {},
+  settingTooLowQuote: null,
   isDeaf: false,
   readOnly: false,
   listen: '*',
@@ -56,8 +56,8 @@ export function postgresServerFacts(
     node: buildWatchedNode(name, node),
     answers: true,
     asking: false,
-    absence: 'unknown',
-    refusal: null,
+    absenceReason: 'unknown',
+    sessionRefusal: null,
     lastAnswerAt: 1,
     report: { ...defaultReport, ...reportOverrides },
     ...facts,

@@ -103,7 +103,7 @@ export class StatusLab {
   /** Starts the nodes, kills those with these numbers, and then begins to observe. */
   async start(...killed: readonly number[]): Promise<this> {
     const { signal } = new AbortController();
-    for (const step of this.recipe.deploy(this.empty)) {
+    for (const step of this.recipe.planDeploy(this.empty)) {
       if (step.kind === 'networks') for (const one of step.networks) await this.engine.networks.create(one, signal);
       if (step.kind === 'nodes')
         for (const one of step.nodes) await this.engine.nodes.start(await this.engine.nodes.create(one, signal));
@@ -125,7 +125,7 @@ export class StatusLab {
 
   /** Passes the engine's current nodes to the observer. */
   async syncObserver(): Promise<void> {
-    this.#observer?.nodes((await this.engine.list('a')).nodes);
+    this.#observer?.updateNodes((await this.engine.list('a')).nodes);
     await vi.advanceTimersByTimeAsync(0);
   }
 
@@ -143,7 +143,7 @@ export class StatusLab {
       links.length === 0 ? listed : { ...listed, networks: listed.networks.map((one) => ({ ...one, links })) };
     const view = buildLabView({
       lab: 'a',
-      found,
+      resources: found,
       request: this.request,
       recipeTitle: this.file.title,
       networkTitles: new Map(),
@@ -155,7 +155,7 @@ export class StatusLab {
       exitTracker: new NodeExitTracker(),
       now: Date.now(),
     });
-    return { ...this.empty, found, view };
+    return { ...this.empty, resources: found, view };
   }
 
   close(): void {

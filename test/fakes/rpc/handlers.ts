@@ -6,7 +6,7 @@ import type { RpcHandlers } from '../../../electron/lib/rpc/handlers.ts';
 export interface HandlerOverrides {
   calls?: Partial<RpcHandlers['calls']>;
   topics?: Partial<RpcHandlers['topics']>;
-  attach?: RpcHandlers['attach'];
+  attach?: RpcHandlers['attachTerminal'];
 }
 
 /** Creates a complete set of RPC handlers in which every handler that the test does not provide throws. */
@@ -18,6 +18,6 @@ export function createStubHandlers(overrides: HandlerOverrides): RpcHandlers {
   return {
     calls: { ...stubAll(callSchemas), ...overrides.calls } as RpcHandlers['calls'],
     topics: { ...stubAll(topicSchemas), ...overrides.topics } as RpcHandlers['topics'],
-    attach: overrides.attach ?? unexpected,
+    attachTerminal: overrides.attach ?? unexpected,
   };
 }

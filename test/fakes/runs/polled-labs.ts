@@ -9,11 +9,11 @@ import type { LabView } from '../../../shared/model/lab.ts';
  */
 export function polledLabs(engine: LabListing, view: () => Promise<LabView>): RunsDeps['labs'] {
   return {
-    find: (lab) => engine.list(lab),
+    requireResources: (lab) => engine.list(lab),
     inspect: view,
     keepObserving: () => () => undefined,
-    waitFor: async (_lab, unmet, { signal, timeout, onUnmet }) => {
-      const deadlineAt = Date.now() + timeout;
+    waitFor: async (_lab, unmet, { signal, timeoutMs, onUnmet }) => {
+      const deadlineAt = Date.now() + timeoutMs;
       for (let unmetCondition = unmet(await view()); unmetCondition !== null; unmetCondition = unmet(await view())) {
         onUnmet?.(unmetCondition);
         if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
@@ -22,6 +22,6 @@ export function polledLabs(engine: LabListing, view: () => Promise<LabView>): Ru
       }
     },
     setRun: () => undefined,
-    record: () => undefined,
+    recordEvent: () => undefined,
   };
 }

@@ -41,7 +41,7 @@ export class RunsOnFake {
   /** Creates a new `Runs` on the same engine, like a second backend that knows nothing of the existing runs. */
   makeRuns(overrides: Pick<LiveRunsDependencies, 'lockLab'> = {}): Runs {
     const labs: RunsDeps['labs'] = {
-      find: async (lab) => {
+      requireResources: async (lab) => {
         const found = await this.engine.list(lab);
         if (found.nodes.length + found.networks.length === 0)
           throw new LabError('input/unknown', `There is no lab ${lab}.`);
@@ -57,7 +57,7 @@ export class RunsOnFake {
         );
       },
       setRun: () => undefined,
-      record: (_lab, event) => this.events.push(event),
+      recordEvent: (_lab, event) => this.events.push(event),
     };
     const images: RunsDeps['images'] = {
       tag: async (name) => `quorate/${name}:1`,

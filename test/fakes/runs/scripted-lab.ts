@@ -43,16 +43,16 @@ class ScriptedRecipe {
     image: 'i',
     networks: () => [],
     actions: [],
-    deploy: () => [],
-    addMember: () => [],
-    removeMember: () => [],
+    planDeploy: () => [],
+    planAddMember: () => [],
+    planRemoveMember: () => [],
     observe: (context) => {
       this.open++;
       this.context = context;
       return {
-        nodes: () => undefined,
+        updateNodes: () => undefined,
         current: () => this.observations,
-        settled: () => this.settled,
+        isSettled: () => this.settled,
         awaitsWarnings: () => this.awaitsWarnings,
         close: () => this.open--,
       };

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { NodeCommand, Step } from '../../../electron/core/steps/step.ts';
-import { commandsStep, on, procedureStep } from '../../../electron/core/recipes/commands.ts';
+import { commandsStep, nodeCommand, procedureStep } from '../../../electron/core/recipes/commands.ts';
 import {
   imageAndNetworkSteps,
   nodesStep,
@@ -27,7 +27,7 @@ const singleCommandStep = (id: string, args: readonly string[], undo: readonly N
   title: id,
   timeout: 1000,
   chains: [[{ node: 'node-1', words: args }]],
-  ...(undo.length === 0 ? {} : { undo, nothingToUndo: (output) => output.includes('not found') }),
+  ...(undo.length === 0 ? {} : { undo, isUndoFailureHarmless: (output) => output.includes('not found') }),
 });
 
 /** An action with a validated setting and a step that can be undone. */
@@ -54,24 +54,24 @@ const cutAction: RecipeAction = {
       timeout: 1000,
       unmet: () => null,
       describeResult: ({ name }) => name,
-      script: [],
+      exportedCommands: [],
     },
     singleCommandStep('after', ['after']),
   ],
 };
-const commandOnNode1 = (word: string) => on('node-1', word);
+const commandOnNode1 = (word: string) => nodeCommand('node-1', word);
 /** A switchover: its `stop` step can be rolled back, but its `promote` step cannot. */
 const switchAction: RecipeAction = {
   info: actionInfo('switch', 'lab'),
   plan: () => [
     commandsStep('stop', 'Stop', [[commandOnNode1('stop')]], {
       undo: [commandOnNode1('start')],
-      undoAtOnce: true,
-      nothingToUndo: () => false,
+      undoesWithoutAsking: true,
+      isUndoFailureHarmless: () => false,
     }),
     procedureStep('compare', 'Compare', (operator) => operator.run(commandOnNode1('compare'))),
     commandsStep('promote', 'Promote', [[commandOnNode1('promote')]], {
-      noWayBack: { hadNoEffect: commandOnNode1('is-standby'), mustFinish: true },
+      irreversible: { noEffectCheck: commandOnNode1('is-standby'), defersCancellation: true },
     }),
     singleCommandStep('follow', ['follow']),
   ],
@@ -80,7 +80,7 @@ const switchAction: RecipeAction = {
 const nodeKind: NodeKind = {
   image: 'quorate/ovn:1',
   needs: [],
-  pids: 10,
+  maxProcesses: 10,
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 };
 /**
@@ -102,21 +102,21 @@ export const toyRecipe = defineRecipe({
   image: 'ovn',
   upgrade: { image: 'ovn-next' },
   networks: () => nodeKind.networks,
-  deploy: ({ request, subnets, found }) => {
-    const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
+  planDeploy: ({ request, subnets, resources }) => {
+    const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
     return [
       ...imageAndNetworkSteps(request, subnets, 'ovn', nodeKind),
       nodesStep(request, places, nodeKind),
       singleCommandStep('form', ['form']),
     ];
   },
-  addMember: ({ request, subnets, found, node }) => [
-    ...(found.nodes.some((one) => one.node === node)
+  planAddMember: ({ request, subnets, resources, node }) => [
+    ...(resources.nodes.some((one) => one.node === node)
       ? []
       : [nodesStep(request, [getNodeAddresses(node, subnets)], nodeKind)]),
     singleCommandStep('join', ['join', node]),
   ],
-  removeMember: ({ node, force }) => [
+  planRemoveMember: ({ node, force }) => [
     singleCommandStep('leave', ['leave', node, ...(force ? ['--force'] : [])]),
     { kind: 'remove-nodes', id: 'remove', title: 'Remove', timeout: 1000, nodes: [node] },
   ],

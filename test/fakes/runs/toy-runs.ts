@@ -42,8 +42,8 @@ export class ToyRuns {
     return this.runs.waitUntilSettled(runId);
   }
 
-  async action(actionRequest: Parameters<Runs['action']>[1]): Promise<RunView> {
-    return this.runs.waitUntilSettled((await this.runs.action('a', actionRequest)).runId);
+  async action(actionRequest: Parameters<Runs['startAction']>[1]): Promise<RunView> {
+    return this.runs.waitUntilSettled((await this.runs.startAction('a', actionRequest)).runId);
   }
 
   async finish(from?: number): Promise<RunView> {
@@ -62,7 +62,7 @@ export class ToyRuns {
 
   /** Lists the deploy's follow-up actions with their states, e.g. `cut node-2 done`. */
   async followUps(): Promise<readonly string[]> {
-    const actions = await this.runs.followUps('a');
+    const actions = await this.runs.listFollowUps('a');
     return actions.map((one) => [one.do, ...(one.on === undefined ? [] : [one.on]), one.state].join(' '));
   }
 
@@ -88,7 +88,7 @@ export class ToyRuns {
     const view = (name: string) =>
       ({ name, nodes: [], networks: [], databases: [], members: [], state: 'complete' }) as unknown as LabView;
     const labs: RunsDeps['labs'] = {
-      find: async (lab) => {
+      requireResources: async (lab) => {
         const found = await this.engine.list(lab);
         if (found.nodes.length === 0) throw new LabError('input/unknown', `There is no lab ${lab}.`);
         return found;
@@ -97,7 +97,7 @@ export class ToyRuns {
       keepObserving: () => () => undefined,
       waitFor: async (lab, unmet) => void unmet(view(lab)),
       setRun: () => undefined,
-      record: (_lab, event) => this.events.push(event),
+      recordEvent: (_lab, event) => this.events.push(event),
     };
     const tag = async (name: string) => `quorate/${name}:1`;
     return new Runs({

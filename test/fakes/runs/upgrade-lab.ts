@@ -3,7 +3,7 @@ import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { RunView } from '../../../shared/model/run.ts';
-import { commandsStep, on } from '../../../electron/core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../electron/core/recipes/commands.ts';
 import {
   imageAndNetworkSteps,
   nodeSpec,
@@ -23,8 +23,8 @@ const dataFilePath = '/data/kept';
 export const nodeKindWithVolume = (image: string): NodeKind => ({
   image,
   needs: [],
-  pids: 10,
-  data: '/data',
+  maxProcesses: 10,
+  dataFolder: '/data',
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 });
 
@@ -46,14 +46,14 @@ const upgrade: RecipeAction = {
         keepVolumes: true,
         recreateOnUndo: [nodeSpec(request, place, nodeKindWithVolume(image))],
       },
-      nodesStep(request, [place], { ...nodeKindWithVolume(nextImage), takesOver: true }),
-      commandsStep('begun', 'Begun', [[on(place.node, 'begun')]]),
+      nodesStep(request, [place], { ...nodeKindWithVolume(nextImage), reusesVolumes: true }),
+      commandsStep('begun', 'Begun', [[nodeCommand(place.node, 'begun')]]),
     ];
   },
 };
 const note: RecipeAction = {
   info: { ...info, id: 'note', title: 'Note', on: 'lab' },
-  plan: () => [commandsStep('note', 'Note', [[on('node-1', 'note')]])],
+  plan: () => [commandsStep('note', 'Note', [[nodeCommand('node-1', 'note')]])],
 };
 const recipe = defineRecipe({
   info: {
@@ -70,17 +70,17 @@ const recipe = defineRecipe({
   image: 'toy',
   upgrade: { image: 'toy-next' },
   networks: () => nodeKindWithVolume('').networks,
-  deploy: ({ request, subnets, image, found }) => {
-    const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
+  planDeploy: ({ request, subnets, image, resources }) => {
+    const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
     return [
       ...imageAndNetworkSteps(request, subnets, 'toy', nodeKindWithVolume(image)),
       nodesStep(request, places, nodeKindWithVolume(image)),
     ];
   },
-  addMember: ({ request, subnets, image, node }) => [
+  planAddMember: ({ request, subnets, image, node }) => [
     nodesStep(request, [getNodeAddresses(node, subnets)], nodeKindWithVolume(image)),
   ],
-  removeMember: () => [],
+  planRemoveMember: () => [],
   actions: [upgrade, note],
   observe: () => {
     throw new Error('Not used.');
@@ -104,7 +104,7 @@ export class UpgradeLab {
     this.runs = new Runs({
       engine: this.engine,
       labs: {
-        find: (lab) => this.engine.list(lab),
+        requireResources: (lab) => this.engine.list(lab),
         inspect: (lab) => Promise.resolve(this.#view(lab)),
         keepObserving: () => () => undefined,
         waitFor: async (lab, unmet) => {
@@ -112,7 +112,7 @@ export class UpgradeLab {
           if (unmetCondition !== null) throw new LabError('step/timeout', unmetCondition);
         },
         setRun: () => undefined,
-        record: () => undefined,
+        recordEvent: () => undefined,
       },
       images: { tag, ensure: tag },
       recipes: new Map([['toy', recipe]]),
@@ -134,7 +134,7 @@ export class UpgradeLab {
   }
 
   upgrade(node: string): Promise<RunView> {
-    return this.done(this.runs.action('a', { action: 'upgrade', node }));
+    return this.done(this.runs.startAction('a', { action: 'upgrade', node }));
   }
 
   async undo({ id }: RunView): Promise<RunView> {
@@ -165,7 +165,7 @@ export class UpgradeLab {
 
   /** Lists the states of the deploy's follow-up actions. */
   async followUps(lab = 'a'): Promise<readonly string[]> {
-    return (await this.runs.followUps(lab)).map(({ state }) => state);
+    return (await this.runs.listFollowUps(lab)).map(({ state }) => state);
   }
 
   async #id(node: string): Promise<string> {

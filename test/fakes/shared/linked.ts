@@ -4,7 +4,7 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import type { LinkState } from '../../../shared/model/link.ts';
 import { KnownLinks } from '../../../shared/verdict/known-links.ts';
 import { withLinkWarnings } from '../../../shared/verdict/link-warnings.ts';
-import { markLinks } from '../../../shared/verdict/mark-links.ts';
+import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';
 
 const observed = { source: 'test', observedAt: 1000, answers: true };
 
@@ -65,6 +65,6 @@ export function buildViewWithLinkFaults(
     at: 1000,
   };
   const known = new KnownLinks(baseView);
-  const marked = { ...baseView, databases: databases.map((one) => markLinks(one, known)) };
+  const marked = { ...baseView, databases: databases.map((one) => withLinkFaultEffects(one, known)) };
   return { ...marked, warnings: withLinkWarnings(marked, known) };
 }

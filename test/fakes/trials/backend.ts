@@ -1,6 +1,6 @@
 import type { LiveRunsDependencies } from '../../../electron/core/runs/live-runs.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
-import { createTrialRules } from '../../../electron/features/trials/trial-rules.ts';
+import { createTrialHooks } from '../../../electron/features/trials/trial-hooks.ts';
 import { OpenTrials, type TrialRecordFiles, type TrialRecord } from '../../../electron/features/trials/open-trials.ts';
 import { Trials, type TrialStores } from '../../../electron/features/trials/trials.ts';
 import { WritingCoordinator } from '../../../electron/features/trials/writing/writing-coordinator.ts';
@@ -29,7 +29,7 @@ export class RecordsInMemory implements TrialRecordFiles {
  */
 export class StoresInMemory implements TrialStores {
   readonly records = new RecordsInMemory();
-  readonly open = new OpenTrials(this.records);
+  readonly openTrials = new OpenTrials(this.records);
   readonly writingRecords = new RecordsInMemory();
   readonly #notices = new Map<string, unknown>();
   readonly turns = new WritingCoordinator(this.writingRecords, {
@@ -52,6 +52,6 @@ export function runsWithTrials(
   dependencies: LiveRunsDependencies,
   stores = new StoresInMemory(),
 ): { runs: Runs; trials: Trials } {
-  const runs = new Runs({ ...dependencies, trials: createTrialRules(stores.open, stores.turns) });
+  const runs = new Runs({ ...dependencies, trials: createTrialHooks(stores.openTrials, stores.turns) });
   return { runs, trials: new Trials(runs, stores) };
 }

@@ -14,8 +14,8 @@ export function listDialledPaths({ canary }: Recipe, from: Omit<ClientNode, 'soc
     return { write: noop, onText: noop, onClose: noop, close: noop };
   };
   const exec = () => Promise.reject(new Error('This client only opens sockets.'));
-  const client = canary?.client({ ...from, exec, sockets: { open } as unknown as NodeSockets });
-  for (const remote of client?.remotes ?? [])
+  const client = canary?.createClient({ ...from, exec, sockets: { open } as unknown as NodeSockets });
+  for (const remote of client?.addresses ?? [])
     client?.connect(remote, { onRole: noop, onArrival: noop, onEnded: noop }).close();
   return paths;
 }

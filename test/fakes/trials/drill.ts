@@ -47,8 +47,8 @@ export const createInMemoryClients = (servers: TestServers, nodes: readonly stri
     lab: 'a',
     nodes,
     createClient: (node) => servers.client(holder, node),
-    factors: { engine: 1, links: 1 },
-    release: () => undefined,
+    timeoutFactors: { engine: 1, links: 1 },
+    closeRelays: () => undefined,
   });
 
 /**
@@ -78,10 +78,10 @@ export function openDrill(
       database: { id: 'nb', title: 'OVN Northbound' },
       target,
       wasLeader: true,
-      from: 'node-2',
-      eventText: `${target} killed`,
-      remedy: () => [{ on: 'engine', line: `docker start a-${target}` }],
-      failoverResources: ovnDrillWorkloads.listFailovers(before, target),
+      writerNode: 'node-2',
+      faultEventText: `${target} killed`,
+      getRepairCommands: () => [{ on: 'engine', line: `docker start a-${target}` }],
+      failoverResources: ovnDrillWorkloads.listFailoverResources(before, target),
       parameters: { fault, target: 'leader', restore: false, limit },
     },
     {
@@ -112,7 +112,7 @@ export function openDrill(
     notes,
     breakNode,
     strike: () => advanceUntilSettled(drill.injectFault(task, breakNode)),
-    remove: async () => (drill.cleanupFailure = await advanceUntilSettled(rows.remove(task))),
+    remove: async () => (drill.cleanupError = await advanceUntilSettled(rows.remove(task))),
     close: () => {
       drill.close();
       clients.close();

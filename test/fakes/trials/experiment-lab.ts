@@ -1,7 +1,7 @@
 import { vi } from 'vitest';
 import { recipes } from '../../../electron/products/index.ts';
 import { procedureStep } from '../../../electron/core/recipes/commands.ts';
-import { acceptLosses } from '../../../electron/core/recipes/guard/accept.ts';
+import { requireConsentForLosses } from '../../../electron/core/recipes/guard/accept.ts';
 import { getActionConsent, forceParameter } from '../../../electron/core/recipes/losses.ts';
 import { getLabRecipe } from '../../../electron/core/recipes/catalogue.ts';
 import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
@@ -10,7 +10,7 @@ import { nodeAction, type Recipe } from '../../../electron/core/recipes/recipe.t
 import { groupBySeries, type TestConnection, type TestClient } from '../../../electron/core/recipes/test-client.ts';
 import type { Runs } from '../../../electron/core/runs/runs.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { canTalk } from '../../../shared/links/reach.ts';
+import { canConnect } from '../../../shared/links/reach.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import { labView } from '../../e2e/lab/views.ts';
@@ -84,7 +84,7 @@ export class ExperimentLab {
   /** Starts an experiment. @param steps its steps, each as the YAML of one list item */
   start(steps: readonly string[], force = false): Promise<{ readonly runId: string }> {
     const text = ['experiment: Test', 'steps:', ...steps.map((step) => `  - ${step}`)].join('\n');
-    return this.trials.experiment('a', { source: { content: btoa(text), fileName: 'test.yaml' }, force });
+    return this.trials.startExperiment('a', { source: { content: btoa(text), fileName: 'test.yaml' }, force });
   }
 
   /** Advances the fake timers until the run has ended, or until a step with this title is running. */
@@ -171,7 +171,7 @@ export class ExperimentLab {
       const missingRows = [...this.server(request.node).rows].filter((row) => !this.server(survivor).rows.has(row));
       const losses =
         missingRows.length === 0 ? [] : [{ description: `${request.node} has ${missingRows.length} rows`, advice: '' }];
-      acceptLosses(losses, getActionConsent('rejoin', request), null);
+      requireConsentForLosses(losses, getActionConsent('rejoin', request), null);
       this.server(request.node).source = survivor;
     };
     const findCandidate = ({ target }: { target: string }) =>
@@ -193,10 +193,10 @@ export class ExperimentLab {
       ],
       canary: {
         database: 'nb',
-        client: ({ node }) => this.#client(node),
-        killServer: (node) => ({ node, words: [] }),
+        createClient: ({ node }) => this.#client(node),
+        buildKillServerCommand: (node) => ({ node, words: [] }),
         chooseCandidate: findCandidate,
-        promote: (drill): NodeCommand[] => {
+        buildPromoteCommands: (drill): NodeCommand[] => {
           const candidate = findCandidate(drill);
           const others = names.filter((node) => node !== candidate && node !== drill.target);
           if (candidate === null) return [];
@@ -205,13 +205,17 @@ export class ExperimentLab {
             ...others.map((node) => ({ node, words: ['repoint', candidate] })),
           ];
         },
-        rejoin: ({ target }, [first]) => (first === undefined ? [] : [{ node: target, words: ['follow', first.node] }]),
-        byHand: {
+        buildRejoinCommands: ({ target }, [first]) =>
+          first === undefined ? [] : [{ node: target, words: ['follow', first.node] }],
+        manualFailover: {
           promoteActionId: 'promote',
           chooseFollowAction: (node) => ({ action: 'rejoin', node }),
-          replaceCopies: [],
-          holdWrites: (node) => ({ hold: [{ node, words: ['hold'] }], release: [{ node, words: ['release'] }] }),
-          digest: async (_operator, node) => {
+          replicaOverwritingActionIds: [],
+          buildWriteBlockCommands: (node) => ({
+            block: [{ node, words: ['hold'] }],
+            unblock: [{ node, words: ['release'] }],
+          }),
+          digester: async (_operator, node) => {
             const digest = [...this.server(node).rows].filter((row) => !row.includes('/')).join();
             this.onDigest(node);
             return digest;
@@ -220,8 +224,8 @@ export class ExperimentLab {
       },
     });
     if (!this.isLeaderless || recipe.canary === undefined) return recipe;
-    const { database, client, killServer } = recipe.canary;
-    return { ...recipe, canary: { database, client, killServer } };
+    const { database, createClient, buildKillServerCommand } = recipe.canary;
+    return { ...recipe, canary: { database, createClient, buildKillServerCommand } };
   }
 
   /** Lists the running nodes that `node` can reach, including itself. The list is empty if it is down. */
@@ -229,9 +233,9 @@ export class ExperimentLab {
     const { nodes, networks } = await this.engine.list('a');
     const links = networks.flatMap(({ links: all = [] }) => all.map((link) => ({ ...link, network: '' })));
     const up = nodes.filter(({ state }) => state === 'running').map((one) => one.node);
-    const isCut = (name: string) => nodes.some((one) => one.node === name && one.attached.length === 0);
+    const isCut = (name: string) => nodes.some((one) => one.node === name && one.attachedNetworks.length === 0);
     return up.includes(node)
-      ? up.filter((other) => other === node || (!isCut(node) && !isCut(other) && canTalk(links, node, other)))
+      ? up.filter((other) => other === node || (!isCut(node) && !isCut(other) && canConnect(links, node, other)))
       : [];
   }
 
@@ -259,7 +263,7 @@ export class ExperimentLab {
         ...node,
         id: nodes.find((one) => one.node === node.name)?.id ?? node.id,
         state: stateOf(node.name),
-        cut: nodes.some((one) => one.node === node.name && one.attached.length === 0),
+        cut: nodes.some((one) => one.node === node.name && one.attachedNetworks.length === 0),
       })),
       networks: networks.map((network) => ({ ...network, role: network.name.slice(2), title: network.name })),
       databases: [
@@ -270,7 +274,7 @@ export class ExperimentLab {
 
   #client(from: string): TestClient {
     return {
-      remotes: names.map((node) => ({ address: node, node })),
+      addresses: names.map((node) => ({ address: node, node })),
       connect: ({ address }, events) => {
         void this.#listReachable(from).then((all) =>
           all.includes(address) ? events.onRole('standalone') : events.onEnded(),
@@ -297,10 +301,10 @@ export class ExperimentLab {
     };
     const records = (rows: Set<string>) => [...rows].filter((row) => row.includes('/')).map((row) => row.split('/'));
     return {
-      mark: (series) => query(true, (rows) => void rows.add(`${series}/mark`)),
+      registerSeries: (series) => query(true, (rows) => void rows.add(`${series}/mark`)),
       write: (series, n) => query(true, (rows) => rows.has(`${series}/mark`) && rows.add(`${series}/${n}`).size > 0),
-      read: (series, n) => query(false, (rows) => rows.has(`${series}/${n}`)),
-      list: () => query(false, (rows) => groupBySeries(records(rows).map(([series = '', n]) => [series, n]))),
+      hasWrite: (series, n) => query(false, (rows) => rows.has(`${series}/${n}`)),
+      readAllRows: () => query(false, (rows) => groupBySeries(records(rows).map(([series = '', n]) => [series, n]))),
       cleanUp: (all) =>
         query(true, (rows) => records(rows).forEach((row) => all.includes(row[0] ?? '') && rows.delete(row.join('/')))),
       close: () => undefined,

@@ -67,13 +67,14 @@ export class ProvedLab {
     this.stores.records.orphan();
     const labs: RunsDeps['labs'] = {
       ...polledLabs(this.engine, () => this.#view()),
-      inspect: (_lab, { afresh }) => (afresh === true ? this.#view().then(this.observeAfresh) : this.#view()),
+      inspect: (_lab, { usesSeparateObservers }) =>
+        usesSeparateObservers === true ? this.#view().then(this.observeAfresh) : this.#view(),
     };
     const tag = async (name: string) => `quorate/${name}:1`;
     const canary = {
       database: 'nb',
-      client: ({ node }: ClientNode) => this.#client(node),
-      killServer: (node: string) => ({ node, words: [] }),
+      createClient: ({ node }: ClientNode) => this.#client(node),
+      buildKillServerCommand: (node: string) => ({ node, words: [] }),
     };
     const testRecipes = new Map([['ovn-raft', { ...getLabRecipe(recipes, { recipe: 'ovn-raft' }), canary }]]);
     Object.assign(
@@ -107,16 +108,16 @@ export class ProvedLab {
         : new LabError('source/silent', 'timed out');
     };
     const connection: TestConnection = {
-      mark: (series) => query(() => void rows.set(series, rows.get(series) ?? new Set())),
+      registerSeries: (series) => query(() => void rows.set(series, rows.get(series) ?? new Set())),
       write: (series, n) => query(() => rows.get(series)?.add(n) !== undefined),
-      read: (series, n) => query(() => rows.get(series)?.has(n) === true),
-      list: () => query(() => new Map(rows)),
+      hasWrite: (series, n) => query(() => rows.get(series)?.has(n) === true),
+      readAllRows: () => query(() => new Map(rows)),
       cleanUp: (seriesIds) => query(() => seriesIds.forEach((series) => rows.delete(series))),
       close: () => undefined,
     };
     return {
-      remotes: [{ address: 'tcp:10.0.0.100:6641', node: null }],
-      local: { address: 'unix:/db.sock', node: from },
+      addresses: [{ address: 'tcp:10.0.0.100:6641', node: null }],
+      localEndpoint: { address: 'unix:/db.sock', node: from },
       connect: (_remote, events) => {
         queueMicrotask(() => events.onRole('forwarder'));
         return connection;

@@ -42,7 +42,7 @@ export class TestServers {
    */
   client(holder?: () => string, from?: string): TestClient {
     return {
-      remotes:
+      addresses:
         holder === undefined
           ? this.all.map(({ name }) => ({ address: name, node: name }))
           : [{ address: 'tcp:10.0.0.100:6641', node: null }],

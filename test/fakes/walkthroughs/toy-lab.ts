@@ -69,7 +69,7 @@ export class ToyLab {
         engine,
         recipes,
         progress: this.progress,
-        files: new WalkthroughFiles(recipes, folder),
+        fileReader: new WalkthroughFiles(recipes, folder),
         fileStore: new WalkthroughFileStore(join(folder, 'kept')),
         terminals: {
           watch: (_lab, onTyped) => {
@@ -95,10 +95,10 @@ export class ToyLab {
         runs,
         walkthroughs,
         captures,
-        keepWriting: { discard: () => undefined },
+        keepWriting: { clearView: () => undefined },
       } as unknown as HandlerDependencies;
       const actions = new DirectChanges(parts, { store: () => undefined });
-      return createHandlers({ ...parts, actions, history: { watch: () => () => undefined } });
+      return createHandlers({ ...parts, directChanges: actions, history: { watch: () => () => undefined } });
     };
     let handlers = serve((this.walkthroughs = open()));
     this.restart = async () => {
@@ -165,7 +165,7 @@ class ToyObserver implements Observer {
     ToyObserver.all.add(this);
   }
 
-  nodes(nodes: readonly FoundNode[]): void {
+  updateNodes(nodes: readonly FoundNode[]): void {
     this.#nodes = nodes;
     this.poll();
   }
@@ -202,7 +202,7 @@ class ToyObserver implements Observer {
     };
   }
 
-  settled(): boolean {
+  isSettled(): boolean {
     return this.#settled;
   }
 

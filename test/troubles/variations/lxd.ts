@@ -31,14 +31,14 @@ export function lxdVariations(dialect: LxdDialect): readonly Trouble[] {
     commandVariation('a follower is renamed', 'other', `${client} cluster rename $node renamed`),
     commandVariation('a follower is removed', 'leader', `${client} cluster remove $other`),
     commandVariation('the daemon of the leader is stopped', 'leader', breaks.stop),
-    commandVariation('the disk of the leader is full', 'leader', breaks.fullDisk),
+    commandVariation('the disk of the leader is full', 'leader', breaks.fillDisk),
     variation(
       'all disks fill up under the running daemons',
-      ...(['follower', 'other', 'leader'] as const).map((on) => ({ on, run: breaks.fillingDisk })),
+      ...(['follower', 'other', 'leader'] as const).map((on) => ({ on, run: breaks.fillDiskAfterStart })),
     ),
-    commandVariation('a follower is not trusted', 'other', breaks.untrusted),
-    commandVariation('the leader is not trusted', 'leader', breaks.untrusted),
-    commandVariation('a follower seems to have an older version', 'other', breaks.outdated("name = '$node'")),
+    commandVariation('a follower is not trusted', 'other', breaks.distrustOwnCertificate),
+    commandVariation('the leader is not trusted', 'leader', breaks.distrustOwnCertificate),
+    commandVariation('a follower seems to have an older version', 'other', breaks.lowerSchemaVersion("name = '$node'")),
     ...linkVariations(8443),
   ];
 }

@@ -7,7 +7,7 @@ import {
   replaceCertificateScript,
   type OvnLayout,
 } from '../../../electron/products/ovn/troubles/layout.ts';
-import { blockPort } from '../../../electron/core/recipes/troubles/common.ts';
+import { blockPortScript } from '../../../electron/core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { commandVariation, linkVariations } from './common.ts';
 
@@ -26,8 +26,8 @@ const raftClusterVariations = (layout: OvnLayout): readonly Trouble[] => [
   commandVariation("a follower's Northbound has no remote", 'follower', removeRemotes(appctlScript(layout))),
   commandVariation("northd is paused on the leader's node", 'leader', 'ovn-appctl -t ovn-northd pause'),
   // Sleep, because Quorate can take a minute to detect this (docs/reference/limits.md).
-  commandVariation("a follower's port 6641 is blocked", 'follower', `${blockPort(6641)}; sleep 40`),
-  commandVariation("a follower's Raft port is blocked", 'follower', blockPort(6643)),
+  commandVariation("a follower's port 6641 is blocked", 'follower', `${blockPortScript(6641)}; sleep 40`),
+  commandVariation("a follower's Raft port is blocked", 'follower', blockPortScript(6643)),
   commandVariation('the followers cannot reach each other', 'follower', 'ip route add blackhole $otherAddress'),
   commandVariation(
     "a follower's link is slow",

@@ -1,12 +1,12 @@
 import {
   databaseClone,
-  configureCluster,
+  buildConfigurationStep,
   databaseResource,
 } from '../../../electron/products/ovn/pacemaker/troubles/scripts.ts';
 import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { commandVariation, linkVariations, variation } from './common.ts';
 
-const configurationVariation = (title: string, script: string) => variation(title, configureCluster(script));
+const configurationVariation = (title: string, script: string) => variation(title, buildConfigurationStep(script));
 
 /**
  * The variations for OVN under Pacemaker: configuration changes and faults under which Quorate's verdict must stay

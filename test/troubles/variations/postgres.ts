@@ -1,6 +1,6 @@
 import { postgresDataFolder } from '../../../electron/products/postgres/commands.ts';
 import { alterSystemScript, sqlScript, whileStopped } from '../../../electron/products/postgres/troubles/scripts.ts';
-import { fillSmallDisk } from '../../../electron/core/recipes/troubles/common.ts';
+import { fillSmallDiskScript } from '../../../electron/core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { commandVariation, linkVariations } from './common.ts';
 
@@ -47,7 +47,7 @@ export const postgresVariations: readonly Trouble[] = [
   commandVariation(
     'the disk with the data of the primary is full',
     'leader',
-    `${whileStopped(`mv ${postgresDataFolder}/base /dev/shm/ && ln -s /dev/shm/base ${postgresDataFolder}/`)}\n${fillSmallDisk}`,
+    `${whileStopped(`mv ${postgresDataFolder}/base /dev/shm/ && ln -s /dev/shm/base ${postgresDataFolder}/`)}\n${fillSmallDiskScript}`,
   ),
   commandVariation(
     'a standby cascades',

@@ -1,12 +1,12 @@
 import { getTally } from '../../../../shared/verdict/quorum.ts';
-import { on } from '../../recipes/commands.ts';
+import { nodeCommand } from '../../recipes/commands.ts';
 import type { CanarySpec, DrillRequest } from '../../recipes/recipe.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 import { getMainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { planDeclaredSteps } from '../plans/actions.ts';
-import { getCanaryDigest } from '../plans/replica-comparer.ts';
+import { createCanaryDigester } from '../plans/replica-comparer.ts';
 import { getWriteHold } from '../plans/hold-writes.ts';
-import { listFollowersByIndex, findMainDatabaseView } from '../plans/members.ts';
+import { listFollowersNewestFirst, findMainDatabaseView } from '../plans/members.ts';
 import { scriptCommand } from '../run-script.ts';
 import { createScriptClient } from './script-client.ts';
 
@@ -21,8 +21,8 @@ export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
   const promoteAction = file.actions.find(({ id }) => id === database.promote);
   return {
     database: database.id,
-    client: (clientContext) => createScriptClient(canary, clientContext),
-    killServer: (node) => killCommand(database, node),
+    createClient: (clientContext) => createScriptClient(canary, clientContext),
+    buildKillServerCommand: (node) => killCommand(database, node),
     ...(promoteAction === undefined ? {} : buildManualFailover(file, promoteAction)),
   };
 }
@@ -32,7 +32,7 @@ export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
  * service.
  */
 function killCommand({ kill: killScript, user, service }: FileDatabase, node: string): NodeCommand {
-  if (killScript === null) return on(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
+  if (killScript === null) return nodeCommand(node, 'systemctl', 'kill', '--signal=KILL', service ?? '');
   return scriptCommand(node, killScript, user);
 }
 
@@ -44,7 +44,7 @@ function killCommand({ kill: killScript, user, service }: FileDatabase, node: st
 function buildManualFailover(
   file: RecipeFile,
   promoteAction: FileAction,
-): Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin' | 'byHand'> {
+): Pick<CanarySpec, 'chooseCandidate' | 'buildPromoteCommands' | 'buildRejoinCommands' | 'manualFailover'> {
   const rejoinAction = file.actions.find(({ repairs }) => repairs === 'old primary');
   // Returns the commands that block and unblock writes on a node. Undefined if the recipe has no such scripts.
   const getWriteBlockCommands = getWriteHold(file);
@@ -58,35 +58,35 @@ function buildManualFailover(
       chains.flat(),
     );
   };
-  const drillFailover: Pick<CanarySpec, 'chooseCandidate' | 'promote' | 'rejoin'> = {
+  const drillFailover: Pick<CanarySpec, 'chooseCandidate' | 'buildPromoteCommands' | 'buildRejoinCommands'> = {
     chooseCandidate: (drill) => findPromotionCandidate(file, drill),
-    promote: (drill) => {
+    buildPromoteCommands: (drill) => {
       const candidate = findPromotionCandidate(file, drill);
       // The view predates the fault, so the action may plan commands on the broken node. Drop those.
       return candidate === null
         ? []
         : listActionCommands(promoteAction, drill, candidate, drill.target).filter(({ node }) => node !== drill.target);
     },
-    rejoin: (drill, promoteCommands) => {
+    buildRejoinCommands: (drill, promoteCommands) => {
       const candidate = findPromotionCandidate(file, drill);
       const wasPromoted = promoteCommands.length > 0;
       if (rejoinAction === undefined || candidate === null || !wasPromoted) return [];
       const rejoinCommands = listActionCommands(rejoinAction, drill, drill.target, candidate);
-      const unblockWrites = getWriteBlockCommands?.(drill.target).release ?? [];
+      const unblockWrites = getWriteBlockCommands?.(drill.target).unblock ?? [];
       return [...rejoinCommands, ...unblockWrites];
     },
   };
   if (rejoinAction === undefined) return drillFailover;
   // The digest is a checksum of a replica, without the canary's writes.
-  const digest = getCanaryDigest(file);
+  const digest = createCanaryDigester(file);
   return {
     ...drillFailover,
-    byHand: {
+    manualFailover: {
       promoteActionId: promoteAction.id,
       chooseFollowAction: (node) => ({ action: rejoinAction.id, node }),
-      replaceCopies: [],
-      ...(digest === undefined ? {} : { digest }),
-      ...(getWriteBlockCommands === undefined ? {} : { holdWrites: getWriteBlockCommands }),
+      replicaOverwritingActionIds: [],
+      ...(digest === undefined ? {} : { digester: digest }),
+      ...(getWriteBlockCommands === undefined ? {} : { buildWriteBlockCommands: getWriteBlockCommands }),
     },
   };
 }
@@ -98,5 +98,5 @@ function buildManualFailover(
 function findPromotionCandidate(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
   const database = findMainDatabaseView(file, view);
   if (database === undefined || fault === 'process' || getTally(database).leader !== target) return null;
-  return listFollowersByIndex(database)[0] ?? null;
+  return listFollowersNewestFirst(database)[0] ?? null;
 }

@@ -5,7 +5,7 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { ClientNode } from '../../recipes/test-client.ts';
 import type { FileCanary } from '../format/recipe-file.ts';
 import { parseCanaryList, createScriptClient } from './script-client.ts';
-import { createSeriesName } from '../../recipes/series.ts';
+import { createSeriesPrefix } from '../../recipes/series.ts';
 
 const scripts = {
   prepare: 'prepare',
@@ -26,11 +26,11 @@ function connect(result: Partial<ExecResult>, to: string | null = null, took = 0
   const from: ClientNode = {
     request: { name: 'a', recipe: 'mine', nodes: 2, memoryMiB: 256, settings: {} },
     subnets: { mgmt: '10.0.1' },
-    nodes: ['node-1', 'node-2'],
+    replicaNodes: ['node-1', 'node-2'],
     node: 'node-2',
     sockets: {} as NodeSockets,
-    exec: async (node, words, { timeout, environment: { drill = '', n = '' } = {} }) => {
-      timeouts.push(timeout);
+    exec: async (node, words, { timeoutMs, environment: { drill = '', n = '' } = {} }) => {
+      timeouts.push(timeoutMs);
       await Promise.resolve();
       if (took > 0) vi.advanceTimersByTime(took);
       ran.push(`${node} ${words.at(-1)} ${drill} ${n}`.trim());
@@ -38,17 +38,17 @@ function connect(result: Partial<ExecResult>, to: string | null = null, took = 0
     },
   };
   const client = createScriptClient(canary, from);
-  const remote = client.remotes.find(({ node }) => node === to) ?? expect.fail('There is no such remote.');
+  const remote = client.addresses.find(({ node }) => node === to) ?? expect.fail('There is no such remote.');
   const none = () => {};
   return { ran, timeouts, connection: client.connect(remote, { onRole: none, onArrival: none, onEnded: none }) };
 }
 
 it('writes from its own node, and asks each copy on its node', async () => {
   const [writer, reader] = [connect({}), connect({ exitCode: 1 }, 'node-1')];
-  await writer.connection.mark('d1');
+  await writer.connection.registerSeries('d1');
   await writer.connection.write('d1', 7);
   await writer.connection.cleanUp(['d1', 'd1.2']);
-  expect(await reader.connection.read('d1', 7)).toBe(false);
+  expect(await reader.connection.hasWrite('d1', 7)).toBe(false);
   expect([...writer.ran, ...reader.ran]).toEqual([
     ...[
       'node-2 prepare',
@@ -63,7 +63,7 @@ it('writes from its own node, and asks each copy on its node', async () => {
 
 it('never writes the same mark twice', async () => {
   const { connection, ran } = connect({});
-  for (let time = 0; time < 2; time++) await connection.mark('d1');
+  for (let time = 0; time < 2; time++) await connection.registerSeries('d1');
   expect(new Set(ran.filter((line) => line.includes('write'))).size).toBe(2);
 });
 
@@ -95,5 +95,5 @@ it('reads the list with each separator, and skips the rows of the user', () => {
       ['d2', new Set([3])],
     ]),
   );
-  expect(() => parseCanaryList(`canary/${createSeriesName()}/17\n`)).toThrow('/17" instead of a drill and a number');
+  expect(() => parseCanaryList(`canary/${createSeriesPrefix()}/17\n`)).toThrow('/17" instead of a drill and a number');
 });

@@ -9,7 +9,7 @@ import {
   type ServerEndpoint,
   type TestClient,
 } from '../../recipes/test-client.ts';
-import { isOwnSeries } from '../../recipes/series.ts';
+import { isQuorateSeries } from '../../recipes/series.ts';
 import type { FileCanary, BashScript } from '../format/recipe-file.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { getFolderNodeAddress, buildScriptArgv, buildNodeListVariables } from '../run-script.ts';
@@ -54,7 +54,7 @@ class AdaptiveTimeouts {
   }
 
   /** Awaits a write, and records its duration. */
-  async time(write: Promise<unknown>): Promise<void> {
+  async measureWrite(write: Promise<unknown>): Promise<void> {
     const startedAt = Date.now();
     await write;
     this.#durationsMs.push(Date.now() - startedAt);
@@ -69,15 +69,15 @@ class AdaptiveTimeouts {
  */
 export function createScriptClient(canary: FileCanary, clientNode: ClientNode): TestClient {
   const entry: ServerEndpoint = { address: `the recipe's client on ${clientNode.node}`, node: null };
-  const replicas = clientNode.nodes.map((node): ServerEndpoint => ({
+  const replicas = clientNode.replicaNodes.map((node): ServerEndpoint => ({
     address: getFolderNodeAddress(node, clientNode.subnets),
     node,
   }));
   const timeouts = new AdaptiveTimeouts(getClientTimeouts(clientNode).request);
   return {
-    remotes: [entry, ...replicas],
-    local: entry,
-    isCostly: true,
+    addresses: [entry, ...replicas],
+    localEndpoint: entry,
+    startsProcessPerRequest: true,
     connect: ({ node: replicaNode }, events) => {
       const isEntry = replicaNode === null;
       // Report the endpoint's role: a `forwarder` passes writes on to the leader, and a `copy` is only read.
@@ -104,11 +104,11 @@ function createConnection(
     variables: Record<string, string>,
     timeoutMs: number,
   ): Promise<ExecResult> => {
-    const environment = { ...buildNodeListVariables(clientNode.nodes, clientNode.subnets), ...variables };
+    const environment = { ...buildNodeListVariables(clientNode.replicaNodes, clientNode.subnets), ...variables };
     // The timeout of `exec` is extended for emulated virtual machines, so extend the timeout inside the node as well.
     const timeoutFactor = usesVirtualMachines(clientNode.request) ? 10 : 1;
     const argv = buildScriptArgv(script, canary.user, timeoutMs * timeoutFactor);
-    const result = await clientNode.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
+    const result = await clientNode.exec(node, argv, { timeoutMs, environment }).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       throw new LabError(error.code === 'node/not-running' ? 'source/unreadable' : 'source/silent', error.message, {
         cause: error,
@@ -123,21 +123,23 @@ function createConnection(
     return result.stdout;
   };
   return {
-    mark: async (series) => {
+    registerSeries: async (series) => {
       if (canary.prepare !== null) await runOrThrow(canary.prepare, {});
-      await timeouts.time(runOrThrow(canary.write, { drill: series, n: String(pickMarkerNumber()) }));
+      await timeouts.measureWrite(runOrThrow(canary.write, { drill: series, n: String(pickMarkerNumber()) }));
     },
     write: async (series, sequenceNumber) => {
-      await timeouts.time(runOrThrow(canary.write, { drill: series, n: String(sequenceNumber) }, timeouts.writeMs));
+      await timeouts.measureWrite(
+        runOrThrow(canary.write, { drill: series, n: String(sequenceNumber) }, timeouts.writeMs),
+      );
       return true;
     },
-    read: async (series, sequenceNumber) => {
+    hasWrite: async (series, sequenceNumber) => {
       const result = await runScript(canary.has, { drill: series, n: String(sequenceNumber) }, timeouts.writeMs);
       // A failure with empty stderr means "not found", as with `grep`. A client that cannot connect prints an error.
       if (result.exitCode !== 0 && result.stderr.trim() !== '') throw toClientError(result);
       return result.exitCode === 0;
     },
-    list: async () => parseCanaryList(await runOrThrow(canary.list, {})),
+    readAllRows: async () => parseCanaryList(await runOrThrow(canary.list, {})),
     cleanUp: async (allSeries) => {
       for (const series of allSeries) await runOrThrow(canary.remove, { drill: series });
     },
@@ -184,5 +186,5 @@ export function parseCanaryList(output: string): ReadonlyMap<string, ReadonlySet
 
 /** Whether a line contains a hexadecimal word that is the name of one of Quorate's series. */
 function mentionsSeries(line: string): boolean {
-  return line.split(/[^0-9a-f]+/).some(isOwnSeries);
+  return line.split(/[^0-9a-f]+/).some(isQuorateSeries);
 }

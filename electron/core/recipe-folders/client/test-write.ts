@@ -1,6 +1,6 @@
 import type { LabContext } from '../../recipes/lab.ts';
-import { on } from '../../recipes/commands.ts';
-import { createSeriesName } from '../../recipes/series.ts';
+import { nodeCommand } from '../../recipes/commands.ts';
+import { createSeriesPrefix } from '../../recipes/series.ts';
 import type { NodeCommand, Operator } from '../../steps/step.ts';
 import type { FileCanary, BashScript } from '../format/recipe-file.ts';
 import { scriptCommand, buildNodeListVariables } from '../run-script.ts';
@@ -33,7 +33,7 @@ echo "$file"`;
  * recipe's canary scripts and removing it afterwards. Each method returns null if no write succeeds.
  */
 export class TestWrite {
-  readonly #series = createSeriesName();
+  readonly #series = createSeriesPrefix();
   #writeCount = 0;
 
   constructor(
@@ -75,7 +75,7 @@ export class TestWrite {
       // Test twice: another program can change a file by chance, but hardly twice in a row.
       for (let round = 0; round < 2; round++) {
         // Sleep briefly, because file times advance only with each kernel tick.
-        await operator.run(on(node, 'sh', '-c', `touch ${stampFile} && sleep 0.02`));
+        await operator.run(nodeCommand(node, 'sh', '-c', `touch ${stampFile} && sleep 0.02`));
         if (!(await this.#write(operator, node))) return null;
         const hasChangedFile =
           (await findsChangedFile(printChangedFileScript)) || (await findsChangedFile(awaitChangedFileScript));
@@ -115,7 +115,7 @@ export class TestWrite {
    * latest write as `$n`.
    */
   #buildCommand(node: string, script: BashScript): NodeCommand {
-    const { found: resources, subnets } = this.lab;
+    const { resources, subnets } = this.lab;
     const memberVariables = buildNodeListVariables(
       resources.nodes.map((container) => container.node).toSorted(),
       subnets,

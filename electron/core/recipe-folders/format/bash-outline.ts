@@ -3,7 +3,7 @@ import { forEachChild, parse, type Command, type ParameterExpansionPart, type Sy
 /** A piece of text in a script, with its offset. */
 export interface ScriptFragment {
   readonly text: string;
-  readonly at: number;
+  readonly offset: number;
 }
 
 /** A place where a script reads a variable. `text` is the variable's name. */
@@ -33,12 +33,12 @@ interface Context extends Pick<VariableUse, 'isArithmetic' | 'assignedTo'> {
    * If set, everything inside this syntax node is reported at this offset. That is needed inside backquotes with
    * escapes, where the parser's offsets refer to the unescaped text rather than to the script.
    */
-  readonly at: number | null;
-  readonly quoted: boolean;
+  readonly offsetOverride: number | null;
+  readonly isQuoted: boolean;
 }
 
 /** The context of ordinary command text: not arithmetic, not assigned to a variable, and not quoted. */
-const plainContext = { isArithmetic: false, assignedTo: null, quoted: false } as const;
+const plainContext = { isArithmetic: false, assignedTo: null, isQuoted: false } as const;
 const leadingIdentifier = /^[A-Za-z_]\w*/;
 /** The builtins that set the variables whose names are passed to them. */
 const assigningBuiltins = 'read mapfile readarray getopts local declare typeset export readonly printf wait let'.split(
@@ -64,10 +64,15 @@ export function outlineScript(script: string): ScriptOutline {
    * Records a read of the variable whose name is at the start of `text`. Special parameters such as `$1` and `$@` are
    * ignored.
    */
-  function recordUse(text: string, pos: number, { isArithmetic, assignedTo, at }: Context, allowsUnset = false): void {
+  function recordUse(
+    text: string,
+    pos: number,
+    { isArithmetic, assignedTo, offsetOverride }: Context,
+    allowsUnset = false,
+  ): void {
     const [name] = leadingIdentifier.exec(text) ?? [];
     if (name !== undefined)
-      variableUses.push({ text: name, at: at ?? pos, allowsUnset: allowsUnset, isArithmetic, assignedTo });
+      variableUses.push({ text: name, offset: offsetOverride ?? pos, allowsUnset, isArithmetic, assignedTo });
   }
 
   /** Visits `${…}`: records the read of the variable, and visits the array index and the operands. */
@@ -81,7 +86,8 @@ export function outlineScript(script: string): ScriptOutline {
     // `${!prefix*}` lists variable names, and reads no value.
     const listsNames = operation?.type === 'Names';
     if (defaultOperator.endsWith('=')) assignedVariables.add(parameter);
-    if (operation?.type === 'Unknown') errors.push({ text: 'bad substitution', at: context.at ?? node.pos });
+    if (operation?.type === 'Unknown')
+      errors.push({ text: 'bad substitution', offset: context.offsetOverride ?? node.pos });
     else if (!listsNames) recordUse(parameter, node.pos, useContext, allowsUnset);
     if (index !== undefined) visit(index, { ...context, assignedTo: null, isArithmetic: areIndexesArithmetic });
     // The offset and length in `${name:offset:length}` are arithmetic.
@@ -92,7 +98,7 @@ export function outlineScript(script: string): ScriptOutline {
   /** Records a simple command, and the variables that it sets if it is a builtin such as `read`. */
   function visitCommand(node: Command, context: Context): void {
     const words = [node.name, ...node.args].flatMap((word) =>
-      word?.type === 'Word' ? [{ text: word.value, at: context.at ?? word.pos }] : [],
+      word?.type === 'Word' ? [{ text: word.value, offset: context.offsetOverride ?? word.pos }] : [],
     );
     const [name = '', ...args] = words.map(({ text }) => text);
     commands.push(words);
@@ -106,7 +112,7 @@ export function outlineScript(script: string): ScriptOutline {
 
   /** Records literal text. In an arithmetic context, a variable name needs no `$`. */
   function visitLiteral(text: string, pos: number, context: Context): void {
-    if (!context.quoted) unquotedFragments.push({ text, at: context.at ?? pos });
+    if (!context.isQuoted) unquotedFragments.push({ text, offset: context.offsetOverride ?? pos });
     if (!context.isArithmetic) return;
     // Matches identifiers, but not the letters of a number such as `0xff` or `16#ff`.
     for (const name of text.matchAll(/(?<![\w#])[A-Za-z_]\w*/g)) recordUse(name[0], pos + name.index, context);
@@ -117,11 +123,12 @@ export function outlineScript(script: string): ScriptOutline {
     const visitChildren = (change: Partial<Context> = {}) =>
       forEachChild(node, (child) => visit(child, { ...context, ...change }));
     if (node.type === 'Script') {
-      for (const { message, pos } of node.errors ?? []) errors.push({ text: message, at: context.at ?? pos });
+      for (const { message, pos } of node.errors ?? [])
+        errors.push({ text: message, offset: context.offsetOverride ?? pos });
       visitChildren(plainContext);
     } else if (node.type === 'CommandExpansion')
       // A nested script with a `source` of its own has offsets into that text; see `Context.offsetOverride`.
-      visitChildren(node.script?.source === undefined ? {} : { at: context.at ?? node.pos });
+      visitChildren(node.script?.source === undefined ? {} : { offsetOverride: context.offsetOverride ?? node.pos });
     else if (node.type === 'SimpleExpansion') recordUse(node.text.slice(1), node.pos, context);
     else if (node.type === 'ParameterExpansion') visitExpansion(node, context);
     else if (node.type === 'Command') visitCommand(node, context);
@@ -139,14 +146,14 @@ export function outlineScript(script: string): ScriptOutline {
       assignedVariables.add(node.name.value);
     } else {
       if (node.type === 'HereDoc' && node.closing === undefined)
-        errors.push({ text: 'no line ends this here-document', at: context.at ?? node.pos });
+        errors.push({ text: 'no line ends this here-document', offset: context.offsetOverride ?? node.pos });
       assignedVariables.add(getAssignedVariable(node));
       visitChildren(getContextChange(node));
     }
   }
 
-  visit(parse(script), { ...plainContext, at: null });
-  return { errors, variableUses: variableUses, assignedVariables, commands, unquotedFragments };
+  visit(parse(script), { ...plainContext, offsetOverride: null });
+  return { errors, variableUses, assignedVariables, commands, unquotedFragments };
 }
 
 /** Returns the variable that a syntax node sets, or the empty string. */
@@ -165,5 +172,5 @@ function getContextChange(node: SyntaxNode): Partial<Context> {
   // In `[[ a -eq b ]]`, Bash evaluates both operands as arithmetic.
   if (node.type === 'TestBinary') return { isArithmetic: /^-(?:eq|ne|lt|le|gt|ge)$/.test(node.operator) };
   if (node.type === 'CompoundList') return plainContext;
-  return ['DoubleQuoted', 'HereDocBody'].includes(node.type) ? { quoted: true } : {};
+  return ['DoubleQuoted', 'HereDocBody'].includes(node.type) ? { isQuoted: true } : {};
 }

@@ -17,7 +17,7 @@ export function checkRecipeFile(
   text: string,
   options: Pick<ReadRecipeOptions, 'reservedNames'> = {},
 ): RecipeFileResult {
-  return readRecipeFile(text, { ...options, check: checkForAuthor });
+  return readRecipeFile(text, { ...options, runExtraChecks: checkForAuthor });
 }
 
 /**
@@ -72,9 +72,9 @@ function checkScript(
   findings: ValidationFindings,
 ): ScriptOutline | null {
   const { path } = script;
-  if (!findings.wasRead(path)) return null;
+  if (!findings.isValueValid(path)) return null;
   checkYamlPitfalls(script, recipe, findings);
-  const [firstError] = outline.errors.toSorted((a, b) => a.at - b.at);
+  const [firstError] = outline.errors.toSorted((a, b) => a.offset - b.offset);
   if (firstError !== undefined) {
     // `PLAIN` is YAML's name for a value without quotes or a block indicator.
     const mayBeTruncated = findings.findLeaf(path)?.scalar?.type === 'PLAIN';
@@ -85,7 +85,7 @@ function checkScript(
       path,
       // Characters other than printable ASCII are shown as `?`.
       [`Bash cannot read this script: ${firstError.text.replaceAll(/[^ -~]/g, '?').slice(0, 100)}.`, fix],
-      firstError.at,
+      firstError.offset,
     );
     return null;
   }
@@ -101,7 +101,7 @@ function outlineScriptSafely(text: string): ScriptOutline {
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return {
-      errors: [{ text: 'it is nested too deeply', at: 0 }],
+      errors: [{ text: 'it is nested too deeply', offset: 0 }],
       variableUses: [],
       assignedVariables: new Set(),
       commands: [],
@@ -141,7 +141,7 @@ function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: V
   const joinsLines = scalarStyle === 'PLAIN' || scalarStyle === 'BLOCK_FOLDED';
   if (joinsLines && sourceLines.some(beginsCommand))
     findings.warn(path, ['YAML joins the lines of this script into one.', literalBlockAdvice]);
-  const { all: availableVariables } = listScriptVariables(script, recipe);
+  const { availableVariables } = listScriptVariables(script, recipe);
   // Matches `{{name}}` and `{{ name }}`.
   for (const { 1: name = '', index } of text.matchAll(/\{\{ ?(\w+) ?\}\}/g))
     if (availableVariables.includes(name))
@@ -160,7 +160,7 @@ function checkCommands(
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  for (const { text, at: offset } of unquotedFragments) {
+  for (const { text, offset } of unquotedFragments) {
     // Matches typographic quotes, non-breaking spaces, and a leading typographic dash.
     const { 0: character, index = 0 } = /[“”„‘’‚\u00a0\u202f]|^[–—]/.exec(text) ?? {};
     if (character === undefined) continue;
@@ -180,10 +180,10 @@ function checkCommands(
       findings.warn(
         path,
         ['`eval` runs whatever is in the values that it gets.', 'Use an array for a list of arguments.'],
-        program.at,
+        program.offset,
       );
     if (program !== undefined && packageManagers.includes(program.text) && args.some(({ text }) => text === 'install'))
-      findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], program.at);
+      findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], program.offset);
   }
   const checkReference = createReferenceChecker(recipe, findings);
   for (const { name, at: offset } of listServiceCommands(commands)) {
@@ -199,7 +199,7 @@ function listServiceCommands(commands: ScriptOutline['commands']) {
     const [verb, ...names] = program?.text === 'systemctl' ? args.filter(({ text }) => !text.startsWith('-')) : [];
     // Skip `kill`, whose arguments may include a signal name.
     if (verb?.text === 'kill') return [];
-    return names.map(({ text, at: offset }) => ({
+    return names.map(({ text, offset }) => ({
       verb: verb?.text,
       name: text.replace(/\.service$/, ''),
       at: offset,

@@ -17,7 +17,7 @@ export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): v
       findings.refuse(pathOf('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
     const replacesNode = repair === memberActions.remove.id;
     // An invalid `join` is empty as well, but already has its own error.
-    if (replacesNode && recipe.join.length === 0 && findings.wasRead(['join']))
+    if (replacesNode && recipe.join.length === 0 && findings.isValueValid(['join']))
       findings.refuse(pathOf('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
     const isBuiltInRepair = replacesNode || repair === startServicesId;
     if (!isBuiltInRepair) checkActionExists(recipe, repair, pathOf('repair'), findings);
@@ -52,7 +52,7 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
     // `says` holds the expected warning.
     const isHarmless = trouble.says === null;
     if (isHarmless)
-      for (const key of keysOfHarmfulTrouble.filter((candidate) => findings.has(pathOf(candidate))))
+      for (const key of keysOfHarmfulTrouble.filter((candidate) => findings.hasKey(pathOf(candidate))))
         findings.refuse(pathOf(key), [
           'A harmless trouble has no warning and no repair.',
           `Remove \`${key}\` or \`harmless\`.`,

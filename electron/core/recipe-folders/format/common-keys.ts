@@ -1,7 +1,14 @@
 import { nodeLimits } from '../../../../shared/model/request.ts';
 import { optional } from '../../../lib/files/shape/section.ts';
 import { listShape, mapShape, transformShape, type YamlShape } from '../../../lib/files/shape/shape.ts';
-import { integer, lineShape, numberOr, enumShape, settingValue, wordShape } from '../../../lib/files/shape/values.ts';
+import {
+  integerShape,
+  strictLineShape,
+  numberOrWordShape,
+  enumShape,
+  settingValueShape,
+  wordShape,
+} from '../../../lib/files/shape/values.ts';
 import { generalRoleNames } from '../../../../shared/model/role-words.ts';
 import { variableNameShape } from './settings.ts';
 
@@ -17,11 +24,11 @@ export const namePattern = /^[a-z](?:[a-z0-9-]{0,22}[a-z0-9])?$/;
 /** The shape of a name. */
 export const nameShape = wordShape('name', namePattern, nameRule);
 /** A title of one line. */
-export const titleShape = lineShape(80);
+export const titleShape = strictLineShape(80);
 /** One or two sentences on one line. */
-export const sentenceShape = lineShape(300);
+export const sentenceShape = strictLineShape(300);
 /** A non-empty list of one-line texts. */
-export const textListShape = listShape(lineShape(200), 'a list of texts', { min: 1, max: 20 });
+export const textListShape = listShape(strictLineShape(200), 'a list of texts', { min: 1, max: 20 });
 /** The absolute path of a file in a node. */
 export const nodePathShape = wordShape(
   'path',
@@ -29,9 +36,9 @@ export const nodePathShape = wordShape(
   'an absolute path of one file, e.g. `/var/log/server.log`',
 );
 /** A TCP or UDP port number. */
-export const portShape = integer(1, 65535);
+export const portShape = integerShape(1, 65535);
 /** The number of nodes in a lab of a recipe folder. */
-export const nodeCountShape = integer(nodeLimits.min, nodeLimits.usual);
+export const nodeCountShape = integerShape(nodeLimits.min, nodeLimits.usualMax);
 const userNameShape = wordShape(
   'user name',
   /^[a-z_][a-z0-9_-]{0,31}$/,
@@ -50,7 +57,7 @@ export const userKey = (subject: string) =>
  * A shape that accepts one of these role names, or a synonym that it converts to one of them, e.g. `primary` to
  * `leader`.
  */
-export function withRoleWords<const W extends string>(...roles: readonly [W, ...W[]]): YamlShape<W> {
+export function roleNameShape<const W extends string>(...roles: readonly [W, ...W[]]): YamlShape<W> {
   const resolveSynonym = (word: string) => roles.find((role) => role === (generalRoleNames[word] ?? word));
   const synonyms = Object.keys(generalRoleNames).filter((word) => {
     const resolved = resolveSynonym(word);
@@ -61,7 +68,7 @@ export function withRoleWords<const W extends string>(...roles: readonly [W, ...
 
 /** The values of settings by name, not yet converted from text. */
 export const settingTextsShape = transformShape(
-  mapShape(variableNameShape, settingValue, 'values by name', { max: 30 }),
+  mapShape(variableNameShape, settingValueShape, 'values by name', { max: 30 }),
   (entries) => Object.fromEntries(entries),
 );
 
@@ -69,7 +76,7 @@ export const settingTextsShape = transformShape(
  * The headline that a test or trouble expects: the number of nodes that the lab can lose, `followers` (it can lose a
  * follower but not the leader), `no-writes`, or `split` (a split brain).
  */
-export const expectedVerdictShape = numberOr(
-  integer(0, nodeLimits.usual - 1),
+export const expectedVerdictShape = numberOrWordShape(
+  integerShape(0, nodeLimits.usualMax - 1),
   enumShape('followers', 'no-writes', 'split'),
 );

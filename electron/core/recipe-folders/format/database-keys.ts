@@ -2,14 +2,14 @@ import { raftRoleNames, type ProductRoleNames } from '../../../../shared/model/d
 import { nameShape, nodePathShape, portShape, userKey } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
-import { mapShape, transformShape, shortOrLong } from '../../../lib/files/shape/shape.ts';
-import { lineShape, enumShape, scriptShape, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
+import { mapShape, transformShape, scalarOrCollectionShape } from '../../../lib/files/shape/shape.ts';
+import { strictLineShape, enumShape, scriptShape, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
 
 // A `section` is a YAML map with fixed keys, each declared as `required(shape, help)` or
 // `optional(shape, default, help)`. Its `placeholder` is its value if no key is set, and has the type of a parsed
 // value.
 
-const roleNameShape = lineShape(24);
+const roleNameShape = strictLineShape(24);
 const roleNamesShape = section('`words`', {
   leader: optional(
     roleNameShape,
@@ -54,7 +54,7 @@ const portsMapShape = section('the `ports` of a database', {
 });
 
 const failoverManagerShape = section('`promotedBy`', {
-  title: required(lineShape(40), 'The name of the failover manager, the program that promotes a follower.'),
+  title: required(strictLineShape(40), 'The name of the failover manager, the program that promotes a follower.'),
   needs: optional(
     nameShape,
     null,
@@ -81,9 +81,13 @@ export const databaseShape = section(
       scriptShape,
       'Prints the status line of this node. It runs every second or two while the lab is being observed.',
     ),
-    title: optional(lineShape(40), null, 'The name of the database on the screen. Default: its id.'),
-    short: optional(lineShape(16), null, 'The short name of the database on the cards of nodes. Default: the title.'),
-    label: optional(lineShape(24), null, 'The replication method, e.g. `Raft`. Default: its kind.'),
+    title: optional(strictLineShape(40), null, 'The name of the database on the screen. Default: its id.'),
+    short: optional(
+      strictLineShape(16),
+      null,
+      'The short name of the database on the cards of nodes. Default: the title.',
+    ),
+    label: optional(strictLineShape(24), null, 'The replication method, e.g. `Raft`. Default: its kind.'),
     service: optional(
       nameShape,
       null,
@@ -108,7 +112,7 @@ export const databaseShape = section(
     words: optional(roleNamesShape, roleNamesShape.placeholder, 'What the product calls its roles.'),
     ports: optional(
       // Accepts a single number as the short form of the map.
-      shortOrLong(
+      scalarOrCollectionShape(
         transformShape(portShape, (port) => ({ peers: port, clients: port })),
         { ...portsMapShape, description: 'a map' },
       ),
@@ -156,7 +160,7 @@ export const databaseShape = section(
       'For `primary`: prints a line for each part of the data on this node that is not replicated, e.g. `the unlogged table app.cache`. If it prints anything, erasing this node or moving the primary away from it needs `force`.',
     ),
     onDisk: optional(
-      mapShape(nodePathShape, lineShape(80), 'a map of paths', { min: 1, max: 8 }),
+      mapShape(nodePathShape, strictLineShape(80), 'a map of paths', { min: 1, max: 8 }),
       null,
       'For `primary`, if the server can start without its data: the files that show that persistence is on. Each path maps to the first words of a line that the file must have, e.g. `/etc/server.conf: persist yes`. The last line with that first word counts. If persistence is off, these need `force`: a start that would empty the other replicas, stopping the last replica, and a snapshot.',
     ),
@@ -176,7 +180,7 @@ export const databaseShape = section(
       'The unit of `index` in the status line. Quorate uses it to report how far a replica is behind.',
     ),
   },
-  { synonyms: { type: 'kind', name: 'title', port: 'ports', healthcheck: 'status', probe: 'status' } },
+  { suggestedKeys: { type: 'kind', name: 'title', port: 'ports', healthcheck: 'status', probe: 'status' } },
 );
 
 /** Converts an entry of `databases` to a `FileDatabase`, filling in the defaults that depend on its id and kind. */

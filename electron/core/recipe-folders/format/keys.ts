@@ -11,17 +11,23 @@ import {
   titleShape,
   userKey,
   settingTextsShape,
-  withRoleWords,
+  roleNameShape,
 } from './common-keys.ts';
 import { databaseShape, toFileDatabase } from './database-keys.ts';
 import { actionEffects, type FileAction, type FilePort, type FileTest, type RecipeFile } from './recipe-file.ts';
 import { settingDeclarationsShape, variableNameShape } from './settings.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
-import { listShape, mapShape, transformShape, shortOrLong, type YamlShape } from '../../../lib/files/shape/shape.ts';
 import {
-  integer,
-  lineShape,
-  numberOr,
+  listShape,
+  mapShape,
+  transformShape,
+  scalarOrCollectionShape,
+  type YamlShape,
+} from '../../../lib/files/shape/shape.ts';
+import {
+  integerShape,
+  strictLineShape,
+  numberOrWordShape,
   enumShape,
   scriptShape,
   booleanShape,
@@ -38,7 +44,7 @@ import { stepListShape } from './step-keys.ts';
  * helpers:
  * - `section` declares a map with fixed keys, each `required(shape, help)` or `optional(shape, default, help)`.
  * - `synonyms` are wrong keys that users may try. The error for one names the right key.
- * - `shortOrLong` accepts a single value as the short form of a map.
+ * - `scalarOrCollectionShape` accepts a single value as the short form of a map.
  */
 const serviceShape = section(
   'a service',
@@ -49,23 +55,23 @@ const serviceShape = section(
     ),
     user: userKey('the server'),
   },
-  { synonyms: { command: 'run', exec: 'run', ExecStart: 'run' } },
+  { suggestedKeys: { command: 'run', exec: 'run', ExecStart: 'run' } },
 );
 
 const connectionShape = section(
   'an entry of `connect`',
   {
-    title: required(lineShape(40), 'What the client connects to.'),
+    title: required(strictLineShape(40), 'What the client connects to.'),
     port: required(
-      numberOr(portShape, variableNameShape),
+      numberOrWordShape(portShape, variableNameShape),
       'The port in the nodes, or the name of an `integer` setting that holds it.',
     ),
     commands: required(
-      listShape(lineShape(400), 'a list of commands', { min: 1, max: 4 }),
+      listShape(strictLineShape(400), 'a list of commands', { min: 1, max: 4 }),
       'Client commands that connect to 127.0.0.1. Quorate replaces `$port`, `$lab` and `$node`.',
     ),
   },
-  { synonyms: { command: 'commands', name: 'title' } },
+  { suggestedKeys: { command: 'commands', name: 'title' } },
 );
 
 const portKeyShape = wordShape('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
@@ -91,7 +97,7 @@ const actionShape = section(
       'The steps of the action. With `on: lab`, a step with `on: node` runs on one working member.',
     ),
     help: optional(sentenceShape, '', 'One or two sentences that explain the action.'),
-    group: optional(lineShape(24), 'Cluster', 'The heading under which menus list the action.'),
+    group: optional(strictLineShape(24), 'Cluster', 'The heading under which menus list the action.'),
     whichNode: optional(sentenceShape, null, 'Tells the user which node to choose, e.g. `The replica to promote.`'),
     settings: optional(
       settingDeclarationsShape,
@@ -124,7 +130,7 @@ const actionShape = section(
       'Whether the action changes nothing. If so, it can run even while links are cut.',
     ),
   },
-  { synonyms: { name: 'title', description: 'help', parameters: 'settings' } },
+  { suggestedKeys: { name: 'title', description: 'help', parameters: 'settings' } },
 );
 
 const canaryShape = section('the canary', {
@@ -140,7 +146,7 @@ const canaryShape = section('the canary', {
   remove: required(scriptShape, 'Removes the writes of `$drill`. It must also succeed if there are none.'),
   database: optional(nameShape, null, 'The id of the database that the canary writes to. Default: the first database.'),
   failover: optional(
-    integer(3, 600, 's'),
+    integerShape(3, 600, 's'),
     30,
     'The time within which writes are expected to work again after the leader is lost.',
   ),
@@ -190,13 +196,13 @@ const testShape: YamlShape<FileTest> = section(
     with: optional(settingTextsShape, {}, 'Settings of that action.'),
     run: optional(scriptShape, null, 'A script that brings the lab into this state. Use it instead of `do`.'),
     on: optional(
-      withRoleWords('leader', 'follower', 'followers', 'all'),
+      roleNameShape('leader', 'follower', 'followers', 'all'),
       'leader',
       'The nodes on which `run` runs. It is also the node for `do` and `repair` if they need one.',
     ),
     repair: optional(nameShape, null, 'An action that makes the lab healthy again.'),
   },
-  { synonyms: { name: 'title', settings: 'set', action: 'do' } },
+  { suggestedKeys: { name: 'title', settings: 'set', action: 'do' } },
 );
 
 const nodeCountsMapShape = section('`nodes`', {
@@ -206,7 +212,7 @@ const nodeCountsMapShape = section('`nodes`', {
     nodeLimits.min,
     'The smallest number of nodes with which the product can form a cluster.',
   ),
-  max: optional(nodeCountShape, nodeLimits.usual, 'The largest number of nodes that a lab can have.'),
+  max: optional(nodeCountShape, nodeLimits.usualMax, 'The largest number of nodes that a lab can have.'),
 });
 
 const programNameShape = wordShape('name of a program', /^\w[\w.-]{0,39}$/, 'letters, digits, `_`, `.` and `-`');
@@ -217,7 +223,7 @@ const defaultNodeCounts = nodeCountsMapShape.placeholder;
 const topLevelKeysShape = section(
   'a recipe',
   {
-    format: required({ ...integer(1, 1), description: '`1`' }, 'The version of this format: 1.'),
+    format: required({ ...integerShape(1, 1), description: '`1`' }, 'The version of this format: 1.'),
     name: required(nameShape, 'The name of the recipe on the command line and in lab files.'),
     databases: required(
       mapShape(nameShape, databaseShape, 'databases by id', { min: 1, max: 4 }),
@@ -227,11 +233,11 @@ const topLevelKeysShape = section(
       stepListShape(1),
       'The steps that form the cluster. Each step runs on all founders (see `founders`) in parallel.',
     ),
-    title: optional(lineShape(40), null, 'The title of the recipe on Home. Default: `name`.'),
-    summary: optional(lineShape(200), null, 'One sentence about the cluster, for its card.'),
-    purpose: optional(lineShape(120), null, 'What the product is for, for somebody who has never heard of it.'),
+    title: optional(strictLineShape(40), null, 'The title of the recipe on Home. Default: `name`.'),
+    summary: optional(strictLineShape(200), null, 'One sentence about the cluster, for its card.'),
+    purpose: optional(strictLineShape(120), null, 'What the product is for, for somebody who has never heard of it.'),
     nodes: optional(
-      shortOrLong(
+      scalarOrCollectionShape(
         transformShape(nodeCountShape, (count) => ({ ...defaultNodeCounts, default: count })),
         { ...nodeCountsMapShape, description: 'a map' },
       ),
@@ -239,7 +245,7 @@ const topLevelKeysShape = section(
       'The size of a new lab. Default: 3.',
     ),
     memoryMiB: optional(
-      integer(memoryLimits.min, memoryLimits.max, 'MiB'),
+      integerShape(memoryLimits.min, memoryLimits.max, 'MiB'),
       memoryLimits.default,
       'The memory limit of a node.',
     ),
@@ -316,7 +322,7 @@ const topLevelKeysShape = section(
       'Faults specific to this product. The recipe test injects them in addition to the generic ones.',
     ),
     console: optional(
-      listShape(lineShape(300), 'a list of commands', { max: 12 }),
+      listShape(strictLineShape(300), 'a list of commands', { max: 12 }),
       [],
       'Commands that the side panel suggests.',
     ),
@@ -326,14 +332,14 @@ const topLevelKeysShape = section(
       "How clients on the user's machine connect to a forwarded port. The commands are shown, and never run.",
     ),
     ports: optional(
-      mapShape(portKeyShape, lineShape(24), 'names by port', { max: 20 }),
+      mapShape(portKeyShape, strictLineShape(24), 'names by port', { max: 20 }),
       [],
       'Names for ports other than those of the databases, shown in packet captures, e.g. `8008: REST API` or `7946/udp: Gossip`.',
     ),
     logs: optional(
       mapShape(
         nameShape,
-        shortOrLong(
+        scalarOrCollectionShape(
           transformShape(nodePathShape, (path) => ({ path, user: null })),
           logShape,
         ),
@@ -350,7 +356,7 @@ const topLevelKeysShape = section(
     ),
   },
   {
-    synonyms: {
+    suggestedKeys: {
       description: 'summary',
       version: 'format',
       parameters: 'settings',

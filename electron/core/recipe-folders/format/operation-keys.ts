@@ -1,7 +1,7 @@
 import { dataFeatures } from '../../../../shared/model/data.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
 import { listShape, type YamlShape } from '../../../lib/files/shape/shape.ts';
-import { lineShape, enumShape, scriptShape } from '../../../lib/files/shape/values.ts';
+import { strictLineShape, enumShape, scriptShape } from '../../../lib/files/shape/values.ts';
 import { nodePathShape, sentenceShape, userKey } from './common-keys.ts';
 import type { FileData, FileRecovery, FileUpgrade } from './recipe-file.ts';
 import { stepListShape } from './step-keys.ts';
@@ -12,10 +12,10 @@ import { stepListShape } from './step-keys.ts';
  */
 export const upgradeShape: YamlShape<FileUpgrade> = section('`upgrade`', {
   from: required(
-    lineShape(/* maxLength */ 20),
+    strictLineShape(/* maxLength */ 20),
     'The older release, given as the prefix of `version` in the status line, e.g. `3.4`.',
   ),
-  to: required(lineShape(/* maxLength */ 20), 'The newer release, given in the same way as `from`.'),
+  to: required(strictLineShape(/* maxLength */ 20), 'The newer release, given in the same way as `from`.'),
   install: required(
     scriptShape,
     'Installs the newer version, without a restart. It also runs on a node that joins an upgraded lab.',

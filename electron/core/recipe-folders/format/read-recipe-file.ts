@@ -36,7 +36,7 @@ export interface ReadRecipeOptions {
    * Further checks. They run even if there are validation errors, on a recipe with placeholders for the values that
    * could not be read.
    */
-  readonly check?: (recipe: RecipeFile, findings: ValidationFindings) => void;
+  readonly runExtraChecks?: (recipe: RecipeFile, findings: ValidationFindings) => void;
 }
 
 const fileStart = { line: 1, column: 1 };
@@ -50,7 +50,7 @@ const wholeFile = '';
  */
 export function readRecipeFile(
   fileText: string,
-  { reservedNames = [], check }: ReadRecipeOptions = {},
+  { reservedNames = [], runExtraChecks }: ReadRecipeOptions = {},
 ): RecipeFileResult {
   const text = normaliseLineEnds(fileText);
   const bytes = Buffer.byteLength(text);
@@ -76,7 +76,7 @@ export function readRecipeFile(
   checkReferences(parsed, findings);
   checkCauses(parsed, findings);
   const recipe = { ...parsed, tests: validateTests(parsed, findings), troubles: validateTroubles(parsed, findings) };
-  check?.(recipe, findings);
+  runExtraChecks?.(recipe, findings);
   return {
     recipe: findings.errors.length === 0 ? recipe : null,
     problems: toSortedProblems(findings.errors),

@@ -53,7 +53,7 @@ export function createReferenceChecker(
   };
   return (path, name, targetType, offset = 0) => {
     const knownNames = names[targetType];
-    if (name === null || knownNames.includes(name) || !findings.wasRead([`${targetType}s`])) return;
+    if (name === null || knownNames.includes(name) || !findings.isValueValid([`${targetType}s`])) return;
     const fix =
       knownNames.length === 0
         ? `Add it under \`${targetType}s\`.`
@@ -71,7 +71,7 @@ export function createReferenceChecker(
  */
 export function checkReferences(recipe: RecipeFile, findings: ValidationFindings): void {
   const { nodes, settings, databases, actions } = recipe;
-  if ((nodes.default > nodes.max || nodes.default < nodes.min) && findings.wasRead(['nodes', 'max']))
+  if ((nodes.default > nodes.max || nodes.default < nodes.min) && findings.isValueValid(['nodes', 'max']))
     findings.refuse(
       ['nodes', 'default'],
       [
@@ -133,7 +133,7 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
   const pathOf = (...keys: YamlPath) => ['databases', id, ...keys];
   const checkReference = createReferenceChecker(recipe, findings);
   checkReference(pathOf('service'), service, 'service');
-  if (!findings.wasRead(pathOf('kind'))) return;
+  if (!findings.isValueValid(pathOf('kind'))) return;
   const otherKind = kind === 'majority' ? 'primary' : 'majority';
   const isSet = (key: keyof FileDatabase) => database[key] !== null && database[key] !== false;
   for (const key of keysOnlyForKind[otherKind].filter(isSet))
@@ -157,7 +157,7 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
       'Remove one of them.',
     ]);
   const promotesWithLabAction = actions.some(
-    (action) => action.id === promote && action.on === 'lab' && findings.wasRead(['actions', promote, 'on']),
+    (action) => action.id === promote && action.on === 'lab' && findings.isValueValid(['actions', promote, 'on']),
   );
   if (promotesWithLabAction)
     findings.refuse(pathOf('promote'), [
@@ -253,16 +253,16 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
   const checkReference = createReferenceChecker(recipe, findings);
   checkReference(pathOf('needs'), action.needs, 'database');
   for (const key of ['whichNode', 'repairs'] as const)
-    if (action[key] !== null && on === 'lab' && findings.wasRead(pathOf('on')))
+    if (action[key] !== null && on === 'lab' && findings.isValueValid(pathOf('on')))
       findings.refuse(pathOf(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
   // These effects are `promotes node` and `replaces node`.
   const isEffectOnNode = action.effect?.endsWith(' node') === true;
-  if (isEffectOnNode && on === 'lab' && findings.wasRead(pathOf('on')))
+  if (isEffectOnNode && on === 'lab' && findings.isValueValid(pathOf('on')))
     findings.refuse(pathOf('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
   if (
     repairs === 'quorum' &&
     recipe.databases.every(({ kind }) => kind === 'primary') &&
-    findings.wasRead(['databases'])
+    findings.isValueValid(['databases'])
   )
     findings.refuse(pathOf('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
   const firstWithSameRepair = recipe.actions.find((other) => other.repairs === repairs);
@@ -317,15 +317,15 @@ function checkKeysThatGenerate(
       ['`writtenBy` needs the folder that the program writes.', 'Add `data`.'],
     );
   if (recoverQuorum === null) return;
-  if (databases.every(({ kind }) => kind === 'primary') && findings.wasRead(['databases']))
+  if (databases.every(({ kind }) => kind === 'primary') && findings.isValueValid(['databases']))
     findings.refuse(['recoverQuorum'], ['The recipe has no database with a quorum.', 'Remove it.']);
-  if (join.length === 0 && findings.wasRead(['join']))
+  if (join.length === 0 && findings.isValueValid(['join']))
     findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
 /** If the recipe has no `join`, reports the keys that need it: `founders: first`, `leave` and `forget`. */
 function checkKeysThatNeedJoin(recipe: RecipeFile, findings: ValidationFindings): void {
-  if (recipe.join.length > 0 || !findings.wasRead(['join'])) return;
+  if (recipe.join.length > 0 || !findings.isValueValid(['join'])) return;
   if (recipe.founders === 'first')
     findings.refuse(
       ['founders'],
@@ -346,7 +346,7 @@ function checkCanary(recipe: RecipeFile, findings: ValidationFindings): void {
   const checkReference = createReferenceChecker(recipe, findings);
   checkReference(['canary', 'database'], canary.database, 'database');
   const canaryDatabase = databases.find(({ id }) => id === canary.database);
-  if (canaryDatabase?.service === null && canaryDatabase.kill === null && findings.wasRead(['services']))
+  if (canaryDatabase?.service === null && canaryDatabase.kill === null && findings.isValueValid(['services']))
     findings.refuse(
       ['databases', canaryDatabase.id],
       [
@@ -362,7 +362,7 @@ function checkCanary(recipe: RecipeFile, findings: ValidationFindings): void {
  */
 function checkUsers(recipe: RecipeFile, findings: ValidationFindings): void {
   const declaresNeed = (name: string) => recipe.needs.some(({ need }) => need === name);
-  if (declaresNeed('other-users') || !findings.wasRead(['needs'])) return;
+  if (declaresNeed('other-users') || !findings.isValueValid(['needs'])) return;
   const nonRootScripts = listRecipeScripts(recipe).filter(({ user }) => user !== null);
   // A service needs `other-users`. For any other script, the weaker `become-users` is enough.
   const nonRootService = nonRootScripts.find(({ path }) => path[0] === 'services');

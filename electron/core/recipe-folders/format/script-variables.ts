@@ -26,7 +26,7 @@ const listSavedVariables = (steps: readonly FileStep[]) => steps.flatMap(({ save
 export function listScriptVariables(
   { path, kind }: RecipeScript,
   recipe: RecipeFile,
-): { readonly all: readonly string[]; readonly texts: readonly string[] } {
+): { readonly availableVariables: readonly string[]; readonly freeTextVariables: readonly string[] } {
   const [topLevelKey, nestedKey] = path;
   const action = recipe.actions.find(({ id }) => topLevelKey === 'actions' && id === nestedKey);
   const phase = lifecyclePhases.find((one) => one === topLevelKey);
@@ -49,13 +49,13 @@ export function listScriptVariables(
     (topLevelKey === 'upgrade' && kind === 'step') ||
     (action !== undefined && getActionEffect(recipe, action) !== 'none');
   return {
-    all: [
+    availableVariables: [
       ...variablesByScriptKind[kind],
       ...settings.map(({ key }) => key),
       ...savedVariables,
       ...(getsForce ? ['force'] : []),
     ],
-    texts: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...savedVariables],
+    freeTextVariables: [...settings.flatMap(({ key, type }) => (type === 'text' ? key : [])), ...savedVariables],
   };
 }
 
@@ -72,13 +72,13 @@ export function checkScriptVariables(
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const { all: availableVariables, texts: textVariables } = listScriptVariables(script, recipe);
+  const { availableVariables, freeTextVariables: textVariables } = listScriptVariables(script, recipe);
   const tainted = propagateTaint(textVariables, outline.variableUses);
   // Code that the script loads may set any variable, so an unknown one is then only a warning.
   const sourcesOtherCode = outline.commands.some(([name]) => ['source', '.', 'eval'].includes(name?.text ?? ''));
   const reported = new Set<string>();
-  for (const { text: name, at, allowsUnset, isArithmetic } of outline.variableUses) {
-    if (isArithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), at);
+  for (const { text: name, offset, allowsUnset, isArithmetic } of outline.variableUses) {
+    if (isArithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), offset);
     // E.g. `${name:-default}` allows the variable to be unset.
     if (allowsUnset || availableVariables.includes(name) || outline.assignedVariables.has(name) || reported.has(name))
       continue;
@@ -86,15 +86,15 @@ export function checkScriptVariables(
     const isLowerCaseName = /^[a-z]/.test(name);
     if (isLowerCaseName) {
       const severity = sourcesOtherCode ? 'warn' : 'refuse';
-      const areSettingsKnown = findings.wasRead(['settings']);
+      const areSettingsKnown = findings.isValueValid(['settings']);
       if (areSettingsKnown)
-        findings[severity](script.path, unknownVariableFinding(name, availableVariables, recipe), at);
+        findings[severity](script.path, unknownVariableFinding(name, availableVariables, recipe), offset);
       continue;
     }
     // Names in capitals usually come from the image or from Bash, so only warn if one resembles a variable of Quorate.
     const similar = availableVariables.find((one) => one.toLowerCase() === name.toLowerCase().replaceAll('_', ''));
     if (similar !== undefined)
-      findings.warn(script.path, [`Quorate does not set \`$${name}\`.`, `Did you mean \`$${similar}\`?`], at);
+      findings.warn(script.path, [`Quorate does not set \`$${name}\`.`, `Did you mean \`$${similar}\`?`], offset);
   }
 }
 

@@ -7,17 +7,17 @@ import {
   mapShape,
   transformShape,
   refineShape,
-  refuseValue,
-  shortOrLong,
+  reportInvalidValue,
+  scalarOrCollectionShape,
   listShape,
   suggestKnownWord,
 } from '../../../lib/files/shape/shape.ts';
 import type { YamlShape, ValueLocation } from '../../../lib/files/shape/shape.ts';
 import {
   findHiddenCharacter,
-  lineShape,
+  strictLineShape,
   enumShape,
-  settingValue,
+  settingValueShape,
   booleanShape,
   wordShape,
 } from '../../../lib/files/shape/values.ts';
@@ -34,7 +34,7 @@ export const variableNameShape = wordShape(
 
 /** The largest magnitude of an integer setting. Bash computes with 64 bits, so a script can still multiply it. */
 const maxInteger = 1e12;
-const valueTextShape = transformShape(settingValue, String);
+const valueTextShape = transformShape(settingValueShape, String);
 /** The shape of `min` and `max`. They stay text until the unit of their setting is known. */
 const limitShape = { ...valueTextShape, description: 'number', schema: { type: ['integer', 'string'] } };
 const choiceValueShape = wordShape('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
@@ -48,8 +48,8 @@ const settingKeysShape = section(
       'One of `integer`, `boolean`, `choice` and `text`. A `boolean` reaches scripts as `true` or `false`.',
     ),
     default: required(valueTextShape, 'The value if the user sets none.'),
-    title: optional(lineShape(60), null, 'The label of the setting in forms. Default: its name.'),
-    help: optional(lineShape(300), '', 'Explains what the setting changes.'),
+    title: optional(strictLineShape(60), null, 'The label of the setting in forms. Default: its name.'),
+    help: optional(strictLineShape(300), '', 'Explains what the setting changes.'),
     min: optional(limitShape, null, 'For `integer`: the smallest value. Default: 0.'),
     max: optional(
       limitShape,
@@ -57,7 +57,7 @@ const settingKeysShape = section(
       'For `integer`: the largest value, which is required. For `text`: the maximum number of characters, by default 200.',
     ),
     unit: optional(
-      lineShape(20),
+      strictLineShape(20),
       null,
       'For `integer`: the unit, e.g. `ms`. With a unit of time, size or rate, users can also write values in other units.',
     ),
@@ -69,7 +69,7 @@ const settingKeysShape = section(
     required: optional(booleanShape, null, 'For `text`: whether an empty value is refused.'),
     rare: optional(booleanShape, false, 'Whether the setting is rarely needed, so that forms hide it at first.'),
   },
-  { synonyms: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
+  { suggestedKeys: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
 );
 type SettingWithTextLimits = typeof settingKeysShape.placeholder;
 
@@ -78,9 +78,9 @@ function buildChoicesShape(): YamlShape<readonly (readonly [string, string])[]> 
   const valueListShape = transformShape(listShape(choiceValueShape, 'a list', choiceCountLimits), (choiceValues) =>
     choiceValues.map((value) => [value, value] as const),
   );
-  const titlesByValueShape = mapShape(choiceValueShape, lineShape(60), 'a list or map', choiceCountLimits);
+  const titlesByValueShape = mapShape(choiceValueShape, strictLineShape(60), 'a list or map', choiceCountLimits);
   return {
-    ...shortOrLong(valueListShape, titlesByValueShape),
+    ...scalarOrCollectionShape(valueListShape, titlesByValueShape),
     description: 'list or map',
     read: (tree, location) => (tree.kind === 'list' ? valueListShape : titlesByValueShape).read(tree, location),
   };
@@ -174,10 +174,10 @@ const settingShape = refineShape<SettingWithTextLimits, WrittenSetting>(
     const readLimit = (key: 'min' | 'max') => {
       const text = withTextLimits[key];
       const path = [...location.path, key];
-      if (text === null || !location.findings.wasRead(path)) return null;
+      if (text === null || !location.findings.isValueValid(path)) return null;
       const parsed = parseAmount(text, { unit: withTextLimits.unit ?? '', min: -maxInteger, max: maxInteger });
       if ('value' in parsed) return parsed.value;
-      refuseValue({ ...location, path }, location.findings.getValuePosition(path), parsed.reason, parsed.fix);
+      reportInvalidValue({ ...location, path }, location.findings.getValuePosition(path), parsed.reason, parsed.fix);
       return null;
     };
     const written = { ...withTextLimits, min: readLimit('min'), max: readLimit('max') };

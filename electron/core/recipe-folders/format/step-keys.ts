@@ -1,7 +1,7 @@
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
-import { listShape, shortOrLong, type YamlShape } from '../../../lib/files/shape/shape.ts';
-import { integer, scriptShape, booleanShape } from '../../../lib/files/shape/values.ts';
-import { textListShape, titleShape, userKey, withRoleWords } from './common-keys.ts';
+import { listShape, scalarOrCollectionShape, type YamlShape } from '../../../lib/files/shape/shape.ts';
+import { integerShape, scriptShape, booleanShape } from '../../../lib/files/shape/values.ts';
+import { textListShape, titleShape, userKey, roleNameShape } from './common-keys.ts';
 import type { FileStep } from './recipe-file.ts';
 import { variableNameShape } from './settings.ts';
 
@@ -11,7 +11,7 @@ const stepShape: YamlShape<FileStep> = section(
     title: required(titleShape, 'What the step does, e.g. `Add a learner`.'),
     run: required(scriptShape, 'The script of the step. An exit code other than 0 fails the step.'),
     on: optional(
-      withRoleWords('node', 'peer', 'leader', 'others', 'all'),
+      roleNameShape('node', 'peer', 'leader', 'others', 'all'),
       'node',
       'Where the step runs. `node`: the node that is set up, removed or acted on. `peer`: one working member; in `bootstrap`, only the first node. `others`, `all`: the running members without or with that node, one after the other.',
     ),
@@ -22,7 +22,7 @@ const stepShape: YamlShape<FileStep> = section(
       'The name of a variable in which later steps of the same run get the output of this step.',
     ),
     retry: optional(
-      shortOrLong(booleanShape, textListShape),
+      scalarOrCollectionShape(booleanShape, textListShape),
       false,
       'Repeats the step after a failure, until `timeout`. With a list: only if its output contains one of the texts.',
     ),
@@ -31,10 +31,10 @@ const stepShape: YamlShape<FileStep> = section(
       false,
       'For the first steps of `join`, `recoverQuorum` and `upgrade`: the step changes nothing, and runs before any node is created, changed or removed. If it fails, the operation is refused, with the last line of its output as the reason. A deploy skips it.',
     ),
-    timeout: optional(integer(1, 3600, 's'), 60, 'The step fails after this time.'),
+    timeout: optional(integerShape(1, 3600, 's'), 60, 'The step fails after this time.'),
   },
   {
-    synonyms: {
+    suggestedKeys: {
       name: 'title',
       command: 'run',
       cmd: 'run',

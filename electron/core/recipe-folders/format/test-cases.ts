@@ -31,7 +31,7 @@ export function validateTests(recipe: RecipeFile, findings: ValidationFindings):
     checkTestLabSize(recipe, test, pathOf, findings);
     if (test.do !== null && test.run !== null)
       findings.refuse(pathOf('run'), ['A test has `do` or `run`, not both.', 'Remove one of them.']);
-    if (test.do === null && findings.has(pathOf('with')))
+    if (test.do === null && findings.hasKey(pathOf('with')))
       findings.refuse(pathOf('with'), [
         '`with` has the settings of an action, but there is no `do`.',
         'For settings of the lab, use `set`.',
@@ -59,12 +59,12 @@ export function checkTestLabSize(
 ): void {
   const size = test.nodes ?? nodes.default;
   const isOutsideLimits = size > nodes.max || size < nodes.min;
-  if (test.nodes !== null && isOutsideLimits && findings.wasRead(['nodes', 'max']))
+  if (test.nodes !== null && isOutsideLimits && findings.isValueValid(['nodes', 'max']))
     findings.refuse(pathOf('nodes'), [
       `A lab has ${nodes.min} to ${nodes.max} nodes.`,
       'Change it, or `nodes` of the recipe.',
     ]);
-  if (typeof test.expect === 'number' && test.expect >= size && findings.wasRead(pathOf('nodes')))
+  if (typeof test.expect === 'number' && test.expect >= size && findings.isValueValid(pathOf('nodes')))
     findings.refuse(pathOf('expect'), [
       `A lab of ${size} cannot lose ${test.expect} nodes.`,
       'Expect fewer, or set `nodes`.',
@@ -90,7 +90,7 @@ export function convertSettingValues(
   const entries = Object.entries(values).flatMap(([key, text]): [string, Setting][] => {
     // A declaration that has errors of its own cannot validate a value.
     const isDeclarationValid = ['type', 'min', 'max', 'choices'].every((field) =>
-      findings.wasRead([...declarationsPath, key, field]),
+      findings.isValueValid([...declarationsPath, key, field]),
     );
     if (!isDeclarationValid) return [];
     const declaration = declarations.find((candidate) => candidate.key === key);

@@ -5,10 +5,10 @@ import {
   mapShape,
   transformShape,
   refineShape,
-  shortOrLong,
+  scalarOrCollectionShape,
   type YamlShape,
 } from '../../../lib/files/shape/shape.ts';
-import { lineShape, enumShape, scriptShape, booleanShape } from '../../../lib/files/shape/values.ts';
+import { strictLineShape, enumShape, scriptShape, booleanShape } from '../../../lib/files/shape/values.ts';
 import type { FaultStep, Trouble } from '../../recipes/troubles/trouble.ts';
 import {
   expectedVerdictShape,
@@ -19,14 +19,14 @@ import {
   titleShape,
   userKey,
   settingTextsShape,
-  withRoleWords,
+  roleNameShape,
 } from './common-keys.ts';
 import type { FileCause } from './recipe-file.ts';
 
-const patternShape = lineShape(200);
+const patternShape = strictLineShape(200);
 
 /** A single pattern or a list of patterns. Both forms yield a list. */
-const patternListShape = shortOrLong(
+const patternListShape = scalarOrCollectionShape(
   transformShape(patternShape, (pattern): readonly string[] => [pattern]),
   textListShape,
 );
@@ -51,12 +51,12 @@ const causeShape: YamlShape<FileCause> = section(
       'The id of the action that repairs the problem, or `remove-member` for a node that has to be replaced.',
     ),
     command: optional(
-      lineShape(300),
+      strictLineShape(300),
       null,
       'A command of the product that repairs the problem when run on that node. Use it instead of `repair`.',
     ),
   },
-  { synonyms: { match: 'pattern', message: 'sentence', fix: 'repair', action: 'repair' } },
+  { suggestedKeys: { match: 'pattern', message: 'sentence', fix: 'repair', action: 'repair' } },
 );
 
 /**
@@ -65,7 +65,7 @@ const causeShape: YamlShape<FileCause> = section(
  */
 export const causesShape = listShape(causeShape, 'a list of causes', { max: 60 });
 
-const roleShape = withRoleWords('leader', 'follower', 'other', 'followers', 'all');
+const roleShape = roleNameShape('leader', 'follower', 'other', 'followers', 'all');
 
 /** A fault step as its author writes it: one step that causes or repairs a trouble. */
 const rawFaultStepShape = section(
@@ -86,7 +86,7 @@ const rawFaultStepShape = section(
     with: optional(settingTextsShape, {}, 'Settings of that action.'),
     act: optional(enumShape(...nodeActions), null, 'What the engine does to the nodes, instead of `run`.'),
   },
-  { synonyms: { command: 'run', script: 'run', action: 'do' } },
+  { suggestedKeys: { command: 'run', script: 'run', action: 'do' } },
 );
 
 const invalidStepPlaceholder = { on: 'leader', run: '' } as FaultStep;
@@ -98,7 +98,7 @@ const invalidStepPlaceholder = { on: 'leader', run: '' } as FaultStep;
 const faultStepShape = refineShape(rawFaultStepShape, invalidStepPlaceholder, (raw, { path, findings }): FaultStep => {
   const { on, run, user: runAs, act } = raw;
   const hasExactlyOneKind = [run, raw.do, act].filter((value) => value !== null).length === 1;
-  if (!hasExactlyOneKind && findings.wasRead(path))
+  if (!hasExactlyOneKind && findings.isValueValid(path))
     findings.refuse(path, [
       'A fault step has exactly one of `run`, `do` and `act`.',
       'Write a separate step for each.',
@@ -173,7 +173,7 @@ const troubleShape = section(
       'Offers the trouble as a challenge. If no trouble has this key, all suitable ones are offered as easy challenges.',
     ),
   },
-  { synonyms: { name: 'title', steps: 'stage', settings: 'set', warning: 'says', repair: 'mend' } },
+  { suggestedKeys: { name: 'title', steps: 'stage', settings: 'set', warning: 'says', repair: 'mend' } },
 );
 
 /**

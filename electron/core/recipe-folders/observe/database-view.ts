@@ -15,11 +15,11 @@ import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 import type { StatusFailure } from './query-status.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import type { StatusLine } from './status-line.ts';
-import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 
 /** The result of polling one database on one node: the last status line (`report`), and the state of the service. */
-export interface NodeStatusReport extends NodePollResult<StatusLine> {
+export interface NodeStatusResult extends NodePollResult<StatusLine> {
   readonly address: string;
   readonly failure: StatusFailure | null;
   /** The line from the service's log that best explains why the server is stopped or unresponsive. */
@@ -27,11 +27,11 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
   /** Whether the service exits after each start, whatever the status script reports in between. */
   readonly isCrashing: boolean;
   /** Whether the node has the marker file of an established member. Null if that is not known yet. */
-  readonly isMarked: boolean | null;
+  readonly hasFinishedSetup: boolean | null;
   /**
    * Whether the server has been seen as a leader or follower since its node started, and is not leaving the cluster.
    */
-  readonly hasWorked: boolean;
+  readonly hasLedOrFollowed: boolean;
 }
 
 /**
@@ -44,7 +44,7 @@ export interface NodeStatusReport extends NodePollResult<StatusLine> {
 export function buildFolderDatabaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
   database: FileDatabase,
-  polledResults: readonly NodeStatusReport[],
+  polledResults: readonly NodeStatusResult[],
 ): DatabaseView {
   const { promotedBy: failoverManager, withoutQuorum: behaviourWithoutQuorum } = database;
   const databasesNeededToPromote = [failoverManager?.needs ?? []].flat();
@@ -108,8 +108,8 @@ function computeQuorumSize(reportedSizes: readonly number[], view: DatabaseView)
  * Marks each standby that would refuse writes after a promotion. Such a standby is configured to need more followers
  * than it would have, and more than the current primary needs.
  */
-function markStandbysNeedingMoreFollowers(view: DatabaseView, nodeResults: readonly NodeStatusReport[]): DatabaseView {
-  const followersAfterPromotion = listReplicatingBackups(view).length - 1;
+function markStandbysNeedingMoreFollowers(view: DatabaseView, nodeResults: readonly NodeStatusResult[]): DatabaseView {
+  const followersAfterPromotion = listReplicatingStandbys(view).length - 1;
   const replicas = view.replicas.map((replica) => {
     const { node, kind } = replica;
     const followersNeeded = nodeResults.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
@@ -117,7 +117,7 @@ function markStandbysNeedingMoreFollowers(view: DatabaseView, nodeResults: reado
     if (kind !== 'standby' || followersNeeded <= Math.max(followersAfterPromotion, followersNeededByPrimary))
       return replica;
     return {
-      refusesClients: `${node} would refuse writes without ${getRolePhrases(view).backups(followersNeeded)}`,
+      refusesClients: `${node} would refuse writes without ${getRolePhrases(view).formatBackupCount(followersNeeded)}`,
       ...replica,
     };
   });
@@ -128,20 +128,20 @@ function markStandbysNeedingMoreFollowers(view: DatabaseView, nodeResults: reado
  * If no member is a leader or follower, treats established members that report `joining` as candidates. There is no
  * group for them to join, so they are really voters that have lost their quorum.
  */
-function treatJoiningAsCandidates(nodeResults: readonly NodeStatusReport[]): readonly NodeStatusReport[] {
+function treatJoiningAsCandidates(nodeResults: readonly NodeStatusResult[]): readonly NodeStatusResult[] {
   const mayHaveGroup = nodeResults.some(
     ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
   );
   if (mayHaveGroup) return nodeResults;
   return nodeResults.map((result) =>
-    result.isMarked === true && result.report?.role === 'joining'
+    result.hasFinishedSetup === true && result.report?.role === 'joining'
       ? { ...result, report: { ...result.report, role: 'candidate', word: result.report.word ?? 'joining' } }
       : result,
   );
 }
 
 /** Returns the kind of a replica whose server is stopped or unresponsive. */
-function getAbsentKind(nodeState: NodeStatusReport['state'], isServerStopped: boolean): ReplicaKind {
+function getAbsentKind(nodeState: NodeStatusResult['state'], isServerStopped: boolean): ReplicaKind {
   if (nodeState === 'paused') return 'frozen';
   if (isServerStopped) return 'stopped';
   return nodeState === 'running' || nodeState === 'unreachable' ? 'unknown' : 'gone';
@@ -159,15 +159,15 @@ function withoutRefusal(replica: Replica): Replica {
  */
 function buildReplica(
   database: FileDatabase,
-  nodeResult: NodeStatusReport,
-  nodeResults: readonly NodeStatusReport[],
+  nodeResult: NodeStatusResult,
+  nodeResults: readonly NodeStatusResult[],
 ): Replica {
   const { name: node, report: status } = nodeResult;
   const base = {
     ...toObserved('status script', nodeResult),
     node,
     address: database.ports === null ? nodeResult.address : `${nodeResult.address}:${database.ports.peers}`,
-    ...(nodeResult.detached.length > 0 ? { cut: true as const } : {}),
+    ...(nodeResult.disconnectedAddresses.length > 0 ? { cut: true as const } : {}),
   };
   if (!nodeResult.answers || status === null || status.role === 'stopped' || nodeResult.isCrashing)
     return createReplica({ ...base, ...describeAbsentReplica(database, nodeResult, nodeResults), answers: false });
@@ -201,8 +201,8 @@ function buildReplica(
  */
 function describeAbsentReplica(
   database: FileDatabase,
-  nodeResult: NodeStatusReport,
-  nodeResults: readonly NodeStatusReport[],
+  nodeResult: NodeStatusResult,
+  nodeResults: readonly NodeStatusResult[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { state, report: lastStatus, failure, logQuote } = nodeResult;
   // `buildReplica` calls this function for a responding script only if the server is stopped or keeps crashing.
@@ -217,14 +217,14 @@ function describeAbsentReplica(
   const wasLeader = lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
   const leads = kind === 'unknown' && isFollowed ? true : wasLeader;
   const logSuffix = logQuote === null ? '' : `. Its log: ${sanitiseScriptText(logQuote.text)}`;
-  const errorSuffix = failure === null || failure.error === '' ? '' : `: ${failure.error}`;
+  const errorSuffix = failure === null || failure.stderrLine === '' ? '' : `: ${failure.stderrLine}`;
   const failureStatus = failure === null ? null : `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
   const stoppedStatus = `${nodeResult.isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
   return {
     kind,
     status: isStopped ? stoppedStatus : failureStatus,
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
-    ...(failure?.isInvalid === true && !isStopped ? { hasInvalidStatus: true } : {}),
+    ...(failure?.violatesSchema === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A stopped server that awaits manual recovery can still report its log position from its files.
     ...(nodeResult.answers && lastStatus?.role === 'stopped' && database.kind === 'majority'
       ? { index: lastStatus.index ?? null }
@@ -244,7 +244,7 @@ function describeMajorityMember(
   { leaderless }: FileDatabase,
   node: string,
   status: StatusLine,
-  nodeResults: readonly NodeStatusReport[],
+  nodeResults: readonly NodeStatusResult[],
 ) {
   const { role, members = [], passedOver: reasonNotElected } = status;
   // A learner replicates, but has no vote.
@@ -281,7 +281,7 @@ function describeMajorityMember(
 function describePrimaryOrStandby(
   node: string,
   status: StatusLine,
-  nodeResults: readonly NodeStatusReport[],
+  nodeResults: readonly NodeStatusResult[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { role, connected = null } = status;
   if (role === 'leader') return { kind: 'active', leader: node };
@@ -305,11 +305,11 @@ function describePrimaryOrStandby(
 }
 
 /** Finds the node that last reported this server id as its own. */
-const findNodeById = (id: string | undefined, nodeResults: readonly NodeStatusReport[]): string | null =>
+const findNodeById = (id: string | undefined, nodeResults: readonly NodeStatusResult[]): string | null =>
   nodeResults.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
 
 /** Finds the node that a status names as its leader, by server id or by address. */
-function findLeaderNode({ leader, members = [] }: StatusLine, nodeResults: readonly NodeStatusReport[]): string | null {
+function findLeaderNode({ leader, members = [] }: StatusLine, nodeResults: readonly NodeStatusResult[]): string | null {
   if (leader === undefined) return null;
   const listedLeader = members.find(({ id }) => id === leader);
   return findNodeById(leader, nodeResults) ?? findNodeByAddress(listedLeader?.address ?? leader, nodeResults);
@@ -319,7 +319,7 @@ function findLeaderNode({ leader, members = [] }: StatusLine, nodeResults: reado
  * Finds the node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. This works even if
  * the node's container is gone, because the last byte of an address is 10 + the number of the node.
  */
-function findNodeByAddress(address: string, nodeResults: readonly NodeStatusReport[]): string | null {
+function findNodeByAddress(address: string, nodeResults: readonly NodeStatusResult[]): string | null {
   // Matches an IPv4 address, split into its first three bytes and its last byte, or else a node name.
   const [, subnet, lastByte, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
   if (name !== undefined) return name;

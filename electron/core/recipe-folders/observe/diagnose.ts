@@ -4,7 +4,7 @@ import type { Quote } from '../../../../shared/model/quote.ts';
 import { findCauseLineIndex } from '../../../../shared/text/cause-line.ts';
 import { containsPattern } from '../../../../shared/text/matches.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { quoteLogLine, unknownCause } from '../../recipes/causes.ts';
+import { quoteLogLine, adviseUnknownCause } from '../../recipes/causes.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { startServicesId, type FileCause, type RecipeFile } from '../format/recipe-file.ts';
 import type { ServiceReport } from '../../recipes/service-poller.ts';
@@ -40,7 +40,7 @@ export interface NodeSymptom {
 export class CauseMatcher {
   constructor(
     private readonly lab: string,
-    private readonly file: RecipeFile,
+    private readonly recipeFile: RecipeFile,
   ) {}
 
   /**
@@ -70,7 +70,7 @@ export class CauseMatcher {
   }
 
   findCause(text: string): FileCause | undefined {
-    return this.file.causes.find((cause) => matchesCause(cause, text));
+    return this.recipeFile.causes.find((cause) => matchesCause(cause, text));
   }
 
   /**
@@ -78,19 +78,19 @@ export class CauseMatcher {
    */
   getAdvice(symptom: NodeSymptom): Advice {
     const quote = symptom.error ?? findRelevantLogLine(symptom);
-    return this.findKnownAdvice(symptom) ?? { ...unknownCause(), ...(quote === null ? {} : { quote }) };
+    return this.findKnownAdvice(symptom) ?? { ...adviseUnknownCause(), ...(quote === null ? {} : { quote }) };
   }
 
   /**
    * Returns the advice, with its button, for the repair with this id. Returns null if the recipe has no such repair.
    */
   findRepairAdvice(id: string | null | undefined, node: string): Advice | null {
-    const { lab, file } = this;
-    const canJoinNodes = file.join.length > 0;
+    const { lab, recipeFile } = this;
+    const canJoinNodes = recipeFile.join.length > 0;
     if (id === memberActions.remove.id && canJoinNodes)
       return advise(lab, `Replace ${node}`, { do: 'replace-member', node });
     if (id === startServicesId) return advise(lab, 'Start the services', actionRemedy(id, node));
-    const action = file.actions.find((one) => one.id === id);
+    const action = recipeFile.actions.find((one) => one.id === id);
     if (action === undefined) return null;
     return advise(lab, action.title, actionRemedy(action.id, action.on === 'node' ? node : undefined));
   }
@@ -100,7 +100,7 @@ export class CauseMatcher {
    * quote.
    */
   #adviseOnFirstMatch(quotes: readonly Quote[], node: string): Advice | null {
-    for (const cause of this.file.causes) {
+    for (const cause of this.recipeFile.causes) {
       const quote = quotes.find(({ text }) => matchesCause(cause, text));
       if (quote !== undefined) return { ...this.#buildAdvice(cause, node), quote: simplifyJsonQuote(quote) };
     }
@@ -131,10 +131,10 @@ function listRecentLines({ serviceReport: latestPoll, service, lastHealthyAt }: 
   const serviceState = latestPoll.services.get(service ?? '');
   const runsWithoutCrashing = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
   // The uptime is rounded down, so add a second.
-  const currentStartAt = runsWithoutCrashing ? latestPoll.at - (serviceState.seconds + 1) * 1000 : 0;
+  const currentStartAt = runsWithoutCrashing ? latestPoll.at - (serviceState.secondsInState + 1) * 1000 : 0;
   // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
   const since = Math.max(latestPoll.at - maxLogAgeMs, currentStartAt, (lastHealthyAt ?? 0) - 5000);
-  return latestPoll.lines.filter(({ at }) => at >= since);
+  return latestPoll.logLines.filter(({ at }) => at >= since);
 }
 
 /**
@@ -147,7 +147,7 @@ export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
   const { serviceReport: latestPoll, service } = symptom;
   const serviceState = latestPoll?.services.get(service ?? '');
   const hasExited = serviceState !== undefined && (serviceState.pid === null || serviceState.isCrashing);
-  const serviceLines = latestPoll?.lines.filter(({ file }) => file === service) ?? [];
+  const serviceLines = latestPoll?.logLines.filter(({ file }) => file === service) ?? [];
   const lastLineAt = serviceLines.at(-1)?.at ?? 0;
   const finalLines = serviceLines.filter(({ at }) => lastLineAt - at <= exitReasonWindowMs);
   const likelyExitReason = hasExited ? finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))] : undefined;

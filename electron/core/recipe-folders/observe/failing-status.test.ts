@@ -104,7 +104,7 @@ causes: [{ pattern: NOAUTH, sentence: It asks for a password. }]`),
   const { replicas = [] } = (await (await lab.start()).readState(4000)).view.databases[0] ?? {};
   expect(replicas.map((one) => getReplicationStatus(one, { replicas }))).toEqual([
     null,
-    { state: 'unknown', why: 'node-1 refuses to report its state' },
-    { state: 'outOfSync', why: 'no connection to node-1' },
+    { state: 'unknown', reason: 'node-1 refuses to report its state' },
+    { state: 'outOfSync', reason: 'no connection to node-1' },
   ]);
 });

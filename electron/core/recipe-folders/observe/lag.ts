@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
@@ -9,7 +9,7 @@ const maxLagMs = 5000;
 /** A position in the leader's log (an index) that a follower has not reached yet, and when the leader reported it. */
 interface Goal {
   readonly index: number;
-  readonly since: Millis;
+  readonly reportedAt: Millis;
 }
 
 /**
@@ -24,16 +24,16 @@ export class LagDetector {
   readonly #decidedNodes = new Set<string>();
 
   /** The followers that are behind their first goal, so that it is not known yet whether they lag. */
-  get undecided(): readonly string[] {
+  get undecidedNodes(): readonly string[] {
     return [...this.#goals.keys()].filter((node) => !this.#decidedNodes.has(node));
   }
 
-  get hasUndecided(): boolean {
-    return this.undecided.length > 0;
+  get hasUndecidedNodes(): boolean {
+    return this.undecidedNodes.length > 0;
   }
 
   /** Call this with each new view of the database. @returns the view with its lagging followers marked as impaired */
-  mark(database: DatabaseView): DatabaseView {
+  markLaggingReplicas(database: DatabaseView): DatabaseView {
     const { leader } = getTally(database);
     // Goals are indexes of one leader, so a new leader starts without any.
     const previousGoals = leader === this.#leader ? this.#goals : new Map<string, Goal>();
@@ -42,7 +42,7 @@ export class LagDetector {
     const goals = new Map<string, Goal>();
     const replicas = database.replicas.map((replica): Replica => {
       const { node, index } = replica;
-      const isFollowing = hasVotes(database)
+      const isFollowing = hasElections(database)
         ? replica.kind === 'voter' && replica.answers && replica.cut !== true
         : getReplicationStatus(replica, database)?.state === 'follows';
       const hasValidIndex = index !== null && index >= 0;
@@ -51,9 +51,9 @@ export class LagDetector {
       // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that
       // restarts without its data counts from the beginning.
       const keepsGoal = previousGoal !== undefined && index < previousGoal.index && previousGoal.index <= leaderIndex;
-      const goal = keepsGoal ? previousGoal : { index: leaderIndex, since: leaderObservedAt };
+      const goal = keepsGoal ? previousGoal : { index: leaderIndex, reportedAt: leaderObservedAt };
       const isBehindGoal = index < goal.index;
-      const goalAgeMs = (replica.observedAt ?? 0) - goal.since;
+      const goalAgeMs = (replica.observedAt ?? 0) - goal.reportedAt;
       const isLagging = isBehindGoal && goalAgeMs >= maxLagMs;
       if (isBehindGoal) goals.set(node, goal);
       // A follower that has reached its previous goal keeps up, although it may be behind the new one.

@@ -1,11 +1,11 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
-import type { NodeStatusReport } from './database-view.ts';
+import type { NodeStatusResult } from './database-view.ts';
 
 /** The view of a database, and the status lines from which it was built. */
 interface ReportedDatabase {
   readonly view: DatabaseView;
-  readonly reports: readonly NodeStatusReport[];
+  readonly reports: readonly NodeStatusResult[];
 }
 
 /**

@@ -1,15 +1,15 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import type { HasPersisted } from '../../observers/problem-debouncer.ts';
-import type { NodeStatusReport } from './database-view.ts';
+import type { NodeStatusResult } from './database-view.ts';
 import { warningDelaysMs } from './server-warnings.ts';
 
 /**
  * Sets `mayVote` on the voters whose status script keeps failing. The fault may be in the script alone, so such a
  * server may still be voting. The flag is not set if another server reports the voter as unreachable.
  */
-export function markMayVote(
+export function markPossibleVoters(
   database: DatabaseView,
-  reports: readonly NodeStatusReport[],
+  reports: readonly NodeStatusResult[],
   hasPersisted: HasPersisted,
 ): DatabaseView {
   // A replica's `servers` are the members that it knows, and its `peers` are the ids of those that it reaches.

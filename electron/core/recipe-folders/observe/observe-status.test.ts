@@ -181,7 +181,7 @@ describe('a follower of a primary under load', () => {
     let isStuck = true;
     const lab = await labWith((newest) => (isStuck ? 5 : newest));
     await lab.readState(2000);
-    expect([lab.observer.awaitsWarnings?.(), lab.observer.settled()]).toEqual([true, false]);
+    expect([lab.observer.awaitsWarnings?.(), lab.observer.isSettled()]).toEqual([true, false]);
     const { view } = await lab.readState(5000);
     expect(view.warnings).toMatchObject([{ code: 'replica/behind', node: 'node-2' }]);
     expect(computeVerdict(view, 0)).toMatchObject({ mark: 'warn', healthy: false });

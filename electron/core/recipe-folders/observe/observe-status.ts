@@ -14,10 +14,10 @@ import { listRecipeLogs } from '../logs.ts';
 import { shouldFormCluster } from '../plans/nodes.ts';
 import { folderLabNetwork } from '../run-script.ts';
 import { queryStatus, type StatusFailure } from './query-status.ts';
-import { buildFolderDatabaseView, type NodeStatusReport } from './database-view.ts';
+import { buildFolderDatabaseView, type NodeStatusResult } from './database-view.ts';
 import { findRelevantLogLine, CauseMatcher, type NodeSymptom } from './diagnose.ts';
 import { applyManagerDependencies } from './managers.ts';
-import { markMayVote } from './may-vote.ts';
+import { markPossibleVoters } from './may-vote.ts';
 import { ServicePoller } from '../../recipes/service-poller.ts';
 import { LagDetector } from './lag.ts';
 import { StatusSource } from './status-source.ts';
@@ -66,7 +66,7 @@ class StatusWatch implements ProductWatch {
       leaderlessTimer: new LeaderlessTimer(),
       lagDetector: new LagDetector(),
     }));
-    this.#servicePoller = lab.add(new ServicePoller(lab, listRecipeLogs(file)));
+    this.#servicePoller = lab.addPart(new ServicePoller(lab, listRecipeLogs(file)));
     this.#causeMatcher = new CauseMatcher(lab.request.name, file);
     this.#applyProbes = createCanaryProber(file, lab, ({ node, quote }) =>
       this.#causeMatcher.getAdvice({ ...this.#collectSymptom(getMainDatabase(file), node), error: quote }),
@@ -79,18 +79,18 @@ class StatusWatch implements ProductWatch {
    */
   get settled(): boolean {
     return !this.#databases.some(
-      ({ database, lagDetector }) => hasManualFailover(database) && lagDetector.hasUndecided,
+      ({ database, lagDetector }) => hasManualFailover(database) && lagDetector.hasUndecidedNodes,
     );
   }
 
   get waiting(): boolean {
-    return this.#databases.some(({ lagDetector }) => lagDetector.hasUndecided);
+    return this.#databases.some(({ lagDetector }) => lagDetector.hasUndecidedNodes);
   }
 
   /** Polls all sources at once if the nodes or the link faults have changed. */
   follow(nodes: readonly WatchedNode[]): void {
     const previousTopologyJson = this.#topologyJson;
-    this.#topologyJson = JSON.stringify([nodes, this.lab.links.all]);
+    this.#topologyJson = JSON.stringify([nodes, this.lab.links.faults]);
     if (previousTopologyJson !== null && previousTopologyJson !== this.#topologyJson)
       for (const source of this.#listAllSources()) source.wake();
   }
@@ -99,14 +99,14 @@ class StatusWatch implements ProductWatch {
     this.#cancelRoundTimer?.();
   }
 
-  current(hasPersisted: HasPersisted): Observations {
+  getObservations(hasPersisted: HasPersisted): Observations {
     const { file, lab } = this;
     // First build each database's view from its own reports.
     const reportedDatabases = this.#databases.map(({ database, sources, leaderlessTimer, lagDetector }) => {
       const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
-      const reportedView = markMayVote(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
-      const view = markUnreachableVoters(lagDetector.mark(reportedView), hasPersisted);
-      for (const node of lagDetector.undecided) sources.get(node)?.pollOnceMore();
+      const reportedView = markPossibleVoters(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
+      const view = markUnreachableVoters(lagDetector.markLaggingReplicas(reportedView), hasPersisted);
+      for (const node of lagDetector.undecidedNodes) sources.get(node)?.pollOnceMore();
       return { database, leaderlessTimer, reports, view };
     });
     // Then add the effects of the databases on each other, the results of client probes, and the warnings.
@@ -117,13 +117,13 @@ class StatusWatch implements ProductWatch {
       leaderlessTimer.record(hasOrNeedsNoLeader, lab.now());
       const { since: leaderlessSince } = leaderlessTimer;
       const { database: view, warnings: probeWarnings } = this.#applyProbes(
-        leaderlessSince === null ? managedView : { ...managedView, leaderlessSince: leaderlessSince },
+        leaderlessSince === null ? managedView : { ...managedView, leaderlessSince },
       );
       const collectSymptom = (node: string) => this.#collectSymptom(database, node);
       const facts = {
         lab: lab.request.name,
-        file,
-        view,
+        recipeFile: file,
+        database: view,
         reports,
         causeMatcher: this.#causeMatcher,
         collectSymptom,
@@ -140,7 +140,7 @@ class StatusWatch implements ProductWatch {
       observedDatabases.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
     // Reports that could not tell whether the setup has finished are skipped.
     const hasUnfinishedSetup = (node: string) =>
-      listNodeReports(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
+      listNodeReports(node).findLast(({ hasFinishedSetup }) => hasFinishedSetup !== null)?.hasFinishedSetup === false;
     const unfinishedNodes = new Set(shouldFormCluster(lab.request) ? nodeNames.filter(hasUnfinishedSetup) : []);
     const listServices = (node: string) =>
       observedDatabases.flatMap(({ database, view }) =>
@@ -166,7 +166,7 @@ class StatusWatch implements ProductWatch {
       versions: new Map(nodeNames.map((node) => [node, getVersions(node)])),
       answers: new Map(nodeNames.map((node) => [node, combineResponses(listNodeReports(node))])),
       otherMembers: observedDatabases.flatMap(({ view }) => listUnlistedMembers(view)),
-      unfinished: unfinishedNodes,
+      unfinishedMembers: unfinishedNodes,
       warnings: [
         ...listUnfinishedNodeWarnings(lab.request.name, unfinishedNodes),
         ...observedDatabases.flatMap(({ warnings }) => warnings),
@@ -175,29 +175,29 @@ class StatusWatch implements ProductWatch {
   }
 
   /** Combines the last result of a database's status script on a node with the latest poll of that node's services. */
-  #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeStatusReport {
+  #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeStatusResult {
     const { name } = node;
     const source = sources.get(name);
     const isRunning = node.state === 'running';
-    const serviceReport = this.#servicePoller.getLatest(name);
+    const serviceReport = this.#servicePoller.peekReport(name);
     const { service } = database;
     return {
       ...node,
       address: findNodeAddress(this.lab.nodes.findByName(name), folderLabNetwork.role) ?? '',
       answers: isRunning && source?.answers === true,
-      asking: sources.asking(name),
+      asking: sources.isAwaitingFirstResponse(name),
       lastAnswerAt: source?.lastAnswerAt ?? null,
       report: source?.status ?? null,
       failure: isRunning ? this.#markRefusal(source?.failure ?? null) : null,
       logQuote: findRelevantLogLine({
         node: name,
         service,
-        serviceReport: serviceReport,
+        serviceReport,
         lastHealthyAt: source?.lastHealthyAt ?? null,
       }),
       isCrashing: serviceReport?.services.get(service ?? '')?.isCrashing === true,
-      isMarked: source?.isMarked ?? null,
-      hasWorked: source?.hasWorked === true && source.isMarked !== false,
+      hasFinishedSetup: source?.hasMemberMarker ?? null,
+      hasLedOrFollowed: source?.hasWorked === true && source.hasMemberMarker !== false,
     };
   }
 
@@ -206,7 +206,7 @@ class StatusWatch implements ProductWatch {
    * responded.
    */
   #markRefusal(failure: StatusFailure | null): StatusFailure | null {
-    const hasKnownCause = this.#causeMatcher.findCause(failure?.error ?? '') !== undefined;
+    const hasKnownCause = this.#causeMatcher.findCause(failure?.stderrLine ?? '') !== undefined;
     return failure !== null && failure.hasTimedOut !== true && hasKnownCause
       ? { ...failure, isRefusal: true }
       : failure;
@@ -221,7 +221,7 @@ class StatusWatch implements ProductWatch {
     return {
       node,
       service,
-      serviceReport: this.#servicePoller.request(node),
+      serviceReport: this.#servicePoller.requestReport(node),
       lastHealthyAt: source?.lastHealthyAt ?? null,
     };
   }
@@ -289,7 +289,7 @@ const hasManualFailover = ({ kind, promotedBy: failoverManager }: FileDatabase):
   kind === 'primary' && failoverManager === null;
 
 /** Combines the reports of one node: it counts as responding if any of its status scripts does. */
-function combineResponses(reports: readonly NodeStatusReport[]) {
+function combineResponses(reports: readonly NodeStatusResult[]) {
   const responseTimes = reports.flatMap(({ lastAnswerAt }) => lastAnswerAt ?? []);
   const answers = reports.some((report) => report.answers);
   return toObserved('status script', {

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
-import { markLinks } from '../../../../shared/verdict/mark-links.ts';
+import { withLinkFaultEffects } from '../../../../shared/verdict/mark-links.ts';
 import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import { probeClients, type ClientProbe, type ProbedDatabase } from '../../observers/client-probe.ts';
 import type { ObservedLab } from '../../observers/observed-lab.ts';
@@ -18,10 +18,10 @@ import { buildMemberVariables, folderLabNetwork, buildScriptArgv } from '../run-
 export function createCanaryProber(
   { canary, databases }: RecipeFile,
   lab: ObservedLab,
-  explain: ClientProbe['explain'],
+  explain: ClientProbe['explainFailure'],
 ): (database: DatabaseView) => ProbedDatabase {
   const applyLinkFaultsOnly = (database: DatabaseView): ProbedDatabase => ({
-    database: markLinks(database, lab.links),
+    database: withLinkFaultEffects(database, lab.links),
     warnings: [],
   });
   const canaryDatabase = databases.find(({ id }) => id === canary?.database);
@@ -36,8 +36,8 @@ export function createCanaryProber(
   const applyProbeResults = probeClients(lab, {
     getAddress: ({ node }, acceptsWrites) => (chooseScript(acceptsWrites) === null ? null : getAddress(node)),
     canRunOn: (node) => clientNodes.includes(node),
-    explain,
-    attempt: async ({ from: clientNode, address, acceptsWrites, timeout }) => {
+    explainFailure: explain,
+    attempt: async ({ clientNode, address, acceptsWrites, timeout }) => {
       const environment = {
         ...buildMemberVariables(lab.nodes.names.map((node) => [node, getAddress(node)])),
         server: address,
@@ -46,7 +46,7 @@ export function createCanaryProber(
       // runs.
       const argv = buildScriptArgv(chooseScript(acceptsWrites) ?? 'false', canary.user, timeout);
       const result = await lab.engine.exec(lab.nodes.findByName(clientNode)?.id ?? '', argv, {
-        timeout,
+        timeoutMs: timeout,
         environment,
         isPoll: true,
       });

@@ -11,9 +11,9 @@ export interface StatusFailure {
   /** The problem, as the continuation of "The status script…", without a full stop. */
   readonly problem: string;
   /** Set if the script printed a JSON object that is not a valid status. */
-  readonly isInvalid?: true;
+  readonly violatesSchema?: true;
   /** The line of the script's stderr that best explains the failure. Can be empty. */
-  readonly error: string;
+  readonly stderrLine: string;
   /** Set if the script exited with a code other than 0. */
   readonly hasExited?: true;
   /** Set if the script timed out. */
@@ -30,7 +30,7 @@ export type StatusResponse = ({ readonly status: StatusLine } | { readonly failu
    * Whether the node has the marker file that shows that it was set up as a member. Null if that could not be
    * determined.
    */
-  readonly isMarked: boolean | null;
+  readonly hasMemberMarker: boolean | null;
 };
 
 /**
@@ -39,15 +39,23 @@ export type StatusResponse = ({ readonly status: StatusLine } | { readonly failu
  */
 export async function queryStatus(shell: StatusShell, timeoutFactor: number): Promise<StatusResponse> {
   const timeoutMs = statusTimeoutMs * timeoutFactor;
-  const { end, stdout, stderr, isMarked } = await shell.run(timeoutMs);
-  const buildFailure = (problem: string) => ({ problem, error: sanitiseScriptText(findCauseLine(stderr)) });
+  const { outcome, stdout, stderr, isMarkedAsMember } = await shell.run(timeoutMs);
+  const buildFailure = (problem: string) => ({ problem, stderrLine: sanitiseScriptText(findCauseLine(stderr)) });
   // The outcome is the script's exit code, or the reason why it was killed.
-  if (end === 'flood') return { failure: { problem: 'printed more than 64 KiB', error: '' }, isMarked };
-  if (end === 'late')
-    return { failure: { ...buildFailure(`did not end within ${timeoutMs / 1000} s`), hasTimedOut: true }, isMarked };
-  if (end !== 0) return { failure: { ...buildFailure(`ended with exit code ${end}`), hasExited: true }, isMarked };
+  if (outcome === 'flood')
+    return { failure: { problem: 'printed more than 64 KiB', stderrLine: '' }, hasMemberMarker: isMarkedAsMember };
+  if (outcome === 'late')
+    return {
+      failure: { ...buildFailure(`did not end within ${timeoutMs / 1000} s`), hasTimedOut: true },
+      hasMemberMarker: isMarkedAsMember,
+    };
+  if (outcome !== 0)
+    return {
+      failure: { ...buildFailure(`ended with exit code ${outcome}`), hasExited: true },
+      hasMemberMarker: isMarkedAsMember,
+    };
   const parsed = parseStatusLine(stdout);
   return 'status' in parsed
-    ? { status: parsed.status, isMarked }
-    : { failure: { ...buildFailure(parsed.problem), ...parsed }, isMarked };
+    ? { status: parsed.status, hasMemberMarker: isMarkedAsMember }
+    : { failure: { ...buildFailure(parsed.problem), ...parsed }, hasMemberMarker: isMarkedAsMember };
 }

@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { memberActions } from '../../../../shared/model/member-actions.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
@@ -6,11 +6,11 @@ import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../observers/problem-debouncer.ts';
-import { foreignWarning } from '../../observers/quorum-warnings.ts';
+import { buildForeignClusterWarning } from '../../observers/quorum-warnings.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import { startServicesId, type RecipeFile } from '../format/recipe-file.ts';
 import type { StatusFailure } from './query-status.ts';
-import type { NodeStatusReport } from './database-view.ts';
+import type { NodeStatusResult } from './database-view.ts';
 import { findRelevantLogLine, type CauseMatcher, type NodeSymptom } from './diagnose.ts';
 
 /** How long a problem must persist before it causes a warning, because brief ones are normal. */
@@ -28,9 +28,9 @@ const noDelayMs = 0;
 /** The observations from which the warnings about one database are derived. */
 export interface DatabaseWarningFacts {
   readonly lab: string;
-  readonly file: RecipeFile;
-  readonly view: DatabaseView;
-  readonly reports: readonly NodeStatusReport[];
+  readonly recipeFile: RecipeFile;
+  readonly database: DatabaseView;
+  readonly reports: readonly NodeStatusResult[];
   readonly causeMatcher: CauseMatcher;
   /**
    * Collects the evidence about a node. Call it only for a node with a problem, because it starts polling the node's
@@ -50,11 +50,11 @@ type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
  */
 export function listServerWarnings(
   facts: DatabaseWarningFacts,
-  report: NodeStatusReport,
+  report: NodeStatusResult,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { name: node } = report;
-  const replica = findReplica(facts.view, node);
+  const replica = findReplica(facts.database, node);
   if (replica === undefined || report.state !== 'running' || report.asking) return [];
   // Start polling the node's logs now, so that they are available when the warning is due.
   if (!replica.answers) facts.collectSymptom(node);
@@ -69,7 +69,7 @@ export function listServerWarnings(
   if (draft === null) return [];
   // While a node is still being set up, most problems go away. Their warnings are flagged as `unfinished`, which hides
   // them while the cluster forms.
-  const isStillBeingSetUp = !report.hasWorked && report.isMarked !== true;
+  const isStillBeingSetUp = !report.hasLedOrFollowed && report.hasFinishedSetup !== true;
   const mayBeTransient = isStillBeingSetUp && draft.code !== 'status/failed' && draft.code !== 'replica/crashing';
   return [{ ...draft, node, ...(mayBeTransient ? { unfinished: true } : {}) }];
 }
@@ -80,27 +80,31 @@ export function listServerWarnings(
  */
 function diagnoseMembership(
   facts: DatabaseWarningFacts,
-  { isMarked }: NodeStatusReport,
+  { hasFinishedSetup }: NodeStatusResult,
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { lab, file: recipe, view: database, causeMatcher } = facts;
+  const { lab, recipeFile: recipe, database, causeMatcher } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
   const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
-    const { code, message, ...advice } = foreignWarning(lab, database, replica);
+    const { code, message, ...advice } = buildForeignClusterWarning(lab, database, replica);
     const canRecipeJoinNodes = recipe.join.length > 0;
     return { code, message, ...(canRecipeJoinNodes ? advice : manualAdvice) };
   }
   // A node whose setup is known to be unfinished may not have joined yet, so it does not count as removed.
-  if (isMarked !== false && isRemoved(database, replica) && hasPersisted(`removed ${node}`, warningDelaysMs.server))
+  if (
+    hasFinishedSetup !== false &&
+    isRemoved(database, replica) &&
+    hasPersisted(`removed ${node}`, warningDelaysMs.server)
+  )
     return {
       code: 'node/removed',
       message: `${database.short} no longer counts ${node} as a member.`,
       ...replaceAdvice,
     };
-  const hasLostReplica = isMarked === true && replica.kind === 'none';
+  const hasLostReplica = hasFinishedSetup === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
   // Call `collectSymptom` even before the warning is due, because it starts polling the node's logs.
   const knownAdvice = causeMatcher.findKnownAdvice(facts.collectSymptom(node));
@@ -115,10 +119,10 @@ function diagnoseMembership(
 /** Diagnoses a server that does not respond: it keeps crashing, its status script fails, or it is stopped. */
 function diagnoseUnresponsive(
   facts: DatabaseWarningFacts,
-  { name: node, failure, isCrashing }: NodeStatusReport,
+  { name: node, failure, isCrashing }: NodeStatusResult,
   replica: Replica,
 ): WarningDraft | null {
-  const { lab, file: recipe, view: database, causeMatcher } = facts;
+  const { lab, recipeFile: recipe, database, causeMatcher } = facts;
   const symptom = facts.collectSymptom(node);
   if (isCrashing)
     return {
@@ -147,12 +151,12 @@ function diagnoseUnresponsive(
  * the advice is to run the script by hand, and to restart the server if it may hang.
  */
 function diagnoseScriptFailure(
-  { lab, file: recipe, view: database, causeMatcher }: DatabaseWarningFacts,
+  { lab, recipeFile: recipe, database, causeMatcher }: DatabaseWarningFacts,
   symptom: NodeSymptom,
   failure: StatusFailure,
 ): WarningDraft {
   const { node } = symptom;
-  const error = failure.error === '' ? null : { node, text: failure.error };
+  const error = failure.stderrLine === '' ? null : { node, text: failure.stderrLine };
   const knownAdvice = causeMatcher.findKnownAdvice({ ...symptom, error });
   if (failure.isRefusal === true)
     return {
@@ -191,11 +195,11 @@ const startRemedy = ({ actions }: RecipeFile, node: string) =>
  */
 function diagnoseReplication(
   facts: DatabaseWarningFacts,
-  { report: statusLine, isMarked }: NodeStatusReport,
+  { report: statusLine, hasFinishedSetup }: NodeStatusResult,
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { view: database, causeMatcher } = facts;
+  const { database, causeMatcher } = facts;
   const { node } = replica;
   const { state: quorumState, leader } = getQuorum(database);
   const warnIfPersistent = (code: WarningDraft['code'], message: string, delayMs: number): WarningDraft | null => {
@@ -206,7 +210,7 @@ function diagnoseReplication(
     // With an empty `peers`, the warning is hidden while this node's link to any leader is cut.
     return { code, message, peers: [], ...advice };
   };
-  if (hasVotes(database) && statusLine?.role === 'learner')
+  if (hasElections(database) && statusLine?.role === 'learner')
     return hasPersisted(`learner ${node}`, warningDelaysMs.server)
       ? {
           code: 'replica/learner',
@@ -215,13 +219,13 @@ function diagnoseReplication(
       : null;
   const { impaired } = replica;
   if (impaired?.cause === 'behind' || impaired?.cause === 'unreachable') {
-    const effect = hasVotes(database) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
+    const effect = hasElections(database) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
     // These impairments are only set once they have persisted.
     return warnIfPersistent(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, noDelayMs);
   }
   // A lost quorum and a cut node each have their own warning.
   if (quorumState !== 'quorum' || replica.cut === true) return null;
-  if (isMarked === true && (statusLine?.role === 'candidate' || statusLine?.role === 'joining')) {
+  if (hasFinishedSetup === true && (statusLine?.role === 'candidate' || statusLine?.role === 'joining')) {
     // Warn at once in a leaderless database: it forgets an absent member, so nothing else shows that the node is
     // missing.
     const delayMs = database.traits.leaderless === true ? noDelayMs : warningDelaysMs.connection;
@@ -235,7 +239,7 @@ function diagnoseReplication(
   }
   const replication = getReplicationStatus(replica, database);
   if (replication?.state !== 'outOfSync') return null;
-  const message = `The ${getRolePhrases(database).backup} on ${node} does not replicate: ${replication.why}.`;
+  const message = `The ${getRolePhrases(database).backupNoun} on ${node} does not replicate: ${replication.reason}.`;
   return warnIfPersistent('replica/not-in-sync', message, warningDelaysMs.connection);
 }
 

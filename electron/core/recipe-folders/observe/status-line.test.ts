@@ -28,7 +28,7 @@ it.each([
   ['{"role":"leader","needed":0}', 'printed an invalid line: "needed" must be a whole number from 1 on'],
 ])('says what is wrong with %j', (output, problem) => {
   const isInvalid = problem.startsWith('printed an invalid line') || undefined;
-  expect(parseStatusLine(output)).toEqual({ problem, isInvalid });
+  expect(parseStatusLine(output)).toEqual({ problem, violatesSchema: isInvalid });
 });
 
 it('leaves nothing in a text that a terminal would obey, or the app would make a button of', () => {

@@ -87,7 +87,7 @@ export function parseStatusLine(output: string):
   | {
       /** The rest of the sentence "The status script …", without a full stop. */
       readonly problem: string;
-      readonly isInvalid?: true;
+      readonly violatesSchema?: true;
     } {
   if (output.length > maxStatusChars) return { problem: 'printed more than 64 KiB' };
   // The object begins at the first line that starts with `{`.
@@ -109,7 +109,7 @@ export function parseStatusLine(output: string):
   const result = v.safeParse(statusLineSchema, value, { abortEarly: true });
   return result.success
     ? { status: result.output }
-    : { problem: `printed an invalid line: ${describeIssue(result.issues[0])}`, isInvalid: true };
+    : { problem: `printed an invalid line: ${describeIssue(result.issues[0])}`, violatesSchema: true };
 }
 
 /** For each kind of database, the fields of a status line that have no meaning. */

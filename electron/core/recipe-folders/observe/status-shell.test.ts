@@ -39,7 +39,7 @@ it.each([
   const { run, programs } = await shellFor(() => script);
   const [bash = '', ...words] = buildScriptArgv(script, null, 0);
   const { status: end, stdout, stderr } = spawnSync(bash, words, { encoding: 'utf8', stdio: ['ignore'] });
-  const expected = { end, stdout, stderr, isMarked: false };
+  const expected = { outcome: end, stdout, stderr, isMarkedAsMember: false };
   expect([await run(), await run(), programs.started]).toEqual([expected, expected, 1]);
 });
 
@@ -47,15 +47,15 @@ it.each(['', "trap '' TERM;"])('ends a late script with its children, and goes o
   const { run, folder, programs } = await shellFor(
     (at) => `${trap} [ -e ${at}/pid ] || { sleep 60 & echo $! >${at}/pid; wait; }`,
   );
-  expect(await run(1000)).toMatchObject({ end: 'late', stderr: '' });
+  expect(await run(1000)).toMatchObject({ outcome: 'late', stderr: '' });
   await expectEnded(Number(readFileSync(join(folder, 'pid'), 'utf8')));
-  expect([(await run()).end, programs.started]).toEqual([0, 1]);
+  expect([(await run()).outcome, programs.started]).toEqual([0, 1]);
 });
 
 it('does not wait for what a script leaves running', async () => {
   const { run } = await shellFor(() => 'sleep 60 >/dev/null 2>&1 & echo $!');
-  const { end, stdout } = await run();
-  expect([end, process.kill(Number.parseInt(stdout))]).toEqual([0, true]);
+  const { outcome, stdout } = await run();
+  expect([outcome, process.kill(Number.parseInt(stdout))]).toEqual([0, true]);
 });
 
 it('reads BASH_ENV anew for each run', async () => {
@@ -73,14 +73,14 @@ it('starts another shell if somebody has killed it', async () => {
   await run();
   killProgram();
   await expect.poll(() => programs.running).toBe(0);
-  expect(await run()).toMatchObject({ end: 0, stdout: 'fine\n' });
+  expect(await run()).toMatchObject({ outcome: 0, stdout: 'fine\n' });
 });
 
 it('works with the as-user of older nodes, which replaces the input', async () => {
   const { run, folder } = await shellFor(() => 'echo $USER', 'db');
   writeFileSync(join(folder, 'as-user'), '#!/bin/sh\nexport USER=$1; shift; exec "$@" </dev/null', { mode: 0o755 });
   vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
-  expect(await run()).toMatchObject({ end: 0, stdout: 'db\n' });
+  expect(await run()).toMatchObject({ outcome: 0, stdout: 'db\n' });
 });
 
 /**
@@ -102,7 +102,7 @@ async function served(script = 'exec PROGRAM') {
   );
   const ask = async (timeout?: number) => {
     const { stdout, ...rest } = await run(timeout);
-    expect(rest).toEqual({ end: 0, stderr: '', isMarked: false });
+    expect(rest).toEqual({ outcome: 0, stderr: '', isMarkedAsMember: false });
     return JSON.parse(stdout);
   };
   return { ...node, setState, ask, pid: (await ask()).pid };
@@ -142,8 +142,8 @@ it.each(['SIGKILL', 'SIGSTOP'])(
 );
 
 it.each([
-  ['die "refused\\n"', { end: 1, stderr: 'refused\n' }],
-  ['sleep 60', { end: 'late', stderr: '' }],
+  ['die "refused\\n"', { outcome: 1, stderr: 'refused\n' }],
+  ['sleep 60', { outcome: 'late', stderr: '' }],
 ])('reports the failure of a program that has stayed: %s', async (code, failure) => {
   const { ask, run, setState, pid } = await served();
   setState(code);

@@ -94,11 +94,11 @@ const passStdinOnFd3 = ['sh', '-c', 'exec "$@" 3<&0', 'sh'];
 /** The raw result of one run of a status script. */
 export interface StatusScriptRun {
   /** The script's exit code, or why it was killed: `late` for a timeout, `flood` for too much output. */
-  readonly end: number | 'late' | 'flood';
+  readonly outcome: number | 'late' | 'flood';
   readonly stdout: string;
   readonly stderr: string;
   /** Whether the node is set up as a member, i.e. has `memberMarkerFile`. Null if unknown. */
-  readonly isMarked: boolean | null;
+  readonly isMarkedAsMember: boolean | null;
 }
 
 /**
@@ -171,7 +171,7 @@ export class StatusShell {
         this.#parseOutput();
       };
     shell.onData(createReader('stdout'));
-    shell.onError(createReader('stderr'));
+    shell.onStderr(createReader('stderr'));
     shell.onEnd((code) => {
       if (this.#shell === shell) this.#releaseShell(code);
     });
@@ -191,7 +191,12 @@ export class StatusShell {
     const [, code, membership] = /^(\d+|late) (\w+)\n/.exec(trailer) ?? [];
     const haveBothStreamsEnded = code !== undefined && stderrAfterMarker !== undefined;
     if (!haveBothStreamsEnded) return;
-    this.#resolveRun({ end: code === 'late' ? code : Number(code), stdout, stderr, isMarked: membership === 'marked' });
+    this.#resolveRun({
+      outcome: code === 'late' ? code : Number(code),
+      stdout,
+      stderr,
+      isMarkedAsMember: membership === 'marked',
+    });
   }
 
   #kill(reason: 'late' | 'flood'): void {
@@ -206,8 +211,8 @@ export class StatusShell {
    * Forgets the shell and resolves the current run. The next run starts a new shell.
    * @param outcome the shell's exit code, or why it was killed. Null makes the run fail as if the node had stopped
    */
-  #releaseShell(outcome: StatusScriptRun['end'] | null): void {
+  #releaseShell(outcome: StatusScriptRun['outcome'] | null): void {
     this.#shell = null;
-    this.#resolveRun(outcome === null ? null : { ...this.#output, end: outcome, isMarked: null });
+    this.#resolveRun(outcome === null ? null : { ...this.#output, outcome, isMarkedAsMember: null });
   }
 }

@@ -45,7 +45,7 @@ export class StatusSource extends PolledSource {
   /** Why the script fails, or null while it does not. */
   failure: StatusFailure | null = null;
   /** Whether the node has the marker file that shows that it was set up as a member. Null while that is unknown. */
-  isMarked: boolean | null = null;
+  hasMemberMarker: boolean | null = null;
   /** Whether the server has ever been seen as a leader or a connected follower. */
   hasWorked = false;
   /** When the server was last seen working without a warning or outage. */
@@ -104,8 +104,8 @@ export class StatusSource extends PolledSource {
       const response = await query();
       // Ignore the result if the source was closed: a script that was killed or frozen together with its node has not
       // failed.
-      if (!this.open) return;
-      this.isMarked = response.isMarked ?? this.isMarked;
+      if (!this.isActive) return;
+      this.hasMemberMarker = response.hasMemberMarker ?? this.hasMemberMarker;
       this.failure = 'failure' in response ? response.failure : null;
       if ('status' in response) {
         this.status = response.status;
@@ -127,10 +127,10 @@ export class StatusSource extends PolledSource {
    * Compares the result with that of the last poll, and reports whether roles, only details, or nothing has changed.
    */
   protected afterPoll(): void {
-    const { answers, status, isMarked } = this;
+    const { answers, status, hasMemberMarker } = this;
     const rolesJson = JSON.stringify([
       answers,
-      isMarked,
+      hasMemberMarker,
       status?.role,
       status?.leader,
       status?.connected,

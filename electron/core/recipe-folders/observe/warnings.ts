@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
@@ -41,11 +41,11 @@ export function listFolderDatabaseWarnings(
   facts: DatabaseWarningFacts,
   hasPersistedInLab: HasPersisted,
 ): readonly Warning[] {
-  const { view: database, reports } = facts;
+  const { database, reports } = facts;
   // Prefix the keys of problems, so that they differ from those of the lab's other databases.
   const hasPersisted: HasPersisted = (key, ms) => hasPersistedInLab(`${database.id} ${key}`, ms);
   return [
-    ...(hasVotes(database)
+    ...(hasElections(database)
       ? [...listQuorumWarnings(facts, hasPersisted), ...disagreementWarnings(database, hasPersisted)]
       : listPrimaryWarnings(facts, hasPersisted)),
     ...listReportedWarnings(facts),
@@ -55,11 +55,11 @@ export function listFolderDatabaseWarnings(
 }
 
 /** Describes the consequence of a lost quorum. */
-function describeQuorumLoss({ file, view: database }: DatabaseWarningFacts): string {
+function describeQuorumLoss({ recipeFile, database }: DatabaseWarningFacts): string {
   const keepsAcceptingWrites = database.withoutQuorum !== undefined;
   if (!keepsAcceptingWrites) return 'Writes fail.';
   // If the recipe does not declare that writes continue, the reason is the failover manager's failsafe mode.
-  const isDeclaredByRecipe = file.databases.some(
+  const isDeclaredByRecipe = recipeFile.databases.some(
     ({ id, withoutQuorum }) => id === database.id && withoutQuorum !== null,
   );
   return `${isDeclaredByRecipe ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
@@ -70,7 +70,7 @@ function describeQuorumLoss({ file, view: database }: DatabaseWarningFacts): str
  * number of voters is even, or a server needs the votes of all voters.
  */
 function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
-  const { lab, view: database, reports } = facts;
+  const { lab, database, reports } = facts;
   const quorum = getQuorum(database);
   const { state, voters: voterCount, answering: respondingVoters, needed: neededVotes, members } = quorum;
   const { short: shortTitle } = database;
@@ -98,7 +98,9 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
         unfinished: true,
       });
   // A node that is still being set up need not be a member yet.
-  const areAllNodesMembers = reports.every(({ name, isMarked }) => isMarked === false || members.includes(name));
+  const areAllNodesMembers = reports.every(
+    ({ name, hasFinishedSetup }) => hasFinishedSetup === false || members.includes(name),
+  );
   const hasEvenVoters = voterCount > 0 && voterCount % 2 === 0;
   const needsPlainMajority = neededVotes === voterCount / 2 + 1;
   if (state !== 'unknown' && areAllNodesMembers && hasEvenVoters && needsPlainMajority)
@@ -126,8 +128,8 @@ function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersis
  * bringing the voters back.
  * @param bringBackText the advice on how to bring the missing voters back; can be empty
  */
-function buildQuorumAdvice({ lab, file, view: database }: DatabaseWarningFacts, bringBackText: string): Advice {
-  const action = file.actions.find(({ repairs }) => repairs === 'quorum');
+function buildQuorumAdvice({ lab, recipeFile, database }: DatabaseWarningFacts, bringBackText: string): Advice {
+  const action = recipeFile.actions.find(({ repairs }) => repairs === 'quorum');
   const replicas = database.replicas.filter(({ kind }) => kind !== 'none');
   const runningReplicas = replicas.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
   const [newestReplica] = runningReplicas.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
@@ -145,8 +147,8 @@ function buildQuorumAdvice({ lab, file, view: database }: DatabaseWarningFacts, 
 }
 
 /** Warns if the status script prints fields that have no meaning for the kind of database. */
-function listIgnoredFieldWarnings({ file, view: database, reports }: DatabaseWarningFacts): readonly Warning[] {
-  const declaration = file.databases.find(({ id }) => id === database.id);
+function listIgnoredFieldWarnings({ recipeFile, database, reports }: DatabaseWarningFacts): readonly Warning[] {
+  const declaration = recipeFile.databases.find(({ id }) => id === database.id);
   const fields = new Set(
     reports.flatMap(({ report: statusLine }) =>
       declaration && statusLine ? listIgnoredFields(declaration, statusLine) : [],
@@ -160,14 +162,14 @@ function listIgnoredFieldWarnings({ file, view: database, reports }: DatabaseWar
 
 /** Lists the warnings about a `primary` database that has several primaries, or no reachable one. */
 function listPrimaryWarnings(
-  { lab, file, view: database, reports }: DatabaseWarningFacts,
+  { lab, recipeFile, database, reports }: DatabaseWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { state, leaders: primaries } = getQuorum(database);
   const { short: shortTitle, promotedBy: failoverManager, replicas } = database;
   const rolePhrases = getRolePhrases(database);
   if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
-    const demoteActionId = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
+    const demoteActionId = recipeFile.actions.find(({ repairs }) => repairs === 'old primary')?.id;
     // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
     // status line, and the action is offered only for that node. Otherwise it is offered for each primary.
     const losingPrimaries = primaries.filter((node) =>
@@ -187,22 +189,22 @@ function listPrimaryWarnings(
     ];
   }
   if (state !== 'no-leader' || !hasPersisted('none', warningDelaysMs.role)) return [];
-  const promoteActionId = file.databases.find(({ id }) => id === database.id)?.promote ?? null;
+  const promoteActionId = recipeFile.databases.find(({ id }) => id === database.id)?.promote ?? null;
   const reachableStandbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
   const [newestStandby] = reachableStandbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
   let advice: Advice = {};
   if (promoteActionId !== null && newestStandby !== undefined)
     advice = advise(
       lab,
-      `Bring ${rolePhrases.theActive} back, or promote a ${rolePhrases.backup}`,
+      `Bring ${rolePhrases.thePrimary} back, or promote a ${rolePhrases.backupNoun}`,
       actionRemedy(promoteActionId, newestStandby.node),
     );
   else if (failoverManager !== undefined)
-    advice = { fix: `${failoverManager} has not promoted a ${rolePhrases.backup} yet.` };
+    advice = { fix: `${failoverManager} has not promoted a ${rolePhrases.backupNoun} yet.` };
   const message =
     primaries[0] === undefined
-      ? `${shortTitle} has no ${rolePhrases.missing}, so writes fail.`
-      : `${primaries[0]} is ${rolePhrases.theActive} of ${shortTitle}, but is cut off, so writes from other nodes fail.`;
+      ? `${shortTitle} has no ${rolePhrases.activeNoun}, so writes fail.`
+      : `${primaries[0]} is ${rolePhrases.thePrimary} of ${shortTitle}, but is cut off, so writes from other nodes fail.`;
   return [
     {
       code: 'database/no-active',

@@ -3,7 +3,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { listNodesBeyondCut, unreachableNodesSteps } from '../../recipes/across-cuts.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import { forceParameter } from '../../recipes/losses.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
@@ -19,7 +19,7 @@ import {
   type RecipeFile,
 } from '../format/recipe-file.ts';
 import { planOldPrimaryRejoin } from './old-primary.ts';
-import { getCanaryDigest } from './replica-comparer.ts';
+import { createCanaryDigester } from './replica-comparer.ts';
 import { FileStepPlanner } from './file-steps.ts';
 import { buildActionGuard, buildStartGuard } from './guards.ts';
 import { findMainDatabaseView, getStepMembers, withMember, type StepMembers } from './members.ts';
@@ -69,8 +69,8 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
       ...(repairs === null ? {} : { repairs }),
       ...(isManualPromotion ? { promotes: promotionEffects } : {}),
     },
-    ...(needs === null ? {} : { needs }),
-    ...(action.onlyReads ? { onlyReads: true } : {}),
+    ...(needs === null ? {} : { requiredDatabaseId: needs }),
+    ...(action.onlyReads ? { isReadOnly: true } : {}),
     ...(cannotHoldWrites && { caution: ({ node }) => formatStopClientsCaution(node ?? '') }),
     plan: (request) => planFileAction(file, action, request),
   };
@@ -96,7 +96,7 @@ function planFileAction(file: RecipeFile, action: FileAction, request: ActionReq
   // An old primary that is down is started first, so that the guard can compare its data with that of the new primary.
   // This needs the recipe's `digest` script. Without that script, the guard runs before the start, so that the node is
   // not started only to be refused.
-  const isComparable = getCanaryDigest(file) !== undefined;
+  const isComparable = createCanaryDigester(file) !== undefined;
   // The callback gets a request whose view is the one predicted for when the old primary runs.
   const steps = planOldPrimaryRejoin(file, request, (runningRequest) => ({
     guard: isComparable ? buildActionGuard(file, action, runningRequest) : [],
@@ -120,7 +120,7 @@ function promotionSteps(
     database === undefined ? [] : getTally(database).leaders.filter((one) => unreachableNodes.includes(one));
   return [
     ...unreachableNodesSteps(node, unreachableNodes, unreachablePrimaries),
-    ...planDeclaredSteps(file, action, request, { without: unreachableNodes }),
+    ...planDeclaredSteps(file, action, request, { excludedNodes: unreachableNodes }),
   ];
 }
 
@@ -135,12 +135,16 @@ export function planDeclaredSteps(
   file: RecipeFile,
   action: FileAction,
   request: ActionRequest,
-  { leader, without = [] }: { readonly leader?: string; readonly without?: readonly string[] } = {},
+  { leader, excludedNodes = [] }: { readonly leader?: string; readonly excludedNodes?: readonly string[] } = {},
 ): readonly StepOf<'commands'>[] {
   const view = requireView(request);
   const allMembers = getStepMembers(file, view);
-  const reachableMembers = { ...allMembers, usable: allMembers.usable.filter((one) => !without.includes(one)) };
-  const node = request.node ?? reachableMembers.usable[0] ?? view.nodes.find(({ state }) => state === 'running')?.name;
+  const reachableMembers = {
+    ...allMembers,
+    usableNodes: allMembers.usableNodes.filter((one) => !excludedNodes.includes(one)),
+  };
+  const node =
+    request.node ?? reachableMembers.usableNodes[0] ?? view.nodes.find(({ state }) => state === 'running')?.name;
   if (node === undefined) throw new LabError('input/invalid', 'No node is running.', { field: 'lab' });
   const isDown = !isNodeRunningIn(view, node);
   if (isDown && action.steps.some((step) => step.on === 'node')) refuseNotRunning(view, node);
@@ -151,7 +155,7 @@ export function planDeclaredSteps(
   const { id, steps } = action;
   const isPromotion = getActionEffect(file, action).startsWith('promotes');
   return new FileStepPlanner(request).plan({
-    id,
+    idPrefix: id,
     steps,
     nodes: [node],
     members,
@@ -215,13 +219,13 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       const unresponsiveDatabases = listUnresponsive(view, node);
       const commands = [
         ...unresponsiveDatabases.flatMap(({ service }) =>
-          service === null ? [] : [on(node, 'systemctl', 'restart', service)],
+          service === null ? [] : [nodeCommand(node, 'systemctl', 'restart', service)],
         ),
         ...stoppedDatabases.flatMap(({ service }) =>
-          service === null ? [] : [on(node, 'systemctl', 'enable', '--now', service)],
+          service === null ? [] : [nodeCommand(node, 'systemctl', 'enable', '--now', service)],
         ),
         // Starts all other services that are enabled.
-        on(node, 'systemctl', 'default'),
+        nodeCommand(node, 'systemctl', 'default'),
       ];
       const startedDatabaseIds = [...stoppedDatabases, ...unresponsiveDatabases].map(({ id }) => id);
       // Fails the wait at once if the server keeps crashing, or if the node gets one of these warnings.
@@ -239,7 +243,14 @@ function startServicesAction(file: RecipeFile): RecipeAction {
         ...buildStartGuard(file, startServicesId, request),
         commandsStep('start', `Start the services of ${node}`, [commands]),
         // `script` is empty, so an exported shell script has no commands for this wait.
-        { kind: 'wait', id: 'responds', title: 'Wait until its servers respond', timeout: 60_000, unmet, script: [] },
+        {
+          kind: 'wait',
+          id: 'responds',
+          title: 'Wait until its servers respond',
+          timeout: 60_000,
+          unmet,
+          exportedCommands: [],
+        },
       ];
     },
   });

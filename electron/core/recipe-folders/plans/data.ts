@@ -1,6 +1,6 @@
 import type { RecipeData } from '../../recipes/data/data.ts';
 import type { LabContext } from '../../recipes/lab.ts';
-import { scriptedData } from '../../recipes/data/scripted-data.ts';
+import { createScriptedData } from '../../recipes/data/scripted-data.ts';
 import { getMainDatabase, type FileData, type RecipeFile } from '../format/recipe-file.ts';
 import { buildNodeListVariables } from '../run-script.ts';
 import { FileStepPlanner } from './file-steps.ts';
@@ -16,18 +16,18 @@ export function buildFolderRecipeData(
   const switchOver = (lab: LabContext) => {
     const members = getStepMembers(file, lab.view);
     return new FileStepPlanner(lab).plan({
-      id: 'data',
+      idPrefix: 'data',
       steps: switchSteps,
-      nodes: members.usable.slice(0, 1),
+      nodes: members.usableNodes.slice(0, 1),
       members,
     });
   };
-  return scriptedData({
+  return createScriptedData({
     ...scripts,
     ...(helperPrograms === undefined ? {} : { programs: () => helperPrograms }),
     database: getMainDatabase(file).id,
     ...(user === null ? {} : { asUser: ['as-user', user] }),
-    ...(switchSteps.length === 0 ? {} : { switchOver }),
-    variables: ({ view, subnets }) => buildNodeListVariables(getStepMembers(file, view).all, subnets),
+    ...(switchSteps.length === 0 ? {} : { planSwitchToStagedData: switchOver }),
+    variables: ({ view, subnets }) => buildNodeListVariables(getStepMembers(file, view).allNodes, subnets),
   });
 }

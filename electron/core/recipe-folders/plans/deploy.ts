@@ -33,7 +33,7 @@ import { waitForMembersStep } from './waits.ts';
  * @throws LabError 'input/invalid' if the plan could lose data, or cannot make a node a member
  */
 export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: string): readonly Step[] {
-  const { request, subnets, found: resources, view } = lab;
+  const { request, subnets, resources, view } = lab;
   const nodes = listNodesToDeploy(request, resources);
   const wasStarted = (node: string) => resources.nodes.some((one) => one.node === node && one.state !== 'created');
   // A node that does not report whether it has the marker counts as finished, so that it is never erased.
@@ -43,7 +43,7 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
   const setUpSteps = imageAndNetworkSteps(request, subnets, image, buildFolderNodeKind(file, lab));
   const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(request))
-    return [...setUpSteps, planner.start(nodes), ...planner.prepare(nodes, getFoundingMembers(nodes))];
+    return [...setUpSteps, planner.planStart(nodes), ...planner.planPrepare(nodes, getFoundingMembers(nodes))];
   // Without `join`, every node is a founder, so unfinished nodes resume `bootstrap` even if others are finished.
   const resumesBootstrap = unfinishedNodes.length > 0 && file.join.length === 0;
   const areAllUnfinished = unfinishedNodes.length === nodes.length;
@@ -51,10 +51,10 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
     const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
     return [
       ...setUpSteps,
-      planner.start(nodes),
-      ...planner.prepare(nodes, getFoundingMembers(nodes)),
-      ...planner.bootstrap(founders),
-      ...planner.join(nodes.slice(founders.length), getFoundingMembers(founders)),
+      planner.planStart(nodes),
+      ...planner.planPrepare(nodes, getFoundingMembers(nodes)),
+      ...planner.planBootstrap(founders),
+      ...planner.planJoin(nodes.slice(founders.length), getFoundingMembers(founders)),
     ];
   }
   refuseIfNodeWasRemoved(lab, unfinishedNodes);
@@ -72,14 +72,14 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
   return [
     ...setUpSteps,
     ...stepsBeforeReplacement,
-    { ...planner.start(nodes), replacedNodes: partlyJoinedNodes },
+    { ...planner.planStart(nodes), replacedNodes: partlyJoinedNodes },
     ...stepsAfterReplacement,
-    ...planner.prepare(unfinishedNodes, { ...members, all: nodes }),
-    ...planner.join(unfinishedNodes, members),
+    ...planner.planPrepare(unfinishedNodes, { ...members, allNodes: nodes }),
+    ...planner.planJoin(unfinishedNodes, members),
     waitForMembersStep('healthy', nodes, {
-      before: null,
-      size: nodes.length,
-      old: nodes.filter((node) => !unfinishedNodes.includes(node)),
+      viewBefore: null,
+      clusterSize: nodes.length,
+      alreadySetUpNodes: nodes.filter((node) => !unfinishedNodes.includes(node)),
     }),
   ];
 }
@@ -89,18 +89,18 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
  * @throws LabError 'input/invalid' if the cluster cannot accept a member now
  */
 export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readonly node: string }): readonly Step[] {
-  const { node, found: resources, view } = lab;
+  const { node, resources, view } = lab;
   const planner = new NodeSetupPlanner(file, lab);
   if (!shouldFormCluster(lab.request)) {
     const allNodes = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
-    return [planner.start([node]), ...planner.prepare([node], getFoundingMembers(allNodes))];
+    return [planner.planStart([node]), ...planner.planPrepare([node], getFoundingMembers(allNodes))];
   }
   // On a retry, the node already exists. If it has finished its setup, the plan only waits. Otherwise it recreates the
   // node.
   const wasStarted = resources.nodes.some((one) => one.node === node && one.state !== 'created');
   const existingNode = wasStarted ? view?.nodes.find(({ name }) => name === node) : undefined;
   if (existingNode !== undefined && existingNode.unfinished !== true)
-    return [waitForMembersStep(`joined:${node}`, [node], { before: view, size: resources.nodes.length })];
+    return [waitForMembersStep(`joined:${node}`, [node], { viewBefore: view, clusterSize: resources.nodes.length })];
   refuseWhileNodeUnfinished(lab, node);
   const members = getStepMembers(file, view);
   const nodesToRecreate = existingNode === undefined ? [] : [node];
@@ -113,13 +113,17 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
   const leavesOnUndo = true;
   return [
     // The checks run before the new node exists, so those that would run on it are omitted.
-    ...new FileStepPlanner(lab).plan({ id: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
+    ...new FileStepPlanner(lab).plan({ idPrefix: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
     ...stepsBeforeReplacement,
-    // An undo first runs the recipe's `leave` steps, then removes the container, and finally runs `afterUndo`.
-    { ...planner.start([node]), replacedNodes: nodesToRecreate, afterUndo: planner.commands('forget', node, members) },
+    // An undo first runs the recipe's `leave` steps, then removes the container, and finally runs `commandsAfterUndo`.
+    {
+      ...planner.planStart([node]),
+      replacedNodes: nodesToRecreate,
+      commandsAfterUndo: planner.listUndoCommands('forget', node, members),
+    },
     ...stepsAfterReplacement,
-    ...planner.prepare([node], withMember(members, node)),
-    ...planner.join([node], members, leavesOnUndo),
+    ...planner.planPrepare([node], withMember(members, node)),
+    ...planner.planJoin([node], members, leavesOnUndo),
   ];
 }
 
@@ -131,8 +135,8 @@ const hasSignOfJoining = (view: LabView | null, node: string): boolean =>
 
 /** Returns the members of a cluster that is being founded. Until it exists, the first node counts as its leader. */
 const getFoundingMembers = (nodes: readonly string[]): StepMembers => ({
-  all: nodes,
-  usable: nodes,
+  allNodes: nodes,
+  usableNodes: nodes,
   leader: nodes[0] ?? null,
 });
 
@@ -157,16 +161,22 @@ class NodeSetupPlanner {
     this.#stepPlanner = new FileStepPlanner(lab);
   }
 
-  start(nodes: readonly string[]): StepOf<'nodes'> {
+  planStart(nodes: readonly string[]): StepOf<'nodes'> {
     const { file, lab } = this;
     const nodeAddresses = nodes.map((node) => getNodeAddresses(node, lab.subnets));
     return nodesStep(lab.request, nodeAddresses, buildFolderNodeKind(file, lab));
   }
 
-  prepare(nodes: readonly string[], members: StepMembers): readonly Step[] {
+  planPrepare(nodes: readonly string[], members: StepMembers): readonly Step[] {
     if (nodes.length === 0) return [];
     // With `once`, a node remembers each step that has succeeded, and skips it when the deploy is resumed.
-    const steps = this.#stepPlanner.plan({ id: 'prepare', steps: this.file.prepare, nodes, members, once: 'prepare' });
+    const steps = this.#stepPlanner.plan({
+      idPrefix: 'prepare',
+      steps: this.file.prepare,
+      nodes,
+      members,
+      runOncePhase: 'prepare',
+    });
     return [installScriptsStep(this.file, nodes), ...steps];
   }
 
@@ -174,14 +184,14 @@ class NodeSetupPlanner {
    * Builds the steps by which the founders form the cluster. They are planned on a copy of the step planner, so that
    * the `join` steps do not get the variables in which they save their output.
    */
-  bootstrap(nodes: readonly string[]): readonly Step[] {
+  planBootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
     return [
       ...this.#stepPlanner
-        .branch()
-        .plan({ id: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), once: 'bootstrap' }),
+        .fork()
+        .plan({ idPrefix: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), runOncePhase: 'bootstrap' }),
       markStep('mark', nodes),
-      waitForMembersStep('formed', nodes, { before: null, size: nodes.length }),
+      waitForMembersStep('formed', nodes, { viewBefore: null, clusterSize: nodes.length }),
     ];
   }
 
@@ -190,32 +200,35 @@ class NodeSetupPlanner {
    * @param leavesOnUndo whether an undo runs the recipe's `leave` steps, which is needed if the other members remain
    *   after a cancellation
    */
-  join(nodes: readonly string[], membersBefore: StepMembers, leavesOnUndo = false): readonly Step[] {
+  planJoin(nodes: readonly string[], membersBefore: StepMembers, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
       const joinedNodes = nodes.slice(0, index + 1);
       const members = joinedNodes.reduce(withMember, membersBefore);
       const id = `join:${node}`;
-      const [firstStep, ...laterSteps] = this.#stepPlanner.branch().plan({
-        id,
+      const [firstStep, ...laterSteps] = this.#stepPlanner.fork().plan({
+        idPrefix: id,
         steps: this.file.join.filter(({ check: isCheck }) => !isCheck),
         nodes: [node],
         members,
-        label: node,
+        titleSuffix: node,
       });
-      const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.commands('leave', node, members)] : [];
-      // `nothingToUndo` always returns false, so that every failure of an undo command is reported to the user.
+      const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.listUndoCommands('leave', node, members)] : [];
+      // `isUndoFailureHarmless` always returns false, so that every failure of an undo command is reported to the user.
       const withUndo = (step: StepOf<'commands'>) =>
-        leavesOnUndo ? { ...step, undo, nothingToUndo: () => false } : step;
+        leavesOnUndo ? { ...step, undo, isUndoFailureHarmless: () => false } : step;
       // The wait also covers the members that work in the lab's current view, so only the new nodes need listing. A new
       // lab has no view yet, so all its members are listed.
-      const awaitedNodes = this.lab.view === null ? members.all : joinedNodes;
+      const awaitedNodes = this.lab.view === null ? members.allNodes : joinedNodes;
       // The first step carries the undo of the whole join.
       return [
         ...(firstStep === undefined ? [] : [withUndo(firstStep)]),
         ...laterSteps,
         markStep(`mark:${node}`, [node]),
         {
-          ...waitForMembersStep(`joined:${node}`, awaitedNodes, { before: this.lab.view, size: members.all.length }),
+          ...waitForMembersStep(`joined:${node}`, awaitedNodes, {
+            viewBefore: this.lab.view,
+            clusterSize: members.allNodes.length,
+          }),
           title: `Wait until ${node} is a working member`,
         },
       ];
@@ -226,9 +239,9 @@ class NodeSetupPlanner {
    * Returns the recipe's `leave` or `forget` steps as a flat list of commands, for an undo. `leave` runs before the
    * node is removed, and `forget` runs on the remaining nodes afterwards.
    */
-  commands(id: 'leave' | 'forget', node: string, members: StepMembers): readonly NodeCommand[] {
+  listUndoCommands(id: 'leave' | 'forget', node: string, members: StepMembers): readonly NodeCommand[] {
     const steps = new FileStepPlanner(this.lab).plan({
-      id,
+      idPrefix: id,
       steps: this.file[id],
       nodes: [node],
       members,

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { usesVirtualMachines, type Setting } from '../../../../shared/model/request.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { LabContext } from '../../recipes/lab.ts';
 import { isSecret } from '../../../lib/secrets/is-secret.ts';
 import type { NodeCommand, StepOf, CommandArgument } from '../../steps/step.ts';
@@ -16,13 +16,13 @@ import { findCauseLine } from '../../../../shared/text/cause-line.ts';
  */
 export interface StepListRequest {
   /** The prefix of the ids of the planned steps, unique in the plan, e.g. `join:node-2`. */
-  readonly id: string;
+  readonly idPrefix: string;
   readonly steps: readonly FileStep[];
   /** The nodes that the steps are about. Each step runs for all of them in parallel. */
   readonly nodes: readonly string[];
   readonly members: StepMembers;
   /** A text appended to the title of each step, e.g. `node-2`. */
-  readonly label?: string;
+  readonly titleSuffix?: string;
   /** The settings of an action, which its steps get as variables. */
   readonly settings?: Readonly<Record<string, Setting>>;
   /** Set if the nodes in `nodes` are down or gone. Steps that would run on them are omitted. */
@@ -31,7 +31,7 @@ export interface StepListRequest {
    * Set for the steps of `prepare` and `bootstrap`. The nodes then remember each step that has succeeded, and do not
    * run it again.
    */
-  readonly once?: 'prepare' | 'bootstrap';
+  readonly runOncePhase?: 'prepare' | 'bootstrap';
   /**
    * Set if the steps perform a switchover. A cancellation then waits for their end, since they may have stopped writes.
    */
@@ -40,7 +40,7 @@ export interface StepListRequest {
    * Set if the leader is not known at planning time. The steps then read it from values that an earlier step captures
    * while the plan runs; see {@link leaderCaptureNames}.
    */
-  readonly isLeaderLater?: boolean;
+  readonly isLeaderCapturedAtRunTime?: boolean;
 }
 
 /**
@@ -63,7 +63,7 @@ export class FileStepPlanner {
    * Returns a copy of this planner. Steps planned with the copy get the variables saved so far, but the variables that
    * they save stay unknown to this planner.
    */
-  branch(): FileStepPlanner {
+  fork(): FileStepPlanner {
     const branch = new FileStepPlanner(this.lab);
     branch.#captureNameGetters = new Map(this.#captureNameGetters);
     return branch;
@@ -79,18 +79,21 @@ export class FileStepPlanner {
     return request.steps.flatMap((step, index) => {
       const [firstNode = ''] = request.nodes;
       // A `bootstrap` step runs only once on behalf of all nodes, unless it has `on: node`.
-      const isShared = request.once === 'bootstrap' && step.on !== 'node';
+      const isShared = request.runOncePhase === 'bootstrap' && step.on !== 'node';
       const nodes = isShared ? [firstNode] : request.nodes;
       const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? firstNode : node}`;
       const chains = nodes.map((node) =>
         listTargetNodes(step, node, request).map((target): NodeCommand => {
-          const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
-          const onceName = isOnce ? `${request.once}-${index + 1}` : null;
+          const isOnce =
+            request.runOncePhase === 'bootstrap' || (request.runOncePhase === 'prepare' && target === node);
+          const onceName = isOnce ? `${request.runOncePhase}-${index + 1}` : null;
           // The output to save is not known yet, so only its name can show whether it is secret. With
           // `hasUnknownFormat`, the output is also masked later if it looks like a secret.
           return {
             node: target,
-            ...(step.on === 'leader' && request.isLeaderLater === true ? { nodeFrom: leaderCaptureNames.leader } : {}),
+            ...(step.on === 'leader' && request.isLeaderCapturedAtRunTime === true
+              ? { nodeFrom: leaderCaptureNames.leader }
+              : {}),
             environment: this.#buildEnvironment(step, request, node, target),
             words: this.#buildArgv(step, onceName),
             stdin: [step.run],
@@ -102,14 +105,14 @@ export class FileStepPlanner {
       );
       if (step.save !== null) this.#captureNameGetters.set(step.save, getCaptureName);
       if (chains.flat().length === 0) return [];
-      const title = request.label === undefined ? step.title : `${step.title} (${request.label})`;
-      return commandsStep(`${request.id}:${index + 1}`, title, chains, {
+      const title = request.titleSuffix === undefined ? step.title : `${step.title} (${request.titleSuffix})`;
+      return commandsStep(`${request.idPrefix}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
         // A switchover cannot be undone from outside: if the step fails, its own script must roll back. So the check
         // that a failed step had no effect is the command `true`, which always passes.
         ...(request.isSwitchover === true && !step.check
-          ? { noWayBack: { mustFinish: true, hadNoEffect: on(firstNode, 'true') } }
+          ? { irreversible: { defersCancellation: true, noEffectCheck: nodeCommand(firstNode, 'true') } }
           : {}),
         explainFailure: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
       });
@@ -128,7 +131,7 @@ export class FileStepPlanner {
     node: string,
     target: string,
   ): Record<string, CommandArgument> {
-    const leaderCaptures = Object.entries(request.isLeaderLater === true ? leaderCaptureNames : {});
+    const leaderCaptures = Object.entries(request.isLeaderCapturedAtRunTime === true ? leaderCaptureNames : {});
     const values: readonly (readonly [string, CommandArgument])[] = [
       ...Object.entries(buildStepVariables(request.members, this.lab)),
       ...leaderCaptures.map(([name, captured]) => [name, { captured }] as const),
@@ -172,16 +175,16 @@ export class FileStepPlanner {
 function listTargetNodes(
   { on, title }: FileStep,
   node: string,
-  { members, isNodeDown, once, isLeaderLater }: StepListRequest,
+  { members, isNodeDown, runOncePhase, isLeaderCapturedAtRunTime }: StepListRequest,
 ): readonly string[] {
-  const otherMembers = members.usable.filter((one) => one !== node);
+  const otherMembers = members.usableNodes.filter((one) => one !== node);
   const ownNodeIfUp = isNodeDown === true ? [] : [node];
   if (on === 'node') return ownNodeIfUp;
   if (on === 'others' || on === 'all') return [...otherMembers, ...(on === 'all' ? ownNodeIfUp : [])].toSorted();
   // In a bootstrap there is no cluster yet, so the node is its own peer.
-  const peer = once === 'bootstrap' ? node : (otherMembers[0] ?? ownNodeIfUp[0]);
+  const peer = runOncePhase === 'bootstrap' ? node : (otherMembers[0] ?? ownNodeIfUp[0]);
   // If the leader is not known yet, the peer is a placeholder that is replaced while the plan runs.
-  const target = on === 'peer' || isLeaderLater === true ? peer : members.leader;
+  const target = on === 'peer' || isLeaderCapturedAtRunTime === true ? peer : members.leader;
   if (typeof target === 'string') return [target];
   const requirement = on === 'peer' ? 'a running member' : 'a leader';
   throw new LabError('input/invalid', `The step "${title}" needs ${requirement}, and there is none.`, {

@@ -56,8 +56,8 @@ async function labOf(
       word === 'node-status' ? { stdout: JSON.stringify(line(Number(node.slice(5)))) } : scripts[word]?.(node);
     return { exitCode: 0, stdout: '', stderr: '', ...said };
   };
-  const read: Operator['read'] = async (command) => (await attempt(command)).stdout;
-  const operator = { attempt, read, run: read } as Operator;
+  const read: Operator['runWithLargeOutput'] = async (command) => (await attempt(command)).stdout;
+  const operator = { attempt, runWithLargeOutput: read, run: read } as Operator;
   /** What the guard of a plan says. It must come before all commands. */
   const verdict = async (plan: readonly Step[]) => {
     const first = plan.find(({ kind }) => kind === 'procedure' || kind === 'commands');
@@ -73,8 +73,8 @@ async function labOf(
     now,
     operator,
     act: (id: string, node: string | null = null, force = false) => verdict(planOf(id, node, force)),
-    remove: (node: string, force = false) => verdict(lab.recipe.removeMember({ ...now, node, force })),
-    finish: () => verdict(lab.recipe.deploy(now)),
+    remove: (node: string, force = false) => verdict(lab.recipe.planRemoveMember({ ...now, node, force })),
+    finish: () => verdict(lab.recipe.planDeploy(now)),
   };
 }
 

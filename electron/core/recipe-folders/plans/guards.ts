@@ -1,8 +1,8 @@
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { listNodesBeyondCut } from '../../recipes/across-cuts.ts';
 import type { GuardedChange } from '../../recipes/guard/changes.ts';
-import { guardSteps, type GuardStep } from '../../recipes/guard/guard.ts';
+import { buildGuardSteps, type GuardStep } from '../../recipes/guard/guard.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import { getActionConsent, getRemovalConsent } from '../../recipes/losses.ts';
 import { respondsWithRole } from '../../recipes/manual-promotion.ts';
@@ -28,7 +28,7 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
     changedSettings.map(({ key, default: defaultValue }) => [key, request.settings[key] ?? defaultValue]),
   );
   const unknownEffectAdvice = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
-  return guardSteps('guard', {
+  return buildGuardSteps('guard', {
     changes,
     comparer: new FolderReplicaComparer(file, request, isEffectUnknown),
     // A refusal quotes this action, with these settings, as the command to repeat with `force`.
@@ -50,14 +50,14 @@ function listChanges(
 ): readonly GuardedChange[] {
   const { node, view } = request;
   const effect = getActionEffect(file, action);
-  const eraseThisNode = node === null ? [] : [{ does: 'erase', database, node } as const];
+  const eraseThisNode = node === null ? [] : [{ kind: 'erase', database, node } as const];
   if (effect === 'replaces node') return eraseThisNode;
-  if (effect === 'none' || hasVotes(database)) return [];
-  if (effect === 'promotes any') return [{ does: 'promote', database }];
+  if (effect === 'none' || hasElections(database)) return [];
+  if (effect === 'promotes any') return [{ kind: 'promote', database }];
   const promoteThisNode =
     node === null
       ? []
-      : [{ does: 'promote', database, candidate: node, exceptNodes: listNodesBeyondCut(view, node) } as const];
+      : [{ kind: 'promote', database, candidate: node, exceptNodes: listNodesBeyondCut(view, node) } as const];
   if (effect === 'promotes node') {
     // If some databases name this action as their `promote`, it affects only those. Otherwise it affects all.
     const promotedDatabases = file.databases.filter(({ promote }) => promote === action.id);
@@ -68,13 +68,13 @@ function listChanges(
   const { leaders } = getTally(database);
   // The failover manager chooses which side of a split brain is erased, so check both sides.
   const isSplit = leaders.length > 1;
-  const eraseEitherSide = (isSplit ? leaders : []).map((one) => ({ does: 'erase', database, node: one }) as const);
+  const eraseEitherSide = (isSplit ? leaders : []).map((one) => ({ kind: 'erase', database, node: one }) as const);
   if (effect === 'ends split') return eraseEitherSide;
   // The effect is unknown. Without a primary the action is more likely a repair than a promotion, unless it declares
   // that it loses data.
   const declaresDataLoss = action.loses !== null;
   if (leaders.length === 0 && !declaresDataLoss) return [];
-  return [{ does: 'promote', database, afterFaults: true }, ...eraseEitherSide];
+  return [{ kind: 'promote', database, followsOtherFaults: true }, ...eraseEitherSide];
 }
 
 /** Builds the steps that check for data loss before an action starts those servers of its node that are down. */
@@ -82,14 +82,14 @@ export function buildStartGuard(file: RecipeFile, actionId: string, request: Act
   const { node } = request;
   if (node === null || !canStartLoseWrites(file)) return [];
   const changes = requireView(request)
-    .databases.filter((database) => !hasVotes(database) && !respondsWithRole(database, node))
-    .map((database): GuardedChange => ({ does: 'start', database, node }));
+    .databases.filter((database) => !hasElections(database) && !respondsWithRole(database, node))
+    .map((database): GuardedChange => ({ kind: 'start', database, node }));
   const guardInput = {
     changes,
     comparer: new FolderReplicaComparer(file, request),
     consent: getActionConsent(actionId, request),
   };
-  return guardSteps('guard-start', guardInput, `Check that ${node} starts with its writes`);
+  return buildGuardSteps('guard-start', guardInput, `Check that ${node} starts with its writes`);
 }
 
 /**
@@ -105,8 +105,10 @@ export function buildRemovalGuard(
   // A node is new if it has not finished its setup.
   const isNew = !requireView(removal).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
   const changes = databases.map((database): GuardedChange =>
-    isOnlyPrimary(database, node) ? { does: 'promote', database } : { does: 'erase', database, node, isNew },
+    isOnlyPrimary(database, node)
+      ? { kind: 'promote', database }
+      : { kind: 'erase', database, node, wasNeverMember: isNew },
   );
   const consent = getRemovalConsent(removal);
-  return guardSteps(`guard:${node}`, { changes, comparer: new FolderReplicaComparer(file, removal), consent });
+  return buildGuardSteps(`guard:${node}`, { changes, comparer: new FolderReplicaComparer(file, removal), consent });
 }

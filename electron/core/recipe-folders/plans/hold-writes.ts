@@ -12,12 +12,12 @@ import { findMainDatabaseView } from './members.ts';
  * A *hold* keeps an old primary from acknowledging writes. Returns a function that builds the commands which begin and
  * end a hold on a node. Undefined if the recipe lacks the scripts `holdWrites` and `releaseWrites`.
  */
-export function getWriteHold(recipeFile: RecipeFile): ManualFailover['holdWrites'] {
+export function getWriteHold(recipeFile: RecipeFile): ManualFailover['buildWriteBlockCommands'] {
   const { holdWrites, releaseWrites, user } = getMainDatabase(recipeFile);
   if (holdWrites === null || releaseWrites === null) return undefined;
   return (node) => ({
-    hold: [scriptCommand(node, holdWrites, user)],
-    release: [scriptCommand(node, releaseWrites, user)],
+    block: [scriptCommand(node, holdWrites, user)],
+    unblock: [scriptCommand(node, releaseWrites, user)],
   });
 }
 
@@ -48,10 +48,10 @@ export function withWritesHeld(
   const acceptsWrites = replica?.answers === true && replica.leads === true;
   const commands = acceptsWrites ? getWriteHold(recipeFile)?.(node) : undefined;
   if (commands === undefined) return steps;
-  const { hold, release } = commands;
+  const { block, unblock } = commands;
   return [
-    commandsStep('hold-writes', `Hold writes on ${node}`, [hold], { undo: release, undoAtOnce: true }),
+    commandsStep('hold-writes', `Hold writes on ${node}`, [block], { undo: unblock, undoesWithoutAsking: true }),
     ...steps,
-    commandsStep('release-writes', `End the hold on ${node}`, [release]),
+    commandsStep('release-writes', `End the hold on ${node}`, [unblock]),
   ];
 }

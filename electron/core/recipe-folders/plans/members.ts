@@ -11,9 +11,9 @@ import { getFolderNodeAddress, buildNodeListVariables } from '../run-script.ts';
 /** The membership of a cluster, as the steps of a recipe folder see it. */
 export interface StepMembers {
   /** All members, for the variables `$addresses` and `$members`. */
-  readonly all: readonly string[];
+  readonly allNodes: readonly string[];
   /** The members in which commands can run, because they are running and connected. The healthiest comes first. */
-  readonly usable: readonly string[];
+  readonly usableNodes: readonly string[];
   /** The leader of the main database, or null while there is none. */
   readonly leader: string | null;
 }
@@ -38,7 +38,7 @@ export function findMainLeader(file: RecipeFile, view: LabView | null): string |
 }
 
 /** Lists the followers that can be promoted, the one with the newest data first. */
-export function listFollowersByIndex(database: DatabaseView): readonly string[] {
+export function listFollowersNewestFirst(database: DatabaseView): readonly string[] {
   const getLogIndex = (node: string) => findReplica(database, node)?.index ?? 0;
   return listFailoverReadyNodes(database).toSorted((a, b) => getLogIndex(b) - getLogIndex(a));
 }
@@ -56,8 +56,8 @@ export function getStepMembers(file: RecipeFile, view: LabView | null): StepMemb
     view?.databases.filter((database) => !isReplicaWorking(findReplica(database, node))).length ?? 0;
   const reachableNames = memberNodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   return {
-    all: memberNodes.map(({ name }) => name),
-    usable: sortByConnectivity(
+    allNodes: memberNodes.map(({ name }) => name),
+    usableNodes: sortByConnectivity(
       view,
       reachableNames.toSorted((a, b) => countBrokenReplicas(a) - countBrokenReplicas(b)),
     ),
@@ -68,14 +68,14 @@ export function getStepMembers(file: RecipeFile, view: LabView | null): StepMemb
 /** Returns the members with this node added. */
 export const withMember = (members: StepMembers, node: string): StepMembers => ({
   ...members,
-  all: [...new Set([...members.all, node])].toSorted(),
-  usable: [...new Set([...members.usable, node])],
+  allNodes: [...new Set([...members.allNodes, node])].toSorted(),
+  usableNodes: [...new Set([...members.usableNodes, node])],
 });
 
 /** Returns the members with this node removed. */
-export const withoutMember = ({ all, usable, leader }: StepMembers, node: string): StepMembers => ({
-  all: all.filter((member) => member !== node),
-  usable: usable.filter((member) => member !== node),
+export const withoutMember = ({ allNodes, usableNodes, leader }: StepMembers, node: string): StepMembers => ({
+  allNodes: allNodes.filter((member) => member !== node),
+  usableNodes: usableNodes.filter((member) => member !== node),
   leader: leader === node ? null : leader,
 });
 
@@ -84,10 +84,10 @@ export const withoutMember = ({ all, usable, leader }: StepMembers, node: string
  * is no leader.
  */
 export const buildStepVariables = (
-  { all, leader }: StepMembers,
+  { allNodes, leader }: StepMembers,
   { subnets }: Pick<LabContext, 'subnets'>,
 ): Record<string, string> => ({
-  ...buildNodeListVariables(all, subnets),
+  ...buildNodeListVariables(allNodes, subnets),
   leader: leader ?? '',
   leaderAddress: leader === null ? '' : getFolderNodeAddress(leader, subnets),
 });

@@ -1,5 +1,5 @@
 import type { LabRequest, Parameter } from '../../../../shared/model/request.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { NodeKind } from '../../recipes/lab-objects.ts';
 import type { LabContext } from '../../recipes/lab.ts';
 import type { NodeCommand, StepOf } from '../../steps/step.ts';
@@ -32,12 +32,12 @@ export function buildFolderNodeKind(recipe: RecipeFile, { request, image }: LabC
     needs: recipe.needs.map(({ need }) => need),
     // The limit on processes must be generous: threads count too, and up to ten clients of a drill can be running at
     // once.
-    pids: 1024,
-    environment: ({ node, address }) => ({
+    maxProcesses: 1024,
+    getEnvironment: ({ node, addressByRole }) => ({
       ...Object.fromEntries(settingEntries),
       lab: request.name,
       node,
-      address: address[folderLabNetwork.role] ?? '',
+      address: addressByRole[folderLabNetwork.role] ?? '',
     }),
   };
 }
@@ -54,7 +54,7 @@ export function installScriptsStep({ services, databases }: RecipeFile, nodes: r
       user: string | null,
       script: BashScript,
     ): NodeCommand => ({
-      ...on(node, program, name, ...(user === null ? [] : [user])),
+      ...nodeCommand(node, program, name, ...(user === null ? [] : [user])),
       stdin: [script],
     });
     return [
@@ -66,13 +66,13 @@ export function installScriptsStep({ services, databases }: RecipeFile, nodes: r
       ),
     ];
   });
-  return commandsStep('install', 'Install the services and status scripts', chains, { asNodesStart: true });
+  return commandsStep('install', 'Install the services and status scripts', chains, { runsAsEachNodeStarts: true });
 }
 
 /** The marker file of a node that has run all its setup steps. `quorate finish` never erases such a node. */
 export const memberMarkerFile = '/var/lib/quorate/member';
 
 /** The command that creates a node's marker file. */
-export const markMemberCommand = (node: string): NodeCommand => on(node, 'touch', memberMarkerFile);
+export const markMemberCommand = (node: string): NodeCommand => nodeCommand(node, 'touch', memberMarkerFile);
 /** The command that removes a node's marker file. */
-export const unmarkMemberCommand = (node: string): NodeCommand => on(node, 'rm', '-f', memberMarkerFile);
+export const unmarkMemberCommand = (node: string): NodeCommand => nodeCommand(node, 'rm', '-f', memberMarkerFile);

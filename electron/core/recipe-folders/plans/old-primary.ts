@@ -1,8 +1,8 @@
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { planIsolatedRestart } from '../../recipes/isolated-restart.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { GuardStep } from '../../recipes/guard/guard.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import { findReplica, respondsWithRole } from '../../recipes/manual-promotion.ts';
@@ -35,7 +35,9 @@ export function planOldPrimaryRejoin(
   // Has the steps that start the node while it is disconnected, and that reconnect it. Also null if the node is not
   // down, or cannot return as a primary.
   const isolatedStart = hasManualFailover
-    ? planIsolatedRestart({ ...request, node }, [findMainDatabaseView(recipeFile, view)], { isDown: isServiceStopped })
+    ? planIsolatedRestart({ ...request, node }, [findMainDatabaseView(recipeFile, view)], {
+        isServerDown: isServiceStopped,
+      })
     : null;
   const requestAfterStart = isolatedStart === null ? request : { ...request, view: predictViewAfterStart(view, node) };
   const { guard, steps } = planAction(requestAfterStart);
@@ -49,7 +51,7 @@ export function planOldPrimaryRejoin(
       const replica = findReplica(findMainDatabaseView(recipeFile, latestView), node);
       return isMet(latestView) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
     },
-    script: [],
+    exportedCommands: [],
   });
   // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
   // primary, it has no writes of its own, so the guard is skipped.
@@ -73,9 +75,9 @@ export function planOldPrimaryRejoin(
     ...isolatedStart.wake,
     ...(isServiceStopped
       ? [
-          commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]], {
-            undo: [on(node, 'systemctl', 'stop', service)],
-            undoAtOnce: true,
+          commandsStep('service', `Start ${service}`, [[nodeCommand(node, 'systemctl', 'start', service)]], {
+            undo: [nodeCommand(node, 'systemctl', 'stop', service)],
+            undoesWithoutAsking: true,
           }),
         ]
       : []),
@@ -91,7 +93,7 @@ export function planOldPrimaryRejoin(
       `Wait until ${node} accepts no writes`,
       (latestView) => findReplica(findMainDatabaseView(recipeFile, latestView), node)?.leads === false,
     ),
-    isolatedStart.reconnect,
+    isolatedStart.reconnectStep,
   ];
 }
 
@@ -107,7 +109,7 @@ function predictViewAfterStart(view: LabView, node: string): LabView {
     databases: view.databases.map((database) => ({
       ...database,
       replicas: database.replicas.map((one) =>
-        one.node === node && !hasVotes(database) ? { ...one, ...cutPrimaryFields } : one,
+        one.node === node && !hasElections(database) ? { ...one, ...cutPrimaryFields } : one,
       ),
     })),
   };

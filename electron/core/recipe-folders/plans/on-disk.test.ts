@@ -6,13 +6,18 @@ import { explainMissingPersistence } from './on-disk.ts';
 
 /** @param files the text of the settings by node. Those of other nodes cannot be read */
 function why(files: Readonly<Record<string, string | null>>) {
-  const file: Operator['file'] = async (node) => {
+  const file: Operator['readFile'] = async (node) => {
     const text = files[node];
     if (text === undefined) throw new LabError('engine/refused', 'The machine is off.');
     return text;
   };
   const database = activeBackup(['dead', 'backup']);
-  return explainMissingPersistence({ file } as Operator, { onDisk: [['/etc/a', 'log yes']] }, database, 'node-1');
+  return explainMissingPersistence(
+    { readFile: file } as Operator,
+    { onDisk: [['/etc/a', 'log yes']] },
+    database,
+    'node-1',
+  );
 }
 
 it.each(['log yes', 'log no\n  log   yes always\nlogs no\n'])('accepts %j', async (text) => {

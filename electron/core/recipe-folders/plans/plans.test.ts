@@ -41,13 +41,13 @@ async function labOf(
 ) {
   const lab = Object.assign(new StatusLab(file), { says, unmarked });
   const now = await (await lab.start(...killed)).readState();
-  const remove = (node: string, force = false) => lab.recipe.removeMember({ ...now, node, force });
+  const remove = (node: string, force = false) => lab.recipe.planRemoveMember({ ...now, node, force });
   return {
     lab,
     now,
     remove,
-    finish: () => lab.recipe.deploy(now),
-    add: () => lab.recipe.addMember({ ...now, node: 'node-4' }),
+    finish: () => lab.recipe.planDeploy(now),
+    add: () => lab.recipe.planAddMember({ ...now, node: 'node-4' }),
   };
 }
 const led = (_: string, n: number) => buildRaftStatus(n, 1);
@@ -55,7 +55,7 @@ const led = (_: string, n: number) => buildRaftStatus(n, 1);
 describe('a deploy', () => {
   it('forms the cluster on the first node, and lets the others join one by one', () => {
     const lab = new StatusLab(raft);
-    const plan = lab.recipe.deploy(lab.empty);
+    const plan = lab.recipe.planDeploy(lab.empty);
     expect(ids(plan)).toBe(
       'image networks nodes install prepare:1 bootstrap:1 mark formed ' +
         'join:node-2:1 join:node-2:2 mark:node-2 joined:node-2 join:node-3:1 join:node-3:2 mark:node-3 joined:node-3',
@@ -82,7 +82,7 @@ describe('a deploy', () => {
       ),
       2,
     );
-    const plan = lab.recipe.deploy(lab.empty);
+    const plan = lab.recipe.planDeploy(lab.empty);
     expect([...lines(plan, 'bootstrap:1'), ...lines(plan, 'bootstrap:2')]).toEqual([
       'node-1$ run-script --once bootstrap-1 --keep',
       'node-1$ env name="$name_node_1" run-script --once bootstrap-2',
@@ -95,7 +95,7 @@ describe('a deploy', () => {
       'settings: { motd: { title: A, help: B, type: text, default: a } }\nbootstrap: [{ title: S, run: \'echo "$motd"\' }]',
     );
     const lab = new StatusLab(file, 1, { motd: '$(reboot)' });
-    const plan = lab.recipe.deploy(lab.empty);
+    const plan = lab.recipe.planDeploy(lab.empty);
     expect(step(plan, 'nodes', 'nodes:node-1').nodes[0]?.environment).toEqual({
       motd: '$(reboot)',
       lab: 'a',
@@ -107,7 +107,7 @@ describe('a deploy', () => {
 
   it('only prepares the nodes with form=false, and needs the least size only otherwise', () => {
     const lab = new StatusLab(parseTestRecipeFile(`${steps}\nnodes: { min: 3 }`), 2, { form: false });
-    expect(ids(lab.recipe.deploy(lab.empty))).toBe('image networks nodes install prepare:1');
+    expect(ids(lab.recipe.planDeploy(lab.empty))).toBe('image networks nodes install prepare:1');
     lab.recipe.check?.(lab.request);
     expect(() => lab.recipe.check?.({ ...lab.request, settings: {} })).toThrow('needs at least 3 nodes');
   });
@@ -118,7 +118,7 @@ describe('finish', () => {
     const { finish, lab } = await labOf(raft, (_, n) => (n === 1 ? buildRaftStatus(1, 1, [1]) : { role: 'none' }), {
       unmarked: [1, 2, 3],
     });
-    expect(ids(finish())).toBe(ids(lab.recipe.deploy(lab.empty)));
+    expect(ids(finish())).toBe(ids(lab.recipe.planDeploy(lab.empty)));
   });
 
   it('replaces only the half-joined node', async () => {
@@ -160,7 +160,7 @@ describe('adding a node', () => {
     expect(
       typed([
         ...(step(plan, 'commands', 'join:node-4:1').undo ?? []),
-        ...(step(plan, 'nodes', 'nodes:node-4').afterUndo ?? []),
+        ...(step(plan, 'nodes', 'nodes:node-4').commandsAfterUndo ?? []),
       ]),
     ).toEqual([
       'node-4$ rm -f /var/lib/quorate/member',
@@ -172,7 +172,7 @@ describe('adding a node', () => {
 
   it('replaces the node of a failed attempt', async () => {
     const { lab, now } = await labOf(raft, led, { unmarked: [3] });
-    const plan = lab.recipe.addMember({ ...now, node: 'node-3' });
+    const plan = lab.recipe.planAddMember({ ...now, node: 'node-3' });
     expect(ids(plan)).toMatch(/^guard:node-3 leave:node-3:1 leave:node-3:2 nodes:node-3 forget:node-3:1 left install/);
   });
 
@@ -262,7 +262,7 @@ it('advises promoting the newest copy before the primary is removed', async () =
 
 it('gives up a deploy whose status line stays invalid', async () => {
   const { lab, now } = await labOf(raft, () => ({ role: 'primary' }));
-  const { unmet } = step(lab.recipe.deploy(lab.empty), 'wait', 'formed');
+  const { unmet } = step(lab.recipe.planDeploy(lab.empty), 'wait', 'formed');
   expect(unmet(now.view)).toContain('printed an invalid line');
   const { view } = await lab.readState(16_000);
   expect(() => unmet(view)).toThrow('"role" must be one of');

@@ -17,20 +17,20 @@ import { FileStepPlanner } from './file-steps.ts';
 export function buildFolderRecoveryAction(file: RecipeFile, { steps, log: logSpec }: FileRecovery): RecipeAction {
   const mainDatabase = getMainDatabase(file);
   return recoverQuorumAction({
-    comparedByFiles: [], // All comparisons go through `createComparer`.
+    databasesComparedByFiles: [], // All comparisons go through `createComparer`.
     // The databases that a failover manager needs describe the old members, so they are recreated instead of recovered.
-    disposableDatabases: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
+    disposableDatabaseIds: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
     createComparer: (request) =>
       mainDatabase.kind === 'majority'
         ? createLogComparer(mainDatabase.id, logSpec)
         : new FolderReplicaComparer(file, request),
-    steps: (request) => {
+    planSteps: (request) => {
       const nodes = [request.node];
       return new FileStepPlanner(request).plan({
-        id: 'recover',
+        idPrefix: 'recover',
         steps,
         nodes,
-        members: { all: nodes, usable: nodes, leader: request.node },
+        members: { allNodes: nodes, usableNodes: nodes, leader: request.node },
       });
     },
   });
@@ -50,7 +50,7 @@ const createLogComparer = (mainDatabaseId: string, logSpec: FileRecovery['log'])
     if (logSpec === null || database.id !== mainDatabaseId) return notKnownSentence;
     if (survivorIndex === null) return `${notKnownSentence}, since ${survivor} does not report its position`;
     // Null if the folder does not exist, and undefined if it cannot be read.
-    const logFiles = await tryRead(operator.folder(source, logSpec.folder));
+    const logFiles = await tryRead(operator.readFolder(source, logSpec.folder));
     if (logFiles === null) return null; // The lost node has no log folder, and so no writes.
     if (logFiles === undefined) return `${notKnownSentence}, since its log cannot be read`;
     const archive = gzipSync(await packTar([...logFiles].map(([path, content]) => ({ path, content, mode: 0o600 }))), {

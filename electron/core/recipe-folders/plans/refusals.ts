@@ -1,17 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
-import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
-import { refuseQuorumLoss } from '../../recipes/database-health.ts';
+import { refuseRemovalThatLosesQuorum } from '../../recipes/database-health.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import type { ActionRequest, LabContext } from '../../recipes/lab.ts';
 import type { FileAction, RecipeFile } from '../format/recipe-file.ts';
-import { listFollowersByIndex, getStepMembers } from './members.ts';
+import { listFollowersNewestFirst, getStepMembers } from './members.ts';
 import { shouldFormCluster } from './nodes.ts';
-import { acceptLosses } from '../../recipes/guard/accept.ts';
+import { requireConsentForLosses } from '../../recipes/guard/accept.ts';
 import { getActionConsent } from '../../recipes/losses.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { RemovalRequest } from '../../recipes/lab.ts';
@@ -50,22 +50,22 @@ export function refuseWhileNodeUnfinished(lab: LabContext, node: string): void {
 export function refuseUnsafeRemoval(recipeFile: RecipeFile, removal: MemberRemoval): void {
   const { node, request } = removal;
   const view = requireView(removal);
-  const { all: members } = getStepMembers(recipeFile, view);
+  const { allNodes: members } = getStepMembers(recipeFile, view);
   if (members.every((one) => one === node))
     throw createRefusal(`${node} is the only member.`, `Destroy ${request.name} instead.`);
   const fallsBelowMinimum =
     members.includes(node) && members.length <= recipeFile.nodes.min && removal.isReplaced !== true;
   if (fallsBelowMinimum && shouldFormCluster(request))
     throw createRefusal(`${recipeFile.title} needs at least ${recipeFile.nodes.min} nodes.`, 'Add a node first.');
-  const votingDatabaseIds = view.databases.filter(hasVotes).map(({ id }) => id);
-  refuseQuorumLoss(view, node, votingDatabaseIds);
+  const votingDatabaseIds = view.databases.filter(hasElections).map(({ id }) => id);
+  refuseRemovalThatLosesQuorum(view, node, votingDatabaseIds);
   for (const database of view.databases)
-    if (!hasVotes(database)) refuseRemovalThatStopsWrites(recipeFile, removal, database);
+    if (!hasElections(database)) refuseRemovalThatStopsWrites(recipeFile, removal, database);
 }
 
 /** Whether the node is the single primary of a database without voting. */
 export const isOnlyPrimary = (database: DatabaseView, node: string): boolean =>
-  !hasVotes(database) && getTally(database).leader === node;
+  !hasElections(database) && getTally(database).leader === node;
 
 /** Refuses a removal after which a database without voting would accept no writes: no primary, or too few standbys. */
 function refuseRemovalThatStopsWrites(
@@ -74,9 +74,9 @@ function refuseRemovalThatStopsWrites(
   database: DatabaseView,
 ): void {
   const { short: databaseTitle, needsFollowers } = database;
-  const { theActive: thePrimary, backup: standbyNoun } = getRolePhrases(database);
+  const { thePrimary, backupNoun: standbyNoun } = getRolePhrases(database);
   const isPrimary = isOnlyPrimary(database, node);
-  const [candidate] = listFollowersByIndex(database);
+  const [candidate] = listFollowersNewestFirst(database);
   if (isPrimary && candidate === undefined)
     throw createRefusal(
       `${node} is ${thePrimary} of ${databaseTitle}, and no ${standbyNoun} can take over.`,
@@ -96,7 +96,7 @@ function refuseRemovalThatStopsWrites(
   }
   // Replacing a standby does not reduce the number of standbys.
   if (isReplaced && !isPrimary) return;
-  const acknowledgingStandbys = listReplicatingBackups(database).map((one) => one.node);
+  const acknowledgingStandbys = listReplicatingStandbys(database).map((one) => one.node);
   // Removing the primary also costs a standby, because one is promoted.
   const losesStandby = isPrimary || acknowledgingStandbys.includes(node);
   const requiredStandbyCount = needsFollowers?.count ?? 0;
@@ -115,9 +115,9 @@ function refuseRemovalThatStopsWrites(
 export function refuseStaleBootstrap({ id }: FileAction, request: ActionRequest): void {
   const node = request.node ?? '';
   const losses = requireView(request)
-    .databases.filter(hasVotes)
+    .databases.filter(hasElections)
     .flatMap((database) => listBootstrapLosses(database, node));
-  acceptLosses(losses, getActionConsent(id, request), /* instead */ null);
+  requireConsentForLosses(losses, getActionConsent(id, request), /* instead */ null);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
@@ -24,7 +24,7 @@ import { needsForcedRemoval } from '../../recipes/removal.ts';
  * @throws LabError 'input/invalid' if the cluster could not continue without the node
  */
 export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): readonly Step[] {
-  const { node, request, found: resources } = lab;
+  const { node, request, resources } = lab;
   if (resources.nodes.every((one) => one.node === node))
     throw new LabError('input/invalid', `${node} is the only node.`, {
       field: 'node',
@@ -37,7 +37,7 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
   // its removal is interrupted.
   const unmarkStep = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmarkMemberCommand(node)]], {
     undo: [markMemberCommand(node)],
-    undoAtOnce: true,
+    undoesWithoutAsking: true,
   });
   const hasMemberMarker =
     shouldFormCluster(request) && requireView(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
@@ -46,9 +46,9 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
     ...buildRemovalGuard(
       file,
       lab,
-      requireView(lab).databases.filter((one) => !hasVotes(one)),
+      requireView(lab).databases.filter((one) => !hasElections(one)),
     ),
-    ...(hasMemberMarker && !planner.skipsNode(node) ? [unmarkStep] : []),
+    ...(hasMemberMarker && !planner.skipsStepsOn(node) ? [unmarkStep] : []),
     ...planner.planBeforeRemoval(),
     removeContainerStep(node),
     ...planner.planAfterRemoval(),
@@ -75,14 +75,14 @@ export function planDiscardPartialMembers(
 
 /** Plans only the recipe's `leave` steps for a node, without removing its container. */
 export const planRecipeLeaveSteps = (file: RecipeFile, lab: MemberRemoval): readonly Step[] =>
-  new LeavePlanner(file, lab, [lab.node]).leave(lab.node);
+  new LeavePlanner(file, lab, [lab.node]).planLeave(lab.node);
 
 /** Returns the variable `$force` for the `leave` steps, unless the recipe has a setting of that name. */
 export const getLeaveSettings = ({ settings }: RecipeFile, force: boolean): { readonly force?: boolean } =>
   settings.some(({ key }) => key === 'force') ? {} : { force };
 
 /** Whether a node can simply be deleted, because it was never started or no cluster was formed at all. */
-function hasNeverJoined({ found: resources, view }: LabContext, node: string): boolean {
+function hasNeverJoined({ resources, view }: LabContext, node: string): boolean {
   if (resources.nodes.some((one) => one.node === node && one.state === 'created')) return true;
   const allReplicas = view?.databases.flatMap(({ replicas }) => replicas) ?? [];
   return allReplicas.length > 0 && allReplicas.every(({ kind }) => kind === 'none');
@@ -102,7 +102,7 @@ const waitStep = (id: string, title: string, unmet: StepOf<'wait'>['unmet']): St
   title,
   timeout: clusterFormTimeoutMs,
   unmet,
-  script: [],
+  exportedCommands: [],
 });
 
 /**
@@ -125,7 +125,7 @@ class LeavePlanner {
 
   /** Returns the steps that run while the nodes' containers still exist. */
   planBeforeRemoval(): readonly Step[] {
-    return this.nodes.flatMap((node) => [...this.leave(node), ...this.#waitForSwitchover(node)]);
+    return this.nodes.flatMap((node) => [...this.planLeave(node), ...this.#waitForSwitchover(node)]);
   }
 
   /** Returns the steps that run once the nodes' containers are gone. */
@@ -141,7 +141,7 @@ class LeavePlanner {
    * Whether to omit the steps that would run on this node, which is the case if it is down or disconnected. A removal
    * by force omits them too, unless the node is a primary that must switch over first.
    */
-  skipsNode(node: string): boolean {
+  skipsStepsOn(node: string): boolean {
     const nodeView = this.#view.nodes.find(({ name }) => name === node);
     if (nodeView?.state !== 'running' || nodeView.cut) return true;
     // A primary with a cut link to another replica cannot switch over.
@@ -150,16 +150,16 @@ class LeavePlanner {
     return needsForcedRemoval({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
   }
 
-  leave(node: string): readonly Step[] {
+  planLeave(node: string): readonly Step[] {
     const members = withMember(getStepMembers(this.file, this.#view), node);
     return this.#stepPlanner.plan({
-      id: `leave:${node}`,
+      idPrefix: `leave:${node}`,
       steps: this.file.leave,
       nodes: [node],
       members,
-      label: node,
+      titleSuffix: node,
       settings: getLeaveSettings(this.file, this.lab.force),
-      isNodeDown: this.skipsNode(node),
+      isNodeDown: this.skipsStepsOn(node),
       // A cancellation waits for a switchover to finish, since its steps may have stopped writes.
       isSwitchover: this.#view.databases.some((database) => isOnlyPrimary(database, node)),
     });
@@ -212,10 +212,10 @@ class LeavePlanner {
         this.#stepPlanner.plan({
           steps: file.forget,
           members,
-          isLeaderLater: isLeaderResolvedAtRunTime,
-          id: `forget:${node}`,
+          isLeaderCapturedAtRunTime: isLeaderResolvedAtRunTime,
+          idPrefix: `forget:${node}`,
           nodes: [node],
-          label: node,
+          titleSuffix: node,
           isNodeDown: true,
         }),
       ),

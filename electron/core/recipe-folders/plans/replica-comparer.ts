@@ -3,9 +3,9 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { usesVirtualMachines } from '../../../../shared/model/request.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { formatLogSize } from '../../../../shared/verdict/role-phrases.ts';
-import { on } from '../../recipes/commands.ts';
+import { nodeCommand } from '../../recipes/commands.ts';
 import type { ReplicaComparer, ReplicaDigester, DataLoss, ReplicaPair } from '../../recipes/guard/replica-comparer.ts';
 import { hasOnlyTestRows } from '../../recipes/guard/test-rows.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
@@ -26,11 +26,11 @@ const baseCatchUpSeconds = 5;
  * Returns a function that computes the checksum of a replica with the recipe's `canary.digest` script, or undefined if
  * the recipe has none.
  */
-export function getCanaryDigest({ canary }: RecipeFile): ReplicaDigester | undefined {
+export function createCanaryDigester({ canary }: RecipeFile): ReplicaDigester | undefined {
   const { digest = null, user = null } = canary ?? {};
   if (digest === null) return undefined;
   return async (operator, node) => {
-    const output = await operator.read(scriptCommand(node, digest, user));
+    const output = await operator.runWithLargeOutput(scriptCommand(node, digest, user));
     // Refuse empty output. Otherwise a script that fails silently would make all replicas look identical.
     if (output === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
     return createHash('sha256').update(output).digest('hex');
@@ -51,7 +51,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
   readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
   /** Says why the failover manager is about to replace a primary. Only set if the recipe has a `givenUp` script. */
   readonly explainPendingFailover?: NonNullable<ReplicaComparer['explainPendingFailover']>;
-  readonly isDiskUnknown?: true;
+  readonly isPersistenceUnknown?: true;
   readonly #catchUpSeconds: number;
 
   /**
@@ -68,7 +68,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
     if (canStartEmpty(file))
       this.explainEmptyStart = (operator, database, node) =>
         explainMissingPersistence(operator, this.#getDatabaseDefinition(database), database, node);
-    else this.isDiskUnknown = true;
+    else this.isPersistenceUnknown = true;
     if (file.databases.some(({ givenUp }) => givenUp !== null)) this.explainPendingFailover = this.#runGivenUpScript;
   }
 
@@ -140,7 +140,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
    */
   async #findMissingOnFollower(operator: Operator, pair: ReplicaPair): Promise<string | null> {
     const { database, source, survivor } = pair;
-    const isReplicating = listReplicatingBackups(database).some(({ node }) => node === survivor);
+    const isReplicating = listReplicatingStandbys(database).some(({ node }) => node === survivor);
     const sourceIndex = await this.#queryIndex(operator, database, source);
     if (sourceIndex !== null && isReplicating) await this.#awaitIndex(operator, pair, sourceIndex);
     const survivorIndex = sourceIndex === null ? null : await this.#queryIndex(operator, database, survivor);
@@ -193,7 +193,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
   async #queryIndex(operator: Operator, database: DatabaseView, node: string): Promise<number | null> {
     const lastPolledIndex = findReplica(database, node)?.index ?? null;
     if (lastPolledIndex === null) return null;
-    const parsed = parseStatusLine((await operator.attempt(on(node, 'node-status', database.id))).stdout);
+    const parsed = parseStatusLine((await operator.attempt(nodeCommand(node, 'node-status', database.id))).stdout);
     return 'status' in parsed ? (parsed.status.index ?? null) : null;
   }
 
@@ -202,7 +202,14 @@ export class FolderReplicaComparer implements ReplicaComparer {
     // `sed` drops whatever the status script prints before its JSON object.
     const indexTestScript = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
     await operator.attempt(
-      on(survivor, 'timeout', String(this.#catchUpSeconds), 'sh', '-c', `until ${indexTestScript}; do sleep 0.2; done`),
+      nodeCommand(
+        survivor,
+        'timeout',
+        String(this.#catchUpSeconds),
+        'sh',
+        '-c',
+        `until ${indexTestScript}; do sleep 0.2; done`,
+      ),
     );
   }
 
@@ -211,7 +218,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
    * this database.
    */
   async #haveSameDigest(operator: Operator, { database, source, survivor }: ReplicaPair): Promise<boolean> {
-    const readDigest = database.id === this.file.canary?.database ? getCanaryDigest(this.file) : undefined;
+    const readDigest = database.id === this.file.canary?.database ? createCanaryDigester(this.file) : undefined;
     if (readDigest === undefined) return false;
     return (await hasOnlyTestRows(readDigest, operator, { source, survivor }, /* digestBeforeFault */ null)) === true;
   }

@@ -1,9 +1,9 @@
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import { upgradeId } from '../../../../shared/model/recipe.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../recipes/commands.ts';
 import type { GuardedChange } from '../../recipes/guard/changes.ts';
-import { guardSteps } from '../../recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../recipes/guard/guard.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import { getActionConsent } from '../../recipes/losses.ts';
 import { refuseUnsafeRestart, waitForUpgradeStep } from '../../recipes/upgrade.ts';
@@ -13,7 +13,7 @@ import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { scriptCommand } from '../run-script.ts';
 import { FolderReplicaComparer } from './replica-comparer.ts';
 import { FileStepPlanner } from './file-steps.ts';
-import { listFollowersByIndex, findMainLeader, getStepMembers, withMember } from './members.ts';
+import { listFollowersNewestFirst, findMainLeader, getStepMembers, withMember } from './members.ts';
 import { isOnlyPrimary } from './refusals.ts';
 import { isCheckStep } from '../../steps/step.ts';
 
@@ -32,24 +32,26 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
     current: newVersion,
     secondImage: { version: 'previous', image: oldVersionImage },
     help: `Installs ${newVersion} in the running node, and restarts its servers.`,
-    install: buildInstallCommands,
-    caution: ({ view, node }, nodesWithOldVersion) => {
+    buildInstallCommands,
+    describeRisk: ({ view, node }, nodesWithOldVersion) => {
       const otherOldNodes = nodesWithOldVersion.filter((one) => one !== node);
       if (leaderLastReason === null || otherOldNodes.length === 0 || findMainLeader(file, view) !== node) return null;
       return `${node} leads, and ${formatList(otherOldNodes)} still ${plural(otherOldNodes.length, 'has', 'have')} ${oldVersion}. ${sanitiseScriptText(leaderLastReason)}`;
     },
-    steps: (request) => {
+    planSteps: (request) => {
       refuseUnsafeRestart(request);
       const { node, settings } = request;
       const view = requireView(request);
       const databasesWhereNodeIsPrimary = view.databases.filter(
-        (database) => !hasVotes(database) && isOnlyPrimary(database, node),
+        (database) => !hasElections(database) && isOnlyPrimary(database, node),
       );
       // Upgrading a primary promotes a follower. If none can be promoted, the guard also checks the stop of the
       // primary.
       const changes = databasesWhereNodeIsPrimary.flatMap((database): readonly GuardedChange[] => [
-        { does: 'promote', database },
-        ...(listFollowersByIndex(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),
+        { kind: 'promote', database },
+        ...(listFollowersNewestFirst(database).length === 0
+          ? [{ kind: 'stop', database, nodes: [node] } as const]
+          : []),
       ]);
       const members = withMember(getStepMembers(file, view), node);
       const guardOptions = {
@@ -58,7 +60,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
         consent: getActionConsent(upgradeId, request),
       };
       const recipeSteps = new FileStepPlanner(request).plan({
-        id: 'upgrade',
+        idPrefix: 'upgrade',
         steps: upgrade.steps,
         nodes: [node],
         members,
@@ -67,7 +69,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
       });
       return [
         ...recipeSteps.filter(isCheckStep),
-        ...guardSteps('guard', guardOptions),
+        ...buildGuardSteps('guard', guardOptions),
         commandsStep('install', `Install ${newVersion} on ${node}`, [buildInstallCommands(node)], { timeout: 300_000 }),
         ...recipeSteps.filter((step) => !isCheckStep(step)),
         waitForUpgradeStep(request, newVersion),

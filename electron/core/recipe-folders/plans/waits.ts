@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
@@ -7,7 +7,7 @@ import type { WarningCode } from '../../../../shared/model/warning-codes.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { listWorkingNodes } from '../../../../shared/verdict/working.ts';
-import { on } from '../../recipes/commands.ts';
+import { nodeCommand } from '../../recipes/commands.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
 import type { StepOf } from '../../steps/step.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
@@ -43,7 +43,7 @@ export function describeUnformedDatabase(
   const { state, leaders, disagreement } = getTally(database);
   if (state === 'split') return `${databaseName} is split: ${formatList(leaders)} take writes`;
   if (state !== 'quorum') return `${databaseName} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
-  if (!hasVotes(database)) return null;
+  if (!hasElections(database)) return null;
   for (const node of nodes) {
     const memberList = findReplica(database, node)?.servers ?? [];
     const unlistedNodes = nodes.filter(
@@ -67,7 +67,7 @@ function explainNotWorking(database: DatabaseView, node: string): string | null 
   // Only a standby has a replication status.
   if (replication === null) return isReplicaWorking(replica) ? null : (replica.role ?? replica.kind);
   if (replica.connected === null) return 'its status does not say whether it is `connected`';
-  return replication.state === 'follows' ? null : replication.why;
+  return replication.state === 'follows' ? null : replication.reason;
 }
 
 /**
@@ -89,7 +89,7 @@ export function waitForRoleStep(database: FileDatabase, node: string, role: 'lea
       if (replica.leads !== shouldLead) return `${node} is still ${replica.role ?? replica.kind}`;
       return shouldLead ? null : explainNotWorking(observedDatabase, node);
     },
-    script: [],
+    exportedCommands: [],
   };
 }
 
@@ -168,7 +168,7 @@ function findNonReplicatingFollower({ databases }: LabView, nodes: readonly stri
           nodes.includes(replica.node) && replica.answers ? getReplicationStatus(replica, database) : null;
         if (replication?.state !== 'outOfSync') return [];
         return {
-          message: `${database.short} on ${replica.node} does not replicate: ${replication.why}.`,
+          message: `${database.short} on ${replica.node} does not replicate: ${replication.reason}.`,
           fix: `${replica.node} is set up, so it was left as it is. Repair its replication, or remove it.`,
         };
       }),
@@ -186,10 +186,14 @@ export function waitForMembersStep(
   id: string,
   nodes: readonly string[],
   {
-    before,
-    size,
-    old = [],
-  }: { readonly before: LabView | null; readonly size: number; readonly old?: readonly string[] },
+    viewBefore,
+    clusterSize,
+    alreadySetUpNodes = [],
+  }: {
+    readonly viewBefore: LabView | null;
+    readonly clusterSize: number;
+    readonly alreadySetUpNodes?: readonly string[];
+  },
 ): StepOf<'wait'> {
   const failIfStatusStaysInvalid = createPersistenceCheck(invalidStatusToleranceMs);
   const failIfNotReplicating = createPersistenceCheck(reconnectTimeoutMs);
@@ -203,18 +207,18 @@ export function waitForMembersStep(
       if (view.databases.length === 0) return 'no response yet';
       failIfStatusStaysInvalid(view.at, findInvalidStatus(view, nodes));
       failIfCrashing(view);
-      failIfNotReplicating(view.at, findNonReplicatingFollower(view, old));
+      failIfNotReplicating(view.at, findNonReplicatingFollower(view, alreadySetUpNodes));
       for (const database of view.databases) {
         const unmetReason = describeUnformedDatabase(database, [
-          ...new Set([...nodes, ...listAwaitedMembers(before, database.id)]),
+          ...new Set([...nodes, ...listAwaitedMembers(viewBefore, database.id)]),
         ]);
         if (unmetReason !== null) return unmetReason;
       }
       const unmarkedNode = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
       return unmarkedNode === undefined ? null : `${unmarkedNode.name} is not marked as a member yet`;
     },
-    script: nodes.map((node) =>
-      on(node, 'timeout', String(clusterFormTimeoutMs / 1000), 'node-status', '--wait', String(size)),
+    exportedCommands: nodes.map((node) =>
+      nodeCommand(node, 'timeout', String(clusterFormTimeoutMs / 1000), 'node-status', '--wait', String(clusterSize)),
     ),
   };
 }

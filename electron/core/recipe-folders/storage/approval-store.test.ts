@@ -15,7 +15,7 @@ function version(build: string) {
   const hash = computeVersionHash(carried);
   const approval: StoredApproval = { hash, name: 'mine', build: carried.build, other: carried.other, allowed: [] };
   const keepIn = (folder: string) =>
-    new ApprovalStore(folder).change((all) => addApprovalRecord(all, approval), { hash, files });
+    new ApprovalStore(folder).update((all) => addApprovalRecord(all, approval), { hash, files });
   return { hash, files, approval, keepIn };
 }
 
@@ -25,8 +25,8 @@ it('loses nothing if several write at once, and removes what a killed writer has
   await Promise.all(all.map(({ keepIn }) => keepIn(folder)));
   expect(readdirSync(folder).toSorted()).toEqual([...all.map(({ hash }) => hash), 'recipes.json'].toSorted());
   const kept = new ApprovalStore(folder);
-  expect(all.map(({ hash }) => kept.files(hash))).toEqual(all.map(({ files }) => files));
-  await kept.change((records) => removeRecipeRecords(records, 'mine'));
+  expect(all.map(({ hash }) => kept.readFiles(hash))).toEqual(all.map(({ files }) => files));
+  await kept.update((records) => removeRecipeRecords(records, 'mine'));
   expect(readdirSync(folder)).toEqual(['recipes.json']);
 });
 
@@ -35,14 +35,14 @@ it('does not take a changed copy for the approved one, and replaces it at the ne
   const kept = new ApprovalStore(folder);
   await keepIn(folder);
   writeFiles(join(folder, hash), { Dockerfile: 'FROM quorate/node\nRUN other\n' });
-  expect([kept.files(hash), kept.readManifest(approval)?.text]).toEqual([
+  expect([kept.readFiles(hash), kept.readManifest(approval)?.text]).toEqual([
     null,
     buildMinimalRecipeFiles()['recipe.yaml'],
   ]);
   writeFiles(join(folder, hash), { 'recipe.yaml': 'other' });
   expect(kept.readManifest(approval)).toBeNull();
   await keepIn(folder);
-  expect(kept.files(hash)).toEqual(files);
+  expect(kept.readFiles(hash)).toEqual(files);
 });
 
 it('keeps a damaged file aside with what can be read of it, and leaves that of a newer Quorate alone', async () => {
@@ -52,12 +52,12 @@ it('keeps a damaged file aside with what can be read of it, and leaves that of a
     'recipes.json': JSON.stringify({ ...none, format: 1, approvals: [a.approval, 7] }),
   });
   await b.keepIn(damaged);
-  expect(new ApprovalStore(damaged).records().approvals).toEqual([a.approval, b.approval]);
+  expect(new ApprovalStore(damaged).readRecords().approvals).toEqual([a.approval, b.approval]);
   expect(readdirSync(damaged)).toContainEqual(expect.stringMatching(/^recipes.json.damaged-/));
   const newer = createFolderWithFiles({
     'recipes.json': JSON.stringify({ ...none, format: 2, approvals: [a.approval] }),
   });
-  expect(new ApprovalStore(newer).records()).toEqual(none);
+  expect(new ApprovalStore(newer).readRecords()).toEqual(none);
   await expect(b.keepIn(newer)).rejects.toThrow('a newer version of Quorate');
 });
 

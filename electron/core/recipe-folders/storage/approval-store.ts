@@ -78,7 +78,7 @@ export class ApprovalStore {
   }
 
   /** Returns the current records, whichever process has written them. An entry that cannot be read approves nothing. */
-  records(): ApprovalRecords {
+  readRecords(): ApprovalRecords {
     const text = tryReadTextSync(this.#file.path);
     if (this.#cached?.text !== text) this.#cached = { text, records: parseRecords(text).records };
     return this.#cached.records;
@@ -103,7 +103,7 @@ export class ApprovalStore {
   }
 
   /** Reads all files of a stored copy. Returns null if the copy is missing or does not match the hash. */
-  files(hash: string): readonly TarFile[] | null {
+  readFiles(hash: string): readonly TarFile[] | null {
     if (recipeFileNames.every((name) => tryReadTextSync(join(this.folder, hash, name)) === null)) return null;
     const { files, problems } = readRecipeFolder(realpathSync.native(join(this.folder, hash)));
     return problems.length === 0 && computeVersionHash(buildRecipeManifest(files)) === hash ? files : null;
@@ -114,15 +114,15 @@ export class ApprovalStore {
    * change, so that no record lacks its copy even if the process is killed.
    * @throws LabError 'input/invalid' if the state folder cannot be written, or the error of `transform`
    */
-  async change(
+  async update(
     transform: (records: ApprovalRecords) => ApprovalRecords,
     newCopy?: { readonly hash: string; readonly files: readonly TarFile[] },
   ): Promise<void> {
     const updateUnderLock = async () => {
-      if (newCopy !== undefined && this.files(newCopy.hash) === null)
+      if (newCopy !== undefined && this.readFiles(newCopy.hash) === null)
         await writeFolder(join(this.folder, newCopy.hash), join(this.folder, stagingFolderName), newCopy.files);
       let referencedHashes: readonly string[] | null = null;
-      await this.#file.change((text) => {
+      await this.#file.update((text) => {
         const { records, state } = parseRecords(text);
         if (state === 'newer') throw new Error('a newer version of Quorate has written recipes.json');
         const updatedRecords = transform(records);

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { shortHash, type RecipeApproval } from '../../../../shared/model/recipe-folder.ts';
+import { shortenHash, type RecipeApproval } from '../../../../shared/model/recipe-folder.ts';
 import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { labelKeys } from '../../../engines/labels.ts';
@@ -29,7 +29,7 @@ export interface RecipePermissions {
    * Whether an approval has to be stored for this version, because the version is new in a trusted folder, or its
    * folder has moved.
    */
-  readonly isUnrecorded?: boolean;
+  readonly needsApprovalRecord?: boolean;
 }
 
 const listNeeds = ({ file }: CompiledVersion) => file.needs.map(({ need }) => need);
@@ -50,7 +50,7 @@ export class RecipeApprovals {
   getPermissions(version: CompiledVersion): RecipePermissions {
     const needs = listNeeds(version);
     if (this.versions.isShipped(version)) return { extent: 'all', allowedNeeds: needs };
-    const { approvals, trusted: trustedFolders } = this.versions.approvalStore.records();
+    const { approvals, trusted: trustedFolders } = this.versions.approvalStore.readRecords();
     const approval = approvals.find(({ hash }) => hash === version.hash);
     const currentFolder = this.versions.findFolder(version);
     const trust = trustedFolders.find(
@@ -62,10 +62,10 @@ export class RecipeApprovals {
     const allowedNeeds = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
     const isMoved = currentFolder !== undefined && currentFolder !== approval?.folder;
     if (approval !== undefined && approval.partial !== true)
-      return { extent: 'all', allowedNeeds, isUnrecorded: isMoved };
-    if (trust !== undefined) return { extent: 'all', allowedNeeds, isUnrecorded: true };
+      return { extent: 'all', allowedNeeds, needsApprovalRecord: isMoved };
+    if (trust !== undefined) return { extent: 'all', allowedNeeds, needsApprovalRecord: true };
     // A partial approval covers only recipe.yaml. Once all files are available, the user has to review them.
-    const isPartialApprovalEnough = approval !== undefined && !this.versions.wasRead(version);
+    const isPartialApprovalEnough = approval !== undefined && !this.versions.hasSeenFiles(version);
     return { extent: isPartialApprovalEnough ? 'nodes' : 'nothing', allowedNeeds };
   }
 
@@ -93,7 +93,7 @@ export class RecipeApprovals {
       );
     const wouldHideShippedRecipe =
       addsToCatalogue === true &&
-      this.versions.shippedNames().includes(file.name) &&
+      this.versions.listShippedNames().includes(file.name) &&
       this.versions.findByName(file.name) === this.versions.findShipped(file.name);
     if (wouldHideShippedRecipe)
       throw createInputError(
@@ -108,11 +108,11 @@ export class RecipeApprovals {
         'Only a folder whose path is known can be trusted.',
         'Pass its path to the command line.',
       );
-    const files = this.versions.files(version);
+    const files = this.versions.findFiles(version);
     const isPartial = files === null;
     // Without the files, only a partial approval is possible. That is not enough to add a recipe. Nor is it enough if
     // this process has seen the files, since the user then has to review them.
-    if (isPartial && (addsToCatalogue === true || this.versions.wasRead(version)))
+    if (isPartial && (addsToCatalogue === true || this.versions.hasSeenFiles(version)))
       throw createInputError(
         'hash',
         `The files of this version of ${file.name} have changed or are gone.`,
@@ -136,7 +136,7 @@ export class RecipeApprovals {
       trustFolder === true && folder !== undefined
         ? { folder, name: file.name, needs: listNeeds(version), allowed: allowedNeeds }
         : undefined;
-    await this.versions.approvalStore.change(
+    await this.versions.approvalStore.update(
       (records) => addApprovalRecord(records, approval, trust),
       isPartial ? undefined : { hash, files },
     );
@@ -144,7 +144,7 @@ export class RecipeApprovals {
 
   /** Revokes all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
   async remove(name: string): Promise<void> {
-    await this.versions.approvalStore.change((records) => {
+    await this.versions.approvalStore.update((records) => {
       const approvedNames = [...new Set([...records.approvals, ...records.trusted].map((one) => one.name))];
       if (approvedNames.includes(name)) return removeRecipeRecords(records, name);
       throw new LabError('input/unknown', `You have no recipe "${name}" of your own.`, {
@@ -172,7 +172,7 @@ export class RecipeApprovals {
     );
     if (isOwnLab) return;
     const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
-    const { extent, allowedNeeds, isUnrecorded } = this.getPermissions(version);
+    const { extent, allowedNeeds, needsApprovalRecord } = this.getPermissions(version);
     if (extent === 'nothing') throw createUnapprovedError(version);
     // Ignore the needs of virtual machines: each has its own kernel, so its privileges cannot affect the host.
     const isVirtual = (node: NodeSpec) => usesVirtualMachines(request) && (request.on === 'vm' || node.vm === true);
@@ -192,7 +192,7 @@ export class RecipeApprovals {
       );
     // Record the approval now. The build needs a stored copy, since the folder can change before the build begins. The
     // lab needs the folder's path to report later changes.
-    if (isUnrecorded) await this.approve(version, {});
+    if (needsApprovalRecord) await this.approve(version, {});
   }
 
   /**
@@ -205,12 +205,12 @@ export class RecipeApprovals {
     const { approvalStore } = this.versions;
     const shipped = this.versions.findShipped(name);
     const matchingApprovals = approvalStore
-      .records()
+      .readRecords()
       .approvals.filter((one) => one.build === buildDigest && one.partial !== true);
-    let files = shipped?.manifest.build === buildDigest ? this.versions.files(shipped) : null;
+    let files = shipped?.manifest.build === buildDigest ? this.versions.findFiles(shipped) : null;
     for (const { hash } of matchingApprovals) {
       const version = this.versions.findByHash(hash);
-      files ??= version === undefined ? null : this.versions.files(version);
+      files ??= version === undefined ? null : this.versions.findFiles(version);
     }
     if (files !== null) return files;
     throw new LabError(
@@ -224,7 +224,7 @@ export class RecipeApprovals {
 }
 
 const createUnapprovedError = ({ hash, file }: CompiledVersion) =>
-  new LabError('input/unapproved', `You have not approved version ${shortHash(hash)} of the recipe ${file.name}.`, {
+  new LabError('input/unapproved', `You have not approved version ${shortenHash(hash)} of the recipe ${file.name}.`, {
     field: 'recipe',
     fix: 'Nothing of it has run. Add its folder, which first shows what it does.',
     recipeVersion: hash,

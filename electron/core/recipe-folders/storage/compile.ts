@@ -33,12 +33,12 @@ export interface CompileResult {
  * A function that parses and checks the text of a recipe.yaml. The caller chooses it, because only new versions get the
  * full checks. That way, a stricter check never breaks an existing lab.
  */
-export type RecipeTextReader = (text: string) => Omit<RecipeFileResult, 'locateScriptLine'>;
+export type RecipeTextParser = (text: string) => Omit<RecipeFileResult, 'locateScriptLine'>;
 
 /** Compiles the text of a recipe.yaml into a recipe whose deploy stores the manifest in the lab's labels. */
 export function compileRecipe(
   manifest: RecipeManifest,
-  parseText: RecipeTextReader = readRecipeCached,
+  parseText: RecipeTextParser = readRecipeCached,
   fileName = 'recipe.yaml',
 ): CompileResult {
   const parsed = parseText(manifest.text);
@@ -48,8 +48,9 @@ export function compileRecipe(
   if (recipeFile === null) return { version: null, problems, warnings };
   const hash = computeVersionHash(manifest);
   const baseRecipe = toRecipe(recipeFile, { image: getRecipeImageName(recipeFile.name, manifest.build) });
-  const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withManifestLabel(step, manifest));
-  const recipe = { ...baseRecipe, version: hash, deploy };
+  const deploy: Recipe['planDeploy'] = (lab) =>
+    baseRecipe.planDeploy(lab).map((step) => withManifestLabel(step, manifest));
+  const recipe = { ...baseRecipe, version: hash, planDeploy: deploy };
   return { version: { hash, manifest, file: recipeFile, recipe }, problems, warnings };
 }
 
@@ -59,7 +60,7 @@ export function compileRecipe(
  */
 export function compileFolder(
   { files, problems: readProblems }: FolderFiles,
-  parseText?: RecipeTextReader,
+  parseText?: RecipeTextParser,
 ): CompileResult {
   const [recipeYaml, duplicate] = files.filter(({ path }) => isRecipeYamlPath(path));
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');

@@ -14,9 +14,9 @@ const fromParentPattern = new RegExp(
 
 interface Instruction {
   /** The instruction's keyword, in capitals. */
-  readonly word: string;
+  readonly keyword: string;
   /** Everything after the keyword, including continued lines. */
-  readonly rest: string;
+  readonly argumentText: string;
   readonly line: number;
 }
 
@@ -52,9 +52,9 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
     ];
   const lines = text.split('\n');
   const instructions = parseInstructions(lines);
-  const lastFrom = instructions.findLast(({ word }) => word === 'FROM');
+  const lastFrom = instructions.findLast(({ keyword }) => keyword === 'FROM');
   const lastStage = instructions.filter(({ line }) => line > (lastFrom?.line ?? 0));
-  const lastUser = lastStage.findLast(({ word }) => word === 'USER');
+  const lastUser = lastStage.findLast(({ keyword }) => keyword === 'USER');
   // Pairs of a line number and the refusal of that line, if any.
   const refusals: (readonly [number, Refusal | null])[] = [
     ...lines.map((line, index) => [index + 1, findLineRefusal(line)] as const),
@@ -68,7 +68,7 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
       [`The image must be based on ${parentName}.`, `Write \`FROM ${parentName}\`.`],
     ]);
   // Root can be written as `root`, `0`, `root:root` or `0:0`.
-  if (lastUser !== undefined && !/^(root|0)(:(root|0))?$/.test(lastUser.rest))
+  if (lastUser !== undefined && !/^(root|0)(:(root|0))?$/.test(lastUser.argumentText))
     refusals.push([
       lastUser.line,
       ['A node has to start as root.', 'Give the service a `user` in recipe.yaml instead.'],
@@ -95,7 +95,7 @@ function parseInstructions(lines: readonly string[]): readonly Instruction[] {
   }
   return joinedLines.map(({ text, line }) => {
     const [, firstWord = '', remainder = ''] = /^(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
-    return { word: firstWord.toUpperCase(), rest: remainder, line };
+    return { keyword: firstWord.toUpperCase(), argumentText: remainder, line };
   });
 }
 
@@ -112,26 +112,29 @@ function findLineRefusal(line: string): Refusal | null {
  * Checks for instructions that no stage may have. Docker and Podman build them differently, and on Podman they could
  * reach the host.
  */
-function findAnyStageRefusal({ word, rest }: Instruction): Refusal | null {
-  if (word === 'ONBUILD') return ['ONBUILD is not supported.', 'Write the instruction in the stage that needs it.'];
-  if (word === 'RUN' && rest.startsWith('--'))
+function findAnyStageRefusal({ keyword, argumentText }: Instruction): Refusal | null {
+  if (keyword === 'ONBUILD') return ['ONBUILD is not supported.', 'Write the instruction in the stage that needs it.'];
+  if (keyword === 'RUN' && argumentText.startsWith('--'))
     return ['The classic builder has no options for RUN.', 'Remove the option, and COPY the files that it needs.'];
   // Matches the start of a here-document, e.g. `<<EOF` or `3<<-"EOF"`.
-  if (['RUN', 'COPY', 'ADD'].includes(word) && /(^|\s)\d*<<-?\s*["']?[a-z_]/i.test(rest))
+  if (['RUN', 'COPY', 'ADD'].includes(keyword) && /(^|\s)\d*<<-?\s*["']?[a-z_]/i.test(argumentText))
     return ['The classic builder has no here-documents.', 'Put the text in a file of the folder, and COPY it.'];
   return null;
 }
 
 /** Checks for instructions that the last stage, which becomes the node image, must not have. */
-function findLastStageRefusal({ word, rest }: Instruction): Refusal | null {
-  if (word === 'VOLUME') return ['Snapshots would miss the data in a VOLUME.', 'Remove this line.'];
-  if (word === 'CMD' || word === 'ENTRYPOINT')
-    return [`${word} would replace the supervisor of the node.`, 'List the program under `services` in recipe.yaml.'];
-  if (word !== 'LABEL') return null;
+function findLastStageRefusal({ keyword, argumentText }: Instruction): Refusal | null {
+  if (keyword === 'VOLUME') return ['Snapshots would miss the data in a VOLUME.', 'Remove this line.'];
+  if (keyword === 'CMD' || keyword === 'ENTRYPOINT')
+    return [
+      `${keyword} would replace the supervisor of the node.`,
+      'List the program under `services` in recipe.yaml.',
+    ];
+  if (keyword !== 'LABEL') return null;
   // Remove the values, so that `a="x y" "b"=z` becomes `a= "b"=`. The pattern matches an escape, a double-quoted text,
   // a single-quoted text, or `=` with its whole value. The first three stay as they are: matching them only skips any
   // `=` inside a quoted key.
-  const labelKeys = rest.replaceAll(
+  const labelKeys = argumentText.replaceAll(
     /\\.|"(?:\\.|[^"\\])*"|'[^']*'|=(?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^\s"'\\])*/g,
     (part) => (part.startsWith('=') ? '=' : part),
   );

@@ -72,19 +72,19 @@ export function readRecipeFolder(folder: string): FolderFiles {
   const walk = (parentSegments: readonly string[]) => {
     for (const entry of readdirSync(join(folder, ...parentSegments), { withFileTypes: true })) {
       const segments = [...parentSegments, entry.name];
-      if (isIgnoredRecipeFile(entry.name) || !collector.acceptsPath(segments)) continue;
+      if (isIgnoredRecipeFile(entry.name) || !collector.admitEntry(segments)) continue;
       try {
         if (entry.isDirectory()) walk(segments);
         else collector.add(segments.join('/'), readFileInsideFolder(folder, segments, collector.bytesLeft));
       } catch (error) {
-        collector.refuse(segments.join('/'), `It cannot be part of a recipe: ${describeFileError(error)}.`);
+        collector.addProblem(segments.join('/'), `It cannot be part of a recipe: ${describeFileError(error)}.`);
       }
     }
   };
   try {
     walk([]);
   } catch (error) {
-    collector.refuse('.', `The folder cannot be read: ${describeFileError(error)}.`);
+    collector.addProblem('.', `The folder cannot be read: ${describeFileError(error)}.`);
   }
   return collector.finish();
 }
@@ -121,8 +121,8 @@ export function readUpload(files: readonly { readonly path: string; readonly bas
   for (const { path, base64 } of files) {
     const segments = path.split('/');
     if (segments.some((segment) => ['', '.', '..'].includes(segment)))
-      collector.refuse(path, 'This is not a path within the folder.');
-    else if (!segments.some(isIgnoredRecipeFile) && collector.acceptsPath(segments))
+      collector.addProblem(path, 'This is not a path within the folder.');
+    else if (!segments.some(isIgnoredRecipeFile) && collector.admitEntry(segments))
       collector.add(path, Buffer.from(base64, 'base64'));
   }
   return collector.finish();
@@ -182,7 +182,7 @@ class FileCollector {
   #entryCount = 0;
   #hasReachedLimit = false;
 
-  refuse(path: string, message: string, fix?: string): void {
+  addProblem(path: string, message: string, fix?: string): void {
     this.#problems.push(createFileProblem(path, message, fix));
   }
 
@@ -190,16 +190,17 @@ class FileCollector {
    * Counts a file or folder, and returns whether it may be read. If not, the reason is recorded as a problem. After the
    * first exceeded limit, all entries are rejected without further problems.
    */
-  acceptsPath(segments: readonly string[]): boolean {
+  admitEntry(segments: readonly string[]): boolean {
     if (this.#hasReachedLimit) return false;
     const path = segments.join('/');
     this.#entryCount++;
     if (this.#entryCount > folderLimits.files) this.#addLimitProblem(path, `${folderLimits.files} files and folders`);
-    else if (segments.length > maxDepth) this.refuse(path, `A recipe can have at most ${maxDepth} levels of folders.`);
+    else if (segments.length > maxDepth)
+      this.addProblem(path, `A recipe can have at most ${maxDepth} levels of folders.`);
     // Quorate's stored copy of the folder must have the same names on every system, so reject the characters that
     // Windows forbids.
     else if (/[\p{Cc}\p{Cf}\\:*?"<>|]/u.test(path))
-      this.refuse(path, 'Its name has a control character or one of \\ : * ? " < > |.', 'Rename it.');
+      this.addProblem(path, 'Its name has a control character or one of \\ : * ? " < > |.', 'Rename it.');
     else return true;
     return false;
   }
@@ -218,7 +219,7 @@ class FileCollector {
       const isExecutable = /^(#!|\x7fELF)/.test(Buffer.from(content.subarray(0, 4)).toString('latin1'));
       this.#files.push({ path: path.normalize(), content, mode: isExecutable ? 0o755 : 0o644 });
     } catch (error) {
-      this.refuse(path, `It cannot be read: ${describeFileError(error)}.`);
+      this.addProblem(path, `It cannot be read: ${describeFileError(error)}.`);
     }
   }
 
@@ -237,13 +238,13 @@ class FileCollector {
       ),
     );
     for (const { path } of clashes)
-      this.refuse(path, 'Another file has this path, apart from capitals.', 'Rename one.');
+      this.addProblem(path, 'Another file has this path, apart from capitals.', 'Rename one.');
     return { files, problems: this.#problems };
   }
 
   #addLimitProblem(path: string, limit: string): void {
     this.#hasReachedLimit = true;
-    this.refuse(path, `A recipe can have at most ${limit}.`, 'Let the Dockerfile download what is large.');
+    this.addProblem(path, `A recipe can have at most ${limit}.`, 'Let the Dockerfile download what is large.');
   }
 }
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { getCacheFilePath, checksumCacheSource, readCached, writeCached } from '../../../lib/cache-file.ts';
+import { getCacheFilePath, checksumCacheSource, readCacheFile, writeCacheFile } from '../../../lib/cache-file.ts';
 import { readRecipeFile, type RecipeFileResult } from '../format/read-recipe-file.ts';
 
 /** The number of cache files, a prime. The length of a recipe's text decides which file it uses. */
@@ -18,12 +18,12 @@ type CachedResult = Omit<RecipeFileResult, 'locateScriptLine'>;
 export function readRecipeCached(text: string, buildId = getBuildId()): CachedResult {
   const cacheFile = buildId === null ? null : getCacheFilePath(`recipe-${text.length % cacheSlots}`);
   if (buildId === null || cacheFile === null) return readRecipeFile(text);
-  const bytes = readCached(cacheFile, checksumCacheSource(buildId));
+  const bytes = readCacheFile(cacheFile, checksumCacheSource(buildId));
   const cached = bytes === null ? null : (deserialize(bytes) as CachedResult & { readonly text: string });
   // Compare the whole text, not a checksum. After a collision, scripts would run that the user has not approved.
   if (cached?.text === text) return cached;
   const { recipe, problems, warnings } = readRecipeFile(text);
-  writeCached(cacheFile, checksumCacheSource(buildId), serialize({ text, recipe, problems, warnings }));
+  writeCacheFile(cacheFile, checksumCacheSource(buildId), serialize({ text, recipe, problems, warnings }));
   return { recipe, problems, warnings };
 }
 

@@ -10,7 +10,7 @@ import type { RecipeFolderVersions } from './versions.ts';
 import { convertWindowsScript } from './windows-scripts.ts';
 
 /** The maximum size of the texts in a review. The Dockerfile and recipe.yaml are shown whatever their size. */
-const maxShownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
+const maxShownBytes = { perFile: 128 * 1024, total: 512 * 1024 } as const;
 
 /**
  * Builds the review that the user sees before approving a version of a recipe folder: its files, the privileges that it
@@ -22,11 +22,11 @@ export function buildRecipeReview(
   approvals: RecipeApprovals,
 ): RecipeReview {
   const { hash, file: recipe, manifest } = version;
-  const readFiles = (compiled: CompiledVersion) => versions.files(compiled)?.map(convertWindowsScript) ?? null;
+  const readFiles = (compiled: CompiledVersion) => versions.findFiles(compiled)?.map(convertWindowsScript) ?? null;
   const files = readFiles(version);
   const { extent: approvedExtent, allowedNeeds } = approvals.getPermissions(version);
   const otherApprovals = versions.approvalStore
-    .records()
+    .readRecords()
     .approvals.filter((approval) => approval.name === recipe.name && approval.hash !== hash);
   // A partial approval only covers recipe.yaml, so it has no files to compare with.
   const lastFullApproval = otherApprovals.findLast(({ partial }) => !partial);
@@ -79,13 +79,13 @@ function getRank(file: TarFile): number {
  * possible.
  */
 function reviewFiles(files: readonly TarFile[], earlierFiles: readonly TarFile[] | null): readonly ReviewedFile[] {
-  let remainingBytes: number = maxShownBytes.all;
+  let remainingBytes: number = maxShownBytes.total;
   return files
     .toSorted((a, b) => getRank(a) - getRank(b))
     .map((file): ReviewedFile => {
       const { path, content } = file;
       const isAlwaysShown = path === 'Dockerfile' || isRecipeYamlPath(path);
-      const fits = content.length <= Math.min(remainingBytes, maxShownBytes.file);
+      const fits = content.length <= Math.min(remainingBytes, maxShownBytes.perFile);
       const text = isAlwaysShown || fits ? toDisplayText(content) : null;
       if (text !== null) remainingBytes -= content.length;
       const reviewedFile = { path, bytes: content.length, text };
@@ -93,7 +93,7 @@ function reviewFiles(files: readonly TarFile[], earlierFiles: readonly TarFile[]
       const oldContent = earlierFiles.find((earlierFile) => earlierFile.path === path)?.content;
       if (oldContent === undefined) return { ...reviewedFile, change: 'new' };
       if (Buffer.compare(oldContent, content) === 0) return { ...reviewedFile, change: 'same' };
-      const oldText = text === null || oldContent.length > maxShownBytes.file ? null : toDisplayText(oldContent);
+      const oldText = text === null || oldContent.length > maxShownBytes.perFile ? null : toDisplayText(oldContent);
       const difference = text === null || oldText === null ? {} : { difference: diffLines(oldText, text) };
       return { ...reviewedFile, change: 'changed', ...difference };
     });

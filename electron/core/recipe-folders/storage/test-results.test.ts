@@ -20,7 +20,7 @@ function open(...released: RecipeTestResult[]): RecipeTestResults {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-tests-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const records = { approvals: [], trusted: [], tests: released.map((result) => ({ hash, result })) };
-  return new RecipeTestResults(join(folder, 'drills.jsonl'), { records: () => records });
+  return new RecipeTestResults(join(folder, 'drills.jsonl'), { readRecords: () => records });
 }
 
 it.for([

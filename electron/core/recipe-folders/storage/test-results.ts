@@ -21,7 +21,7 @@ export class RecipeTestResults {
   /** @param approvals the store in which earlier releases saved these results */
   constructor(
     resultsFilePath: string,
-    private readonly approvals: Pick<ApprovalStore, 'records'>,
+    private readonly approvals: Pick<ApprovalStore, 'readRecords'>,
   ) {
     this.#resultLines = new ResultLines(resultsFilePath, {
       schema: storedTest,
@@ -32,7 +32,7 @@ export class RecipeTestResults {
 
   find(hash: string): RecipeTestResult | undefined {
     const tests = this.#resultLines.list();
-    const testsOfEarlierReleases = this.approvals.records().tests;
+    const testsOfEarlierReleases = this.approvals.readRecords().tests;
     return [...tests, ...testsOfEarlierReleases].find((test) => test.hash === hash)?.result;
   }
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { LabError } from '../../../../shared/errors.ts';
-import { shortHash, type FolderProblem, type RecipeVersion } from '../../../../shared/model/recipe-folder.ts';
+import { shortenHash, type FolderProblem, type RecipeVersion } from '../../../../shared/model/recipe-folder.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import type { TarFile } from '../../../lib/tar.ts';
@@ -12,7 +12,7 @@ import {
   compileRecipe,
   compileFolder,
   type CompileResult,
-  type RecipeTextReader,
+  type RecipeTextParser,
   type CompiledVersion,
 } from './compile.ts';
 import {
@@ -48,7 +48,7 @@ export class RecipeFolderVersions {
    * The cached hash of each folder, which is valid while the folder's fingerprint is unchanged. A screen polls the
    * hash, and a folder can be large.
    */
-  readonly #hashesByFolder = new Map<string, { readonly stamp: string; readonly hash: string }>();
+  readonly #hashesByFolder = new Map<string, { readonly fingerprint: string; readonly hash: string }>();
   #shippedNames: readonly string[] | undefined;
 
   /**
@@ -56,21 +56,25 @@ export class RecipeFolderVersions {
    * @param shippedRecipesPath null if no recipes are shipped
    */
   constructor(
-    private readonly reserved: readonly string[],
-    private readonly resources: string | null,
+    private readonly builtInNames: readonly string[],
+    private readonly shippedRecipesPath: string | null,
     readonly approvalStore: ApprovalStore,
-    private readonly tests: Pick<RecipeTestResults, 'find'>,
+    private readonly testResults: Pick<RecipeTestResults, 'find'>,
   ) {}
 
-  shippedNames(): readonly string[] {
-    this.#shippedNames ??= listRecipeFolders(this.resources);
+  listShippedNames(): readonly string[] {
+    this.#shippedNames ??= listRecipeFolders(this.shippedRecipesPath);
     return this.#shippedNames;
   }
 
   /** Lists the names of the shipped recipe folders, followed by those that the user has added. */
-  names(): readonly string[] {
-    const added = this.approvalStore.records().approvals.flatMap(({ name, added: isAdded }) => (isAdded ? name : []));
-    return [...new Set([...this.shippedNames(), ...added.toSorted()])].filter((name) => !this.reserved.includes(name));
+  listNames(): readonly string[] {
+    const added = this.approvalStore
+      .readRecords()
+      .approvals.flatMap(({ name, added: isAdded }) => (isAdded ? name : []));
+    return [...new Set([...this.listShippedNames(), ...added.toSorted()])].filter(
+      (name) => !this.builtInNames.includes(name),
+    );
   }
 
   /**
@@ -78,17 +82,17 @@ export class RecipeFolderVersions {
    * shipped recipe of the same name.
    */
   findByName(name: string): CompiledVersion | undefined {
-    const added = this.approvalStore.records().approvals.find((one) => one.added && one.name === name);
+    const added = this.approvalStore.readRecords().approvals.find((one) => one.added && one.name === name);
     return added === undefined ? this.findShipped(name) : this.findByHash(added.hash);
   }
 
   /** Returns the shipped version of a recipe, if there is one. @throws LabError 'internal' if it is invalid */
   findShipped(name: string): CompiledVersion | undefined {
-    if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
+    if (this.shippedRecipesPath === null || !this.listShippedNames().includes(name)) return undefined;
     const known = this.#shippedByName.get(name);
     if (known !== undefined) return known;
     const { version, problems } = this.#intern(
-      compileFolder(readRecipeFolder(resolveRecipeFolder(join(this.resources, name)))),
+      compileFolder(readRecipeFolder(resolveRecipeFolder(join(this.shippedRecipesPath, name)))),
     );
     if (version === null)
       throw new LabError('internal', `Quorate's recipe ${name} is damaged: ${problems.map(formatProblem).join(' ')}`);
@@ -104,7 +108,7 @@ export class RecipeFolderVersions {
   findByHash(hash: string): CompiledVersion | undefined {
     const known = this.#versionsByHash.get(hash);
     if (known !== undefined) return known;
-    const approval = this.approvalStore.records().approvals.find((one) => one.hash === hash);
+    const approval = this.approvalStore.readRecords().approvals.find((one) => one.hash === hash);
     const manifest = approval === undefined ? null : this.approvalStore.readManifest(approval);
     if (approval === undefined || manifest === null) return undefined;
     return this.#intern(compileRecipe(manifest, this.#chooseParser(approval.name, manifest))).version ?? undefined;
@@ -134,7 +138,7 @@ export class RecipeFolderVersions {
     if (version?.hash === hash && version.file.name === name) return version;
     throw unreadableError(
       'the label of its network is missing or damaged.',
-      `If you have the folder of version ${shortHash(String(hash))}, add it.`,
+      `If you have the folder of version ${shortenHash(String(hash))}, add it.`,
     );
   }
 
@@ -185,7 +189,7 @@ export class RecipeFolderVersions {
   }
 
   /** Whether this process has seen the version's files, and not just the manifest in a lab's labels. */
-  wasRead({ hash }: CompiledVersion): boolean {
+  hasSeenFiles({ hash }: CompiledVersion): boolean {
     return this.#foldersByHash.has(hash) || this.#uploads.has(hash);
   }
 
@@ -193,11 +197,11 @@ export class RecipeFolderVersions {
    * Returns the files of this version: from its upload, from the copy stored with its approval, or from its folder if
    * that still has the same hash. Returns null if none of these is available.
    */
-  files(version: CompiledVersion): readonly TarFile[] | null {
+  findFiles(version: CompiledVersion): readonly TarFile[] | null {
     const { hash, file } = version;
-    const isShipped = this.resources !== null && this.isShipped(version);
-    const files = this.#uploads.get(hash) ?? this.approvalStore.files(hash);
-    const folder = isShipped ? resolveRecipeFolder(join(this.resources, file.name)) : this.findFolder(version);
+    const isShipped = this.shippedRecipesPath !== null && this.isShipped(version);
+    const files = this.#uploads.get(hash) ?? this.approvalStore.readFiles(hash);
+    const folder = isShipped ? resolveRecipeFolder(join(this.shippedRecipesPath, file.name)) : this.findFolder(version);
     if (files !== null || folder === undefined) return files;
     const currentFiles = readRecipeFolder(folder).files;
     return computeVersionHash(buildRecipeManifest(currentFiles)) === hash ? currentFiles : null;
@@ -209,8 +213,10 @@ export class RecipeFolderVersions {
     if (stamp === null) return null;
     const known = this.#hashesByFolder.get(folder);
     const hash =
-      known?.stamp === stamp ? known.hash : computeVersionHash(buildRecipeManifest(readRecipeFolder(folder).files));
-    this.#hashesByFolder.set(folder, { stamp, hash });
+      known?.fingerprint === stamp
+        ? known.hash
+        : computeVersionHash(buildRecipeManifest(readRecipeFolder(folder).files));
+    this.#hashesByFolder.set(folder, { fingerprint: stamp, hash });
     return hash;
   }
 
@@ -220,14 +226,14 @@ export class RecipeFolderVersions {
    */
   describe(version: CompiledVersion): RecipeVersion {
     const { hash } = version;
-    const { approvals } = this.approvalStore.records();
+    const { approvals } = this.approvalStore.readRecords();
     const approval = approvals.find((one) => one.hash === hash);
-    const test = this.tests.find(hash);
+    const test = this.testResults.find(hash);
     const testField = test === undefined ? {} : { test };
     if (this.isShipped(version)) return { hash, origin: 'shipped', ...testField };
     const folder = this.findFolder(version) ?? approval?.folder;
     const wasApprovedWithFiles = approval !== undefined && approval.partial !== true;
-    const hasFiles = this.wasRead(version) || wasApprovedWithFiles;
+    const hasFiles = this.hasSeenFiles(version) || wasApprovedWithFiles;
     const originIfNotAdded = hasFiles ? 'folder' : 'lab';
     const origin = approval?.added ? 'added' : originIfNotAdded;
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...testField };
@@ -238,15 +244,15 @@ export class RecipeFolderVersions {
    * *superseded*, because their scripts can lose data. For those, the function substitutes the current scripts, adapted
    * to the old image.
    */
-  #chooseParser(name: string, manifest: RecipeManifest): RecipeTextReader {
-    const { resources } = this;
+  #chooseParser(name: string, manifest: RecipeManifest): RecipeTextParser {
+    const { shippedRecipesPath } = this;
     const isSuperseded = supersededVersionHashes.includes(computeVersionHash(manifest));
     const shippedVersion = isSuperseded ? this.findShipped(name) : undefined;
-    if (shippedVersion === undefined || resources === null) return readRecipeCached;
+    if (shippedVersion === undefined || shippedRecipesPath === null) return readRecipeCached;
     return (text) => {
       const supersededResult = readRecipeCached(text);
       const oldRecipe = supersededResult.recipe;
-      const programs = readHelperPrograms(name, resources);
+      const programs = readHelperPrograms(name, shippedRecipesPath);
       return {
         ...supersededResult,
         recipe: oldRecipe === null ? null : adaptRecipeToOldImage(shippedVersion.file, oldRecipe, programs),
@@ -255,7 +261,7 @@ export class RecipeFolderVersions {
   }
 
   #compileWithAllChecks(files: FolderFiles): CompileResult {
-    return this.#intern(compileFolder(files, (text) => checkRecipeFile(text, { reservedNames: this.reserved })));
+    return this.#intern(compileFolder(files, (text) => checkRecipeFile(text, { reservedNames: this.builtInNames })));
   }
 
   /** Registers a compiled version. If its hash is already known, the result has the known object instead. */

@@ -3,7 +3,7 @@ import { formatInputNames } from '../../../../shared/model/data.ts';
 import { findCauseLine } from '../../../../shared/text/cause-line.ts';
 import { sanitiseAndTruncate } from '../../../../shared/text/printable.ts';
 import type { NodeCommandResult } from '../../steps/step.ts';
-import { on } from '../commands.ts';
+import { nodeCommand } from '../commands.ts';
 import type { DataServer } from './data.ts';
 import { createProgressListener, parseDataDescription, type DataDescription } from './description.ts';
 
@@ -63,9 +63,9 @@ export function requireDataDescription(result: NodeCommandResult, inputName: str
 export async function unpackWorkspaceFiles(
   { workspace, operator, note: reportProgress }: DataServer,
   fileNames: readonly string[],
-  { unpacks }: { readonly unpacks: boolean },
+  { unpacksArchives }: { readonly unpacksArchives: boolean },
 ): Promise<DataDescription> {
-  const command = on(workspace.node, ...workspace.unpackCommand(fileNames, unpacks));
+  const command = nodeCommand(workspace.node, ...workspace.unpackCommand(fileNames, unpacksArchives));
   const result = await operator.attempt(command, createProgressListener(reportProgress));
   return requireDataDescription(result, formatInputNames(fileNames), workspace.node);
 }

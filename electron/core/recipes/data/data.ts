@@ -25,7 +25,7 @@ export interface RecipeData {
    * Only for a database whose members first stage the new data, and then all replace their data with it. Returns the
    * steps of that replacement, which can also complete an interrupted load.
    */
-  readonly switchOver?: (lab: LabContext) => readonly Step[];
+  readonly planSwitchToStagedData?: (lab: LabContext) => readonly Step[];
 }
 
 /** A workspace (temporary folder) on the server that accepts writes, and the means to run commands there. */
@@ -38,9 +38,9 @@ export interface DataServer extends Pick<StepTaskContext, 'signal' | 'note'> {
 /** The files that the user wants to load. */
 export interface DataInput {
   /** The names of the files as one phrase, for messages. */
-  readonly name: string;
+  readonly fileNamesText: string;
   /** Whether they are loaded on top of the present data. */
-  readonly add: boolean;
+  readonly addsToExistingData: boolean;
   /** @throws LabError 'input/invalid' unless each node's memory limit is at least this high */
   readonly requireMemory: (memoryMiB: number) => void;
 }
@@ -59,24 +59,24 @@ export interface CheckedData {
 export interface LoadContext {
   readonly lab: LabContext;
   /** The node that accepts writes. */
-  readonly writer: string;
+  readonly writableNode: string;
   /**
    * The file on this computer that backs up the data which the load replaces. It must be written before anything is
    * replaced.
    */
-  readonly earlierData: { write(content: ByteChunks): Promise<void>; read(): ByteChunks };
+  readonly backupFile: { write(content: ByteChunks): Promise<void>; read(): ByteChunks };
   /** Opens another workspace, which is closed at the end of the load. */
   openWorkspace(node: string): Promise<DataWorkspace>;
   /**
    * Adds findings that were made after the check (errors, notes, what was left out) to the result of the load.
    * @throws LabError 'input/invalid' if the findings show a loss of data, unless the user has chosen to ignore errors
    */
-  report(findings: DataDescription): void;
+  reportFindings(findings: DataDescription): void;
   /**
    * Stores whether the replacement of the data has begun. If Quorate is interrupted after that, `quorate finish` has to
    * wait for the replacement, or complete it.
    */
-  noteSwitch(hasBegun: boolean): Promise<void>;
+  recordReplacementBegun(hasBegun: boolean): Promise<void>;
 }
 
 /** The steps of a load, in this order. */
@@ -89,7 +89,7 @@ export interface DataLoad {
    */
   readonly replace: readonly Step[];
   /** Steps that fail if the product cannot work with the new contents. */
-  readonly confirm: readonly Step[];
+  readonly verify: readonly Step[];
   /**
    * Returns the steps that roll back to the old contents, or none if it is certain that they were not replaced.
    * @param writableNode the node that accepts writes by then

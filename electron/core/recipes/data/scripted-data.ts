@@ -8,22 +8,26 @@ import { attemptScript, requireSuccess, getScriptFilePath, type DataScripts } fr
  * Implements `quorate data` (saving and loading a database) with a recipe's bash scripts, which call the product's own
  * tools in the nodes.
  */
-export function scriptedData(scripts: DataScripts): RecipeData {
-  const { database, accepts, switchOver } = scripts;
+export function createScriptedData(scripts: DataScripts): RecipeData {
+  const { database, accepts, planSwitchToStagedData } = scripts;
   return {
     database,
     accepts,
     workspace: scripts,
-    ...(switchOver && { switchOver }),
+    ...(planSwitchToStagedData && { planSwitchToStagedData }),
     save: async (server) => {
       const file = getScriptFilePath(server, 'save');
       const failurePrefix = 'The data could not be saved';
       // The file is only read when the caller iterates over the content.
-      const content = server.workspace.read(`cat ${file}`, server.signal);
-      const output = requireSuccess(await attemptScript(scripts, server, { script: 'save' }), failurePrefix, server);
+      const content = server.workspace.streamScriptOutput(`cat ${file}`, server.signal);
+      const output = requireSuccess(
+        await attemptScript(scripts, server, { scriptName: 'save' }),
+        failurePrefix,
+        server,
+      );
       // A `save` script that prints a `format` line has described its file. Otherwise the `check` script describes it.
       if (/^format /m.test(output)) return { ...parseDataDescription(output), content };
-      const checkResult = await attemptScript(scripts, server, { script: 'check', input: file });
+      const checkResult = await attemptScript(scripts, server, { scriptName: 'check', inputFile: file });
       // The saved file is complete, so drop the check's remarks about what a load would leave out.
       return {
         ...parseDataDescription(requireSuccess(checkResult, failurePrefix, server)),
@@ -32,16 +36,16 @@ export function scriptedData(scripts: DataScripts): RecipeData {
         content,
       };
     },
-    check: async (server, { name, add, requireMemory }) => {
+    check: async (server, { fileNamesText, addsToExistingData, requireMemory }) => {
       // With `switchOver`, every member has to load the file.
-      if (switchOver !== undefined) requireAllMembers(server.lab);
+      if (planSwitchToStagedData !== undefined) requireAllMembers(server.lab);
       const { workspace } = server;
-      const environment = add ? { add: 'true' } : {};
-      const checkResult = await attemptScript(scripts, server, { script: 'check', environment });
+      const environment = addsToExistingData ? { add: 'true' } : {};
+      const checkResult = await attemptScript(scripts, server, { scriptName: 'check', environment });
       // A check that runs out of memory fails, but may still have printed how much it needs.
       if (checkResult.exitCode !== 0) requireMemory(parseDataDescription(checkResult.stdout).memoryMiB);
-      const description = requireDataDescription(checkResult, name, workspace.node);
-      const checked = { name, workspace, environment, has: description.has };
+      const description = requireDataDescription(checkResult, fileNamesText, workspace.node);
+      const checked = { name: fileNamesText, workspace, environment, counts: description.has };
       return { description, plan: (context) => planScriptedLoad(scripts, checked, context) };
     },
   };

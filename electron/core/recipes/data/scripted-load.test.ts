@@ -8,7 +8,7 @@ import type { DataWorkspace } from '../../../engines/nodes/data-workspace.ts';
 import type { NodeCommand, Operator, StepTaskContext } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
 import type { LabContext } from '../lab.ts';
-import { scriptedData } from './scripted-data.ts';
+import { createScriptedData } from './scripted-data.ts';
 import type { DataScripts } from './scripts.ts';
 
 const onWriter: DataScripts = {
@@ -21,7 +21,9 @@ const onWriter: DataScripts = {
 };
 const onAllMembers: DataScripts = {
   ...onWriter,
-  switchOver: () => [procedureStep('restart', 'Restart', () => Promise.reject(new Error('The switch failed.')))],
+  planSwitchToStagedData: () => [
+    procedureStep('restart', 'Restart', () => Promise.reject(new Error('The switch failed.'))),
+  ],
 };
 const task = { signal: new AbortController().signal, note: () => {} } as unknown as StepTaskContext;
 const ignore = async () => {};
@@ -31,8 +33,8 @@ const workspaceOn = (node: string) =>
     node,
     folder: '/data',
     scriptCommand: (...words: string[]) => words,
-    read: () => [],
-    receive: ignore,
+    streamScriptOutput: () => [],
+    uploadInput: ignore,
   }) as unknown as DataWorkspace;
 
 /** Only the script `load` can fail. */
@@ -48,24 +50,24 @@ const operatorWith = (loadExitCode: number) =>
 function labWith(third: Partial<NodeView> = {}): LabContext {
   const view = buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []);
   const nodes = view.nodes.map((one) => (one.name === 'node-3' ? { ...one, ...third } : one));
-  return buildSamplePlanInput('ovn-raft', { found: runningSampleListing, view: { ...view, nodes } });
+  return buildSamplePlanInput('ovn-raft', { resources: runningSampleListing, view: { ...view, nodes } });
 }
 
 const check = (scripts: DataScripts, lab = labWith()) =>
-  scriptedData(scripts).check(
+  createScriptedData(scripts).check(
     { ...task, lab, workspace: workspaceOn('node-1'), operator: operatorWith(0) },
-    { name: 'shop.db', add: false, requireMemory: () => {} },
+    { fileNamesText: 'shop.db', addsToExistingData: false, requireMemory: () => {} },
   );
 
 /** Checks the file in a healthy lab, and plans its load into this one. */
 const plan = async (scripts: DataScripts, lab = labWith()) =>
   (await check(scripts)).plan({
     lab,
-    writer: 'node-1',
-    earlierData: { write: ignore, read: () => [] },
+    writableNode: 'node-1',
+    backupFile: { write: ignore, read: () => [] },
     openWorkspace: async (node) => workspaceOn(node),
-    report: () => {},
-    noteSwitch: ignore,
+    reportFindings: () => {},
+    recordReplacementBegun: ignore,
   });
 
 it.for([

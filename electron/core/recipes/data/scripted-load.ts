@@ -26,7 +26,7 @@ import {
 interface CheckedFiles {
   readonly name: string;
   readonly workspace: DataWorkspace;
-  readonly has: readonly DataCount[];
+  readonly counts: readonly DataCount[];
   readonly environment: Readonly<Record<string, string>>;
 }
 
@@ -34,19 +34,19 @@ interface CheckedFiles {
  * Plans the load of checked files with a recipe's scripts: back up the present data, replace it, and roll back on
  * failure. There are two kinds of load:
  * - Direct: the `load` script runs on the writer (the node that accepts writes), and replaces the data.
- * - Staged, if the recipe has `switchOver`: the `load` script stages the data on every member, and the steps of
- *   `switchOver` then make all members switch to it.
+ * - Staged, if the recipe has `planSwitchToStagedData`: the `load` script stages the data on every member, and the
+ *   steps of `planSwitchToStagedData` then make all members switch to it.
  * @throws LabError 'input/invalid'
  */
 export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
-  const { name, workspace, has: counts, environment } = files;
-  const { lab, writer, earlierData } = context;
-  const stagingMembers = scripts.switchOver === undefined ? null : requireAllMembers(lab);
+  const { name, workspace, counts, environment } = files;
+  const { lab, writableNode, backupFile } = context;
+  const stagingMembers = scripts.planSwitchToStagedData === undefined ? null : requireAllMembers(lab);
   const isDirect = stagingMembers === null;
-  if (isDirect && writer !== workspace.node)
+  if (isDirect && writableNode !== workspace.node)
     throw new LabError(
       'input/invalid',
-      `${name} was checked on ${workspace.node}, but ${writer} takes the writes now. Nothing was changed.`,
+      `${name} was checked on ${workspace.node}, but ${writableNode} takes the writes now. Nothing was changed.`,
       { field: 'lab', fix: 'Load it again.' },
     );
   // True once the present data may have been replaced.
@@ -64,7 +64,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     requireSuccess(await attemptScript(scripts, server, call), failurePrefix, server);
   /** The steps that make all members switch to the staged data, with prefixed ids. A direct load has none. */
   const buildSwitchSteps = (prefix: string) =>
-    scripts.switchOver?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
+    scripts.planSwitchToStagedData?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
 
   /** The workspaces in which `load` runs, each with the file that the script gets. */
   let loadTargets: readonly LoadTarget[] = [];
@@ -76,11 +76,11 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
    * Runs the `load` script on all targets in parallel, and updates `needsRollback`. Returns the first target's output.
    */
   const loadOnTargets = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
-    const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
+    const call = { scriptName: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
     const neededRollbackBefore = needsRollback;
     // Recorded in case Quorate is interrupted. For a direct load, the replacement begins now. For a staged load, it
     // begins only once all members have staged the data.
-    await context.noteSwitch(isDirect);
+    await context.recordReplacementBegun(isDirect);
     needsRollback ||= isDirect;
     const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
       const target = { ...server, workspace: targetWorkspace };
@@ -93,26 +93,26 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     };
     const [output = ''] = await waitForAllResults(loadTargets.map(loadOn));
     needsRollback = true;
-    if (!isDirect) await context.noteSwitch(true);
+    if (!isDirect) await context.recordReplacementBegun(true);
     return output;
   };
 
   const prepareStep = buildStep('prepare', `Prepare ${name} beside the present data`, async (server) =>
-    context.report(
-      parseDataDescription(await runScript(server, { script: 'prepare', environment }, loadFailurePrefix)),
+    context.reportFindings(
+      parseDataDescription(await runScript(server, { scriptName: 'prepare', environment }, loadFailurePrefix)),
     ),
   );
   const backUpStep = buildStep('keep', 'Save the present data', async (server) => {
     await distributeFile(server);
-    await runScript(server, { script: 'save', environment }, 'The present data could not be saved');
+    await runScript(server, { scriptName: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
-    await earlierData.write(workspace.read(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
+    await backupFile.write(workspace.streamScriptOutput(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
   });
   const replaceStep = buildStep(
     'load',
     isDirect ? `Load ${name}` : `Prepare ${name} on each member`,
     async (server) => {
-      context.report(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
+      context.reportFindings(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
       return formatDataCounts(counts);
     },
   );
@@ -121,24 +121,24 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     buildStep(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
       const failurePrefix = 'The earlier data could not be loaded';
       const server = { ...originalServer, workspace: await context.openWorkspace(node) };
-      await server.workspace.receive(earlierData.read());
-      await unpackWorkspaceFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
+      await server.workspace.uploadInput(backupFile.read());
+      await unpackWorkspaceFiles(server, ['earlier-data'], { unpacksArchives: scripts.accepts.includes('archives') });
       if (loadDependsOnCheck(scripts))
-        throwIfDataIsLost(await runScript(server, { script: 'check' }, failurePrefix), failurePrefix);
+        throwIfDataIsLost(await runScript(server, { scriptName: 'check' }, failurePrefix), failurePrefix);
       if (scripts.prepare !== null)
-        throwIfDataIsLost(await runScript(server, { script: 'prepare' }, failurePrefix), failurePrefix);
+        throwIfDataIsLost(await runScript(server, { scriptName: 'prepare' }, failurePrefix), failurePrefix);
       await distributeFile(server);
       await loadOnTargets(server, {}, failurePrefix);
     });
   return {
     prepare: scripts.prepare === null ? [backUpStep] : [prepareStep, backUpStep],
     replace: [replaceStep, ...buildSwitchSteps('switch')],
-    confirm: [],
+    verify: [],
     rollBack: (node) => (needsRollback ? [buildRollbackStep(node), ...buildSwitchSteps('switch-back')] : []),
   };
 }
 
-interface LoadTarget extends Pick<ScriptCall, 'input'> {
+interface LoadTarget extends Pick<ScriptCall, 'inputFile'> {
   readonly workspace: DataWorkspace;
 }
 
@@ -156,11 +156,11 @@ function copyToMembers(
   server.note('Copying the file to each member');
   return waitForAllResults(
     members.map(async (member): Promise<LoadTarget> => {
-      if (member === source.node) return { workspace: source, input };
+      if (member === source.node) return { workspace: source, inputFile: input };
       const workspace = await context.openWorkspace(member);
-      await workspace.receive(source.read(`cat ${input}`, server.signal));
+      await workspace.uploadInput(source.streamScriptOutput(`cat ${input}`, server.signal));
       // A workspace stores the first file that it receives as `in/0`.
-      return { workspace, input: `${workspace.folder}/in/0` };
+      return { workspace, inputFile: `${workspace.folder}/in/0` };
     }),
   );
 }

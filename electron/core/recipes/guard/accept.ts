@@ -9,7 +9,7 @@ import type { DataLoss } from './replica-comparer.ts';
  * @returns the sentences about what is lost, or null if nothing is
  * @throws LabError 'input/invalid' if something is lost without consent
  */
-export function acceptLosses(
+export function requireConsentForLosses(
   losses: readonly DataLoss[],
   { force, howToForce }: LossConsent,
   overridingAdvice: string | null,

@@ -8,12 +8,12 @@ import type { ReplicaPair } from './replica-comparer.ts';
 export type GuardedChange = DatabaseChange | NodeRemoval;
 
 /** A node is removed, along with the data that only it stores outside the databases, e.g. LXD instances. */
-type NodeRemoval = { readonly does: 'remove'; readonly node: string };
+type NodeRemoval = { readonly kind: 'remove'; readonly node: string };
 
 type DatabaseChange = { readonly database: DatabaseView } & (
   | {
       /** Another replica becomes the primary. */
-      readonly does: 'promote';
+      readonly kind: 'promote';
       /** The node to promote. If missing, it can be any that the failover manager or the administrator chooses. */
       readonly candidate?: string;
       /** Nodes that keep their replica and role, because they are on the other side of a partition. */
@@ -22,18 +22,18 @@ type DatabaseChange = { readonly database: DatabaseView } & (
        * Set if other faults can take the most up-to-date replica away before the promotion. Every other replica then
        * has to be up to date, too.
        */
-      readonly afterFaults?: true;
+      readonly followsOtherFaults?: true;
     }
   /** The replica on this node is erased, or replaced by the primary's. */
   | {
-      readonly does: 'erase';
+      readonly kind: 'erase';
       readonly node: string;
       /** Whether the node has never been a full member. */
-      readonly isNew?: boolean;
+      readonly wasNeverMember?: boolean;
     }
   /** The server on this node is killed. */
   | {
-      readonly does: 'crash';
+      readonly kind: 'crash';
       readonly node: string;
       /** True if no other replica has taken over by the time it restarts, or if all replicas restart. */
       readonly restartsInOldRole: boolean;
@@ -42,31 +42,31 @@ type DatabaseChange = { readonly database: DatabaseView } & (
    * The primary on this node loses its role, or an old primary returns as a follower after a failover. This change only
    * covers data that is never replicated; a separate change compares the commits.
    */
-  | { readonly does: 'demote'; readonly node: string }
+  | { readonly kind: 'demote'; readonly node: string }
   /** The server on this node starts or restarts. */
   | {
-      readonly does: 'start';
+      readonly kind: 'start';
       readonly node: string;
       /** Whether the server is only resumed or reconnected. */
       readonly keepsMemory?: boolean;
       /** Whether the start is part of another command, rather than requested by the user. */
-      readonly isImplied?: boolean;
+      readonly isSideEffect?: boolean;
     }
   /** The cut links of this node are healed, so the failover manager can reach it again. */
   | {
-      readonly does: 'reunite';
+      readonly kind: 'reunite';
       readonly node: string;
       /** Set if the links only heal when a timed fault ends. One of these nodes takes over during that fault. */
-      readonly after?: readonly string[];
+      readonly promotionCandidates?: readonly string[];
     }
   /** The servers on these nodes shut down together. */
-  | { readonly does: 'stop'; readonly nodes: readonly string[] }
+  | { readonly kind: 'stop'; readonly nodes: readonly string[] }
   /**
    * The replica on the node `source` is replaced by the replica on the node `survivor`. Unlike `erase`, this names the
    * replica that is kept, and the two nodes need not be connected.
    */
-  | ({ readonly does: 'replace' } & ReplicaPair)
+  | ({ readonly kind: 'replace' } & ReplicaPair)
 );
 
 /** The member of {@link GuardedChange} with this `kind`. */
-export type GuardedChangeOfKind<Kind extends GuardedChange['does']> = Extract<GuardedChange, { readonly does: Kind }>;
+export type GuardedChangeOfKind<Kind extends GuardedChange['kind']> = Extract<GuardedChange, { readonly kind: Kind }>;

@@ -14,7 +14,7 @@ import {
 import type { ReplicaComparer } from './replica-comparer.ts';
 
 const erase = (database: DatabaseView, copies: Partial<ReplicaComparer> = stubStaleReplicas('node-1'), isNew = false) =>
-  findGuardRefusal({ does: 'erase', database, node: 'node-2', isNew }, copies);
+  findGuardRefusal({ kind: 'erase', database, node: 'node-2', wasNeverMember: isNew }, copies);
 const detached = (own: Partial<Replica>, primary: Partial<Replica> = {}, facts: Partial<DatabaseView> = {}) =>
   withReplicaOverrides(twoBackups(facts), { 'node-1': primary, 'node-2': { ...notReplicating, ...own } });
 

@@ -1,5 +1,5 @@
-import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
-import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { listForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
@@ -20,29 +20,29 @@ import { wasPrimary } from './promotion.ts';
  */
 export async function findEraseLosses(
   operator: Operator,
-  { database, node, isNew: wasNeverFullMember = false }: GuardedChangeOfKind<'erase'>,
+  { database, node, wasNeverMember: wasNeverFullMember = false }: GuardedChangeOfKind<'erase'>,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const replica = findReplica(database, node);
   if (replica === undefined || replica.kind === 'none') return [];
   const { short: databaseTitle } = database;
   const saveAdvice = `Save what you need from ${node} first.`;
-  const buildLosses = (description: string, advice = saveAdvice) => [{ description: description, advice: advice }];
+  const buildLosses = (description: string, advice = saveAdvice) => [{ description, advice }];
   const foreignClusterMessage = `${node} is in another cluster of ${databaseTitle} than the other nodes, which lack all its writes`;
   // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
   // cluster.
-  if (hasVotes(database))
+  if (hasElections(database))
     return listForeignReplicas(database).includes(replica) ? buildLosses(foreignClusterMessage) : [];
   const otherPrimaries = getTally(database)
     .leaders.filter((leader) => leader !== node)
     .flatMap((leader) => findReplica(database, leader) ?? []);
   const [primary] = otherPrimaries;
   // Some recipes can only compare a replica with the primary, so there must be exactly one.
-  const canCompareAnyReplicas = comparer.scope !== undefined;
+  const canCompareAnyReplicas = comparer.comparableReplicas !== undefined;
   if (!canCompareAnyReplicas && otherPrimaries.length !== 1) {
     const reason =
       primary === undefined
-        ? `No other node is ${getRolePhrases(database).theActive} of ${databaseTitle}`
+        ? `No other node is ${getRolePhrases(database).thePrimary} of ${databaseTitle}`
         : `${databaseTitle} is split`;
     return buildLosses(`${reason}, so ${node} may have the newest copy`, 'Repair the cluster first.');
   }
@@ -74,7 +74,7 @@ export async function findEraseLosses(
     ];
   // The kind `gone` means that the node is not running, and `frozen` that it is paused.
   const isNodeRunning = replica.kind !== 'gone' && replica.kind !== 'frozen';
-  const canCompareFiles = isNodeRunning && comparer.scope === 'running nodes';
+  const canCompareFiles = isNodeRunning && comparer.comparableReplicas === 'running nodes';
   if (!replica.answers && !canCompareFiles)
     return [
       ...buildLosses(
@@ -114,7 +114,7 @@ async function hasNoUniqueWrites(
   primary: Replica | undefined,
   comparer: ReplicaComparer,
 ): Promise<boolean> {
-  if (replica.answers && listReplicatingBackups(database).includes(replica)) return true;
+  if (replica.answers && listReplicatingStandbys(database).includes(replica)) return true;
   if (comparer.hasNoUniqueWrites !== undefined) return comparer.hasNoUniqueWrites(operator, database, replica, primary);
   return replica.leads !== true && primary !== undefined && !mayHaveUniqueWrites(database, replica, primary);
 }

@@ -2,7 +2,7 @@ import { listForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import type { Step } from '../../steps/step.ts';
 import { getRemovalConsent } from '../losses.ts';
 import type { LabContext } from '../lab.ts';
-import { guardSteps } from './guard.ts';
+import { buildGuardSteps } from './guard.ts';
 import type { RemovalRequest } from '../lab.ts';
 
 /**
@@ -14,8 +14,8 @@ export function foreignVoterGuardSteps(lab: Pick<LabContext, 'request' | 'view'>
   const { view, node } = lab;
   const changes = (view?.databases ?? [])
     .filter((database) => listForeignReplicas(database).some((replica) => replica.node === node))
-    .map((database) => ({ does: 'erase', database, node }) as const);
-  return guardSteps(`foreign:${node}`, {
+    .map((database) => ({ kind: 'erase', database, node }) as const);
+  return buildGuardSteps(`foreign:${node}`, {
     changes,
     comparer: undefined,
     consent: getRemovalConsent(lab),

@@ -7,14 +7,14 @@ import type { StepTaskContext } from '../../steps/step.ts';
 import { noConsent } from '../losses.ts';
 import type { GuardedChange } from './changes.ts';
 import type { ReplicaComparer } from './replica-comparer.ts';
-import { runGuard, guardSteps, fallbackComparer } from './guard.ts';
+import { runGuard, buildGuardSteps, fallbackComparer } from './guard.ts';
 
 describe('a start', () => {
   const emptyOn = (...nodes: readonly string[]): Partial<ReplicaComparer> => ({
     explainEmptyStart: async (_, __, node) => (nodes.includes(node) ? `${node} is empty` : null),
   });
   const start = (database: DatabaseView, copies: Partial<ReplicaComparer>, node = 'node-1', keepsMemory = false) =>
-    findGuardRefusal({ does: 'start', database, node, keepsMemory }, copies);
+    findGuardRefusal({ kind: 'start', database, node, keepsMemory }, copies);
   const lost = activeBackup(['dead', 'backup', 'backup'], 1, { promotedBy: 'Manager' });
 
   it('of an empty primary is refused until the others follow another one', async () => {
@@ -44,10 +44,10 @@ describe('a start', () => {
 
   it('that nobody has asked for is refused if the recipe does not say what the primary keeps', async () => {
     const implied = (database: DatabaseView) =>
-      findGuardRefusal({ does: 'start', database, node: 'node-1', isImplied: true }, { isDiskUnknown: true });
+      findGuardRefusal({ kind: 'start', database, node: 'node-1', isSideEffect: true }, { isPersistenceUnknown: true });
     expect(await implied(lost)).toContain('If it does not, node-2 and node-3 would lose all rows');
     expect([
-      await start(lost, { isDiskUnknown: true }),
+      await start(lost, { isPersistenceUnknown: true }),
       await implied({ ...lost, promotesInSync: true }),
       await implied(activeBackup(['dead', 'active', 'backup'], 2)),
       await implied(activeBackup(['dead', 'dead'])),
@@ -88,20 +88,20 @@ describe('a node that a manager prefers', () => {
   });
 
   it('is not reunited with a primary that it would replace', async () => {
-    const change = { does: 'reunite', database: activeBackup(['active', 'silent']), node: 'node-2' } as const;
+    const change = { kind: 'reunite', database: activeBackup(['active', 'silent']), node: 'node-2' } as const;
     expect(await findGuardRefusal(change, beats('node-1'))).toContain('node-2 replaces node-1');
     expect(await findGuardRefusal(change, beats())).toBeNull();
   });
 
   it('is not cut off for a time if it would replace whichever node succeeds it', async () => {
     const database = activeBackup(['active', 'backup', 'backup']);
-    const change = { does: 'reunite', database, node: 'node-1', after: ['node-2', 'node-3'] } as const;
+    const change = { kind: 'reunite', database, node: 'node-1', promotionCandidates: ['node-2', 'node-3'] } as const;
     expect(await findGuardRefusal(change, beats('node-2', 'node-3'))).toContain('by itself. node-1 replaces node-2');
     expect(await findGuardRefusal(change, beats('node-2'))).toBeNull();
   });
 
   it('does not start before the last primary if all are down', async () => {
-    const change = { does: 'start', database: activeBackup(['dead', 'dead']), node: 'node-2' } as const;
+    const change = { kind: 'start', database: activeBackup(['dead', 'dead']), node: 'node-2' } as const;
     const after = (last: string) =>
       findGuardRefusal(change, { ...beats('node-1'), wasPromoted: async (_, node) => node === last });
     expect(await after('node-1')).toContain('Bring the other nodes back without node-2');
@@ -118,7 +118,7 @@ describe('a stop', () => {
     ...nodes: readonly number[]
   ) => {
     const database = activeBackup(conditions, 1, { promotedBy: 'Manager' });
-    return findGuardRefusal({ does: 'stop', database, nodes: nodes.map((one) => `node-${one}`) }, copies);
+    return findGuardRefusal({ kind: 'stop', database, nodes: nodes.map((one) => `node-${one}`) }, copies);
   };
   const healthy = ['active', 'backup', 'backup'] as const;
 
@@ -149,13 +149,13 @@ describe('a stop', () => {
   it('of a primary that hangs is refused, since it cannot be compared', async () => {
     const down = activeBackup(['dead', 'backup']);
     const replicas = down.replicas.map((one) => (one.answers ? one : { ...one, kind: 'frozen' as const }));
-    const change = { does: 'stop', database: { ...down, replicas }, nodes: ['node-1'] } as const;
+    const change = { kind: 'stop', database: { ...down, replicas }, nodes: ['node-1'] } as const;
     expect(await findGuardRefusal(change, current)).toContain('it is unknown which of its writes');
   });
 });
 
 it('counts what only a primary that is down has, in a promotion', async () => {
-  const change = { does: 'promote', database: activeBackup(['dead', 'backup']), candidate: 'node-2' } as const;
+  const change = { kind: 'promote', database: activeBackup(['dead', 'backup']), candidate: 'node-2' } as const;
   expect(await findGuardRefusal(change, {})).toBeNull();
   expect(await findGuardRefusal(change, { findUnreplicatedData: stubDataLoss('has a table') })).toContain(
     'node-1 has a table',
@@ -164,7 +164,7 @@ it('counts what only a primary that is down has, in a promotion', async () => {
 
 describe('erasing a copy', () => {
   const erase = (conditions: readonly SyncCondition[], node: string, copies: Partial<ReplicaComparer>) =>
-    findGuardRefusal({ does: 'erase', database: activeBackup(conditions), node }, copies);
+    findGuardRefusal({ kind: 'erase', database: activeBackup(conditions), node }, copies);
   const keptBy = (node: string): Partial<ReplicaComparer> => ({
     findMissingWrites: async (_, { survivor }) => (survivor === node ? null : `${survivor} lacks rows`),
   });
@@ -172,15 +172,21 @@ describe('erasing a copy', () => {
   it('without a primary passes if the product can show that another follower has everything', async () => {
     const lost = ['dead', 'backup', 'backup', 'backup'] as const;
     expect(await erase(lost, 'node-2', keptBy('node-4'))).toContain('node-2 may have the newest copy');
-    expect(await erase(lost, 'node-2', { ...keptBy('node-4'), scope: 'servers' })).toBeNull();
-    expect(await erase(lost, 'node-2', { ...keptBy('none'), scope: 'servers' })).toContain('node-3 lacks rows');
-    expect(await erase(['dead', 'backup'], 'node-2', { scope: 'servers' })).toContain('may have the only copy');
+    expect(await erase(lost, 'node-2', { ...keptBy('node-4'), comparableReplicas: 'servers' })).toBeNull();
+    expect(await erase(lost, 'node-2', { ...keptBy('none'), comparableReplicas: 'servers' })).toContain(
+      'node-3 lacks rows',
+    );
+    expect(await erase(['dead', 'backup'], 'node-2', { comparableReplicas: 'servers' })).toContain(
+      'may have the only copy',
+    );
   });
 
   it('compares a stopped server only if the product reads its files, and never a node that has ended', async () => {
-    const copies = { ...keptBy('node-2'), scope: 'running nodes' } as const;
+    const copies = { ...keptBy('node-2'), comparableReplicas: 'running nodes' } as const;
     expect(await erase(['stopped', 'active'], 'node-1', copies)).toBeNull();
-    expect(await erase(['stopped', 'active'], 'node-1', { ...copies, scope: 'servers' })).toContain('is unknown');
+    expect(await erase(['stopped', 'active'], 'node-1', { ...copies, comparableReplicas: 'servers' })).toContain(
+      'is unknown',
+    );
     expect(await erase(['dead', 'active'], 'node-1', copies)).toContain('node-1 is not running, so it is unknown');
   });
 
@@ -198,7 +204,7 @@ describe('erasing a copy', () => {
 
 describe('the guard', () => {
   const database = twoBackups();
-  const replace = (survivor: string): GuardedChange => ({ does: 'replace', database, source: 'node-1', survivor });
+  const replace = (survivor: string): GuardedChange => ({ kind: 'replace', database, source: 'node-1', survivor });
   const asked = {
     changes: [replace('node-2'), replace('node-3')],
     comparer: stubStaleReplicas('node-3'),
@@ -226,7 +232,7 @@ describe('the guard', () => {
 
   it('reports the outcome in its step, and takes no replica for current that it cannot compare', async () => {
     const forced = (copies: ReplicaComparer | undefined) =>
-      guardSteps('guard', { ...asked, comparer: copies, consent: { force: true, howToForce: null } })[0]?.run(
+      buildGuardSteps('guard', { ...asked, comparer: copies, consent: { force: true, howToForce: null } })[0]?.run(
         unusedOperator,
         {} as StepTaskContext,
       );
@@ -238,25 +244,25 @@ describe('the guard', () => {
 
   it.for<[string | undefined, GuardedChange[]]>([
     [undefined, []],
-    ['Check that node-2 has every write', [replace('node-2'), { does: 'promote', database, candidate: 'node-2' }]],
+    ['Check that node-2 has every write', [replace('node-2'), { kind: 'promote', database, candidate: 'node-2' }]],
     ['Check that each successor has every write', asked.changes],
-    ['Check that each successor has every write', [{ does: 'promote', database }]],
+    ['Check that each successor has every write', [{ kind: 'promote', database }]],
     [
       'Check what only node-2 has',
       [
-        { does: 'erase', database, node: 'node-2' },
-        { does: 'remove', node: 'node-2' },
+        { kind: 'erase', database, node: 'node-2' },
+        { kind: 'remove', node: 'node-2' },
       ],
     ],
   ])('names its step: %s', ([title, changes]) => {
-    expect(guardSteps('guard', { ...asked, changes })[0]?.title).toBe(title);
+    expect(buildGuardSteps('guard', { ...asked, changes })[0]?.title).toBe(title);
   });
 
   it.for<[string, GuardedChange]>([
-    ['node-1 has a table.', { does: 'demote', database, node: 'node-1' }],
-    ['node-1 has a table.', { does: 'crash', database, node: 'node-1', restartsInOldRole: false }],
-    ['node-1 has a table. node-1 saves nothing.', { does: 'crash', database, node: 'node-1', restartsInOldRole: true }],
-    ['node-1 has an instance.', { does: 'remove', node: 'node-1' }],
+    ['node-1 has a table.', { kind: 'demote', database, node: 'node-1' }],
+    ['node-1 has a table.', { kind: 'crash', database, node: 'node-1', restartsInOldRole: false }],
+    ['node-1 has a table. node-1 saves nothing.', { kind: 'crash', database, node: 'node-1', restartsInOldRole: true }],
+    ['node-1 has an instance.', { kind: 'remove', node: 'node-1' }],
   ])('counts what is not replicated: %s', async ([lost, change]) => {
     const stored: ReplicaComparer['findNodeLocalData'] = (_, node) =>
       stubDataLoss('has an instance')(unusedOperator, database, node);
@@ -280,7 +286,7 @@ describe('the guard', () => {
       for (const node of ['node-1', 'node-2'])
         expect(
           await findGuardRefusal(
-            { does, database: threeVoters(), node, candidate: node, nodes: [node] } as GuardedChange,
+            { kind: does, database: threeVoters(), node, candidate: node, nodes: [node] } as GuardedChange,
             copies,
           ),
         ).toBeNull();

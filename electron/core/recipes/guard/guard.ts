@@ -3,7 +3,7 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import type { Operator, StepOf } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
 import type { LossConsent } from '../losses.ts';
-import { acceptLosses } from './accept.ts';
+import { requireConsentForLosses } from './accept.ts';
 import type { GuardedChange } from './changes.ts';
 import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 import { findEraseLosses } from './erasing.ts';
@@ -51,14 +51,14 @@ export async function runGuard(
     if (changeLosses.length > 0) lossyChanges.push(change);
   }
   const advice = typeof recipeAdvice === 'function' ? recipeAdvice(lossyChanges) : recipeAdvice;
-  return acceptLosses(losses, consent, advice ?? null);
+  return requireConsentForLosses(losses, consent, advice ?? null);
 }
 
 /** A step in which the guard runs. */
 export type GuardStep = StepOf<'procedure'>;
 
 /** Wraps {@link runGuard} in a step of a plan. Returns no step if there are no changes. */
-export function guardSteps(
+export function buildGuardSteps(
   id: string,
   request: GuardRequest,
   title = buildStepTitle(request.changes),
@@ -74,8 +74,8 @@ export function guardSteps(
 function buildStepTitle(changes: readonly GuardedChange[]): string {
   // Undefined stands for a successor that has not been chosen yet.
   const successors = changes.flatMap((change) => {
-    if (change.does === 'promote') return [change.candidate];
-    return change.does === 'replace' ? [change.survivor] : [];
+    if (change.kind === 'promote') return [change.candidate];
+    return change.kind === 'replace' ? [change.survivor] : [];
   });
   const [firstSuccessor, secondSuccessor] = new Set(successors);
   const hasOneKnownSuccessor = firstSuccessor !== undefined && secondSuccessor === undefined;
@@ -94,7 +94,7 @@ async function findLosses(
   change: GuardedChange,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  switch (change.does) {
+  switch (change.kind) {
     case 'promote':
       return findPromotionLosses(operator, change, comparer);
     case 'erase':

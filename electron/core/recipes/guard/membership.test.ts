@@ -3,14 +3,14 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { withReplicaOverrides } from '../../../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, dqlite } from '../../../../test/fakes/shared/replicas.ts';
 import { byPacemaker, membership, noReplica, threeVoters, twoBackups } from '../../../../test/fakes/shared/states.ts';
-import { refuseJoin, explainLeaveRefusal, explainJoinRefusal, explainWhyNodeIsNeeded } from './membership.ts';
+import { assertNodeCanJoin, explainLeaveRefusal, explainJoinRefusal, explainWhyNodeIsNeeded } from './membership.ts';
 
 const unformed = withReplicaOverrides(cluster(['up']), { 'node-1': noReplica });
 
 it('lets a node join if each database works, or has not formed yet', () => {
   const view = { databases: [cluster(['up', 'up', 'silent']), twoBackups(), unformed] };
   expect(explainJoinRefusal(view)).toBeNull();
-  expect(() => refuseJoin(view)).not.toThrow();
+  expect(() => assertNodeCanJoin(view)).not.toThrow();
 });
 
 it.for<[string, string, DatabaseView]>([
@@ -29,7 +29,7 @@ it.for<[string, string, DatabaseView]>([
   const view = { databases: [membership(), database] };
   const message = `No node can join, because OVN NB ${why}.`;
   expect(explainJoinRefusal(view)).toBe(`OVN NB ${why}`);
-  expect(() => refuseJoin(view)).toThrow(
+  expect(() => assertNodeCanJoin(view)).toThrow(
     expect.objectContaining({ code: 'input/invalid', field: 'node', message, fix: expect.stringContaining(advice) }),
   );
 });

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
@@ -15,7 +15,7 @@ const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
  * Checks that the cluster can accept a new node. Every recipe runs this before a join.
  * @throws LabError 'input/invalid' unless each database has a quorum or one primary
  */
-export function refuseJoin(view: Pick<LabView, 'databases'>): void {
+export function assertNodeCanJoin(view: Pick<LabView, 'databases'>): void {
   for (const database of listFormedDatabases(view)) {
     const obstacle = findJoinObstacle(database);
     if (obstacle === null) continue;
@@ -44,8 +44,8 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
   if (state === 'quorum') return null;
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
   if (state === 'unknown') return ['does not respond', 'Start its nodes, or try again in a few seconds.'];
-  if (!hasVotes(database)) {
-    const { missing: primaryRole, backup: standbyRole } = getRolePhrases(database);
+  if (!hasElections(database)) {
+    const { activeNoun: primaryRole, backupNoun: standbyRole } = getRolePhrases(database);
     const { promotedBy: failoverManager } = database;
     const waitAdvice = `Wait until ${failoverManager} has promoted a ${standbyRole}. Repair it first if it cannot.`;
     return [`has no ${primaryRole}`, failoverManager === undefined ? `Promote a ${standbyRole} first.` : waitAdvice];
@@ -71,10 +71,10 @@ export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: s
     if (hasNoReplica) continue;
     const { state, members, voting: workingVoters, needed: quorumSize, leader } = getTally(database);
     if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
-    if (!hasVotes(database) && leader === node)
-      return `${node} is kept, because it is ${getRolePhrases(database).theActive} of ${database.short}`;
+    if (!hasElections(database) && leader === node)
+      return `${node} is kept, because it is ${getRolePhrases(database).thePrimary} of ${database.short}`;
     const otherVoters = workingVoters.filter((voter) => voter !== node);
-    if (hasVotes(database) && members.includes(node) && otherVoters.length < quorumSize)
+    if (hasElections(database) && members.includes(node) && otherVoters.length < quorumSize)
       return `${node} is kept, because ${database.short} has no quorum without its vote`;
   }
   return null;
@@ -85,7 +85,7 @@ export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: s
  * @returns why the remaining voters would have no quorum, or null
  */
 export function explainLeaveRefusal({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
-  const database = databases.filter(hasVotes).find((votingDatabase) => {
+  const database = databases.filter(hasElections).find((votingDatabase) => {
     const tally = getTally(votingDatabase);
     return tally.state !== 'unknown' && tally.members.includes(node) && !getQuorumAfterLeave(tally, node).hasQuorum;
   });

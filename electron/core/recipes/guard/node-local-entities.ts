@@ -3,7 +3,7 @@ import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import type { Step } from '../../steps/step.ts';
 import { procedureStep } from '../commands.ts';
 import type { LossConsent } from '../losses.ts';
-import { acceptLosses } from './accept.ts';
+import { requireConsentForLosses } from './accept.ts';
 
 /**
  * Guards the removal of a node against losing entities that only this node stores, e.g. LXD instances. The check uses
@@ -36,7 +36,7 @@ export function guardNodeLocalEntities(
       ? []
       : [{ description: `${node} has the only copy of ${formatList(descriptions)}`, advice }];
   const overridingAdvice = null;
-  const lossReport = acceptLosses(losses, consent, overridingAdvice);
+  const lossReport = requireConsentForLosses(losses, consent, overridingAdvice);
   return lossReport === null
     ? []
     : [procedureStep('stored', `Check what only ${node} has`, () => Promise.resolve(lossReport))];

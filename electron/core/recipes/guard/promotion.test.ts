@@ -11,7 +11,7 @@ const promote = (
   database: DatabaseView,
   copies: Partial<ReplicaComparer>,
   more: Partial<GuardedChangeOfKind<'promote'>> = {},
-) => findGuardRefusal({ does: 'promote', database, ...more }, copies);
+) => findGuardRefusal({ kind: 'promote', database, ...more }, copies);
 const second = { candidate: 'node-2' };
 const withSecond = (facts: Partial<Replica>) => withReplicaOverrides(twoBackups(), { 'node-2': facts });
 
@@ -37,7 +37,9 @@ it('only believes that a manager chooses a current replica if its recipe says so
     'or keep Pacemaker from promoting it',
   );
   expect(await promote(careful, stubStaleReplicas('node-3'))).toBeNull();
-  expect(await promote(careful, stubStaleReplicas('node-3'), { afterFaults: true })).toContain('node-3 lacks rows');
+  expect(await promote(careful, stubStaleReplicas('node-3'), { followsOtherFaults: true })).toContain(
+    'node-3 lacks rows',
+  );
   expect(await promote(careful, stubStaleReplicas('node-2', 'node-3'))).toContain('node-2 lacks rows');
 });
 

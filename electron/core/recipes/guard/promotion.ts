@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getReplicationStatus, listPromotableReplicas } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
@@ -26,9 +26,9 @@ export async function findPromotionLosses(
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   // The guard may check a promotion that follows faults. Those can make the most up-to-date replica unavailable.
-  const followsFaults = change.afterFaults === true;
+  const followsFaults = change.followsOtherFaults === true;
   const { database, candidate: requestedNode, exceptNodes: nodesAcrossPartition = [] } = change;
-  const isQuorumBased = hasVotes(database);
+  const isQuorumBased = hasElections(database);
   if (isQuorumBased) return [];
   const isReachable = (node: string) => !nodesAcrossPartition.includes(node);
   const reachable = database.replicas.filter(({ node }) => isReachable(node));
@@ -40,7 +40,9 @@ export async function findPromotionLosses(
   if (candidates.length === 0) return [];
   const lossesByCandidate: (readonly DataLoss[])[] = [];
   for (const candidate of candidates)
-    lossesByCandidate.push(await findCandidateLosses(operator, change, { candidate, reachable, primaries }, comparer));
+    lossesByCandidate.push(
+      await findCandidateLosses(operator, change, { candidate, reachableReplicas: reachable, primaries }, comparer),
+    );
   // A failover manager that only promotes replicas in sync needs just one safe candidate. Otherwise every candidate
   // must be safe, because any can be chosen.
   const promotesOnlyInSync = database.promotesInSync === true && !followsFaults;
@@ -70,7 +72,7 @@ export const wasPrimary = ({ replicas }: DatabaseView, replica: Replica): boolea
 interface PromotionRoles {
   readonly candidate: Replica;
   /** The replicas on the candidate's side of any partition, which follow it afterwards. */
-  readonly reachable: readonly Replica[];
+  readonly reachableReplicas: readonly Replica[];
   readonly primaries: readonly string[];
 }
 
@@ -83,7 +85,7 @@ interface PromotionRoles {
 async function findCandidateLosses(
   operator: Operator,
   { database, candidate: requestedNode }: Promotion,
-  { candidate, reachable, primaries }: PromotionRoles,
+  { candidate, reachableReplicas, primaries }: PromotionRoles,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { node: candidateNode } = candidate;
@@ -102,7 +104,7 @@ async function findCandidateLosses(
       },
     ];
   // A standby has nothing that its primary lacks, so the other standbys are only compared if there is no primary.
-  const otherStandbys = reachable
+  const otherStandbys = reachableReplicas
     .filter((one) => one !== candidate && one.answers && one.kind === 'standby')
     .map(({ node }) => node);
   const losses: DataLoss[] = [];
@@ -130,7 +132,7 @@ function explainNotReplicating(replica: Replica, database: DatabaseView): string
   const replication = getReplicationStatus(replica, database);
   if (replication === null) return `it is ${replica.role ?? replica.kind}`;
   if (replication.state === 'follows' || replication.state === 'behind') return null;
-  return replication.why || 'its source is unknown';
+  return replication.reason || 'its source is unknown';
 }
 
 /**
@@ -160,7 +162,7 @@ function findUnresponsivePrimaryLosses(
     'or',
   );
   // Capitalises e.g. `the primary`.
-  const thePrimary = getRolePhrases(database).theActive.replace('t', 'T');
+  const thePrimary = getRolePhrases(database).thePrimary.replace('t', 'T');
   return [
     {
       description: `${thePrimary} of ${databaseName} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${failoverManager} erases them when it is back`,

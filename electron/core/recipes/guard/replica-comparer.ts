@@ -35,7 +35,7 @@ export interface ReplicaComparer {
    * - `running nodes`: also the replicas of stopped servers, if their nodes are running.
    * - missing: a replica can only be compared with the primary, and there must be exactly one primary.
    */
-  readonly scope?: 'servers' | 'running nodes';
+  readonly comparableReplicas?: 'servers' | 'running nodes';
   /**
    * Whether a replica is known to be empty, or to have only what the primary has sent. Without this method, the guard
    * decides from the observed roles and terms.
@@ -62,7 +62,7 @@ export interface ReplicaComparer {
    */
   readonly explainEmptyStart?: (operator: Operator, database: DatabaseView, node: string) => Promise<string | null>;
   /** Set if the recipe does not say whether its servers still have their writes after a restart. */
-  readonly isDiskUnknown?: true;
+  readonly isPersistenceUnknown?: true;
   /** Whether a server that responds is known to hold no data at all. */
   isEmpty?(operator: Operator, database: DatabaseView, node: string): Promise<boolean>;
   /**

@@ -7,7 +7,7 @@ import { noReplica, syncFrom } from '../../../../test/fakes/shared/states.ts';
 
 const start = (database: DatabaseView) =>
   findGuardRefusal(
-    { does: 'start', database, node: 'node-1' },
+    { kind: 'start', database, node: 'node-1' },
     { explainEmptyStart: async (_, __, node) => `${node} is empty` },
   );
 
@@ -43,7 +43,7 @@ it('does not mind that a manager has given up the node itself, or a primary that
   ] as const)
     expect(
       await findGuardRefusal(
-        { does: 'start', database: activeBackup(conditions), node: 'node-1' },
+        { kind: 'start', database: activeBackup(conditions), node: 'node-1' },
         { explainPendingFailover: givenUp },
       ),
     ).toBeNull();

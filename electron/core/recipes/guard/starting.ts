@@ -1,4 +1,4 @@
-import { hasVotes, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections, type Replica } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
@@ -25,7 +25,7 @@ export async function findStartLosses(
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { database, node, keepsMemory } = change;
-  if (hasVotes(database)) return [];
+  if (hasElections(database)) return [];
   const { leaders } = getTally(database);
   const takeoverLosses = await findTakeoverLosses(operator, change, comparer);
   const replica = findReplica(database, node);
@@ -55,7 +55,7 @@ async function findPendingFailoverLoss(
   const failoverReason = (await comparer.explainPendingFailover?.(operator, database, primary)) ?? null;
   if (failoverReason === null) return null;
   return {
-    description: `${primary} is ${getRolePhrases(database).theActive}, but ${failoverReason}. ${node} could be promoted without the writes that it has missed`,
+    description: `${primary} is ${getRolePhrases(database).thePrimary}, but ${failoverReason}. ${node} could be promoted without the writes that it has missed`,
     advice: `Repair ${primary} first.`,
   };
 }
@@ -69,10 +69,14 @@ async function findPendingFailoverLoss(
  */
 export async function findTakeoverLosses(
   operator: Operator,
-  { database, node: returningNode, after: primaryCandidates }: Omit<GuardedChangeOfKind<'reunite'>, 'does'>,
+  {
+    database,
+    node: returningNode,
+    promotionCandidates: primaryCandidates,
+  }: Omit<GuardedChangeOfKind<'reunite'>, 'kind'>,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  if (hasVotes(database)) return [];
+  if (hasElections(database)) return [];
   const findLossAgainst = async (displacedPrimary: string) =>
     (await comparer.findTakeoverLoss?.(operator, { database, source: displacedPrimary, survivor: returningNode })) ??
     null;
@@ -151,14 +155,14 @@ async function findLossOnOtherReplicas(
   // requested must not put followers at risk. They are safe if the failover manager only promotes replicas that are in
   // sync.
   const areFollowersAtRisk = followers.length > 0 && database.promotesInSync !== true;
-  if (change.isImplied && comparer.isDiskUnknown && areFollowersAtRisk)
+  if (change.isSideEffect && comparer.isPersistenceUnknown && areFollowersAtRisk)
     return {
       description: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
       advice: `If you know that it does, start ${node} first.`,
     };
   const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
   if (emptyStartReason === null) return null;
-  const { backup: followerTerm, theActive: primaryPhrase } = getRolePhrases(database);
+  const { backupNoun: followerTerm, thePrimary: primaryPhrase } = getRolePhrases(database);
   const { promotedBy: failoverManager } = database;
   if (followers.length > 0)
     return {

@@ -7,7 +7,7 @@ import { byPacemaker, hanging, noReplica, twoBackups } from '../../../../test/fa
 
 const stop = (database: DatabaseView, nodes: readonly string[], copies = stubStaleReplicas()) =>
   findGuardRefusal(
-    { does: 'stop', database, nodes },
+    { kind: 'stop', database, nodes },
     { ...copies, explainEmptyStart: async (_, __, node) => `${node} keeps its writes in memory` },
   );
 

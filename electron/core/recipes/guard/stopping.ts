@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import { listPromotableReplicas } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { Operator } from '../../steps/step.ts';
@@ -25,7 +25,7 @@ export async function findStopLosses(
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const { database } = change;
-  if (hasVotes(database)) return [];
+  if (hasElections(database)) return [];
   for (const replica of await listNewestReplicas(operator, change, comparer)) {
     if (replica.answers && (await comparer.isEmpty?.(operator, database, replica.node)) === true) continue;
     const memoryOnlyData = await findMemoryOnlyData(operator, database, replica, comparer);
@@ -98,9 +98,7 @@ async function findLossesOnSurvivors(
   if (survivors.length === 0) return null;
   if (!replica.answers) {
     const description = `It does not respond, so it is unknown which of its writes the others lack`;
-    return wasPrimary(database, replica)
-      ? [{ description: description, advice: `Bring ${replica.node} back first.` }]
-      : [];
+    return wasPrimary(database, replica) ? [{ description, advice: `Bring ${replica.node} back first.` }] : [];
   }
   const candidates = listPromotableReplicas(database).filter(({ node }) => !stoppingNodes.includes(node));
   const hasFailoverManager = database.promotedBy !== undefined;
@@ -112,7 +110,7 @@ async function findLossesOnSurvivors(
         ? { ...other, passedOver: `${other.node} stops` }
         : other,
     );
-    return findPromotionLosses(operator, { does: 'promote', database: { ...database, replicas } }, comparer);
+    return findPromotionLosses(operator, { kind: 'promote', database: { ...database, replicas } }, comparer);
   }
   const survivorNodes = survivors.map(({ node }) => node);
   const description = await findWritesMissingFromAll(
@@ -121,5 +119,5 @@ async function findLossesOnSurvivors(
     survivorNodes,
     comparer,
   );
-  return description === null ? [] : [{ description: description, advice: 'Or repair the replication.' }];
+  return description === null ? [] : [{ description, advice: 'Or repair the replication.' }];
 }

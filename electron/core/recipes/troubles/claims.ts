@@ -12,12 +12,12 @@ import type { TroubleClaim, NodeSelector } from './trouble.ts';
  */
 export const headlineHas = (pattern: string): TroubleClaim => ({
   text: `the headline has "${pattern}"`,
-  holds: (view) => containsPattern(summariseVerdict(view).text, pattern),
+  isSatisfied: (view) => containsPattern(summariseVerdict(view).text, pattern),
 });
 
 const expendableClaim = (isExpendable: boolean, selectors: readonly NodeSelector[]): TroubleClaim => ({
   text: `it ${isExpendable ? 'can' : 'cannot'} lose ${formatList(selectors, 'or')}`,
-  holds: (view, selectNodes) =>
+  isSatisfied: (view, selectNodes) =>
     selectors.flatMap(selectNodes).every((node) => summariseVerdict(view).expendable.includes(node) === isExpendable),
 });
 
@@ -30,7 +30,8 @@ export const cannotLose = (...selectors: readonly NodeSelector[]): TroubleClaim 
 /** Claims that exactly `count` replicas of the first database could take over. */
 export const replicasInSync = (count: number): TroubleClaim => ({
   text: `the number of copies in sync is ${count}`,
-  holds: ({ databases: [database] }) => database !== undefined && listFailoverReadyNodes(database).length === count,
+  isSatisfied: ({ databases: [database] }) =>
+    database !== undefined && listFailoverReadyNodes(database).length === count,
 });
 
 /**
@@ -42,7 +43,7 @@ export const onlyWarnings = (
   toleratedCodes: readonly WarningCode[] = [],
 ): TroubleClaim => ({
   text: `the warnings are ${formatList(requiredCodes) || 'gone'}`,
-  holds: ({ warnings }) =>
+  isSatisfied: ({ warnings }) =>
     requiredCodes.every((code) => warnings.some((warning) => warning.code === code)) &&
     warnings.every(
       ({ code, remedies }) =>
@@ -53,7 +54,7 @@ export const onlyWarnings = (
 /** Claims that no warning blames a server, apart from the allowed ones. */
 export const noServerWarning = (allowedCodes: readonly WarningCode[]): TroubleClaim => ({
   text: 'no warning blames a server',
-  holds: ({ warnings }) =>
+  isSatisfied: ({ warnings }) =>
     warnings.every(
       ({ code, database }) => database === undefined || !code.startsWith('replica/') || allowedCodes.includes(code),
     ),
@@ -73,14 +74,14 @@ const specificCauseCodes: readonly WarningCode[] = [
 /** Claims that no warning names a specific cause, such as a damaged file, apart from the allowed ones. */
 export const noOtherCause = (allowedCodes: readonly WarningCode[]): TroubleClaim => ({
   text: 'no warning names another cause',
-  holds: ({ warnings }) =>
+  isSatisfied: ({ warnings }) =>
     warnings.every(({ code }) => !specificCauseCodes.includes(code) || allowedCodes.includes(code)),
 });
 
 /** Claims that no restart is offered while a link has a fault, which a restart would not repair. */
 export const noRestartForLinks: TroubleClaim = {
   text: 'no restart is offered for a bad link',
-  holds: (view) =>
+  isSatisfied: (view) =>
     view.networks.every(({ links = [] }) => links.length === 0) ||
     listRepairs(view, []).every((remedy) => remedy.do !== 'restart'),
 };
@@ -91,7 +92,7 @@ export const noRestartForLinks: TroubleClaim = {
  */
 export const advisesWithoutButton = (selector: NodeSelector, message: string, advice: string): TroubleClaim => ({
   text: `the advice is "${advice}", without a button`,
-  holds: ({ warnings }, selectNodes) => {
+  isSatisfied: ({ warnings }, selectNodes) => {
     const { node = '', fix = '', remedies } = warnings.find((one) => containsPattern(one.message, message)) ?? {};
     return selectNodes(selector).includes(node) && containsPattern(fix, advice) && remedies === undefined;
   },

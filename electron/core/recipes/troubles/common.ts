@@ -36,21 +36,21 @@ export interface TroubleService {
   /** The prefix of the names of its troubles. */
   readonly name: string;
   /** A script that stops the daemon in the usual way. */
-  readonly stop: string;
+  readonly stopScript: string;
   /** A script that sends it SIGSTOP. */
-  readonly freeze: string;
+  readonly freezeScript: string;
 }
 
 /** Builds the troubles that apply to any daemon: on a follower, it is stopped or hangs. */
-export const serviceTroubles = ({ name, stop, freeze }: TroubleService): readonly Trouble[] =>
+export const serviceTroubles = ({ name, stopScript, freezeScript }: TroubleService): readonly Trouble[] =>
   [
     {
       name: `${name}-stopped`,
       title: `${name} is stopped on a node`,
-      run: stop,
+      run: stopScript,
       challenge: { level: 'easy' } as const,
     },
-    { name: `${name}-hangs`, title: `${name} hangs on a node`, run: freeze },
+    { name: `${name}-hangs`, title: `${name} hangs on a node`, run: freezeScript },
   ].map(({ run, ...trouble }) => ({
     ...trouble,
     stage: [{ on: 'follower', run }],
@@ -63,12 +63,12 @@ export const serviceTroubles = ({ name, stop, freeze }: TroubleService): readonl
  * since the file system is then too large. It repeats the append until no space is left, because a server whose own
  * write has failed may remove a temporary file and so free space.
  */
-export const fillSmallDisk =
+export const fillSmallDiskScript =
   '{ until df --output=avail /dev/shm | grep -qx " *0"; do ! head -c 70M /dev/zero >>/dev/shm/fill || exit 1; done; }';
 
 /** Undoes {@link fillSmallDiskScript}. */
-export const freeSmallDisk = 'rm /dev/shm/fill';
+export const freeSmallDiskScript = 'rm /dev/shm/fill';
 
 /** Returns a script that drops what a node sends from a TCP port. Nodes have no iptables, so it uses a routing rule. */
-export const blockPort = (port: number, verb: 'add' | 'del' = 'add'): string =>
+export const blockPortScript = (port: number, verb: 'add' | 'del' = 'add'): string =>
   `ip rule ${verb} ipproto tcp sport ${port} blackhole`;

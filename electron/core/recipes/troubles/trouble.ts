@@ -65,7 +65,7 @@ export type FaultStep = {
 );
 
 /** A step that runs after a trouble is staged, to check that the verdict was true. */
-export type SequelStep =
+export type VerdictCheckStep =
   | FaultStep
   | {
       /** Kills a node while a client writes. Here, `leader` is the node that leads now. */
@@ -89,7 +89,7 @@ export type SequelStep =
 /** An assertion about what Quorate shows. `claims.ts` has the usual ones. */
 export interface TroubleClaim {
   readonly text: string;
-  holds(view: LabView, selectNodes: (selector: NodeSelector) => readonly string[]): boolean;
+  isSatisfied(view: LabView, selectNodes: (selector: NodeSelector) => readonly string[]): boolean;
 }
 
 /** The warning that a trouble must cause. Its texts are patterns for `shared/text/matches.ts`. */
@@ -162,7 +162,7 @@ export interface Trouble {
   /** The factor by which the trouble slows writes down. The client's scripts get it as `$slowdown`. */
   readonly slowdown?: number;
   /** Steps that check the verdict. They run instead of the repair. */
-  readonly sequel?: readonly SequelStep[];
+  readonly sequel?: readonly VerdictCheckStep[];
   /**
    * The steps of a manual repair, for a warning that only gives advice in words. Any remedies that Quorate offers are
    * run afterwards.

@@ -24,7 +24,7 @@ export type MarginExpectation = Pick<Trouble, 'expect' | 'claims' | 'stableMs' |
 export const survivesAnyNode: MarginExpectation = { expect: 1, sequel: [{ kill: 'leader', survives: true }] };
 
 /** Writes only survive the loss of a follower. */
-export const survivesOnlyFollowers: MarginExpectation = {
+export const survivesOnlyFollowerLoss: MarginExpectation = {
   expect: 'followers',
   claims: [canLose('followers')],
   sequel: [{ kill: 'leader', survives: false }],

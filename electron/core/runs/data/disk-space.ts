@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { formatDiskSize } from '../../../../shared/text/disk-size.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { on } from '../../recipes/commands.ts';
+import { nodeCommand } from '../../recipes/commands.ts';
 import type { Operator } from '../../steps/step.ts';
 
 /** The disk space that must stay free after a load, because database servers stop when their disk is full. */
@@ -23,7 +23,7 @@ export async function readDisks(
 ): Promise<readonly SharedDisk[]> {
   // Prints the number of free blocks, the block size, and an id of the disk: `TOTAL_BLOCKS-BOOT_ID`.
   const script = 'stat --file-system --format "%a %S %b-$(cat /proc/sys/kernel/random/boot_id)" /var/tmp';
-  const lines = await Promise.all(nodes.map((node) => operator.run(on(node, 'sh', '-c', script))));
+  const lines = await Promise.all(nodes.map((node) => operator.run(nodeCommand(node, 'sh', '-c', script))));
   const disks = new Map<string, SharedDisk>();
   for (const [index, node] of nodes.entries()) {
     const [freeBlocks, blockSize, diskId = ''] = lines[index]?.split(' ') ?? [];

@@ -7,16 +7,16 @@ import type { LabContext } from '../../recipes/lab.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab } from '../read-lab.ts';
-import { requireDataSupport, requireWriter } from './refusals.ts';
+import { requireDataSupport, requireNodeWithAllWrites } from './refusals.ts';
 
 /** The database of a lab that `quorate data` saves and loads, as it was just observed. */
 export interface LabDatabase {
   readonly lab: LabContext;
   /** How the lab's recipe saves and loads data. */
-  readonly data: RecipeData;
+  readonly recipeData: RecipeData;
   readonly title: string;
   /** The node that accepts the database's writes. */
-  readonly writer: string;
+  readonly writableNode: string;
 }
 
 /**
@@ -29,7 +29,7 @@ export async function findDatabase(
   labName: string,
   checkRecipe?: (recipe: Recipe) => void,
 ): Promise<LabDatabase> {
-  const found = await deps.labs.find(labName);
+  const found = await deps.labs.requireResources(labName);
   const recipe = getLabRecipe(deps.recipes, readLabRequest(labName, found), found);
   const dataSupport = requireDataSupport(recipe, labName);
   checkRecipe?.(recipe);
@@ -37,5 +37,10 @@ export async function findDatabase(
   if (title === undefined)
     throw new LabError('internal', `${recipe.info.kind} has no database ${dataSupport.database}.`);
   const lab = await readLab(deps, labName);
-  return { lab, data: dataSupport, title, writer: requireWriter(requireView(lab), dataSupport.database) };
+  return {
+    lab,
+    recipeData: dataSupport,
+    title,
+    writableNode: requireNodeWithAllWrites(requireView(lab), dataSupport.database),
+  };
 }

@@ -33,7 +33,7 @@ it.for([
   const load = {
     prepare: steps('prepare', 'keep'),
     replace: steps('replace'),
-    confirm: [],
+    verify: [],
     rollBack: () => steps('undo'),
   };
   const finished: string[] = [];
@@ -49,12 +49,12 @@ it.for([
     return run(all);
   };
   const conducted = loadOrRollBack(load, 'nb', buildViewWithLinkFaults([cluster(['up', 'up', 'up'])], []), earlier);
-  const error = await conducted.conduct({ run, finish }).then(
+  const error = await conducted.conduct({ run, runUncancellable: finish }).then(
     () => '',
     ({ message }: Error) => message,
   );
   expect(error).toMatch(failing);
-  expect([finished.join(' '), conducted.isRestored(), kept()]).toEqual([uninterrupted, isBack, files]);
+  expect([finished.join(' '), conducted.isRolledBack(), kept()]).toEqual([uninterrupted, isBack, files]);
 });
 
 it('keeps nothing of a file whose stream breaks', async () => {
@@ -84,10 +84,10 @@ it('does not take an observation from before the switch as proof that the lab wo
     for (const step of all)
       if (step.kind === 'wait') missing.push(step.unmet(before), step.unmet(seenAt(Date.now() + 1)));
   };
-  const load = { prepare: [], replace: [], confirm: [], rollBack: () => [] };
+  const load = { prepare: [], replace: [], verify: [], rollBack: () => [] };
   await loadOrRollBack(load, database.id, before, new DataBackup(stateWith({}).state, 'a')).conduct({
     run,
-    finish: run,
+    runUncancellable: run,
   });
   expect(missing).toEqual(['node-1 has not responded since the load', null]);
 });

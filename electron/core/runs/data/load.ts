@@ -1,12 +1,12 @@
 import { LabError, toWireError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import type { DataLoad } from '../../recipes/data/data.ts';
 import type { Step } from '../../steps/step.ts';
 import type { ConductedRun, StepConductor } from '../run-plan.ts';
 import { describeUnsettledState, captureSettledState } from '../snapshots/settled.ts';
 import type { DataBackup } from './data-backup.ts';
-import { findWriter } from './refusals.ts';
+import { findNodeWithAllWrites } from './refusals.ts';
 
 /**
  * How long to wait until all servers have the new data. Servers that were overloaded by it may first have to elect a
@@ -29,13 +29,13 @@ export function loadOrRollBack(
 ): ConductedRun {
   let isRestored = true;
   return {
-    isRestored: () => isRestored,
+    isRolledBack: () => isRestored,
     recoveryAdvice: `Repair the lab, then load its earlier data from \`${backup.path}\`.`,
     conduct: async (conductor) => {
       try {
         await conductor.run(load.prepare);
-        await conductor.finish(load.replace);
-        await conductor.run([...load.confirm, buildSettleStep(viewBeforeLoad, databaseId)]);
+        await conductor.runUncancellable(load.replace);
+        await conductor.run([...load.verify, buildSettleStep(viewBeforeLoad, databaseId)]);
       } catch (loadError) {
         // The data is not replaced before the backup is written, so there is nothing to roll back.
         if (!backup.isWritten) throw loadError;
@@ -65,7 +65,7 @@ async function rollBack(conductor: StepConductor, load: DataLoad, databaseId: st
   let writableNode = '';
   const unmet = (view: LabView) => {
     const databaseView = view.databases.find(({ id }) => id === databaseId);
-    writableNode = findWriter(view, databaseId) ?? '';
+    writableNode = findNodeWithAllWrites(view, databaseId) ?? '';
     const hasRespondedSinceStart = databaseView?.replicas.some(
       ({ node, observedAt }) => node === writableNode && (observedAt ?? 0) > startedAt,
     );
@@ -73,9 +73,9 @@ async function rollBack(conductor: StepConductor, load: DataLoad, databaseId: st
   };
   // The ids of steps must be unique within a run, so they get the number of the attempt.
   const runAttemptSteps = (steps: readonly Step[]) =>
-    conductor.finish(steps.map((step) => ({ ...step, id: `${step.id}:${attempt}` })));
+    conductor.runUncancellable(steps.map((step) => ({ ...step, id: `${step.id}:${attempt}` })));
   const title = 'Find the server that accepts writes';
-  await runAttemptSteps([{ kind: 'wait', id: 'writer', title, timeout: settleTimeoutMs, unmet, script: [] }]);
+  await runAttemptSteps([{ kind: 'wait', id: 'writer', title, timeout: settleTimeoutMs, unmet, exportedCommands: [] }]);
   await runAttemptSteps(load.rollBack(writableNode)).catch((error: unknown) => {
     if (attempt === maxRollbackAttempts) throw error;
     return rollBack(conductor, load, databaseId, attempt + 1);
@@ -90,7 +90,7 @@ function buildSettleStep(viewBeforeLoad: LabView, databaseId: string): Step {
   const findLaggingDatabase = (view: LabView) =>
     view.databases.find((current) =>
       viewBeforeLoad.databases.some(
-        (old) => old.id === current.id && listReplicatingBackups(current).length < listReplicatingBackups(old).length,
+        (old) => old.id === current.id && listReplicatingStandbys(current).length < listReplicatingStandbys(old).length,
       ),
     );
   return {
@@ -108,6 +108,6 @@ function buildSettleStep(viewBeforeLoad: LabView, databaseId: string): Step {
         laggingDatabase === undefined ? null : `not all copies of ${laggingDatabase.short} are in sync yet`;
       return describeUnsettledState(settledStateBeforeLoad, view) ?? lagMessage;
     },
-    script: [],
+    exportedCommands: [],
   };
 }

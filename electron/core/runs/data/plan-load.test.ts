@@ -7,7 +7,7 @@ import { ToyRuns } from '../../../../test/fakes/runs/toy-runs.ts';
 import { buildViewWithLinkFaults } from '../../../../test/fakes/shared/linked.ts';
 import { cluster } from '../../../../test/fakes/shared/replicas.ts';
 import { parseDataDescription } from '../../recipes/data/description.ts';
-import { scriptedData } from '../../recipes/data/scripted-data.ts';
+import { createScriptedData } from '../../recipes/data/scripted-data.ts';
 import type { RunsDeps } from '../deps.ts';
 import { planLoad } from './plan-load.ts';
 import { DataTransfer } from './transfer.ts';
@@ -20,7 +20,7 @@ const request: DataRequest = { lab: 'a', inputs: [{ name: 'shop.db', isFolder: f
 async function backendWith(database: DatabaseView): Promise<RunsDeps> {
   const toy = new ToyRuns();
   await toy.deploy();
-  const data = scriptedData({ database: database.id, accepts: [], save: '', check: '', prepare: null, load: '' });
+  const data = createScriptedData({ database: database.id, accepts: [], save: '', check: '', prepare: null, load: '' });
   const tag = async (name: string) => name;
   toy.engine.onAttach = (workspace) => {
     const freeBytes = '0';
@@ -46,7 +46,7 @@ it('takes no file for a lab whose clients cannot write, but still opens it for a
 it('refuses a checked file if the lab has become unwritable since the check', async () => {
   const checked = { preview: parseDataDescription(''), plan: () => ({}) };
   const load = async (database: DatabaseView) => {
-    const transfer = { name: 'shop.db', request, checked } as unknown as DataTransfer;
+    const transfer = { inputNamesText: 'shop.db', request, checkedLoad: checked } as unknown as DataTransfer;
     return planLoad(await backendWith(database), transfer, { ignoreErrors: false, stateFolder: 'unused' });
   };
   await expect(load(unwritable)).rejects.toThrow(refusal);

@@ -12,12 +12,16 @@ import type { ConductedRun, RunPlan } from '../run-plan.ts';
 import { DataBackup } from './data-backup.ts';
 import { findDatabase } from './find-database.ts';
 import { loadOrRollBack } from './load.ts';
-import { requireDataSupport, findWriter, refuseDataLoss, refuseUnwritable } from './refusals.ts';
+import { requireDataSupport, findNodeWithAllWrites, refuseDataLoss, refuseUnwritable } from './refusals.ts';
 import { requireEarlierResult, type DataTransfer } from './transfer.ts';
 
 /** Returns the kind and title of the run that loads the files of this transfer. */
-export const describeLoadRun = ({ name, request: { lab, add } }: DataTransfer) =>
-  ({ kind: 'load-data', lab, title: add ? `Add ${name} to ${lab}` : `Load ${name} into ${lab}` }) as const;
+export const describeLoadRun = ({ inputNamesText, request: { lab, add } }: DataTransfer) =>
+  ({
+    kind: 'load-data',
+    lab,
+    title: add ? `Add ${inputNamesText} to ${lab}` : `Load ${inputNamesText} into ${lab}`,
+  }) as const;
 
 /**
  * Plans the run that loads a transfer's files into a lab. A transfer is one upload of the user's files into a node.
@@ -33,31 +37,31 @@ export async function planLoad(
   { ignoreErrors, stateFolder }: { readonly ignoreErrors: boolean; readonly stateFolder: string },
 ): Promise<RunPlan> {
   const run = describeLoadRun(transfer);
-  const checkedFiles = requireEarlierResult(transfer.checked);
-  if (!ignoreErrors) refuseDataLoss(transfer.name, checkedFiles.preview);
-  const { lab, data: dataSupport, writer } = await findDatabase(deps, run.lab);
+  const checkedFiles = requireEarlierResult(transfer.checkedLoad);
+  if (!ignoreErrors) refuseDataLoss(transfer.inputNamesText, checkedFiles.preview);
+  const { lab, recipeData: dataSupport, writableNode } = await findDatabase(deps, run.lab);
   refuseUnwritable(requireView(lab));
   const earlierData = new DataBackup(stateFolder, run.lab);
   const unfinishedLoadRecord = {
     title: run.title,
-    containers: listContainerIds(lab.found),
+    containers: listContainerIds(lab.resources),
     rest: { do: 'load-data' },
   } as const;
   let result: LoadResult = { ...checkedFiles.preview, earlierData: earlierData.path };
   const load = checkedFiles.plan({
     lab,
-    writer,
-    earlierData,
+    writableNode,
+    backupFile: earlierData,
     openWorkspace: (node) => transfer.openWorkspace(node, lab),
-    report: (findings) => {
-      if (!ignoreErrors) refuseDataLoss(transfer.name, findings);
+    reportFindings: (findings) => {
+      if (!ignoreErrors) refuseDataLoss(transfer.inputNamesText, findings);
       result = withFindings(result, findings);
     },
     // While the members switch to the new data, a stored record lets `quorate finish` complete an interrupted load.
-    noteSwitch: async (hasBegun) =>
-      hasBegun ? deps.openChanges?.store(run.lab, unfinishedLoadRecord) : deps.openChanges?.forget(run.lab),
+    recordReplacementBegun: async (hasBegun) =>
+      hasBegun ? deps.openChanges?.store(run.lab, unfinishedLoadRecord) : deps.openChanges?.remove(run.lab),
   });
-  transfer.checked = null; // The checked files can be loaded only once.
+  transfer.checkedLoad = null; // The checked files can be loaded only once.
   const loadWithRollback = loadOrRollBack(load, dataSupport.database, requireView(lab), earlierData);
   let isLoaded = false;
   const conduct: ConductedRun['conduct'] = async (conductor) => {
@@ -65,8 +69,8 @@ export async function planLoad(
       await loadWithRollback.conduct(conductor);
       isLoaded = true;
     } finally {
-      const hasRollbackFailed = !loadWithRollback.isRestored();
-      if (!hasRollbackFailed) await deps.openChanges?.forget(run.lab);
+      const hasRollbackFailed = !loadWithRollback.isRolledBack();
+      if (!hasRollbackFailed) await deps.openChanges?.remove(run.lab);
       // Close the transfer while this run still has the lab's lock. A failure to close does not undo the load, and the
       // caller of the RPC `data.close` gets that error later.
       await transfer.close().catch(() => undefined);
@@ -86,18 +90,26 @@ export async function planLoad(
 /** Plans the completion of a load that was interrupted after the members had begun to switch to the new data. */
 export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
   const { recipe, ...labState } = await readLab(deps, lab);
-  const nodesNotRunning = labState.found.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
-  const { database, switchOver } = requireDataSupport(recipe, lab);
-  if (switchOver !== undefined && nodesNotRunning.length > 0)
+  const nodesNotRunning = labState.resources.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
+  const { database, planSwitchToStagedData } = requireDataSupport(recipe, lab);
+  if (planSwitchToStagedData !== undefined && nodesNotRunning.length > 0)
     throw new LabError('input/invalid', `The load needs all nodes, including ${formatList(nodesNotRunning)}.`, {
       fix: 'Start or resume them first.',
     });
-  const unmet = (view: LabView) => (findWriter(view, database) === null ? 'no single server takes writes' : null);
+  const unmet = (view: LabView) =>
+    findNodeWithAllWrites(view, database) === null ? 'no single server takes writes' : null;
   const steps: readonly Step[] = [
-    ...(switchOver?.(labState) ?? []),
-    { kind: 'wait', id: 'writer', title: 'Wait until a server takes writes', timeout: 180_000, unmet, script: [] },
+    ...(planSwitchToStagedData?.(labState) ?? []),
+    {
+      kind: 'wait',
+      id: 'writer',
+      title: 'Wait until a server takes writes',
+      timeout: 180_000,
+      unmet,
+      exportedCommands: [],
+    },
   ];
-  const forgetUnfinishedLoad = async () => deps.openChanges?.forget(lab);
+  const forgetUnfinishedLoad = async () => deps.openChanges?.remove(lab);
   return {
     kind: 'finish',
     lab,

@@ -12,7 +12,7 @@ import {
   refuseOversizedLoad,
   refuseUnsupportedLoad,
   refuseUnwritable,
-  requireWriter,
+  requireNodeWithAllWrites,
 } from './refusals.ts';
 
 /** Null if it does not refuse. */
@@ -31,7 +31,7 @@ it('says why a recipe without the part cannot save or load', () => {
 });
 
 const writerOf = (database: ReturnType<typeof cluster>) =>
-  requireWriter(buildViewWithLinkFaults([database], []), database.id);
+  requireNodeWithAllWrites(buildViewWithLinkFaults([database], []), database.id);
 
 it('uses any voting member of a leaderless database', () => {
   const database = cluster(['silent', 'up', 'up'], false);

@@ -80,7 +80,7 @@ export function refuseDataLoss(name: string, { errors, fix }: Pick<DataPreview, 
  * Finds the node that has all writes of a database: the node that accepts writes, or else the only leader. Returns null
  * if there is no such node, e.g. in a split brain.
  */
-export function findWriter(view: LabView, databaseId: string): string | null {
+export function findNodeWithAllWrites(view: LabView, databaseId: string): string | null {
   const database = view.databases.find((one) => one.id === databaseId);
   if (database === undefined) return null;
   // A leader that cannot commit still has the newest data, which is worth saving.
@@ -93,8 +93,8 @@ export function findWriter(view: LabView, databaseId: string): string | null {
  * Like {@link findNodeWithAllWrites}, but throws instead of returning null.
  * @throws LabError 'input/invalid' if no server accepts writes, or several do
  */
-export function requireWriter(view: LabView, databaseId: string): string {
-  const node = findWriter(view, databaseId);
+export function requireNodeWithAllWrites(view: LabView, databaseId: string): string {
+  const node = findNodeWithAllWrites(view, databaseId);
   if (node !== null) return node;
   const lab = view.name;
   const database = view.databases.find((one) => one.id === databaseId);
@@ -113,7 +113,7 @@ export function requireWriter(view: LabView, databaseId: string): string {
  */
 export function refuseUnwritable(view: LabView): void {
   const writability = canWrite(view, /* lostNodes */ []);
-  if (writability.can) return;
+  if (writability.canWrite) return;
   throw new LabError('input/invalid', `${view.name} cannot load data now. ${writability.why}. Nothing was changed.`, {
     field: 'lab',
     fix: buildRepairFirstAdvice(view.name),

@@ -30,9 +30,9 @@ import { refuseOversizedLoad, refuseUnsupportedLoad, refuseUnwritable } from './
  */
 export class DataTransfer {
   /** The names of the user's files as one phrase, for messages. */
-  readonly name: string;
+  readonly inputNamesText: string;
   /** The result of {@link preview}. Null before the preview, and again once a run has taken it to load the files. */
-  checked: (Pick<CheckedData, 'plan'> & { readonly preview: DataPreview }) | null = null;
+  checkedLoad: (Pick<CheckedData, 'plan'> & { readonly preview: DataPreview }) | null = null;
   readonly #workspaces: DataWorkspace[] = [];
   readonly #progressListeners = new Set<(text: string) => void>();
   readonly #abortOnClose = new AbortController();
@@ -47,7 +47,7 @@ export class DataTransfer {
     private readonly database: LabDatabase,
     readonly request: DataRequest,
   ) {
-    this.name = formatInputNames(request.inputs.map(({ name }) => name));
+    this.inputNamesText = formatInputNames(request.inputs.map(({ name }) => name));
   }
 
   /**
@@ -70,7 +70,7 @@ export class DataTransfer {
    * Calls the listener with progress messages about what the node is doing.
    * @returns a function that removes the listener
    */
-  watch(listener: (text: string) => void): () => void {
+  watchProgress(listener: (text: string) => void): () => void {
     this.#progressListeners.add(listener);
     return () => this.#progressListeners.delete(listener);
   }
@@ -91,19 +91,23 @@ export class DataTransfer {
    * @throws LabError 'input/*' if the lab cannot load the files
    */
   async preview(): Promise<DataPreview> {
-    const { name, request } = this;
-    const { data, lab, title } = this.database;
+    const { inputNamesText, request } = this;
+    const { recipeData, lab, title } = this.database;
     const server = this.#server;
-    server.note(`Checking ${name}`);
+    server.note(`Checking ${inputNamesText}`);
     await requireEarlierResult(this.#upload).end();
     this.#upload = null;
     const inputNames = request.inputs.map((input) => input.name);
     const unpackFindings = await unpackWorkspaceFiles(server, inputNames, {
-      unpacks: data.accepts.includes('archives'),
+      unpacksArchives: recipeData.accepts.includes('archives'),
     });
     const { nodes } = requireView(lab);
-    const requireMemory = (memoryMiB: number) => refuseOversizedLoad(name, memoryMiB, lab.request, nodes);
-    const checkResult = await data.check(server, { name, add: request.add, requireMemory });
+    const requireMemory = (memoryMiB: number) => refuseOversizedLoad(inputNamesText, memoryMiB, lab.request, nodes);
+    const checkResult = await recipeData.check(server, {
+      fileNamesText: inputNamesText,
+      addsToExistingData: request.add,
+      requireMemory,
+    });
     const { diskMiB, ...description } = withFindings(checkResult.description, unpackFindings);
     requireMemory(description.memoryMiB);
     const isDiskNeedKnown = diskMiB > 0;
@@ -111,10 +115,10 @@ export class DataTransfer {
       const runningMembers = nodes
         .filter((node) => node.state === 'running' && node.auxiliary === undefined)
         .map((node) => node.name);
-      refuseFullDisk(name, diskMiB * 2 ** 20, await readDisks(server.operator, runningMembers));
+      refuseFullDisk(inputNamesText, diskMiB * 2 ** 20, await readDisks(server.operator, runningMembers));
     }
-    this.checked = { plan: (context) => checkResult.plan(context), preview: { database: title, ...description } };
-    return this.checked.preview;
+    this.checkedLoad = { plan: (context) => checkResult.plan(context), preview: { database: title, ...description } };
+    return this.checkedLoad.preview;
   }
 
   /**
@@ -122,9 +126,9 @@ export class DataTransfer {
    * @throws LabError 'command/*'
    */
   async save(): Promise<SavedData> {
-    const { data, title } = this.database;
+    const { recipeData, title } = this.database;
     this.#server.note(`Saving the data on ${this.#server.workspace.node}`);
-    const { format, has: counts, leftOut, notes, content } = await data.save(this.#server);
+    const { format, has: counts, leftOut, notes, content } = await recipeData.save(this.#server);
     this.#savedChunks = encodeBase64Chunks(content);
     return { database: title, format, has: counts, leftOut, notes };
   }
@@ -136,10 +140,13 @@ export class DataTransfer {
   }
 
   /** Opens a workspace in a node. The workspace is closed together with this transfer. @throws LabError */
-  async openWorkspace(nodeName: string, { found } = this.database.lab): Promise<DataWorkspace> {
-    const node = found.nodes.find((candidate) => candidate.node === nodeName);
+  async openWorkspace(nodeName: string, { resources } = this.database.lab): Promise<DataWorkspace> {
+    const node = resources.nodes.find((candidate) => candidate.node === nodeName);
     if (node === undefined) throw new LabError('engine/not-found', `${nodeName} does not exist.`);
-    const workspace = await DataWorkspace.open({ engine: this.deps.engine, node }, this.database.data.workspace ?? {});
+    const workspace = await DataWorkspace.open(
+      { engine: this.deps.engine, node },
+      this.database.recipeData.workspace ?? {},
+    );
     this.#workspaces.push(workspace);
     return workspace;
   }
@@ -160,18 +167,20 @@ export class DataTransfer {
 
   /** Opens the workspace on the node that accepts writes. For a load, also starts the upload into its folder `in`. */
   async #start(): Promise<void> {
-    const { lab, writer } = this.database;
+    const { lab, writableNode } = this.database;
     const isLoad = this.request.inputs.length > 0;
     if (isLoad) refuseUnwritable(requireView(lab));
-    const workspace = await this.openWorkspace(writer);
+    const workspace = await this.openWorkspace(writableNode);
     const { signal } = this.#abortOnClose;
-    const operator = createUnrecordedOperator(this.deps.engine, lab.found, signal, dataTimeoutMs);
+    const operator = createUnrecordedOperator(this.deps.engine, lab.resources, signal, dataTimeoutMs);
     const note = (text: string) => this.#progressListeners.forEach((listener) => listener(text));
     this.#server = { lab, workspace, operator, signal, note };
     if (!isLoad) return;
-    refuseFullDisk(this.name, this.request.bytes, [{ nodes: [writer], freeBytes: workspace.freeBytes }]);
+    refuseFullDisk(this.inputNamesText, this.request.bytes, [
+      { nodes: [writableNode], freeBytes: workspace.freeBytes },
+    ]);
     // The name `.` copies into the folder `in` itself, and a frame without a path stands for that folder.
-    this.#upload = await InboundCopy.start(workspace.place, { path: `${workspace.folder}/in`, name: '.' });
+    this.#upload = await InboundCopy.start(workspace.endpoint, { path: `${workspace.folder}/in`, name: '.' });
     await this.#upload.send(encodeFolderFrame());
   }
 }
@@ -192,8 +201,8 @@ export function requireEarlierResult<T>(value: T | null): T {
 
 /** Splits content into parts of at most `chunkBytes`, and encodes each part in Base64. */
 async function* encodeBase64Chunks(content: ByteChunks): AsyncGenerator<string> {
-  const { chunkBytes } = uploadLimits;
+  const { partBytes } = uploadLimits;
   for await (const { buffer, byteOffset, length } of content)
-    for (let offset = 0; offset < length; offset += chunkBytes)
-      yield Buffer.from(buffer, byteOffset, length).toString('base64', offset, offset + chunkBytes);
+    for (let offset = 0; offset < length; offset += partBytes)
+      yield Buffer.from(buffer, byteOffset, length).toString('base64', offset, offset + partBytes);
 }

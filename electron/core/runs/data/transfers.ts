@@ -15,7 +15,7 @@ interface OpenTransfer {
   readonly transfer: DataTransfer;
   idleTimer?: NodeJS.Timeout;
   /** Set once a load has been started. Resolves when its run has ended. */
-  loaded?: Promise<void>;
+  loadEnded?: Promise<void>;
 }
 
 /**
@@ -25,7 +25,7 @@ export class DataTransfers {
   readonly #transfersById = new Map<string, OpenTransfer>();
 
   constructor(
-    private readonly runs: Pick<Runs, 'getLabDeps' | 'change' | 'watch' | 'refuseBusy'>,
+    private readonly runs: Pick<Runs, 'getLabDeps' | 'beginChange' | 'watch' | 'refuseBusy'>,
     private readonly stateFolder: string,
   ) {}
 
@@ -38,14 +38,14 @@ export class DataTransfers {
       transfer: await DataTransfer.open(await this.runs.getLabDeps(request.lab), request),
     });
     // A call that does nothing still starts the idle timer, and closes the transfer if `signal` was aborted meanwhile.
-    return this.use(id, signal, async () => id);
+    return this.withTransfer(id, signal, async () => id);
   }
 
   /**
    * Runs one call on a transfer, and restarts its idle timer. Aborting `signal` closes the whole transfer.
    * @throws LabError
    */
-  async use<T>(id: string, signal: AbortSignal, call: (transfer: DataTransfer) => Promise<T>): Promise<T> {
+  async withTransfer<T>(id: string, signal: AbortSignal, call: (transfer: DataTransfer) => Promise<T>): Promise<T> {
     const entry = this.#requireEntry(id);
     // Ignore a failure to close. If the client is still connected, its own call to close the transfer reports the
     // error.
@@ -64,7 +64,7 @@ export class DataTransfers {
   /** Subscribes to a transfer's progress messages; see {@link DataTransfer.watch}. */
   watch(id: string, listener: (text: string | null) => void): () => void {
     listener(null); // A subscription sends a value at once, and there is no message yet.
-    return this.#requireEntry(id).transfer.watch(listener);
+    return this.#requireEntry(id).transfer.watchProgress(listener);
   }
 
   /**
@@ -76,10 +76,10 @@ export class DataTransfers {
     const entry = this.#requireEntry(id);
     const { transfer } = entry;
     const options = { ignoreErrors, stateFolder: this.stateFolder };
-    const runIdPromise = this.runs.change(describeLoadRun(transfer), (_plans, deps) =>
+    const runIdPromise = this.runs.beginChange(describeLoadRun(transfer), (_plans, deps) =>
       planLoad(deps, transfer, options),
     );
-    entry.loaded = runIdPromise.then(
+    entry.loadEnded = runIdPromise.then(
       (runId) => this.#waitForRunEnd(runId),
       // The caller gets this error through `runIdPromise`.
       () => undefined,
@@ -95,7 +95,7 @@ export class DataTransfers {
     const entry = this.#transfersById.get(id);
     this.#transfersById.delete(id);
     clearTimeout(entry?.idleTimer);
-    await entry?.loaded;
+    await entry?.loadEnded;
     await entry?.transfer.close();
   }
 

@@ -2,17 +2,17 @@ import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import { diskFaultsKey, formatDiskFaultTitle, type DiskFault } from '../../../../shared/model/disk.ts';
 import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
-import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import { getAuxiliaryRole } from '../../../engines/labels.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
-import { unknownNode } from '../../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../../lib/unknown-errors.ts';
 import { diskFaultFiles, formatDiskFaultArgs } from '../../../engines/nodes/disk-files.ts';
 import { getLabRecipe } from '../../recipes/catalogue.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
-import { supportsDiskFaults, hasDiskFaults, type DiskSpec } from '../../recipes/disk.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
+import { supportsDiskFaults, areDiskFaultsEnabled, type DiskSpec } from '../../recipes/disk.ts';
 import type { Recipe } from '../../recipes/recipe.ts';
 import type { Step } from '../../steps/step.ts';
 import type { RunsDeps } from '../deps.ts';
@@ -50,10 +50,10 @@ export function requireFaultableDisk(
   if (faultKind === 'wipe') return disk;
   if (!supportsDiskFaults(disk))
     throw createRefusal(
-      `This fault would not be real for ${info.title}: ${disk.whyNotReal ?? 'its recipe does not name the program that writes the data (`writtenBy`)'}.`,
+      `This fault would not be real for ${info.title}: ${disk.whyFaultsUnsupported ?? 'its recipe does not name the program that writes the data (`writtenBy`)'}.`,
       faultKind === 'power' ? 'In a lab of virtual machines (`--vm`), each kill is a power failure.' : undefined,
     );
-  if (!hasDiskFaults(labRequest))
+  if (!areDiskFaultsEnabled(labRequest))
     throw createRefusal(
       `${labRequest.name} was deployed without the setting ${diskFaultsKey}, which makes each write slower.`,
       `Deploy a lab with it, on Home or with \`quorate deploy ${labRequest.recipe} --set ${diskFaultsKey}=true\``,
@@ -71,12 +71,12 @@ export async function buildDiskFaultSteps(
   lab: string,
   { nodes, fault, force }: DiskFaultRequest,
 ): Promise<readonly Step[]> {
-  const resources = await deps.labs.find(lab);
+  const resources = await deps.labs.requireResources(lab);
   const labRequest = readLabRequest(lab, resources);
   const disk = requireFaultableDisk(getLabRecipe(deps.recipes, labRequest, resources), labRequest, fault);
   const targets = nodes.map((name) => {
     const node = resources.nodes.find((one) => one.node === name);
-    if (node === undefined) throw unknownNode(lab, name, resources.nodes);
+    if (node === undefined) throw createNoSuchNodeError(lab, name, resources.nodes);
     return node;
   });
   if (fault.is === 'power') return [powerStep(deps, targets, usesVirtualMachines(labRequest))];
@@ -90,7 +90,7 @@ export async function buildDiskFaultSteps(
   if (formatDiskFaultArgs(fault).length === 0)
     throw new LabError('input/invalid', 'No fault of the disk is named.', { field: 'fault' });
   // `with-faults` is Quorate's program in the nodes that injects disk faults. `on` builds a command for a node.
-  const chains = nodes.map((node) => [on(node, 'with-faults', '--add', ...formatDiskFaultArgs(fault))]);
+  const chains = nodes.map((node) => [nodeCommand(node, 'with-faults', '--add', ...formatDiskFaultArgs(fault))]);
   return [commandsStep('disk', formatDiskFaultTitle(fault, formatList(nodes)), chains)];
 }
 
@@ -106,11 +106,11 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], areVirtu
     id: 'power',
     title: formatDiskFaultTitle({ is: 'power' }, formatList(targets.map(({ node }) => node))),
     timeout: 60_000,
-    lines: [],
+    commandLines: [],
     run: async (task, onCommand) => {
       const powerCuts = runningOrPaused.map(async ({ id, name, labels }) => {
         const killing = engine.nodes.kill(id);
-        for (const line of fillNodeCommandTemplates(engine.traits.lines.actions, 'kill', name, []))
+        for (const line of fillNodeCommandTemplates(engine.traits.commandLines.nodeActionTemplates, 'kill', name, []))
           onCommand(line, killing);
         await killing;
         if (!areVirtualMachines && getAuxiliaryRole(labels) === null)

@@ -1,7 +1,7 @@
 import { readRequestOrGuess } from '../../labs/lab-view.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
 import { diskFaultFiles, parseDiskFaults } from '../../../engines/nodes/disk-files.ts';
-import { hasDiskFaults } from '../../recipes/disk.ts';
+import { areDiskFaultsEnabled } from '../../recipes/disk.ts';
 import type { RunsDeps } from '../deps.ts';
 
 /**
@@ -12,12 +12,12 @@ import type { RunsDeps } from '../deps.ts';
  * @throws LabError 'engine/*'
  */
 export async function healDisks(
-  { engine, labs }: Pick<RunsDeps, 'engine'> & { readonly labs: Pick<RunsDeps['labs'], 'find'> },
+  { engine, labs }: Pick<RunsDeps, 'engine'> & { readonly labs: Pick<RunsDeps['labs'], 'requireResources'> },
   lab: string,
   onlyNodes?: readonly string[],
 ): Promise<readonly string[]> {
-  const found = await labs.find(lab);
-  if (!hasDiskFaults(readRequestOrGuess(lab, found))) return [];
+  const found = await labs.requireResources(lab);
+  if (!areDiskFaultsEnabled(readRequestOrGuess(lab, found))) return [];
   const healedNodes: string[] = [];
   const healing = found.nodes
     .filter(({ node }) => onlyNodes === undefined || onlyNodes.includes(node))

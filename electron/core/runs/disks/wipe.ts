@@ -1,12 +1,12 @@
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import type { DiskSpec } from '../../recipes/disk.ts';
-import { acceptLosses } from '../../recipes/guard/accept.ts';
+import { requireConsentForLosses } from '../../recipes/guard/accept.ts';
 import type { DataLoss } from '../../recipes/guard/replica-comparer.ts';
-import { guardSteps } from '../../recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../recipes/guard/guard.ts';
 import { requireView } from '../../recipes/lab-objects.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LabWithRecipe } from '../read-lab.ts';
@@ -25,12 +25,12 @@ export function buildWipeSteps(
   const { request, recipe } = lab;
   const { databases } = requireView(lab);
   const consent = { force, howToForce: `\`quorate disk ${request.name} ${nodes.join(' ')} --wipe --force\`` };
-  acceptLosses(
+  requireConsentForLosses(
     databases.flatMap((database) => listWipeLosses(database, nodes)),
     consent,
     /* advice */ null,
   );
-  const changes = databases.flatMap((database) => nodes.map((node) => ({ does: 'erase', database, node }) as const));
+  const changes = databases.flatMap((database) => nodes.map((node) => ({ kind: 'erase', database, node }) as const));
   const buildEraseCommands = (node: string) =>
     disk.parts.flatMap(({ folders, user }) => {
       const asUser = user === null ? [] : ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
@@ -38,7 +38,7 @@ export function buildWipeSteps(
       // files, so the script tries three times. After that, it fails only if regular files remain.
       const script =
         'cd "$0" 2>/dev/null || exit 0; for _ in 1 2 3; do find . -xdev -mindepth 1 -delete && exit; done; ! find . -xdev -type f | grep .';
-      return folders.map((folder) => on(node, ...asUser, 'sh', '-c', script, folder));
+      return folders.map((folder) => nodeCommand(node, ...asUser, 'sh', '-c', script, folder));
     });
   const buildNodeSteps = (action: 'kill' | 'start', title: string) =>
     nodes.map((node): Step => ({
@@ -51,10 +51,10 @@ export function buildWipeSteps(
       addresses: [],
     }));
   return [
-    ...guardSteps('compare', { changes, comparer: recipe.createComparer?.(lab), consent }),
-    ...nodes.flatMap((node) => disk.beforeWipe?.({ ...lab, node, force }, consent) ?? []),
+    ...buildGuardSteps('compare', { changes, comparer: recipe.createComparer?.(lab), consent }),
+    ...nodes.flatMap((node) => disk.planWipeGuard?.({ ...lab, node, force }, consent) ?? []),
     commandsStep('wipe', `Erase the data of ${formatList(nodes)}`, nodes.map(buildEraseCommands), {
-      noWayBack: { mustFinish: true },
+      irreversible: { defersCancellation: true },
     }),
     ...buildNodeSteps('kill', 'Kill'),
     ...buildNodeSteps('start', 'Start'),
@@ -68,12 +68,12 @@ export function buildWipeSteps(
 export function listWipeLosses(database: DatabaseView, nodes: readonly string[]): readonly DataLoss[] {
   const { short: databaseName, withoutQuorum } = database;
   const { members, voting: workingVoters, leaders, needed: quorumSize } = getQuorum(database);
-  if (!hasVotes(database))
+  if (!hasElections(database))
     return leaders
       .filter((node) => nodes.includes(node))
       .map((node) => ({
-        description: `${node} is ${getRolePhrases(database).theActive} of ${databaseName}, so its last writes are on no other node, and the others may copy it when it is empty`,
-        advice: `Wipe a ${getRolePhrases(database).backup} instead.`,
+        description: `${node} is ${getRolePhrases(database).thePrimary} of ${databaseName}, so its last writes are on no other node, and the others may copy it when it is empty`,
+        advice: `Wipe a ${getRolePhrases(database).backupNoun} instead.`,
       }));
   const intactVoterCount = workingVoters.filter((node) => !nodes.includes(node)).length;
   // Clients can write even while such a database has no quorum, so it holds none of their writes.

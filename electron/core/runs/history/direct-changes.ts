@@ -1,5 +1,5 @@
 import type { LinksChanged } from '../../../../shared/model/link.ts';
-import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
 import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
 import type { CallInput } from '../../../../shared/rpc/rpc.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
@@ -29,7 +29,7 @@ interface LinkChecks {
    * Starts a background job that guards the expiry of timed faults, since the end of a fault can lose data too. The job
    * outlives this process.
    */
-  guardEnd(lab: string): Promise<void>;
+  startTimedLinksJob(lab: string): Promise<void>;
 }
 
 /**
@@ -44,12 +44,12 @@ export class DirectChanges {
   ) {}
 
   /** Performs an action on one node; see {@link actOnNode}. */
-  onNode(lab: string, node: string, action: NodeAction): Promise<void> {
+  actOnNode(lab: string, node: string, action: NodeAction): Promise<void> {
     return this.#runNodeAction(lab, `${nodeVerbs[action]} ${node}`, (deps) => actOnNode(deps, lab, node, action));
   }
 
   /** Stops, starts or restarts all nodes; see {@link actOnLab}. */
-  onLab(lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
+  actOnLab(lab: string, action: 'stop' | 'start' | 'restart'): Promise<void> {
     return this.#runNodeAction(lab, `${nodeVerbs[action]} all nodes`, (deps) => actOnLab(deps, lab, action));
   }
 
@@ -77,7 +77,7 @@ export class DirectChanges {
     if (healedDiskNodes.length > 0) {
       const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
       for (const node of healedDiskNodes)
-        entry.add([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
+        entry.addRow([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
       await entry.completeWith(Promise.resolve());
     }
     const result = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
@@ -87,7 +87,7 @@ export class DirectChanges {
   }
 
   /** Makes timed link faults permanent; see {@link makeLinkFaultsPermanent}. */
-  keepLinks(lab: string, signal: AbortSignal): Promise<LinksChanged> {
+  makeLinksPermanent(lab: string, signal: AbortSignal): Promise<LinksChanged> {
     return this.#recordLinkChange(lab, { signal }, (deps, options) => makeLinkFaultsPermanent(deps, lab, options));
   }
 
@@ -108,8 +108,8 @@ export class DirectChanges {
       if (force === true) return;
       mustGuardExpiry = (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
-    const result = await this.#recordLinkChange(lab, { signal, check }, work);
-    if (mustGuardExpiry) await checks?.guardEnd(lab);
+    const result = await this.#recordLinkChange(lab, { signal, beforeChange: check }, work);
+    if (mustGuardExpiry) await checks?.startTimedLinksJob(lab);
     return result;
   }
 
@@ -123,7 +123,7 @@ export class DirectChanges {
     const deps = { engine: await this.deps.engine.getForLab(lab), labs, images };
     // The title is not known until the change is planned; see `onTitle` below.
     const entry = new DirectEntry('', (updatedEntry) => this.history.store(lab, updatedEntry));
-    const onCommand = (line: string, completion: Promise<unknown>) => entry.add([line], completion);
+    const onCommand = (line: string, completion: Promise<unknown>) => entry.addRow([line], completion);
     return entry.completeWith(work(deps, { ...options, onCommand, onTitle: (title) => entry.rename(title) }));
   }
 
@@ -134,7 +134,7 @@ export class DirectChanges {
     work: (deps: NodeActionDependencies) => Promise<void>,
   ): Promise<void> {
     const { engine, labs } = this.deps;
-    const resources = await labs.find(lab);
+    const resources = await labs.requireResources(lab);
     const { traits, nodes, snapshots } = await engine.getForLab(lab);
     const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
     /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
@@ -143,7 +143,10 @@ export class DirectChanges {
       // The template of `cut` has a line for each connected network, and that of `reconnect` for each disconnected one.
       // So `connected` is the state before the action.
       const endpoints = [{ network, address, connected: action === 'cut' }];
-      entry.add(fillNodeCommandTemplates(traits.lines.actions, action, name, endpoints), completion);
+      entry.addRow(
+        fillNodeCommandTemplates(traits.commandLines.nodeActionTemplates, action, name, endpoints),
+        completion,
+      );
       return completion;
     };
     const recordingNodes: NodeActionDependencies['engine']['nodes'] = {
@@ -151,7 +154,7 @@ export class DirectChanges {
         recordCall(
           'start',
           id,
-          nodes.start(id, (line, completion) => entry.add([line], completion)),
+          nodes.start(id, (line, completion) => entry.addRow([line], completion)),
         ),
       stop: (id, seconds) => recordCall('stop', id, nodes.stop(id, seconds)),
       kill: (id) => recordCall('kill', id, nodes.kill(id)),
@@ -162,7 +165,10 @@ export class DirectChanges {
       disconnect: (id, network) => recordCall('cut', id, nodes.disconnect(id, network), network),
     };
     await entry.completeWith(
-      work({ engine: { nodes: recordingNodes, snapshots }, labs: { find: () => Promise.resolve(resources) } }),
+      work({
+        engine: { nodes: recordingNodes, snapshots },
+        labs: { requireResources: () => Promise.resolve(resources) },
+      }),
     );
   }
 }

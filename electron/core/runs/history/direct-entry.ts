@@ -25,7 +25,7 @@ export class DirectEntry {
    * Adds a row for an engine call that is in progress, and updates the row when the call settles. The caller must still
    * handle a failure of the call.
    */
-  add(commandLines: readonly string[], engineCall: Promise<unknown>): void {
+  addRow(commandLines: readonly string[], engineCall: Promise<unknown>): void {
     const row: HistoryRow = {
       on: 'engine',
       lines: [...commandLines],

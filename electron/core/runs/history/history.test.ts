@@ -27,7 +27,7 @@ beforeEach(async () => {
   history = new CommandHistory(folder);
   toy.onRun = (run) => recordRunInHistory(history, toy.engine, run);
   const labs = {
-    find: (lab: string) => toy.engine.list(lab),
+    requireResources: (lab: string) => toy.engine.list(lab),
     inspect: () => Promise.reject(new Error('Not observed.')),
   };
   const tag = () => Promise.resolve('quorate/net:1');
@@ -59,7 +59,12 @@ const entry = (id: string, more: Partial<HistoryEntry> = {}): HistoryEntry => ({
 async function run(kind: RunPlan['kind'], title: string, steps: readonly Step[], more = {}): Promise<void> {
   const plan = { kind, title, steps, ...more, lab: 'a', replan: () => Promise.resolve(null), closeTerminals: () => 0 };
   const unused = () => Promise.reject(new Error('Not used.'));
-  const deps = { engine: toy.engine, images: { ensure: unused }, labs: { waitFor: unused }, record: () => undefined };
+  const deps = {
+    engine: toy.engine,
+    images: { ensure: unused },
+    labs: { waitFor: unused },
+    recordEvent: () => undefined,
+  };
   const live = new LiveRun(title, plan, deps);
   recordRunInHistory(history, toy.engine, live);
   await live.run();
@@ -67,11 +72,11 @@ async function run(kind: RunPlan['kind'], title: string, steps: readonly Step[],
 
 it('has the deploy, kills, starts and actions, and only the commands that ran', async () => {
   await toy.deploy();
-  await actions.onNode('a', 'node-1', 'kill');
-  await actions.onNode('a', 'node-1', 'kill');
-  await expect(actions.onNode('a', 'node-1', 'pause')).rejects.toThrow('not running');
-  await actions.onLab('a', 'start');
-  await actions.onNode('a', 'node-2', 'cut');
+  await actions.actOnNode('a', 'node-1', 'kill');
+  await actions.actOnNode('a', 'node-1', 'kill');
+  await expect(actions.actOnNode('a', 'node-1', 'pause')).rejects.toThrow('not running');
+  await actions.actOnLab('a', 'start');
+  await actions.actOnNode('a', 'node-2', 'cut');
   toy.answer = () => ({ exitCode: 1 });
   await toy.action({ action: 'set', settings: { value: 'y' } });
   const [deploy, ...later] = await entries();
@@ -87,7 +92,7 @@ it('has the deploy, kills, starts and actions, and only the commands that ran', 
 it('says why the engine refused an action', async () => {
   await toy.deploy();
   toy.engine.fail('kill');
-  await expect(actions.onNode('a', 'node-1', 'kill')).rejects.toThrow();
+  await expect(actions.actOnNode('a', 'node-1', 'kill')).rejects.toThrow();
   const failed = { state: 'failed', error: 'The engine could not kill.', rows: [{ state: 'failed' }] };
   expect((await entries()).at(-1)).toMatchObject(failed);
 });
@@ -115,7 +120,14 @@ it('does not show a new lab what an earlier one of its name did', async () => {
 
 it('times lines that are one piece of work once, and leaves out the snapshots of walkthroughs', async () => {
   const lines = ['one', 'two'].map((line) => ({ on: 'engine', line }));
-  const save: Step = { kind: 'work', id: 'save', title: 'Save', timeout: 1000, lines, run: () => Promise.resolve() };
+  const save: Step = {
+    kind: 'work',
+    id: 'save',
+    title: 'Save',
+    timeout: 1000,
+    commandLines: lines,
+    run: () => Promise.resolve(),
+  };
   await run('take-snapshot', 'Take snapshot step-1-39e9b7 of a', [save], { snapshot: 'step-1-39e9b7' });
   await run('take-snapshot', 'Take snapshot healthy of a', [save], { snapshot: 'healthy' });
   expect(await entries()).toMatchObject([{ title: 'Take snapshot healthy of a', rows: [{ lines: ['one', 'two'] }] }]);

@@ -14,7 +14,7 @@ const livenessPollIntervalMs = 2000;
 export class CommandHistory {
   readonly #unwrittenEntriesById = new Map<string, { readonly lab: string; readonly entry: HistoryEntry }>();
   readonly #writeErrorsByLab = new Map<string, WireError>();
-  readonly #watchers = new Set<{ readonly lab: string; readonly poll: () => void }>();
+  readonly #watchers = new Set<{ readonly lab: string; readonly refresh: () => void }>();
   #flushTimer: NodeJS.Timeout | undefined;
   #writeQueue: Promise<void> = Promise.resolve();
 
@@ -32,7 +32,7 @@ export class CommandHistory {
   }
 
   /** Removes the history of a lab if `isGone` confirms that the lab no longer exists. */
-  forget(lab: string, isGone: () => Promise<boolean>): void {
+  removeIfLabGone(lab: string, isGone: () => Promise<boolean>): void {
     void this.flush();
     this.#enqueueWrite(lab, async (file) => ((await isGone()) ? file.remove() : undefined));
   }
@@ -42,7 +42,7 @@ export class CommandHistory {
     clearTimeout(this.#flushTimer);
     this.#flushTimer = undefined;
     for (const { lab, entry } of this.#unwrittenEntriesById.values())
-      this.#enqueueWrite(lab, (file) => file.change((text) => upsertHistoryEntry(text, entry)));
+      this.#enqueueWrite(lab, (file) => file.update((text) => upsertHistoryEntry(text, entry)));
     this.#unwrittenEntriesById.clear();
     return this.#writeQueue;
   }
@@ -81,7 +81,7 @@ export class CommandHistory {
     const refresh = () => {
       readQueue = readQueue.then(readAndNotify);
     };
-    const watcher = { lab, poll: refresh };
+    const watcher = { lab, refresh };
     this.#watchers.add(watcher);
     const unwatch = this.#getFile(lab).watch(refresh);
     refresh();
@@ -105,7 +105,7 @@ export class CommandHistory {
         if (!this.#writeErrorsByLab.has(lab)) process.stderr.write(`${error.message}\n`);
         this.#writeErrorsByLab.set(lab, error);
       }
-      for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.poll();
+      for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.refresh();
     });
   }
 

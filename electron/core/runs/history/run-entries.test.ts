@@ -8,7 +8,7 @@ it.for([
   [['running', 'undoing', 'undone'], undefined],
 ] as const)('after the states %j, the failed repair is %s', ([states, repair]) => {
   const kept: HistoryEntry[] = [];
-  const history = { store: (_: string, entry: HistoryEntry) => kept.push(entry), forget: () => {} };
+  const history = { store: (_: string, entry: HistoryEntry) => kept.push(entry), removeIfLabGone: () => {} };
   const watch = (see: (view: object) => void) => {
     for (const state of states)
       see({ kind: 'finish', state, steps: [], ...(state === 'failed' && { error: { code: 'command/failed' } }) });

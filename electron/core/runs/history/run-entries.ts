@@ -11,7 +11,7 @@ import type { Engine } from '../../../engines/engine.ts';
 import type { Step } from '../../steps/step.ts';
 import type { LiveRun } from '../live-run.ts';
 import type { CommandHistory } from './history.ts';
-import { getRepairKey } from '../../../../shared/verdict/remedy.ts';
+import { getRemedyKey } from '../../../../shared/verdict/remedy.ts';
 
 /**
  * The kinds of step whose lines describe a single operation with one duration, and so become one row of the history.
@@ -38,12 +38,13 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
   const isLabGone = async () => {
     // If the engine does not respond, assume that the lab still exists.
     const found = await engine.list(run.lab).catch(() => null);
-    const hasEngineResponded = found !== null && found.missing.length === 0;
+    const hasEngineResponded = found !== null && found.listingErrors.length === 0;
     return hasEngineResponded && found.nodes.length + found.networks.length === 0;
   };
   let hasFailed = false;
   run.watch((view) => {
-    if (view.kind === 'destroy' && view.state === 'done') return history.forget(view.lab, () => Promise.resolve(true));
+    if (view.kind === 'destroy' && view.state === 'done')
+      return history.removeIfLabGone(view.lab, () => Promise.resolve(true));
     const singleRowStepIds = run.record.steps
       .filter(({ step }) => singleRowKinds.includes(step.kind))
       .map(({ step }) => step.id);
@@ -53,9 +54,9 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
     // Record a failed remedy, so that the lab's warnings can take the failure into account.
     const failedRepairField =
-      hasFailed && run.equivalentRemedy !== undefined ? { failedRepair: getRepairKey(run.equivalentRemedy) } : {};
+      hasFailed && run.equivalentRemedy !== undefined ? { failedRepair: getRemedyKey(run.equivalentRemedy) } : {};
     history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...failedRepairField });
-    if (view.state === 'undone') history.forget(view.lab, isLabGone);
+    if (view.state === 'undone') history.removeIfLabGone(view.lab, isLabGone);
   });
 }
 

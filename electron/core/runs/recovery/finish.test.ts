@@ -22,8 +22,8 @@ function labs(views: readonly (readonly NodeView[])[], outcome: LabError | null 
   const next = () => ({ nodes: left.length > 1 ? left.shift() : left[0] }) as LabView;
   const fake: Pick<Labs, 'inspect' | 'waitFor'> = {
     inspect: () => Promise.resolve(next()),
-    waitFor: (_lab, _unmet, { timeout }) => {
-      waits.push(timeout);
+    waitFor: (_lab, _unmet, { timeoutMs }) => {
+      waits.push(timeoutMs);
       return outcome === null ? Promise.resolve() : Promise.reject(outcome);
     },
   };
@@ -31,8 +31,10 @@ function labs(views: readonly (readonly NodeView[])[], outcome: LabError | null 
 }
 
 /** Whether each node responds in the returned view. */
-const responses = async (fake: Pick<Labs, 'inspect' | 'waitFor'>, recipe: Pick<Recipe, 'respondsUnformed'> = {}) =>
-  (await waitForNodesToRespond(fake, 'a', recipe)).nodes.map(({ answers }) => answers.answers);
+const responses = async (
+  fake: Pick<Labs, 'inspect' | 'waitFor'>,
+  recipe: Pick<Recipe, 'respondsWithoutCluster'> = {},
+) => (await waitForNodesToRespond(fake, 'a', recipe)).nodes.map(({ answers }) => answers.answers);
 const timeout = new LabError('step/timeout', 'Timed out after 1 s');
 
 describe('waiting for the nodes of a lab', () => {
@@ -58,7 +60,9 @@ describe('waiting for the nodes of a lab', () => {
   });
 
   it('gives nodes ten seconds if those of the recipe respond without a cluster', async () => {
-    expect(await responses(labs([[node('node-1', 60_000)]], timeout), { respondsUnformed: true })).toEqual([false]);
+    expect(await responses(labs([[node('node-1', 60_000)]], timeout), { respondsWithoutCluster: true })).toEqual([
+      false,
+    ]);
     expect(waits).toEqual([10_000]);
   });
 

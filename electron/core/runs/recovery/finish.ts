@@ -3,7 +3,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import type { FoundResources } from '../../../engines/found-resources.ts';
 import type { Step } from '../../steps/step.ts';
-import { listCountedNodes } from '../../labs/lost-containers.ts';
+import { listClusterMemberNames } from '../../labs/lost-containers.ts';
 import type { Labs } from '../../labs/labs.ts';
 import { readLabRequest } from '../../labs/read-lab-request.ts';
 import { deriveLabSubnets } from '../../../engines/subnets.ts';
@@ -57,17 +57,17 @@ export async function planFinishSteps(
   // If the subnets cannot be derived from the lab's resources, choose new ones.
   const subnets =
     deriveLabSubnets(resources, networkRoles) ??
-    (await subnetChoice.choose(lab, networkRoles, /* subnets to avoid */ []));
-  const labState = { request, subnets, found: resources, view, ...(await resolveImageTags(images, recipe, request)) };
+    (await subnetChoice.chooseAndReserve(lab, networkRoles, /* subnets to avoid */ []));
+  const labState = { request, subnets, resources, view, ...(await resolveImageTags(images, recipe, request)) };
   const imageInUse = await findImageInUse(engine, recipe, labState);
   const plan =
     imageInUse === null
-      ? recipe.deploy(labState)
-      : recipe.deploy({ ...labState, image: imageInUse }).filter(({ kind }) => kind !== 'image');
-  const steps = reuseVolumes(plan, { found: resources, volumes }, reusedVolumes);
+      ? recipe.planDeploy(labState)
+      : recipe.planDeploy({ ...labState, image: imageInUse }).filter(({ kind }) => kind !== 'image');
+  const steps = reuseVolumes(plan, { nodesAndNetworks: resources, volumes }, reusedVolumes);
   // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only the
   // steps that create nodes are returned.
-  const { upgradedNodes } = await getLabImages(deps, recipe, { request, found: resources });
+  const { upgradedNodes } = await getLabImages(deps, recipe, { request, resources });
   const hasMixedVersions = upgradedNodes.length > 0 && upgradedNodes.length < resources.nodes.length;
   return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
 }
@@ -75,13 +75,13 @@ export async function planFinishSteps(
 /** Starts the lab's stopped nodes. @throws LabError if that would cause a split brain or lose writes */
 async function startStoppedNodes(deps: RunsDeps, lab: string): Promise<void> {
   const { engine, labs, recipes } = deps;
-  const resources = await labs.find(lab);
+  const resources = await labs.requireResources(lab);
   const stoppedNodes = resources.nodes.filter(({ state }) => state === 'stopped');
   if (stoppedNodes.length === 0) return;
   const recipe = getLabRecipe(recipes, readLabRequest(lab, resources), resources);
   // Only such a recipe has servers that can start as a primary, and so become a second one.
-  if (recipe.startsActive !== undefined) {
-    const view = hasRunningNode(resources) ? await labs.inspect(lab, { timeout: planInspectTimeoutMs }) : null;
+  if (recipe.listDatabasesStartingAsPrimary !== undefined) {
+    const view = hasRunningNode(resources) ? await labs.inspect(lab, { timeoutMs: planInspectTimeoutMs }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: resources.nodes, view });
   }
   // The user has not asked for this start explicitly; it is a side effect of finishing the lab.
@@ -97,19 +97,19 @@ async function startStoppedNodes(deps: RunsDeps, lab: string): Promise<void> {
 
 /** Recreates and starts missing nodes whose data still exists. */
 export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise<void> {
-  const [resources, volumes] = await Promise.all([deps.labs.find(lab), deps.engine.volumes.list(lab)]);
+  const [resources, volumes] = await Promise.all([deps.labs.requireResources(lab), deps.engine.volumes.list(lab)]);
   if (volumes.length === 0) return;
   const request = readLabRequest(lab, resources);
   const recipe = getLabRecipe(deps.recipes, request, resources);
   const subnets = deriveLabSubnets(resources, listNetworkRoles(recipe, request));
   // Only a recipe that can be upgraded stores its data in volumes, which outlive the containers.
   if (recipe.upgrade === undefined || subnets === null) return;
-  const images = await getLabImages(deps, recipe, { request, found: resources });
-  const labRemnants = { recipe, request, subnets, found: resources, volumes, images };
+  const images = await getLabImages(deps, recipe, { request, resources });
+  const labRemnants = { recipe, request, subnets, nodesAndNetworks: resources, volumes, images };
   if (!needsRecreation(labRemnants)) return;
   const view = hasRunningNode(resources) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
   const hasRespondingNode = view?.nodes.some(({ answers }) => answers.answers) === true;
-  const membersIfKnown = hasRespondingNode ? listCountedNodes(view, subnets) : null;
+  const membersIfKnown = hasRespondingNode ? listClusterMemberNames(view, subnets) : null;
   // A lab without any container has no cluster, so it is known to have no members.
   await recreateNodes(deps, { ...labRemnants, members: resources.nodes.length === 0 ? [] : membersIfKnown });
 }
@@ -132,7 +132,7 @@ const responseTimeoutMs = 10_000;
 export async function waitForNodesToRespond(
   labs: Pick<Labs, 'inspect' | 'waitFor'>,
   lab: string,
-  recipe: Pick<Recipe, 'respondsUnformed'>,
+  recipe: Pick<Recipe, 'respondsWithoutCluster'>,
 ): Promise<LabView> {
   const deadlineAt = Date.now() + planInspectTimeoutMs;
   const unmet = (current: LabView) => {
@@ -140,15 +140,15 @@ export async function waitForNodesToRespond(
     return names.length === 0 ? null : `${names.join(', ')} not responding`;
   };
   for (;;) {
-    const view = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
+    const view = await labs.inspect(lab, { timeoutMs: planInspectTimeoutMs });
     const longestWaitMs = Math.max(0, ...listUnresponsiveNodes(view).map((node) => getRemainingWaitMs(node, recipe)));
     const timeoutMs = Math.min(longestWaitMs, deadlineAt - Date.now());
     if (timeoutMs <= 0) return view;
     try {
-      await labs.waitFor(lab, unmet, { timeout: timeoutMs, signal: new AbortController().signal });
+      await labs.waitFor(lab, unmet, { timeoutMs, signal: new AbortController().signal });
     } catch (error) {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
-      return labs.inspect(lab, { timeout: planInspectTimeoutMs });
+      return labs.inspect(lab, { timeoutMs: planInspectTimeoutMs });
     }
     // Inspect again: on a busy machine, a node that has just responded can be late with its next response.
   }
@@ -160,10 +160,10 @@ const listUnresponsiveNodes = ({ nodes }: LabView) =>
 /** Returns how much longer to wait for an unresponsive node. */
 function getRemainingWaitMs(
   { answers, since: startedAt }: NodeView,
-  { respondsUnformed }: Pick<Recipe, 'respondsUnformed'>,
+  { respondsWithoutCluster }: Pick<Recipe, 'respondsWithoutCluster'>,
 ): number {
   const hasRespondedBefore = answers.observedAt !== null;
-  const isPresumedListening = respondsUnformed === true || answers.asking === true || hasRespondedBefore;
+  const isPresumedListening = respondsWithoutCluster === true || answers.asking === true || hasRespondedBefore;
   if (isPresumedListening) return responseTimeoutMs;
   // Wait only for the rest of the time in which the daemons may begin to listen.
   const now = Date.now();

@@ -58,7 +58,9 @@ describe('finishing a lab after its backend was killed', () => {
       field: 'from',
       fix: 'Use 1 to 1, or 2 to skip all.',
     });
-    expect(await toy.runs.followUps('a')).toEqual([{ do: 'set', with: { value: 'x' }, title: 'set', state: 'done' }]);
+    expect(await toy.runs.listFollowUps('a')).toEqual([
+      { do: 'set', with: { value: 'x' }, title: 'set', state: 'done' },
+    ]);
   });
 });
 

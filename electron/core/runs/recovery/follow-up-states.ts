@@ -50,7 +50,7 @@ export async function readFollowUps(
   { labs, engine, recipes }: Pick<RunsDeps, 'labs' | 'engine' | 'recipes'>,
   labName: string,
 ): Promise<FollowUpList> {
-  const resources = await labs.find(labName);
+  const resources = await labs.requireResources(labName);
   const request = readLabRequest(labName, resources);
   const { then: actions = [] } = request;
   if (actions.length === 0) return { request, actions: [], seq: 0 };
@@ -122,10 +122,10 @@ async function couldFollowUpHaveStarted(
     if (listNodesWithImage(nodes, await engine.images.list(), upgradeImage).length > 0) return true;
   }
   // A node with the label `again` was recreated, by a run that was killed before it could write the states.
-  if (nodes.some(({ labels }) => labels[labelKeys.again] !== undefined)) return true;
+  if (nodes.some(({ labels }) => labels[labelKeys.recreated] !== undefined)) return true;
   // A node that has never been started shows that the deploy did not complete.
   if (nodes.some(({ state }) => state === 'created')) return false;
-  return (await labs.inspect(labName, { timeout: inspectTimeoutMs })).state !== 'incomplete';
+  return (await labs.inspect(labName, { timeoutMs: inspectTimeoutMs })).state !== 'incomplete';
 }
 
 /**

@@ -15,6 +15,6 @@ test('a change is only open while the lab has the containers of its point of no 
   expect(await changes.findApplicable('lab', withNodes('a', 'b', 'c'))).toBeNull();
   expect(await changes.findApplicable('lab', withNodes('b', 'a'))).toEqual(change);
   expect(await changes.findApplicable('lab', withNodes('x', 'y'))).toBeNull();
-  await changes.forget('lab');
+  await changes.remove('lab');
   expect(await changes.findApplicable('lab', withNodes('a', 'b'))).toBeNull();
 });

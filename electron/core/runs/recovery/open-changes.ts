@@ -118,13 +118,13 @@ export class OpenChanges {
     return this.#records.write(lab, change);
   }
 
-  forget(lab: string): Promise<void> {
+  remove(lab: string): Promise<void> {
     return this.#records.remove(lab);
   }
 }
 
 /** Builds the warning about an unfinished change that no process is running any more. */
-export const interruptedChangeWarning = (lab: string, { title }: OpenChange): Warning => ({
+export const buildInterruptedChangeWarning = (lab: string, { title }: OpenChange): Warning => ({
   code: 'change/interrupted',
   message: `"${title}" has not run to its end.`,
   ...advise(lab, 'Complete it', { do: 'finish' }),

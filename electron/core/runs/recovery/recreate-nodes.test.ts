@@ -15,7 +15,7 @@ const lxdNext = { folder: 'lxd-next', tag: 'quorate/lxd-next:1' };
 const found = (nodes: Readonly<Record<string, FoundNode['state']>>): FoundResources => ({
   nodes: Object.entries(nodes).map(([node, state]) => ({ node, state, labels: {} }) as unknown as FoundNode),
   networks: [],
-  missing: [],
+  listingErrors: [],
 });
 
 function remains(nodes: Readonly<Record<string, FoundNode['state']>>, volumes: readonly number[]): LabRemains {
@@ -23,7 +23,7 @@ function remains(nodes: Readonly<Record<string, FoundNode['state']>>, volumes: r
     recipe: lxd,
     request: { name: 'a', recipe: 'lxd', nodes: 3, memoryMiB: 256, settings: {} },
     subnets: { mgmt: '172.28.0' },
-    found: found(nodes),
+    nodesAndNetworks: found(nodes),
     volumes: volumes.map((number) => `a-node-${number}-data`),
     images: { defaultImage: { folder: 'lxd', tag: 'quorate/lxd:1' }, upgradeImage: lxdNext, upgradedNodes: [] },
     members: [],
@@ -63,11 +63,11 @@ it('recreates all missing nodes if none has ever run, but data of a missing one 
 });
 
 it('reuses volumes that existed at any plan of the run, and no others', () => {
-  const steps = lxd.deploy({
+  const steps = lxd.planDeploy({
     request: remains({}, []).request,
     subnets: { mgmt: '172.28.0' },
     image: 'quorate/lxd:1',
-    found: found({}),
+    resources: found({}),
     view: null,
   });
   const reused = new Set<string>();
@@ -176,7 +176,7 @@ describe('recreated nodes', () => {
     const left = async (): Promise<LabRemains> => ({
       ...remains({}, [1, 2]),
       request: { ...remains({}, []).request, nodes: 2 },
-      found: await engine.list('a'),
+      nodesAndNetworks: await engine.list('a'),
       members: null,
     });
     await make(await left());
@@ -194,7 +194,7 @@ describe('recreated nodes', () => {
         { ...spec, labels: spec.node === 'node-1' ? spec.labels : {} },
         AbortSignal.timeout(1000),
       );
-    const of = { ...remains({}, [1, 2]), found: await engine.list('a'), members: null };
+    const of = { ...remains({}, [1, 2]), nodesAndNetworks: await engine.list('a'), members: null };
     expect(needsRecreation(of)).toBe(true);
     await make(of);
     expect(await nodes()).toEqual(['node-1 running quorate/lxd:1', 'node-2 created quorate/lxd:1']);

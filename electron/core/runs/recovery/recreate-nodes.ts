@@ -18,10 +18,10 @@ import type { LabImages, NodeImage } from '../node-images.ts';
  * them.
  */
 export interface LabRemains {
-  readonly recipe: Pick<Recipe, 'deploy' | 'upgrade'>;
+  readonly recipe: Pick<Recipe, 'planDeploy' | 'upgrade'>;
   readonly request: LabRequest;
   readonly subnets: LabSubnets;
-  readonly found: FoundResources;
+  readonly nodesAndNetworks: FoundResources;
   /** The names of the lab's volumes. */
   readonly volumes: readonly string[];
   readonly images: LabImages;
@@ -41,9 +41,9 @@ interface UnstartedContainer {
 
 /** Lists the missing containers that should be created on top of their existing data. */
 export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpec[] {
-  const { request, found, volumes, images, members } = remains;
-  const existingNodes = new Set(found.nodes.map(({ node }) => node));
-  const hasAnyNodeRun = found.nodes.some(({ state }) => state !== 'created');
+  const { request, nodesAndNetworks, volumes, images, members } = remains;
+  const existingNodes = new Set(nodesAndNetworks.nodes.map(({ node }) => node));
+  const hasAnyNodeRun = nodesAndNetworks.nodes.some(({ state }) => state !== 'created');
   const isUpgrading = images.upgradedNodes.length > 0;
   const isMembershipUnknown = hasAnyNodeRun && members === null;
   // A missing node may have been removed on purpose, unless an upgrade was replacing it.
@@ -68,9 +68,9 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
 
 /** Lists the specification of every node that the lab could have, including nodes that were added after the deploy. */
 function listPossibleSpecs({ recipe, request, subnets, images }: UnqueriedRemains): readonly NodeSpec[] {
-  const plan = recipe.deploy({
+  const plan = recipe.planDeploy({
     ...emptyLab,
-    request: { ...request, nodes: Math.max(request.nodes, nodeLimits.usual) },
+    request: { ...request, nodes: Math.max(request.nodes, nodeLimits.usualMax) },
     subnets,
     image: images.defaultImage.tag,
   });
@@ -78,7 +78,7 @@ function listPossibleSpecs({ recipe, request, subnets, images }: UnqueriedRemain
   // The label must contain the original request, not the one above, whose number of nodes was raised.
   const originalRequestJson = JSON.stringify(request);
   return specs.map((spec) =>
-    withExistingData({ ...spec, labels: { ...spec.labels, [labelKeys.spec]: originalRequestJson } }),
+    withExistingData({ ...spec, labels: { ...spec.labels, [labelKeys.request]: originalRequestJson } }),
   );
 }
 
@@ -86,7 +86,7 @@ function listPossibleSpecs({ recipe, request, subnets, images }: UnqueriedRemain
 const withExistingData = (spec: NodeSpec): NodeSpec => ({
   ...spec,
   takesOver: true,
-  labels: { ...spec.labels, [labelKeys.again]: 'yes' },
+  labels: { ...spec.labels, [labelKeys.recreated]: 'yes' },
 });
 
 /**
@@ -94,8 +94,10 @@ const withExistingData = (spec: NodeSpec): NodeSpec => ({
  * has already used their data.
  */
 function listUnstartedDefaultContainers(remains: UnqueriedRemains): readonly UnstartedContainer[] {
-  const { found, images } = remains;
-  const nodes = found.nodes.filter(({ node, state }) => state === 'created' && !images.upgradedNodes.includes(node));
+  const { nodesAndNetworks, images } = remains;
+  const nodes = nodesAndNetworks.nodes.filter(
+    ({ node, state }) => state === 'created' && !images.upgradedNodes.includes(node),
+  );
   if (images.upgradeImage === null || nodes.length === 0) return [];
   const specs = listPossibleSpecs(remains);
   return nodes.flatMap(({ node, id }) =>
@@ -104,8 +106,10 @@ function listUnstartedDefaultContainers(remains: UnqueriedRemains): readonly Uns
 }
 
 /** Lists the containers that an interrupted recreation has created but not started. */
-const listRecreatedContainers = ({ found }: UnqueriedRemains) =>
-  found.nodes.filter(({ state, labels }) => state === 'created' && labels[labelKeys.again] !== undefined);
+const listRecreatedContainers = ({ nodesAndNetworks }: UnqueriedRemains) =>
+  nodesAndNetworks.nodes.filter(
+    ({ state, labels }) => state === 'created' && labels[labelKeys.recreated] !== undefined,
+  );
 
 /** Whether {@link recreateNodes} might have something to do. Queries no node. */
 export const needsRecreation = (remains: UnqueriedRemains): boolean =>
@@ -147,7 +151,7 @@ export async function recreateNodes(
     createdContainers = createdContainers.filter((created) => !nodes.includes(created));
     for (const { id } of nodes) idsToStart.delete(id);
   };
-  const { defaultImage, upgradeImage: upgradeImage } = remains.images;
+  const { defaultImage, upgradeImage } = remains.images;
   try {
     // Create all containers before starting any: once one has run, missing ones count as deliberately removed.
     await createContainers(defaultImage, missingSpecs);
@@ -179,15 +183,15 @@ export async function recreateNodes(
  */
 async function findContainersWithUpgradedData(
   engine: Pick<Engine, 'copyFrom'>,
-  { recipe, found, images }: Pick<LabRemains, 'recipe' | 'found' | 'images'>,
+  { recipe, nodesAndNetworks, images }: Pick<LabRemains, 'recipe' | 'nodesAndNetworks' | 'images'>,
   nodes: readonly UnstartedContainer[],
 ): Promise<readonly UnstartedContainer[]> {
-  const marker = recipe.upgrade?.trace;
+  const marker = recipe.upgrade?.usageMarker;
   // A container's image gives its version. But if the recipe has a marker, the version of each of `nodes` is unknown
   // until its marker file has been read.
   const isVersionKnown = ({ node }: { readonly node: string }) =>
     marker === undefined || !nodes.some((candidate) => candidate.node === node);
-  const nodesWithKnownVersion = new Set(found.nodes.filter(isVersionKnown).map(({ node }) => node));
+  const nodesWithKnownVersion = new Set(nodesAndNetworks.nodes.filter(isVersionKnown).map(({ node }) => node));
   const upgradedNodes = new Set(images.upgradedNodes);
   const readMarker = async ({ node, id }: UnstartedContainer) => {
     const content = marker === undefined ? null : await engine.copyFrom(id, marker.file);
@@ -210,10 +214,10 @@ async function findContainersWithUpgradedData(
  */
 export function reuseVolumes(
   steps: readonly Step[],
-  { found, volumes }: Pick<LabInventory, 'found' | 'volumes'>,
+  { nodesAndNetworks, volumes }: Pick<LabInventory, 'nodesAndNetworks' | 'volumes'>,
   reusedVolumes: Set<string>,
 ): readonly Step[] {
-  const existingNodes = new Set(found.nodes.map(({ node }) => node));
+  const existingNodes = new Set(nodesAndNetworks.nodes.map(({ node }) => node));
   const reuse = (spec: NodeSpec): NodeSpec => {
     const volumeNames = (spec.volumes ?? []).map(({ name }) => name);
     const isNewContainer = !existingNodes.has(spec.node);

@@ -11,13 +11,17 @@ import { inspectLab } from '../read-lab.ts';
  * interrupted. If the plan has none, an earlier record that no longer applies to the lab is removed, because this run
  * could by chance make that record apply again.
  */
-export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: string, { open }: RunPlan): Promise<void> {
-  if (open !== undefined) {
-    await openChanges?.store(lab, open);
+export async function recordOpenChange(
+  { openChanges, labs }: RunsDeps,
+  lab: string,
+  { resumeRecord }: RunPlan,
+): Promise<void> {
+  if (resumeRecord !== undefined) {
+    await openChanges?.store(lab, resumeRecord);
     return;
   }
-  const applicableRecord = await openChanges?.findApplicable(lab, () => labs.find(lab));
-  if (applicableRecord === null) await openChanges?.forget(lab);
+  const applicableRecord = await openChanges?.findApplicable(lab, () => labs.requireResources(lab));
+  if (applicableRecord === null) await openChanges?.remove(lab);
 }
 
 /**
@@ -26,7 +30,7 @@ export async function recordOpenChange({ openChanges, labs }: RunsDeps, lab: str
  */
 export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
   const { rest: remainingWork, title = '' } =
-    (await deps.openChanges?.findApplicable(lab, () => deps.labs.find(lab))) ?? {};
+    (await deps.openChanges?.findApplicable(lab, () => deps.labs.requireResources(lab))) ?? {};
   switch (remainingWork?.do) {
     // No record applies, but the replacement of a node may have been interrupted just before its point of no return.
     case undefined:
@@ -52,7 +56,7 @@ export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: s
  * the node is still a member.
  */
 async function planForHalfRemovedNode(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
-  const node = (await deps.openChanges?.findHalfRemovedNode(lab, () => deps.labs.find(lab))) ?? null;
+  const node = (await deps.openChanges?.findHalfRemovedNode(lab, () => deps.labs.requireResources(lab))) ?? null;
   if (node === null) return null;
   const { view } = await inspectLab(deps, lab);
   // A leader's list of members proves that the node has left, unless it is empty or has unidentified members.

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';
@@ -18,11 +18,11 @@ type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
 /** Returns the lab's unfinished recovery, with the abandoned nodes that still exist, or null if there is none. */
 async function findOpenRecovery({ labs, openChanges }: Deps, lab: string) {
-  const recovery = await openChanges?.findApplicable(lab, () => labs.find(lab));
+  const recovery = await openChanges?.findApplicable(lab, () => labs.requireResources(lab));
   // `rest` is what remains to be done. Of all unfinished changes, only a recovery has an action there.
   if (recovery?.rest.do !== 'action') return null;
   const { action, node: survivor, gaveUp: abandonedNodes } = recovery.rest;
-  const { nodes } = await labs.find(lab);
+  const { nodes } = await labs.requireResources(lab);
   const retainedNodes = abandonedNodes.filter((name) => nodes.some(({ node }) => node === name));
   return { action, survivor, abandonedNodes, title: recovery.title, retainedNodes };
 }
@@ -35,10 +35,10 @@ export async function findResumedRecovery(
   deps: Deps,
   lab: string,
   input: ActionInput,
-): Promise<Pick<ActionRequest, 'gaveUp'>> {
+): Promise<Pick<ActionRequest, 'abandonedNodes'>> {
   const recovery = await findOpenRecovery(deps, lab);
   const isSameAction = recovery?.action === input.action && recovery.survivor === (input.node ?? null);
-  return isSameAction ? { gaveUp: recovery.abandonedNodes } : {};
+  return isSameAction ? { abandonedNodes: recovery.abandonedNodes } : {};
 }
 
 /**
@@ -73,7 +73,7 @@ export function withRecoveryRecord(
     id: 'record',
     title: 'Record the start of the recovery',
     timeout: 30_000,
-    lines: [],
+    commandLines: [],
     run: storeRecord,
   });
 }
@@ -115,12 +115,12 @@ export async function refuseSecondCluster(
   const returningAbandonedNodes = startingNodes.filter((node) => recovery?.retainedNodes.includes(node));
   const survivor = recovery?.survivor ?? null;
   if (survivor === null || returningAbandonedNodes.length === 0) return;
-  const { databases } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
+  const { databases } = await deps.labs.inspect(lab, { timeoutMs: planInspectTimeoutMs });
   // The survivor runs a database alone if it leads that database, or lists itself as the only server.
   const databaseRunAlone = databases.find((database) => {
     const replica = findReplica(database, survivor);
     return (
-      replica?.answers === true && (replica.leads === true || (hasVotes(database) && replica.servers.length === 1))
+      replica?.answers === true && (replica.leads === true || (hasElections(database) && replica.servers.length === 1))
     );
   });
   if (databaseRunAlone === undefined) return;

@@ -20,7 +20,7 @@ import { Runs } from '../runs.ts';
 const kind: NodeKind = {
   image: 'toy',
   needs: [],
-  pids: 10,
+  maxProcesses: 10,
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 };
 
@@ -51,14 +51,14 @@ const recipe = defineRecipe({
   },
   image: 'toy',
   networks: () => kind.networks,
-  deploy: ({ request, subnets, image, found }) => {
+  planDeploy: ({ request, subnets, image, resources }) => {
     log.push('plan');
-    const places = listNodesToDeploy(request, found).map((node) => getNodeAddresses(node, subnets));
+    const places = listNodesToDeploy(request, resources).map((node) => getNodeAddresses(node, subnets));
     return [...imageAndNetworkSteps(request, subnets, 'toy', kind), nodesStep(request, places, { ...kind, image })];
   },
-  addMember: plan,
-  removeMember: plan,
-  waitUntilIdle: (node) => ({ node, words: ['until-idle', node] }),
+  planAddMember: plan,
+  planRemoveMember: plan,
+  buildIdleWaitCommand: (node) => ({ node, words: ['until-idle', node] }),
   actions: [action],
   observe: () => {
     throw new Error('Not used.');
@@ -74,7 +74,7 @@ beforeEach(async () => {
   runs = new Runs({
     engine,
     labs: {
-      find: (lab) => engine.list(lab),
+      requireResources: (lab) => engine.list(lab),
       inspect: (name) => {
         log.push('inspect');
         const view = { name, nodes: [], databases: [], members: [], state: 'complete' };
@@ -83,7 +83,7 @@ beforeEach(async () => {
       keepObserving: () => () => undefined,
       waitFor: () => Promise.resolve(),
       setRun: () => undefined,
-      record: () => undefined,
+      recordEvent: () => undefined,
     },
     images: { tag, ensure: tag },
     recipes: new Map([['toy', recipe]]),
@@ -105,7 +105,7 @@ function runCommandOn(node: string, result: Partial<ExecResult> = {}): void {
   engine.onExec = ({ command, options }) => {
     log.push(command.join(' '));
     if (command[1] !== node) return {};
-    return (options.timeout ?? 0) < 10_000 ? { exitCode: 124, timedOut: true } : result;
+    return (options.timeoutMs ?? 0) < 10_000 ? { exitCode: 124, timedOut: true } : result;
   };
 }
 
@@ -113,7 +113,7 @@ const changes = {
   'finishing a lab': () => runs.finish('a'),
   'adding a node': () => runs.addMember('a'),
   'removing a node': () => runs.removeMember('a', 'node-2', false),
-  'an action': () => runs.action('a', { action: 'action' }),
+  'an action': () => runs.startAction('a', { action: 'action' }),
 } as const;
 
 describe.each(Object.entries(changes))('%s', (_what, change) => {
@@ -153,7 +153,7 @@ describe.each(Object.entries(changes))('%s', (_what, change) => {
   it('changes nothing if it is cancelled while it waits', async () => {
     const waiting = deferred();
     engine.onExec = ({ options }) => {
-      if ((options.timeout ?? 0) < 10_000) return { exitCode: 124, timedOut: true };
+      if ((options.timeoutMs ?? 0) < 10_000) return { exitCode: 124, timedOut: true };
       waiting.resolve();
       return new Promise((_resolve, reject) =>
         options.signal?.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.'))),
@@ -177,6 +177,6 @@ it.each([
   [ovnPacemaker, 'pcs'],
   [microovn, 'microovn'],
 ])('waits for commands of the product, but not for those of users, which have a terminal: %#', (one, program) => {
-  const line = one.waitUntilIdle?.('node-1').words.at(-1);
+  const line = one.buildIdleWaitCommand?.('node-1').words.at(-1);
   expect(line).toMatch(new RegExp(`^while ps -C ${program} .*grep '\\^\\?'; do`));
 });

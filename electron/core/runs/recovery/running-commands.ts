@@ -8,7 +8,7 @@ import type { Recipe } from '../../recipes/recipe.ts';
 import type { RunPlan } from '../run-plan.ts';
 import type { RunsDeps } from '../deps.ts';
 import { findLabRecipe } from '../../recipes/catalogue.ts';
-import { commandsStep, on } from '../../recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../recipes/commands.ts';
 import { dataTimeoutMs, withLoadLock } from '../../recipes/data/data.ts';
 
 /**
@@ -32,7 +32,7 @@ export async function planWhenIdle(
   runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>,
   makePlan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
-  const found = await labs.find(runIdentity.lab);
+  const found = await labs.requireResources(runIdentity.lab);
   const waitStep = await planWaitForCommands(
     engine,
     findLabRecipe(recipes, readRequestOrGuess(runIdentity.lab, found), found),
@@ -53,7 +53,9 @@ export async function planWhenIdle(
  * under that lock waits for its end.
  */
 function buildWaitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<'commands'> {
-  const chains = nodes.filter(({ state }) => state === 'running').map(({ node }) => [withLoadLock(on(node, 'true'))]);
+  const chains = nodes
+    .filter(({ state }) => state === 'running')
+    .map(({ node }) => [withLoadLock(nodeCommand(node, 'true'))]);
   return commandsStep('rest-of-load', 'Wait for the end of the interrupted load', chains, {
     timeout: dataTimeoutMs,
     note: 'It replaces everything or nothing. Look at the data to see which.',
@@ -66,17 +68,17 @@ function buildWaitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<
  */
 async function planWaitForCommands(
   engine: Pick<Engine, 'exec'>,
-  recipe: Pick<Recipe, 'waitUntilIdle'> | undefined,
+  recipe: Pick<Recipe, 'buildIdleWaitCommand'> | undefined,
   { nodes }: Pick<FoundResources, 'nodes'>,
 ): Promise<StepOf<'commands'> | null> {
-  if (recipe?.waitUntilIdle === undefined) return null;
-  const { waitUntilIdle } = recipe;
+  if (recipe?.buildIdleWaitCommand === undefined) return null;
+  const { buildIdleWaitCommand } = recipe;
   const members = nodes.filter(({ state, labels }) => state === 'running' && getAuxiliaryRole(labels) === null);
   // The recipe's `waitUntilIdle` command exits at once in an idle node, so a timeout means that the node is busy.
   const busyNodeChecks = members.map(async ({ id, node }) => {
     try {
-      const argv = resolveArguments(waitUntilIdle(node).words, new Map());
-      return (await engine.exec(id, argv, { timeout: idleTimeoutMs })).timedOut ? [node] : [];
+      const argv = resolveArguments(buildIdleWaitCommand(node).words, new Map());
+      return (await engine.exec(id, argv, { timeoutMs: idleTimeoutMs })).timedOut ? [node] : [];
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return [];
@@ -90,7 +92,7 @@ async function planWaitForCommands(
     title: 'Wait for running commands',
     note: 'They were started before this run. Its steps are planned when they have ended.',
     timeout: stepTimeoutMs,
-    chains: busyNodes.map((node) => [waitUntilIdle(node)]),
+    chains: busyNodes.map((node) => [buildIdleWaitCommand(node)]),
     explainFailure: (output, { node }) => {
       const lastLine = output.trim().split('\n').at(-1) ?? '';
       return {

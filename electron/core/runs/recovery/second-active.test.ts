@@ -42,7 +42,9 @@ function checkWith(readsFiles: boolean, all: readonly string[]): Promise<void> {
       view: { nodes: [], databases: [{ ...info, electionTimer: null, replicas }] },
       recipe: {
         info: { databases: [info], actions: [{ id: 'rejoin', repairs: 'old primary' } as ActionInfo] },
-        ...(readsFiles ? { startsActive: async (file) => ((await file('/role')) === 'primary' ? ['main'] : []) } : {}),
+        ...(readsFiles
+          ? { listDatabasesStartingAsPrimary: async (file) => ((await file('/role')) === 'primary' ? ['main'] : []) }
+          : {}),
       },
     },
   );

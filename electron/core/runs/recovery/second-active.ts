@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseInfo } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseInfo } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { quoteRemedy, type Remedy } from '../../../../shared/verdict/remedy.ts';
@@ -13,7 +13,9 @@ import { findRejoinRemedy } from '../../../../shared/verdict/second-primary.ts';
 /** A lab whose stopped nodes are about to be started. */
 export interface LabBeforeStart {
   readonly lab: string;
-  readonly recipe: Pick<Recipe, 'startsActive'> & { readonly info: Pick<Recipe['info'], 'databases' | 'actions'> };
+  readonly recipe: Pick<Recipe, 'listDatabasesStartingAsPrimary'> & {
+    readonly info: Pick<Recipe['info'], 'databases' | 'actions'>;
+  };
   readonly nodes: readonly Pick<FoundNode, 'id' | 'node' | 'state'>[];
   /** The lab's current view, or null if no node is running. */
   readonly view: Pick<LabView, 'databases' | 'nodes'> | null;
@@ -42,9 +44,9 @@ export async function refuseSecondActive(
   );
   for (const databaseInfo of recipe.info.databases) {
     const database = view?.databases.find(({ id }) => id === databaseInfo.id);
-    const hasManualFailover = database !== undefined && !hasVotes(database) && database.promotedBy === undefined;
+    const hasManualFailover = database !== undefined && !hasElections(database) && database.promotedBy === undefined;
     // With manual failover, a stopped node can come back in any role. Only `startsActive` can tell which.
-    const isStoppedRoleUnknown = hasManualFailover && recipe.startsActive === undefined;
+    const isStoppedRoleUnknown = hasManualFailover && recipe.listDatabasesStartingAsPrimary === undefined;
     const nodeRoles = nodes.map(({ node }, index) => {
       const replica = findReplica(database, node);
       // Both values are undefined if the role is unknown.
@@ -66,20 +68,15 @@ export async function refuseSecondActive(
     const otherActiveNodes = activeNodes.map(({ node }) => node).filter((node) => node !== startingNode);
     const isCertain = activeNodes.some(({ node }) => node === startingNode);
     const safeRemedy = view === null ? null : findRejoinRemedy(view, startingNode, recipe.info.actions);
-    throw secondActiveError(
-      lab,
-      databaseInfo,
-      { second: startingNode, others: otherActiveNodes, isCertain },
-      safeRemedy,
-    );
+    throw secondActiveError(lab, databaseInfo, { startingNode, otherActiveNodes, isCertain }, safeRemedy);
   }
 }
 
 interface Conflict {
   /** The stopped node that would or may start as a second primary. */
-  readonly second: string;
+  readonly startingNode: string;
   /** The other nodes that are known to be primaries. */
-  readonly others: readonly string[];
+  readonly otherActiveNodes: readonly string[];
   /** False if the role of the starting node is unknown. */
   readonly isCertain: boolean;
 }
@@ -88,22 +85,22 @@ interface Conflict {
 function secondActiveError(
   lab: string,
   { traits: { words: roleNames }, short: databaseName }: DatabaseInfo,
-  { second, others, isCertain }: Conflict,
+  { startingNode, otherActiveNodes, isCertain }: Conflict,
   safeRemedy: Remedy | null,
 ): LabError {
   // A role name without a plural is an adjective, such as "active", and needs a noun.
   const { leader: primaryRole, leaders: primaryRolePlural, follower: standbyRole } = roleNames;
   const role = primaryRolePlural === undefined ? `${primaryRole} server` : primaryRole;
-  const besideText = others.length === 0 ? '' : `, beside ${formatList(others)}`;
+  const besideText = otherActiveNodes.length === 0 ? '' : `, beside ${formatList(otherActiveNodes)}`;
   return new LabError(
     'input/invalid',
-    `${second} ${isCertain ? 'would' : 'may'} start as a second ${role} of ${databaseName}${besideText}. Nothing was started.`,
+    `${startingNode} ${isCertain ? 'would' : 'may'} start as a second ${role} of ${databaseName}${besideText}. Nothing was started.`,
     {
       field: 'lab',
       fix:
         safeRemedy !== null
           ? `Bring it back as a ${standbyRole} (${quoteRemedy(lab, safeRemedy)}), and then finish the lab.`
-          : `While no client writes, start it yourself (${quoteRemedy(lab, { do: 'start', nodes: [second] })}), make the older of the two a ${standbyRole}, and then finish the lab.`,
+          : `While no client writes, start it yourself (${quoteRemedy(lab, { do: 'start', nodes: [startingNode] })}), make the older of the two a ${standbyRole}, and then finish the lab.`,
     },
   );
 }

@@ -1,9 +1,9 @@
-import { finishRestoreTitle } from '../../../../shared/model/snapshot.ts';
+import { formatFinishRestoreTitle } from '../../../../shared/model/snapshot.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { RunPlan } from '../run-plan.ts';
 import { isSnapshotComplete } from '../snapshots/snapshot-store.ts';
 import { isProofSnapshot, needsSnapshotRestore } from '../snapshots/proof-snapshots.ts';
-import { planRestore, removeProofSnapshotStep } from '../snapshots/restore.ts';
+import { planRestore, buildRemoveProofSnapshotStep } from '../snapshots/restore.ts';
 
 /**
  * Plans what `quorate finish` does after an interrupted snapshot restore or an interrupted proof, and returns null if
@@ -12,9 +12,10 @@ import { planRestore, removeProofSnapshotStep } from '../snapshots/restore.ts';
  */
 export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise<RunPlan | null> {
   const snapshots = await deps.engine.snapshots.list(lab);
-  const snapshot = snapshots.find(({ underWay }) => underWay === 'restore') ?? snapshots.find(isProofSnapshot);
+  const snapshot =
+    snapshots.find(({ operationInProgress }) => operationInProgress === 'restore') ?? snapshots.find(isProofSnapshot);
   if (snapshot === undefined) return null;
-  const title = finishRestoreTitle(lab, snapshot.name);
+  const title = formatFinishRestoreTitle(lab, snapshot.name);
   // A proof takes a snapshot before it kills nodes, and removes it at the end. Restoring it can be skipped in three
   // cases:
   // - The snapshot is still being taken, so nothing was killed yet.
@@ -22,9 +23,9 @@ export async function planSnapshotRollback(deps: RunsDeps, lab: string): Promise
   // - The proof has recorded each kill, so the kills can be undone directly.
   const canSkipRestore =
     isProofSnapshot(snapshot) &&
-    (snapshot.underWay === 'take' || !isSnapshotComplete(snapshot) || !needsSnapshotRestore(snapshot));
+    (snapshot.operationInProgress === 'take' || !isSnapshotComplete(snapshot) || !needsSnapshotRestore(snapshot));
   if (!canSkipRestore) return { ...(await planRestore(deps, lab, snapshot.name)), title };
-  const steps = [removeProofSnapshotStep(deps.engine, snapshot)];
+  const steps = [buildRemoveProofSnapshotStep(deps.engine, snapshot)];
   return {
     kind: 'restore-snapshot',
     lab,

@@ -84,7 +84,7 @@ describe('finishing a lab without containers', () => {
 
   it('keeps the data if an earlier attempt was killed after it had created some containers', async () => {
     const [first] = (await lab.engine.list('a')).nodes;
-    await createFirst(first?.attached.map(({ network: name }) => ({ name, address: '' })) ?? []);
+    await createFirst(first?.attachedNetworks.map(({ network: name }) => ({ name, address: '' })) ?? []);
     expect(await finish(2)).toBe('done');
     expect(await lab.nodes()).toEqual(['node-1 toy running', 'node-2 toy running']);
     expect(await data()).toEqual(['yes', 'yes']);

@@ -18,10 +18,10 @@ export const isProofSnapshot = ({ record }: FoundSnapshot): boolean => parseSnap
  * Whether `quorate finish` must restore this snapshot. It must if a restore was interrupted, or if the snapshot belongs
  * to a proof that did not record its kills, as in earlier releases. Nothing else can undo such a proof.
  */
-export const needsSnapshotRestore = ({ record, underWay }: FoundSnapshot): boolean => {
+export const needsSnapshotRestore = ({ record, operationInProgress }: FoundSnapshot): boolean => {
   const proof = parseSnapshotRecord(record)?.proof;
   const hasUnrecordedKills = proof !== undefined && proof.notesKills !== true;
-  return underWay === 'restore' || hasUnrecordedKills;
+  return operationInProgress === 'restore' || hasUnrecordedKills;
 };
 
 /**
@@ -29,7 +29,7 @@ export const needsSnapshotRestore = ({ record, underWay }: FoundSnapshot): boole
  * for the lab, because it reports this process's own proof as interrupted.
  */
 export async function findOpenProof(engine: SnapshotEngine, lab: string): Promise<OpenProof | null> {
-  const snapshot = (await engine.snapshots.list(lab, { onlyRecords: true })).find(isProofSnapshot);
+  const snapshot = (await engine.snapshots.list(lab, { skipsSavedNodes: true })).find(isProofSnapshot);
   const { proof, takenAt = 0 } = parseSnapshotRecord(snapshot?.record ?? null) ?? {};
   if (snapshot === undefined || proof === undefined) return null;
   const openProof = { snapshot: snapshot.name, restores: needsSnapshotRestore(snapshot) };

@@ -20,7 +20,7 @@ const copyTimeoutMs = 900_000;
  * has never run, or its host is unreachable.
  */
 export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, node: string): readonly Step[] {
-  const oldNode = lab.found.nodes.find((one) => one.node === node);
+  const oldNode = lab.resources.nodes.find((one) => one.node === node);
   if (oldNode === undefined || !['running', 'paused', 'stopped'].includes(oldNode.state)) return [];
   // The name includes the container's creation time: a second attempt replaces another container, and must not
   // overwrite the first disk.
@@ -30,7 +30,10 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
     .filter(({ spec }) => spec.node === node)
     .map(({ spec }) => ({ spec, state: 'stopped' as const, cut: [] }));
   const record: SnapshotRecord = { ...labRecord, version: 2, replaced: node, nodes: savedNodes };
-  const labWithOnlyOldNode = { ...lab, found: { ...lab.found, nodes: [{ ...oldNode, state: 'stopped' as const }] } };
+  const labWithOnlyOldNode = {
+    ...lab,
+    resources: { ...lab.resources, nodes: [{ ...oldNode, state: 'stopped' as const }] },
+  };
   const killStep: Step = {
     kind: 'node',
     id: 'kill-old',
@@ -47,7 +50,7 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
       id: 'keep-disk',
       title: `Keep the disk of ${node} until the new node works`,
       timeout: copyTimeoutMs,
-      lines: listSnapshotCommands(labWithOnlyOldNode, snapshot.name, engine.traits.lines).map((line) => ({
+      commandLines: listSnapshotCommands(labWithOnlyOldNode, snapshot.name, engine.traits.commandLines).map((line) => ({
         on: 'engine',
         line,
       })),
@@ -80,11 +83,11 @@ export async function endReplacements(
   const isSelected = (name?: string) => replacedNode === undefined || name === replacedNode;
   const isReplacementPresent = (name?: string) =>
     isSelected(name) && labResources.nodes.some(({ node }) => node === name);
-  for (const snapshot of await engine.snapshots.list(lab, { onlyRecords: true }))
+  for (const snapshot of await engine.snapshots.list(lab, { skipsSavedNodes: true }))
     if (isReplacementPresent(parseSnapshotRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
   const remainingWork = (await openChanges?.readStored(lab))?.rest;
   if (remainingWork?.do === 'replace-member' && isReplacementPresent(remainingWork.node))
-    await openChanges?.forget(lab);
+    await openChanges?.remove(lab);
 }
 
 /** Returns the advice after a failed replacement, or null if no disk was retained. */
@@ -122,10 +125,10 @@ export async function buildRestoreDiskSteps(
       id: 'abandon',
       title: 'Abandon the replacement',
       timeout: 30_000,
-      lines: [],
+      commandLines: [],
       run: async () => {
         const remainingWork = (await openChanges?.readStored(lab))?.rest;
-        if (remainingWork?.do === 'replace-member' && remainingWork.node === node) await openChanges?.forget(lab);
+        if (remainingWork?.do === 'replace-member' && remainingWork.node === node) await openChanges?.remove(lab);
       },
     },
     { kind: 'networks', id: 'networks', title: 'Create the networks', timeout: 60_000, networks },
@@ -138,7 +141,7 @@ export async function buildRestoreDiskSteps(
         ...spec,
         snapshot: name,
         // A node with the label `idle` is created, but not started.
-        labels: { ...spec.labels, [labelKeys.idle]: 'yes' },
+        labels: { ...spec.labels, [labelKeys.staysStopped]: 'yes' },
       })),
     },
   ];

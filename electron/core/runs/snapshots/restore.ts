@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
-import { restoreSnapshotTitle } from '../../../../shared/model/snapshot.ts';
+import { formatRestoreSnapshotTitle } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { SnapshotId } from '../../../engines/found-resources.ts';
 import type { NetworkSpec } from '../../../engines/specs.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { getSnapshotMarkerName } from '../../../engines/snapshot-names.ts';
-import { netImage } from '../../../engines/images/images.ts';
+import { sidecarImageName } from '../../../engines/images/images.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
 import type { Step, StepOf } from '../../steps/step.ts';
 import { overlapsAnySubnet } from '../../../engines/subnets.ts';
@@ -46,21 +46,21 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     const proofSnapshots = (await engine.snapshots.list(lab)).filter(isProofSnapshot);
     return [
       ...steps,
-      ...proofSnapshots.map((snapshot) => removeProofSnapshotStep(engine, snapshot)),
+      ...proofSnapshots.map((snapshot) => buildRemoveProofSnapshotStep(engine, snapshot)),
       {
         kind: 'wait',
         id: 'settled',
         title: 'Wait until everything works as before',
         timeout: settleTimeoutMs,
         unmet: (view) => describeUnsettledState(healthAtSnapshot, view),
-        script: [],
+        exportedCommands: [],
       },
     ];
   };
   return {
     kind: 'restore-snapshot',
     lab,
-    title: restoreSnapshotTitle(lab, name),
+    title: formatRestoreSnapshotTitle(lab, name),
     snapshot: name,
     steps: await planSteps(),
     replan: planSteps,
@@ -81,7 +81,7 @@ export async function planRestoreSteps(
   const record = requireSnapshotRecord(lab, name, snapshot.record);
   const missingNodes = record.nodes
     .map(({ spec }) => spec.node)
-    .filter((node) => !snapshot.saved.some((one) => one.node === node));
+    .filter((node) => !snapshot.savedNodes.some((one) => one.node === node));
   if (missingNodes.length > 0)
     throw new LabError(
       'input/invalid',
@@ -97,13 +97,13 @@ export async function planRestoreSteps(
 }
 
 /** Builds the step that removes the snapshot of a proof, even if taking it was interrupted. */
-export function removeProofSnapshotStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
+export function buildRemoveProofSnapshotStep(engine: Engine, { lab, name }: SnapshotId): StepOf<'work'> {
   return {
     kind: 'work',
     id: `remove-snapshot:${name}`,
     title: 'Remove the snapshot of the proof',
     timeout: 120_000,
-    lines: [],
+    commandLines: [],
     run: async () => {
       await cleanUpInterruptedSnapshots(engine, lab);
       await engine.snapshots.remove({ lab, name });
@@ -119,10 +119,10 @@ function buildRestoreSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
   record: SnapshotRecord,
-  { found }: LabInventory,
+  { nodesAndNetworks }: LabInventory,
 ): readonly Step[] {
-  const currentNodes = found.nodes.map(({ node }) => node);
-  const networksToRemove = listChangedNetworks(record.networks, found.networks);
+  const currentNodes = nodesAndNetworks.nodes.map(({ node }) => node);
+  const networksToRemove = listChangedNetworks(record.networks, nodesAndNetworks.networks);
   const { nodes } = record;
   const removeNodesStep: Step = {
     kind: 'remove-nodes',
@@ -152,7 +152,7 @@ function buildRestoreSteps(
         ...spec,
         snapshot: name,
         // A node with the label `idle` is created, but not started.
-        labels: { ...spec.labels, ...(state === 'stopped' ? { [labelKeys.idle]: 'yes' } : {}) },
+        labels: { ...spec.labels, ...(state === 'stopped' ? { [labelKeys.staysStopped]: 'yes' } : {}) },
       })),
     },
     ...buildLinkFaultSteps({ engine, images }, lab, record.links ?? []),
@@ -163,25 +163,25 @@ function buildRestoreSteps(
 
 /** Builds the step that sets the lab's restore marker, by which `quorate finish` recognises an interrupted restore. */
 function buildSetMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
-  const line = engine.traits.lines.record('create', getSnapshotMarkerName(snapshot.lab));
+  const line = engine.traits.commandLines.changeSnapshotRecord('create', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
     id: 'begin',
     title: 'Record the start of the restore',
     timeout: 30_000,
-    lines: [{ on: 'engine', line }],
+    commandLines: [{ on: 'engine', line }],
     run: () => engine.snapshots.markOperation(snapshot, 'restore'),
   };
 }
 
 function buildClearMarkerStep(engine: Engine, snapshot: SnapshotId): StepOf<'work'> {
-  const line = engine.traits.lines.record('remove', getSnapshotMarkerName(snapshot.lab));
+  const line = engine.traits.commandLines.changeSnapshotRecord('remove', getSnapshotMarkerName(snapshot.lab));
   return {
     kind: 'work',
     id: 'end',
     title: 'Record the end of the restore',
     timeout: 30_000,
-    lines: [{ on: 'engine', line }],
+    commandLines: [{ on: 'engine', line }],
     run: () => engine.snapshots.markOperation(snapshot, null),
   };
 }
@@ -202,11 +202,11 @@ function buildLinkFaultSteps(
       id: 'links',
       title: 'Set the faults of links as before',
       timeout: nodesTimeoutMs,
-      lines: [],
+      commandLines: [],
       run: async ({ signal, note }) => {
         await engine.links.change(lab, () => links, {
           signal,
-          image: () => images.ensure(netImage, note, signal, engine),
+          ensureImage: () => images.ensure(sidecarImageName, note, signal, engine),
         });
       },
     },
@@ -223,12 +223,14 @@ function buildCutAndPauseSteps(engine: Engine, nodes: readonly SnapshotNodeRecor
   // so each network is passed as connected.
   const lines = faultedNodes.flatMap(({ spec, state, cut: cutNetworks }) => [
     ...fillNodeCommandTemplates(
-      engine.traits.lines.actions,
+      engine.traits.commandLines.nodeActionTemplates,
       'cut',
       spec.name,
       cutNetworks.map((network) => ({ network, address: '', connected: true })),
     ),
-    ...(state === 'paused' ? fillNodeCommandTemplates(engine.traits.lines.actions, 'pause', spec.name) : []),
+    ...(state === 'paused'
+      ? fillNodeCommandTemplates(engine.traits.commandLines.nodeActionTemplates, 'pause', spec.name)
+      : []),
   ]);
   return [
     {
@@ -236,7 +238,7 @@ function buildCutAndPauseSteps(engine: Engine, nodes: readonly SnapshotNodeRecor
       id: 'faults',
       title: `Cut or pause ${faultedNodes.map(({ spec }) => spec.node).join(', ')} as before`,
       timeout: 60_000,
-      lines: lines.map((line) => ({ on: 'engine', line })),
+      commandLines: lines.map((line) => ({ on: 'engine', line })),
       run: async () => {
         const lab = faultedNodes[0]?.spec.lab;
         const resources = await engine.list(lab);
@@ -257,7 +259,7 @@ function buildCutAndPauseSteps(engine: Engine, nodes: readonly SnapshotNodeRecor
  */
 const listChangedNetworks = (
   savedNetworks: readonly NetworkSpec[],
-  existing: LabInventory['found']['networks'],
+  existing: LabInventory['nodesAndNetworks']['networks'],
 ): readonly string[] =>
   existing
     .filter(({ name, subnet }) => savedNetworks.find((one) => one.name === name)?.subnet !== subnet)
@@ -270,10 +272,10 @@ const listChangedNetworks = (
 async function refuseTakenSubnets(
   engine: Engine,
   savedNetworks: readonly NetworkSpec[],
-  { found }: LabInventory,
+  { nodesAndNetworks }: LabInventory,
 ): Promise<void> {
-  const foreignSubnets = (await engine.networks.subnets()).filter(
-    ({ name }) => !found.networks.some((network) => network.name === name),
+  const foreignSubnets = (await engine.networks.listSubnets()).filter(
+    ({ name }) => !nodesAndNetworks.networks.some((network) => network.name === name),
   );
   for (const { subnet } of savedNetworks) {
     const conflicting = foreignSubnets.find((other) => overlapsAnySubnet(subnet, [other.subnet]));

@@ -11,8 +11,8 @@ export async function findSnapshotInProgress(
   engine: Pick<Engines, 'snapshots'>,
   lab: string,
 ): Promise<SnapshotInProgress | null> {
-  for (const { name, underWay, record } of await engine.snapshots.list(lab, { onlyRecords: true })) {
-    if (underWay !== 'take') continue;
+  for (const { name, operationInProgress, record } of await engine.snapshots.list(lab, { skipsSavedNodes: true })) {
+    if (operationInProgress !== 'take') continue;
     const { taker: takingProcess, proof } = parseSnapshotRecord(record) ?? {};
     const isForProof = proof !== undefined;
     if (takingProcess !== undefined && isOwnerRunning(takingProcess))

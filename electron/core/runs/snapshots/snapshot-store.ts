@@ -19,7 +19,7 @@ export async function listLabSnapshots(
   recipes: Catalogue,
   lab?: string,
 ): Promise<readonly Snapshot[]> {
-  const found = await engine.snapshots.list(lab, { measure: true });
+  const found = await engine.snapshots.list(lab, { measuresVolumes: true });
   return found
     .map((snapshot) => toSnapshot(snapshot, recipes))
     .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
@@ -40,17 +40,19 @@ function toSnapshot(found: FoundSnapshot, recipes: Catalogue): Snapshot {
     recipe,
     recipeTitle: labRecipe?.info.title ?? recipe,
     nodes: (record?.nodes ?? []).map(({ spec, state, cut }) => ({ name: spec.node, state, cut: cut.length > 0 })),
-    bytes: sumDiskBytes(found.saved.map(({ bytes, unmeasured }) => ({ bytes: unmeasured ? null : bytes }))),
+    bytes: sumDiskBytes(
+      found.savedNodes.map(({ bytes, hasUnmeasuredVolumes }) => ({ bytes: hasUnmeasuredVolumes ? null : bytes })),
+    ),
     complete: isSnapshotComplete(found),
-    ...(found.underWay === 'restore' ? { restoring: true } : {}),
+    ...(found.operationInProgress === 'restore' ? { restoring: true } : {}),
     ...(isProofSnapshot(found) ? { proof: true } : {}),
   };
 }
 
 /** Whether the snapshot contains all its nodes. It does not if taking it was interrupted. */
-export function isSnapshotComplete({ record, saved }: FoundSnapshot): boolean {
+export function isSnapshotComplete({ record, savedNodes }: FoundSnapshot): boolean {
   const nodes = parseSnapshotRecord(record)?.nodes;
-  return nodes !== undefined && nodes.every(({ spec }) => saved.some(({ node }) => node === spec.node));
+  return nodes !== undefined && nodes.every(({ spec }) => savedNodes.some(({ node }) => node === spec.node));
 }
 
 /**
@@ -99,7 +101,7 @@ export async function chooseSnapshotName(engine: SnapshotEngine, lab: string, re
  */
 export async function clearRestoreMarker(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab))
-    if (snapshot.underWay === 'restore') await engine.snapshots.markOperation(snapshot, null);
+    if (snapshot.operationInProgress === 'restore') await engine.snapshots.markOperation(snapshot, null);
 }
 
 /**
@@ -111,7 +113,7 @@ export async function cleanUpInterruptedSnapshots(
   lab: string,
 ): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab)) {
-    if (snapshot.underWay === 'take') {
+    if (snapshot.operationInProgress === 'take') {
       const recordedNodes = parseSnapshotRecord(snapshot.record)?.nodes ?? [];
       const formerlyRunningNodes = recordedNodes
         .filter(({ state }) => state === 'running')

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../../lib/deferred.ts';
 import { RunsOnFake } from '../../../../test/fakes/runs/runs-on-fake.ts';
 import { actOnNode } from '../../../engines/node-actions.ts';
-import { listFoundLinks } from '../../../engines/links.ts';
+import { listLinkFaultsOfResources } from '../../../engines/links.ts';
 import type { LabLink } from '../../../../shared/model/link.ts';
 import type { RunView } from '../../../../shared/model/run.ts';
 
@@ -25,7 +25,7 @@ async function read(): Promise<readonly string[]> {
   return files.map((bytes) => Buffer.from(bytes ?? []).toString());
 }
 async function act(node: string, action: 'stop' | 'pause' | 'cut'): Promise<void> {
-  const labs = { find: (lab: string) => fake.engine.list(lab) };
+  const labs = { requireResources: (lab: string) => fake.engine.list(lab) };
   await actOnNode({ engine: fake.engine, labs }, 'a', node, action);
 }
 async function take(name?: string): Promise<RunView> {
@@ -61,7 +61,9 @@ describe('taking a snapshot', () => {
       .filter((call) => /^(pause|saveNode|unpause)/.test(call))
       .map((call) => call.split(' ')[0]);
     expect(calls).toEqual([...Array(3).fill('pause'), ...Array(3).fill('saveNode'), ...Array(3).fill('unpause')]);
-    expect(await fake.runs.snapshots('a')).toMatchObject([{ name: 'snapshot-1', recipe: 'ovn-raft', complete: true }]);
+    expect(await fake.runs.listSnapshots('a')).toMatchObject([
+      { name: 'snapshot-1', recipe: 'ovn-raft', complete: true },
+    ]);
   });
 
   it('leaves no snapshot and resumes all nodes if one of them cannot be saved', async () => {
@@ -69,7 +71,7 @@ describe('taking a snapshot', () => {
     const run = await take();
     expect(run.state).toBe('failed');
     await fake.runs.undo(run.id);
-    expect(await fake.runs.snapshots()).toEqual([]);
+    expect(await fake.runs.listSnapshots()).toEqual([]);
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
   });
 
@@ -104,10 +106,10 @@ describe('taking a snapshot', () => {
   it('leaves paused nodes if it is killed, and the next snapshot resumes them', async () => {
     await killedIn('save', () => fake.runs.takeSnapshot('a', 'one'));
     expect(await states()).toEqual({ 'node-1': 'paused', 'node-2': 'paused', 'node-3': 'paused' });
-    expect(await fake.runs.snapshots()).toMatchObject([{ name: 'one', complete: false }]);
+    expect(await fake.runs.listSnapshots()).toMatchObject([{ name: 'one', complete: false }]);
     expect((await take('two')).state).toBe('done');
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
-    expect((await fake.runs.snapshots()).map(({ name }) => name)).toEqual(['two']);
+    expect((await fake.runs.listSnapshots()).map(({ name }) => name)).toEqual(['two']);
   });
 
   it('keeps the snapshot if it is killed after saving all nodes, and a finish resumes them', async () => {
@@ -115,7 +117,7 @@ describe('taking a snapshot', () => {
     expect(Object.values(await states())).toContain('paused');
     await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
-    expect(await fake.runs.snapshots()).toMatchObject([{ name: 'one', complete: true }]);
+    expect(await fake.runs.listSnapshots()).toMatchObject([{ name: 'one', complete: true }]);
   });
 });
 
@@ -137,7 +139,7 @@ describe('restoring a snapshot', () => {
     await fake.engine.nodes.start(await idOf('node-3'));
     await restore('one');
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'paused', 'node-3': 'stopped' });
-    expect((await nodes()).map(({ attached }) => attached.length)).toEqual([0, 2, 2]);
+    expect((await nodes()).map(({ attachedNetworks }) => attachedNetworks.length)).toEqual([0, 2, 2]);
   });
 
   it('removes a node that was added later', async () => {
@@ -177,16 +179,16 @@ describe('restoring a snapshot', () => {
       await write('then');
       await take('one');
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
-      expect(await fake.runs.snapshots('a')).toMatchObject([{ name: 'one', restoring: true }]);
+      expect(await fake.runs.listSnapshots('a')).toMatchObject([{ name: 'one', restoring: true }]);
       const finished = await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
       expect([finished.state, finished.title]).toEqual(['done', 'Finish restoring a to one']);
       expect(await read()).toEqual(['then', 'then', 'then']);
-      expect((await fake.runs.snapshots('a')).map(({ restoring }) => restoring)).toEqual([undefined]);
+      expect((await fake.runs.listSnapshots('a')).map(({ restoring }) => restoring)).toEqual([undefined]);
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
       expect((await restore('one')).state).toBe('done');
       await killedIn(method, () => fake.runs.restoreSnapshot('a', 'one'));
       await fake.runs.waitUntilSettled((await fake.runs.destroy('a')).runId);
-      expect([await fake.countResources(), await fake.runs.snapshots()]).toEqual([0, []]);
+      expect([await fake.countResources(), await fake.runs.listSnapshots()]).toEqual([0, []]);
     },
   );
 
@@ -210,7 +212,7 @@ describe('snapshots and their lab', () => {
     await take('one');
     const { receipt } = await fake.runs.waitUntilSettled((await fake.runs.destroy('a')).runId);
     expect(receipt?.removed).toContainEqual({ kind: 'snapshot', name: 'one' });
-    expect(await fake.runs.snapshots()).toEqual([]);
+    expect(await fake.runs.listSnapshots()).toEqual([]);
   });
 
   it('keep the name in use while snapshots of a destroyed lab exist', async () => {
@@ -234,7 +236,7 @@ it('a restore brings back exactly the lasting faults of links that the snapshot 
   await take('split');
   await set({ ...cut, from: 'node-3' });
   await restore('split');
-  expect(listFoundLinks(await fake.engine.list('a'))).toEqual([cut]);
+  expect(listLinkFaultsOfResources(await fake.engine.list('a'))).toEqual([cut]);
   await restore('whole');
-  expect(listFoundLinks(await fake.engine.list('a'))).toEqual([]);
+  expect(listLinkFaultsOfResources(await fake.engine.list('a'))).toEqual([]);
 });

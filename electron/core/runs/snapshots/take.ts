@@ -1,6 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
-import { takeSnapshotTitle } from '../../../../shared/model/snapshot.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
+import { formatTakeSnapshotTitle } from '../../../../shared/model/snapshot.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { NetworkSpec, NodeSpec } from '../../../engines/specs.ts';
@@ -12,7 +12,7 @@ import { waitForAll } from '../../../lib/wait-for-all.ts';
 import { runGuard, fallbackComparer } from '../../recipes/guard/guard.ts';
 import { createUnrecordedOperator } from '../../steps/unrecorded-operator.ts';
 import type { StepOf } from '../../steps/step.ts';
-import { listFoundLinks } from '../../../engines/links.ts';
+import { listLinkFaultsOfResources } from '../../../engines/links.ts';
 import { getLabelledAddresses } from '../../../engines/nodes/addresses.ts';
 import type { RunsDeps } from '../deps.ts';
 import { readLab, type LabWithRecipe } from '../read-lab.ts';
@@ -37,16 +37,16 @@ export async function planTakeSnapshot(
 ): Promise<RunPlan> {
   const planSteps = async () => {
     // Observe the lab briefly first, since the state of an OVN chassis is known only a moment after observation starts.
-    await deps.labs.inspect(labName, { timeout: 1500, warnings: true });
+    await deps.labs.inspect(labName, { timeoutMs: 1500, waitsForWarnings: true });
     const labState = await readLab(deps, labName);
-    const step = takeSnapshotStep(deps, labState, name);
+    const step = buildTakeSnapshotStep(deps, labState, name);
     if (!force) await refuseUnpersistedWrites(deps, labState, name);
     return [step];
   };
   return {
     kind: 'take-snapshot',
     lab: labName,
-    title: takeSnapshotTitle(labName, name),
+    title: formatTakeSnapshotTitle(labName, name),
     snapshot: name,
     steps: await planSteps(),
     replan: planSteps,
@@ -64,9 +64,9 @@ async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe,
   // saved.
   const explainEmptyStart = lab.recipe.createComparer?.(lab).explainEmptyStart;
   if (explainEmptyStart === undefined) return;
-  await runGuard(createUnrecordedOperator(engine, lab.found), {
+  await runGuard(createUnrecordedOperator(engine, lab.resources), {
     changes: (lab.view?.databases ?? []).flatMap((database) =>
-      database.replicas.map(({ node }) => ({ does: 'start', database, node }) as const),
+      database.replicas.map(({ node }) => ({ kind: 'start', database, node }) as const),
     ),
     comparer: { ...fallbackComparer, explainEmptyStart },
     consent: { force: false, howToForce: `\`quorate snapshot take ${lab.request.name} ${name} --force\` in a shell` },
@@ -78,7 +78,11 @@ async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe,
  * Checks that a snapshot of the lab can be taken.
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused
  */
-export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, labName: string, nodes: readonly FoundNode[]): void {
+export function assertCanTakeSnapshot(
+  engine: Pick<Engine, 'traits'>,
+  labName: string,
+  nodes: readonly FoundNode[],
+): void {
   const unstartedNames = nodes.filter(({ state }) => state === 'created').map(({ node }) => node);
   if (nodes.length === 0 || unstartedNames.length > 0) {
     const why = nodes.length === 0 ? 'it has no nodes' : `${unstartedNames.join(', ')} never started`;
@@ -96,14 +100,14 @@ export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, labName: string
  * @param proof set if a proof takes the snapshot; identifies the proof's process
  * @throws LabError as {@link assertCanTakeSnapshot}
  */
-export function takeSnapshotStep(
+export function buildTakeSnapshotStep(
   { engine }: RunsDeps,
   lab: LabWithRecipe,
   name: string,
   proof?: SnapshotRecord['proof'],
 ): StepOf<'work'> {
-  const { nodes } = lab.found;
-  refuseUnsaveable(engine, lab.request.name, nodes);
+  const { nodes } = lab.resources;
+  assertCanTakeSnapshot(engine, lab.request.name, nodes);
   const snapshot = { lab: lab.request.name, name };
   const runningNodes = nodes.filter(({ state }) => state === 'running');
   return {
@@ -111,7 +115,7 @@ export function takeSnapshotStep(
     id: 'save',
     title: nodes.length === 1 ? 'Save the node' : `Pause and save ${nodes.length} nodes`,
     timeout: saveTimeoutMs,
-    lines: listSnapshotCommands(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
+    commandLines: listSnapshotCommands(lab, name, engine.traits.commandLines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
       await engine.snapshots.begin(
         snapshot,
@@ -138,17 +142,19 @@ export function takeSnapshotStep(
 
 /** Lists the commands that a user would type to take the same snapshot. */
 export function listSnapshotCommands(
-  { found, request, image }: LabWithRecipe,
+  { resources, request, image }: LabWithRecipe,
   name: string,
   commandLines: EngineCommandLines,
 ): readonly string[] {
   const snapshot = { lab: request.name, name };
-  const { nodes } = found;
+  const { nodes } = resources;
   const runningNames = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
   const listCommandsForRunningNodes = (verb: 'pause' | 'resume') =>
-    runningNames.length === 0 ? [] : fillNodeCommandTemplates(commandLines.actions, verb, runningNames.join(' '));
+    runningNames.length === 0
+      ? []
+      : fillNodeCommandTemplates(commandLines.nodeActionTemplates, verb, runningNames.join(' '));
   return [
-    commandLines.record('create', getRecordVolumeName(snapshot)),
+    commandLines.changeSnapshotRecord('create', getRecordVolumeName(snapshot)),
     ...listCommandsForRunningNodes('pause'),
     ...nodes.flatMap((node) => [
       ...listVolumes(node).map((volume) =>
@@ -169,13 +175,13 @@ const listVolumes = ({ labels }: FoundNode): readonly string[] =>
  * from the disks: the specifications of the nodes and networks, the faults, and what was working.
  */
 export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
-  const { request, found, view } = lab;
+  const { request, resources, view } = lab;
   // Pretend that no node was ever started. The deploy plan then creates all nodes, and so yields the specifications of
   // the nodes, networks and volumes.
-  const unstartedNodes = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
-  const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstartedNodes }, view: null });
+  const unstartedNodes = resources.nodes.map((node) => ({ ...node, state: 'created' as const }));
+  const plan = recipe.planDeploy({ ...lab, image: '', resources: { ...resources, nodes: unstartedNodes }, view: null });
   // Preserve the owner label: a recipe folder needs no approval in the user's own labs, even after they were destroyed.
-  const owner = readLabOwner(found).owner?.name;
+  const owner = readLabOwner(resources).owner?.name;
   const withOwner = (network: NetworkSpec) =>
     owner === undefined ? network : { ...network, labels: { ...network.labels, [labelKeys.owner]: owner } };
   const specs = new Map<string, NodeSpec>();
@@ -184,23 +190,23 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
     if (step.kind === 'nodes') for (const spec of step.nodes) specs.set(spec.node, spec);
     if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
   }
-  const nodes = found.nodes.map((node): SnapshotNodeRecord => {
+  const nodes = resources.nodes.map((node): SnapshotNodeRecord => {
     const spec = specs.get(node.node);
     if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
     // Drop `idle`, which marks a node that an earlier restore did not start. The next restore decides that by `state`.
-    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.idle));
+    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.staysStopped));
     return {
       spec: { ...spec, labels },
       state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',
       // The networks that the node's labels list, but to which it is not attached now.
       cut: [...getLabelledAddresses(node).keys()].filter(
-        (network) => !node.attached.some((attached) => attached.network === network),
+        (network) => !node.attachedNetworks.some((attached) => attached.network === network),
       ),
     };
   });
   // Without a view, nothing is known to work: no database with a leader, no responding server and no member.
   const workingParts = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
-  const permanentLinkFaults = listFoundLinks(found).filter(({ until }) => until === undefined);
+  const permanentLinkFaults = listLinkFaultsOfResources(resources).filter(({ until }) => until === undefined);
   return {
     version: 1,
     takenAt,

@@ -28,7 +28,7 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
     });
     let output = '';
     sidecarProcess.onData((bytes) => (output += Buffer.from(bytes).toString()));
-    sidecarProcess.onError((bytes) => (output += Buffer.from(bytes).toString()));
+    sidecarProcess.onStderr((bytes) => (output += Buffer.from(bytes).toString()));
     await withFallback(new Promise((resolve) => sidecarProcess.onEnd(resolve)), checkTimeoutMs, null);
     await sidecarProcess.kill();
     return output;

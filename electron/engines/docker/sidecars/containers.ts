@@ -28,19 +28,19 @@ export interface NamedSidecar extends SidecarSpec {
    * Whether the sidecar joins the node's network namespace by the namespace's path, rather than by naming the
    * container. Podman refuses to start a container that depends on a paused container.
    */
-  readonly joinsByPath?: boolean;
+  readonly joinsNamespaceByPath?: boolean;
 }
 
 /** Lists the sidecars of one lab or all labs, in any state. */
 export async function listSidecars(api: DockerApi, lab?: string): Promise<readonly ListedSidecar[]> {
-  const filters = { label: [lab === undefined ? labelKeys.sidecarOf : `${labelKeys.sidecarOf}=${lab}`] };
+  const filters = { label: [lab === undefined ? labelKeys.sidecarLab : `${labelKeys.sidecarLab}=${lab}`] };
   const containers = await api.withClient({ purpose: 'list sidecars' }, (docker) =>
     docker.listContainers({ all: true, filters }),
   );
   return containers.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
     id,
     name: name.replace(/^\//, ''),
-    lab: labels[labelKeys.sidecarOf] ?? '',
+    lab: labels[labelKeys.sidecarLab] ?? '',
     node: labels[labelKeys.node] ?? '',
     labels,
   }));
@@ -48,7 +48,7 @@ export async function listSidecars(api: DockerApi, lab?: string): Promise<readon
 
 const buildSidecarLabels = ({ node, purpose, labels }: SidecarSpec) => ({
   [labelKeys.sidecar]: purpose,
-  [labelKeys.sidecarOf]: node.lab,
+  [labelKeys.sidecarLab]: node.lab,
   [labelKeys.node]: node.node,
   ...labels,
 });
@@ -88,9 +88,12 @@ export async function createSidecar(
 /**
  * Returns the sidecar's network mode: no network, the node's container, or the path of the node's network namespace.
  */
-async function getNetworkMode(api: DockerApi, { node, isIsolated, joinsByPath }: NamedSidecar): Promise<string> {
+async function getNetworkMode(
+  api: DockerApi,
+  { node, isIsolated, joinsNamespaceByPath }: NamedSidecar,
+): Promise<string> {
   if (isIsolated === true) return 'none';
-  if (joinsByPath !== true) return `container:${node.id}`;
+  if (joinsNamespaceByPath !== true) return `container:${node.id}`;
   const inspected = await api.withClient({ purpose: 'inspect the node' }, (docker) =>
     docker.getContainer(node.id).inspect(),
   );
@@ -99,9 +102,11 @@ async function getNetworkMode(api: DockerApi, { node, isIsolated, joinsByPath }:
 
 /** Formats the shell command that creates a sidecar and, unless it is isolated, starts it. */
 export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
-  const { node, isIsolated = false, joinsByPath = false } = spec;
+  const { node, isIsolated = false, joinsNamespaceByPath = false } = spec;
   const namespaceByPath = `ns:"$(${cli} ${formatShellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
-  const network = joinsByPath ? namespaceByPath : formatShellLine([isIsolated ? 'none' : `container:${node.name}`]);
+  const network = joinsNamespaceByPath
+    ? namespaceByPath
+    : formatShellLine([isIsolated ? 'none' : `container:${node.name}`]);
   const leadingArgs = formatShellLine([
     ...(isIsolated ? ['create'] : ['run', '--detach']),
     '--rm',

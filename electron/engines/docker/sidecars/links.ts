@@ -54,7 +54,7 @@ export class SidecarLinks implements EngineLinks {
     // Most labs never have a fault. If this one has none and gets none, skip the lock.
     if (!addsFaults(edit) && !(await listSidecars(this.api, lab)).some(isLinkSidecar)) return [];
     // Get the sidecar's image before taking the lock, since a build can take minutes.
-    const image = addsFaults(edit) ? await options.image?.() : undefined;
+    const image = addsFaults(edit) ? await options.ensureImage?.() : undefined;
     return withLinksLock(lab, options.signal, async () => {
       const faultsBefore = await this.#readLabFaults(lab);
       const desiredFaults = normaliseLinks(edit(listLabFaults(faultsBefore)));
@@ -87,7 +87,8 @@ export class SidecarLinks implements EngineLinks {
     );
   };
 
-  readonly check: NonNullable<EngineLinks['check']> = (image) => checkKernel(this.api, this.engineKind, image);
+  readonly checkKernelFeatures: NonNullable<EngineLinks['checkKernelFeatures']> = (image) =>
+    checkKernel(this.api, this.engineKind, image);
 
   /** Starts a node, and reapplies its link faults in its new network namespace. */
   async startNode(id: string, start: () => Promise<void>, onCommand?: LinkChangeOptions['onCommand']): Promise<void> {
@@ -152,7 +153,7 @@ export class SidecarLinks implements EngineLinks {
       listSidecars(api, lab),
     ]);
     return {
-      kind: this.engineKind,
+      engineKind: this.engineKind,
       nodes,
       networks,
       sidecars: allSidecars.filter(isLinkSidecar),
@@ -176,10 +177,10 @@ export class SidecarLinks implements EngineLinks {
       onCommand?.(line, call);
       return call;
     };
-    const replace = async ({ newSidecar, links, obsoleteSidecars }: SidecarReplacement) => {
+    const replace = async ({ newSidecar, faults, obsoleteSidecars }: SidecarReplacement) => {
       // Start the new sidecar before stopping the old one, so that unchanged faults are never interrupted.
       if (newSidecar !== null)
-        await reportCall(formatSidecarCommand(traits.cli, newSidecar), this.#launchSidecar(newSidecar, links));
+        await reportCall(formatSidecarCommand(traits.cli, newSidecar), this.#launchSidecar(newSidecar, faults));
       await Promise.all(
         obsoleteSidecars.map(({ id, name }) =>
           reportCall(formatStopCommand(traits.cli, name), stopSidecar(this.api, id)),

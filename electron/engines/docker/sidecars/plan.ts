@@ -4,11 +4,16 @@ import type { FoundResources, FoundNode } from '../../found-resources.ts';
 import { labelKeys } from '../../labels.ts';
 import type { ListedSidecar, NamedSidecar } from './containers.ts';
 import type { SidecarFaults } from './sidecar-faults.ts';
-import { getFaultHolder, filterUnexpiredLinks, buildLinkProgram, linksPurpose } from '../../link-program.ts';
+import {
+  getNodeApplyingFault,
+  filterUnexpiredLinks,
+  buildLinkProgram,
+  linkSidecarPurpose,
+} from '../../link-program.ts';
 
 /** A lab's nodes and networks, together with the sidecars that apply its link faults. */
-export interface LabFaults extends Omit<FoundResources, 'missing'> {
-  readonly kind: 'docker' | 'podman';
+export interface LabFaults extends Omit<FoundResources, 'listingErrors'> {
+  readonly engineKind: 'docker' | 'podman';
   /** All link fault sidecars, including stale ones. */
   readonly sidecars: readonly ListedSidecar[];
   /** For each node with faults, its current sidecar and the faults. */
@@ -19,7 +24,7 @@ export interface LabFaults extends Omit<FoundResources, 'missing'> {
 export interface SidecarReplacement {
   /** Null if the node needs no sidecar, or keeps its current one. */
   readonly newSidecar: NamedSidecar | null;
-  readonly links: readonly LabLink[];
+  readonly faults: readonly LabLink[];
   readonly obsoleteSidecars: readonly ListedSidecar[];
 }
 
@@ -51,18 +56,18 @@ export function planSidecarReplacements(
   const hasContainer = (name: string) => labFaults.nodes.some(({ node }) => node === name);
   const nodeNames =
     onlyNode === undefined
-      ? new Set([...desiredFaults.map(getFaultHolder), ...labFaults.sidecars.map(({ node }) => node)])
+      ? new Set([...desiredFaults.map(getNodeApplyingFault), ...labFaults.sidecars.map(({ node }) => node)])
       : [onlyNode];
   return [...nodeNames].flatMap((name): SidecarReplacement[] => {
     const links = desiredFaults.filter(
-      (link) => getFaultHolder(link) === name && hasContainer(link.from) && hasContainer(link.to),
+      (link) => getNodeApplyingFault(link) === name && hasContainer(link.from) && hasContainer(link.to),
     );
     const currentFaults = findNodeFaults(labFaults, name);
     const existingSidecars = labFaults.sidecars.filter(({ node }) => node === name);
     const node = labFaults.nodes.find((candidate) => candidate.node === name);
     const imageTag = image ?? currentFaults?.image ?? labFaults.faultsByNode[0]?.image;
     const needsNoSidecar = node === undefined || links.length === 0 || imageTag === undefined;
-    if (needsNoSidecar) return [{ newSidecar: null, links, obsoleteSidecars: existingSidecars }];
+    if (needsNoSidecar) return [{ newSidecar: null, faults: links, obsoleteSidecars: existingSidecars }];
     const isUnchanged =
       JSON.stringify(normaliseLinks(links)) ===
       JSON.stringify(normaliseLinks(filterUnexpiredLinks(currentFaults?.links ?? [])));
@@ -70,12 +75,16 @@ export function planSidecarReplacements(
       return [
         {
           newSidecar: null,
-          links,
+          faults: links,
           obsoleteSidecars: existingSidecars.filter(({ id }) => id !== currentFaults?.sidecar.id),
         },
       ];
     return [
-      { newSidecar: buildLinkSidecar(labFaults, node, links, imageTag), links, obsoleteSidecars: existingSidecars },
+      {
+        newSidecar: buildLinkSidecar(labFaults, node, links, imageTag),
+        faults: links,
+        obsoleteSidecars: existingSidecars,
+      },
     ];
   });
 }
@@ -95,14 +104,14 @@ export function buildLinkSidecar(
     .filter((candidate) => candidate.node === node.node)
     .map(({ name }) => Number(/\d+$/.exec(name) ?? 0));
   return {
-    name: `${node.name}-${linksPurpose}-${Math.max(0, ...sidecarNumbers) + 1}`,
+    name: `${node.name}-${linkSidecarPurpose}-${Math.max(0, ...sidecarNumbers) + 1}`,
     node,
-    purpose: linksPurpose,
+    purpose: linkSidecarPurpose,
     image,
     ...buildLinkProgram(links, labFaults),
-    labels: { [labelKeys.links]: JSON.stringify(links) },
+    labels: { [labelKeys.linkFaults]: JSON.stringify(links) },
     // A stopped node has no network namespace to join, so its sidecar only stores the faults.
     isIsolated: node.state !== 'running' && node.state !== 'paused',
-    joinsByPath: labFaults.kind === 'podman' && node.state === 'paused',
+    joinsNamespaceByPath: labFaults.engineKind === 'podman' && node.state === 'paused',
   };
 }

@@ -39,7 +39,7 @@ export async function startSidecar(
       path: `${containerPath}/attach`,
       query,
       file: Buffer.alloc(0),
-      purpose: purpose,
+      purpose,
     });
     openStreams.push(socket);
     // The sidecar removes itself on exit, so its exit code has to be requested before it starts.
@@ -47,18 +47,18 @@ export async function startSidecar(
       method: 'POST',
       path: `${containerPath}/wait`,
       query: { condition: 'next-exit' },
-      purpose: purpose,
+      purpose,
     });
     openStreams.push(waitResponse);
     let isRunning = true;
     const exitCode = readExitCode(waitResponse).finally(() => (isRunning = false));
     const attached = new AttachedStream(socket, /* tty */ false, {
       kill: () => removeSidecar(api, id),
-      exitCode: () => exitCode,
+      readExitCode: () => exitCode,
     });
-    await api.withClient({ purpose: purpose }, (docker) => docker.getContainer(id).start());
+    await api.withClient({ purpose }, (docker) => docker.getContainer(id).start());
     // On a Windows named pipe, Node does not notice by itself that the stream has ended.
-    if (api.isPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
+    if (api.isNamedPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
     return { attached, detach };
   } catch (error) {
     detach();

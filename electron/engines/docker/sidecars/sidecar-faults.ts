@@ -27,7 +27,7 @@ export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
 type NodeFacts = Pick<ContainerFacts, 'State'>;
 
 /** Checks whether a sidecar is one that applies link faults. */
-export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[labelKeys.links] !== undefined;
+export const isLinkSidecar = ({ labels }: ListedSidecar): boolean => labels[labelKeys.linkFaults] !== undefined;
 
 /** Checks whether a container has a network namespace that a sidecar can join. */
 const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
@@ -76,7 +76,7 @@ export async function readSidecarFaults(
       inspectContainer(api, sidecar.id),
       getNodeFacts(api, listedNode),
     ]);
-    const links = parseStoredLinks(sidecar.labels[labelKeys.links]);
+    const links = parseStoredLinks(sidecar.labels[labelKeys.linkFaults]);
     if (sidecarContainer === null || links === null || !isSidecarCurrent(sidecarContainer, nodeFacts)) return [];
     return [{ sidecar, image: sidecarContainer.Config.Image, links, createdAt: Date.parse(sidecarContainer.Created) }];
   };

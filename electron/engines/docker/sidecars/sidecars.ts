@@ -20,7 +20,7 @@ export const createDockerSidecars = (api: DockerApi, engineKind: 'docker' | 'pod
     const { attached: sidecarProcess } = await startSidecar(api, engineKind, {
       ...spec,
       name,
-      joinsByPath: engineKind === 'podman' && state === 'paused',
+      joinsNamespaceByPath: engineKind === 'podman' && state === 'paused',
     });
     if (signal.aborted) {
       await sidecarProcess.kill();

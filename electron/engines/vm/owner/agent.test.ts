@@ -27,8 +27,8 @@ describe.skipIf(process.platform === 'win32')('the agent of a machine that resum
   it('leaves the serial port alone until then', async () => {
     const { agent, connection } = await openAgent();
     let hasResumed = false;
-    void agent.whileResuming(setTimeout(200).then(() => void (hasResumed = true)));
-    const ready = agent.ready();
+    void agent.delayConnectingUntil(setTimeout(200).then(() => void (hasResumed = true)));
+    const ready = agent.waitUntilReady();
     const socket = await connection();
     expect(hasResumed).toBe(true);
     agent.close();
@@ -40,8 +40,8 @@ describe.skipIf(process.platform === 'win32')('the agent of a machine that resum
     const { agent, connection } = await openAgent();
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
     onTestFinished(() => void vi.useRealTimers());
-    await agent.whileResuming(Promise.resolve());
-    const ready = agent.ready();
+    await agent.delayConnectingUntil(Promise.resolve());
+    const ready = agent.waitUntilReady();
     (await connection()).destroy();
     await once(await connection(), 'data');
     agent.close();

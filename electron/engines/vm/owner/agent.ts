@@ -40,20 +40,20 @@ export class MachineAgent {
   /** @param socketPath the host side of the serial port @param privateKey in OpenSSH format */
   constructor(
     private readonly socketPath: string,
-    private readonly key: string,
+    private readonly privateKey: string,
   ) {}
 
   /**
    * Delays connecting until the machine has resumed from its saved memory. That memory holds an old SSH session, which
    * only ends when the machine finds nothing connected to its serial port.
    */
-  async whileResuming(resuming: Promise<void>): Promise<void> {
+  async delayConnectingUntil(resuming: Promise<void>): Promise<void> {
     this.#pendingResume = Promise.allSettled([resuming]);
     await resuming;
   }
 
   /** Resolves when the agent responds. Retries until the machine exits. */
-  async ready(): Promise<void> {
+  async waitUntilReady(): Promise<void> {
     await this.#getClient();
   }
 
@@ -188,7 +188,7 @@ export class MachineAgent {
       });
       const socket = connect(this.socketPath);
       socket.on('error', fail);
-      client.connect({ sock: socket, username: 'root', privateKey: this.key, readyTimeout: timeoutMs });
+      client.connect({ sock: socket, username: 'root', privateKey: this.privateKey, readyTimeout: timeoutMs });
     });
   }
 }

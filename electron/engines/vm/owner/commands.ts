@@ -23,7 +23,7 @@ interface Command {
   /** The SSH channel with the command's streams. Null until the command is started. */
   channel: ClientChannel | null;
   /** Null until the command has exited. */
-  code: number | null;
+  exitCode: number | null;
 }
 
 /**
@@ -35,18 +35,18 @@ export class ExecRegistry {
   create(node: MachineNode, body: ExecCreateBody): { readonly Id: string } {
     requireRunningMachine(node);
     const id = randomUUID().replaceAll('-', '');
-    this.#commands.set(id, { node, body, channel: null, code: null });
+    this.#commands.set(id, { node, body, channel: null, exitCode: null });
     // Forget the oldest finished commands.
-    for (const [oldId, { code }] of this.#commands) {
+    for (const [oldId, { exitCode }] of this.#commands) {
       if (this.#commands.size <= maxRememberedCommands) break;
-      if (code !== null) this.#commands.delete(oldId);
+      if (exitCode !== null) this.#commands.delete(oldId);
     }
     return { Id: id };
   }
 
-  get(id: string): object {
-    const { channel, code } = this.#requireCommand(id);
-    return { ID: id, Running: channel !== null && code === null, ExitCode: code };
+  inspect(id: string): object {
+    const { channel, exitCode } = this.#requireCommand(id);
+    return { ID: id, Running: channel !== null && exitCode === null, ExitCode: exitCode };
   }
 
   resize(id: string, rows: number, columns: number): void {
@@ -62,9 +62,9 @@ export class ExecRegistry {
     const channel = await agent.start({ argv: body.Cmd, environment: body.Env ?? [], tty });
     command.channel = channel;
     sendResponse();
-    channel.on('exit', (code: number | null) => (command.code = code ?? machineExitedCode));
+    channel.on('exit', (code: number | null) => (command.exitCode = code ?? machineExitedCode));
     channel.on('close', () => {
-      command.code ??= machineExitedCode;
+      command.exitCode ??= machineExitedCode;
       socket.end();
     });
     const streamNumbers = { stdout: 1, stderr: 2 } as const;
@@ -93,7 +93,7 @@ export class ExecRegistry {
  */
 function requireRunningMachine(node: MachineNode): NonNullable<MachineNode['machine']> {
   if (node.status === 'paused')
-    throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);
+    throw new OwnerApiError(409, `Container ${node.storedDescription.name} is paused, unpause it first`);
   if (node.machine === null) throw new OwnerApiError(409, `Container ${node.id} is not running`);
   return node.machine;
 }

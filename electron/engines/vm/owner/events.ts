@@ -15,7 +15,7 @@ export interface OwnerEvent {
 export class OwnerEventStream {
   readonly #subscribers = new Set<ServerResponse>();
 
-  follow(response: ServerResponse): void {
+  streamTo(response: ServerResponse): void {
     response.writeHead(200, { 'content-type': 'application/json' });
     response.flushHeaders();
     this.#subscribers.add(response);

@@ -12,7 +12,7 @@ const guestTarPath = '/lib/modules/quorate/bin/tar';
  * in the guest.
  */
 export class MachineFileAccess {
-  constructor(private readonly stopped: StoppedFiles) {}
+  constructor(private readonly stoppedNodeFiles: StoppedFiles) {}
 
   /** Unpacks an archive in a node. @param folder the absolute path of the destination folder */
   async write(node: MachineNode, folder: string, archive: Buffer): Promise<void> {
@@ -36,7 +36,8 @@ export class MachineFileAccess {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
       const argv = ['sh', '-c', script, guestTarPath, posix.dirname(path), posix.basename(path)];
       const { code: exitCode, stderr } = await agent.run(argv, undefined, destination);
-      if (exitCode === 44) throw new OwnerApiError(404, `Could not find the file ${path} in ${node.stored.name}`);
+      if (exitCode === 44)
+        throw new OwnerApiError(404, `Could not find the file ${path} in ${node.storedDescription.name}`);
       if (exitCode !== 0) throw new OwnerApiError(500, stderr.trim());
       destination.end();
     });
@@ -48,7 +49,9 @@ export class MachineFileAccess {
    */
   #withAgent<T>(node: MachineNode, changesFiles: boolean, useAgent: (agent: MachineAgent) => Promise<T>): Promise<T> {
     if (node.status === 'paused')
-      throw new OwnerApiError(409, `Container ${node.stored.name} is paused, unpause it first`);
-    return node.machine === null ? this.stopped.use(node, changesFiles, useAgent) : useAgent(node.machine.agent);
+      throw new OwnerApiError(409, `Container ${node.storedDescription.name} is paused, unpause it first`);
+    return node.machine === null
+      ? this.stoppedNodeFiles.withAgent(node, changesFiles, useAgent)
+      : useAgent(node.machine.agent);
   }
 }

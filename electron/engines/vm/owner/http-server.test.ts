@@ -15,10 +15,10 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'quorate-http-'));
   server = createOwnerApiServer(
     {
-      'POST /containers/:id/exec': ({ parameters, query, body }) => ({
+      'POST /containers/:id/exec': ({ parameters, query, parseJsonBody }) => ({
         parameters,
         size: query.get('h'),
-        body: body(),
+        body: parseJsonBody(),
       }),
       'GET /images/*id/json': ({ parameters }) => parameters,
       'DELETE /containers/:id': ({ parameters }) => {

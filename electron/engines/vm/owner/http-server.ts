@@ -8,9 +8,9 @@ export interface OwnerApiRequest {
   /** The parameters in the path, e.g. `id`. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
-  readonly content: Buffer;
+  readonly rawBody: Buffer;
   /** Parses the body as JSON. */
-  readonly body: <T>() => T;
+  readonly parseJsonBody: <T>() => T;
   readonly response: ServerResponse;
 }
 
@@ -50,7 +50,7 @@ export function createOwnerApiServer(routes: OwnerApiRoutes, handleExecUpgrade: 
         Object.entries(match.groups ?? {}).map(([name, value]) => [name, decodeURIComponent(value)]),
       );
       const parseJsonBody = <T>() => JSON.parse(rawBody.toString()) as T;
-      const result = await handle({ parameters, query, content: rawBody, body: parseJsonBody, response });
+      const result = await handle({ parameters, query, rawBody, parseJsonBody, response });
       if (response.headersSent) return;
       if (result === undefined) response.writeHead(204).end();
       else response.end(Buffer.isBuffer(result) ? result : JSON.stringify(result));

@@ -6,7 +6,7 @@ import { StateFile } from '../../../lib/state/state-file.ts';
  * Opens a state file in the folder of a virtual machine, volume or the like. Writing it never recreates a folder that
  * was removed.
  */
-export const openMachineStateFile = (path: string): StateFile => new StateFile(path, { needsFolder: true });
+export const openMachineStateFile = (path: string): StateFile => new StateFile(path, { requiresExistingFolder: true });
 
 /** Replaces a JSON file atomically, so that a killed process leaves either the old or the new content. */
 export function writeMachineJson(path: string, value: unknown): Promise<void> {

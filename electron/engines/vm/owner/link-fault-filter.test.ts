@@ -19,7 +19,9 @@ function frame(port: number | 'arp'): Buffer {
 function arrivals(faults: readonly Partial<LinkState>[], ports: readonly (number | 'arp')[]): number[][] {
   const links = new LinkFaultFilter(faults.map((fault) => ({ from: 'a', to: 'b', delayMs: 0, loss: 0, ...fault })));
   const [arrived, begun] = [[] as number[][], Date.now()];
-  ports.forEach((port, index) => links.pass('a', 'b', frame(port), () => arrived.push([index, Date.now() - begun])));
+  ports.forEach((port, index) =>
+    links.applyFaults('a', 'b', frame(port), () => arrived.push([index, Date.now() - begun])),
+  );
   vi.runAllTimers();
   return arrived;
 }

@@ -12,7 +12,7 @@ const ethernetHeaderBytes = 14;
 
 interface QueuedFrame {
   /** When the frame is due, on the `performance.now` clock. */
-  readonly due: number;
+  readonly dueAt: number;
   readonly send: () => void;
 }
 
@@ -35,7 +35,7 @@ export class LinkFaultFilter {
    * Calls `send` immediately, after a delay, or never, depending on the faults. ARP always passes, because otherwise a
    * cut in one direction would soon block the other too.
    */
-  pass(from: string, to: string, frame: Buffer, send: () => void): void {
+  applyFaults(from: string, to: string, frame: Buffer, send: () => void): void {
     const faults = this.allFaults.filter(
       (fault) =>
         fault.from === from &&
@@ -51,7 +51,7 @@ export class LinkFaultFilter {
     const queue = this.#queues.get(queueKey) ?? [];
     this.#queues.set(queueKey, queue);
     const wasEmpty = queue.length === 0;
-    queue.push({ due: dueAt, send });
+    queue.push({ dueAt, send });
     // A queue that was not empty is already being drained.
     if (wasEmpty) drain(queue);
   }
@@ -79,7 +79,7 @@ export class LinkFaultFilter {
 /** Sends the frames of a queue in order, each when it is due. */
 function drain(queue: QueuedFrame[]): void {
   for (let nextFrame = queue[0]; nextFrame !== undefined; nextFrame = queue[0]) {
-    const waitMs = nextFrame.due - performance.now();
+    const waitMs = nextFrame.dueAt - performance.now();
     if (waitMs > 0) {
       setTimeout(() => drain(queue), Math.ceil(waitMs));
       return;

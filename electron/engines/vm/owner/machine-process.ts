@@ -39,8 +39,8 @@ export async function killMachine(nodeId: string): Promise<void> {
  * Reads the CPU time that a process has used, in nanoseconds, and its current memory in bytes. Returns null if it has
  * exited.
  */
-export function readProcessUsage(pid: number): { readonly nanos: number; readonly bytes: number } | null {
+export function readProcessUsage(pid: number): { readonly cpuNanos: number; readonly memoryBytes: number } | null {
   const stat = readProcessStat(pid);
   // A clock tick is 10 ms, and a page 4 KiB.
-  return stat === null ? null : { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };
+  return stat === null ? null : { cpuNanos: stat.cpuTicks * 1e7, memoryBytes: stat.residentPages * 4096 };
 }

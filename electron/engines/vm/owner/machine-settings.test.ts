@@ -29,7 +29,10 @@ export const node: StoredNode = {
 
 /** Runs a line of shell after the settings, as the machine does. */
 function inShell(line: string, withCommand = true): string {
-  const settings = formatMachineSettings(node, { key: 'ssh-ed25519 AAAA quorate', withCommand });
+  const settings = formatMachineSettings(node, {
+    sshPublicKey: 'ssh-ed25519 AAAA quorate',
+    runsMainProgram: withCommand,
+  });
   return execFileSync('sh', ['-c', `${settings}\n${line}`], { encoding: 'utf8' });
 }
 

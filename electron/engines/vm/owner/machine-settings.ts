@@ -3,15 +3,15 @@ import type { StoredNode } from './stored-node.ts';
 
 export interface MachineSettingsOptions {
   /** The public key that the machine's SSH agent accepts. */
-  readonly key: string;
+  readonly sshPublicKey: string;
   /** Whether to run the node's main program. Without it, the machine only gives access to the node's files. */
-  readonly withCommand: boolean;
+  readonly runsMainProgram: boolean;
 }
 
 /** Formats a node's settings as shell assignments, which `resources/vm/init` reads when the virtual machine boots. */
 export function formatMachineSettings(
   node: StoredNode,
-  { key: sshPublicKey, withCommand }: MachineSettingsOptions,
+  { sshPublicKey, runsMainProgram }: MachineSettingsOptions,
 ): string {
   const exportLines = node.environment.map((assignment) => {
     const equalsIndex = assignment.indexOf('=');
@@ -26,7 +26,7 @@ export function formatMachineSettings(
     hosts: [...ownHostLines, ...extraHostLines].join('\n'),
     environment: [...exportLines, `directory=${formatShellLine([node.directory])}`].join('\n'),
     volumes: node.volumes.map(({ path }, index) => `${getVolumeSerial(index)} ${path}`).join('\n'),
-    command: withCommand ? formatShellLine(node.command) : '',
+    command: runsMainProgram ? formatShellLine(node.command) : '',
     key: sshPublicKey,
   };
   return Object.entries(values)

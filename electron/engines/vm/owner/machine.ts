@@ -26,7 +26,7 @@ export interface MachineOptions {
   /** The number of the machine's network interfaces. */
   readonly interfaceCount: number;
   /** The key with which to log in to Quorate's agent in the machine, over SSH. */
-  readonly key: string;
+  readonly privateKey: string;
 }
 
 /**
@@ -39,10 +39,10 @@ export class QemuMachine {
     readonly pid: number,
     readonly qmp: QmpClient,
     readonly agent: MachineAgent,
-    readonly ports: readonly MachinePort[],
+    readonly switchPorts: readonly MachinePort[],
     private readonly id: string,
   ) {
-    void qmp.ended.then(() => agent.close());
+    void qmp.whenClosed.then(() => agent.close());
   }
 
   /** Starts QEMU and connects to it. @throws with the output of QEMU if it does not start */
@@ -69,7 +69,7 @@ export class QemuMachine {
   }
 
   /** Connects to the already running machine of a node. Returns null if there is none. */
-  static async find(options: MachineOptions): Promise<QemuMachine | null> {
+  static async reconnect(options: MachineOptions): Promise<QemuMachine | null> {
     const pid = await findMachinePid(options.id);
     return pid === null ? null : QemuMachine.#connect(options, pid);
   }
@@ -78,7 +78,10 @@ export class QemuMachine {
    * Connects to the sockets of a QEMU process, and turns on its memory reports. It waits for each socket for as long as
    * the process runs.
    */
-  static async #connect({ folder, id, node, interfaceCount, key }: MachineOptions, pid: number): Promise<QemuMachine> {
+  static async #connect(
+    { folder, id, node, interfaceCount, privateKey }: MachineOptions,
+    pid: number,
+  ): Promise<QemuMachine> {
     const isRunning = async () => (await findMachinePid(id)) !== null;
     const pathTo = (name: string) => join(folder, name);
     const qmp = await QmpClient.open(pathTo(machineFiles.control), isRunning);
@@ -91,18 +94,18 @@ export class QemuMachine {
       connectToQemuSocket(pathTo(machineFiles.network(index)), isRunning),
     );
     const ports = (await Promise.all(sockets)).map((socket) => new MachinePort(node, socket));
-    return new QemuMachine(pid, qmp, new MachineAgent(pathTo(machineFiles.agent), key), ports, id);
+    return new QemuMachine(pid, qmp, new MachineAgent(pathTo(machineFiles.agent), privateKey), ports, id);
   }
 
   /** Resolves when QEMU has exited. Once the QMP connection has ended, whatever is left of the process is killed. */
-  get ended(): Promise<void> {
-    return this.qmp.ended.then(() => killMachine(this.id));
+  get whenExited(): Promise<void> {
+    return this.qmp.whenClosed.then(() => killMachine(this.id));
   }
 
   /** Kills QEMU with SIGKILL, without shutting down the guest. */
   async kill(): Promise<void> {
     await killMachine(this.id);
-    await this.qmp.ended;
+    await this.qmp.whenClosed;
   }
 
   /** Checks whether the machine is paused. */
@@ -111,7 +114,7 @@ export class QemuMachine {
   }
 
   /** Returns the bytes of memory in use in the guest, as last reported. Waits for the first report. */
-  async usedMemory(): Promise<number> {
+  async readUsedMemoryBytes(): Promise<number> {
     const query = { path: balloonDevicePath, property: 'guest-stats' };
     for (let attemptsLeft = maxReportAttempts; attemptsLeft > 0; attemptsLeft--) {
       const { stats } = await this.qmp.run<{ readonly stats: Readonly<Record<string, number>> }>('qom-get', query);

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { findAccelerator, type Accelerator } from '../accelerator.ts';
-import { getImageDiskFolder, listImagesWithDisks, getKitFolder, ownerSocketName } from '../folders.ts';
+import { getImageDiskFolder, listImagesWithDisks, getBootKitFolder, ownerSocketName } from '../folders.ts';
 import { ExecRegistry } from './commands.ts';
 import { OwnerEventStream } from './events.ts';
 import { MachineFileAccess } from './files.ts';
@@ -31,44 +31,46 @@ await mkdir(stateFolder, { recursive: true });
 process.chdir(stateFolder);
 
 const folders = { state: stateFolder, cache: cacheFolder };
-const kitFolder = getKitFolder(folders);
+const kitFolder = getBootKitFolder(folders);
 let cachedAccelerator: Promise<Accelerator> | null = null;
 const events = new OwnerEventStream();
 const savedNodes = new SavedNodes();
 // Networks and volumes refuse to be removed while in use, so each gets a function that lists the nodes that use it.
-const networks: MachineNetworks = new MachineNetworks(events, (network) => listNodeNames((node) => node.uses(network)));
+const networks: MachineNetworks = new MachineNetworks(events, (network) =>
+  listNodeNames((node) => node.isRunningOn(network)),
+);
 const volumes: MachineVolumes = new MachineVolumes((volume) =>
-  listNodeNames(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
+  listNodeNames(({ storedDescription }) => storedDescription.volumes.some(({ name }) => name === volume)),
 );
 const nodes = new MachineNodes({
   events,
   networks,
   volumes,
-  saved: savedNodes,
-  kit: kitFolder,
+  savedNodes,
+  bootKitFolder: kitFolder,
   keys: await loadOrCreateAgentKeys('keys.json'),
-  accelerator: () => (cachedAccelerator ??= findAccelerator(kitFolder)),
-  imageFolder: (tag) => getImageDiskFolder(folders, tag),
+  getAccelerator: () => (cachedAccelerator ??= findAccelerator(kitFolder)),
+  getImageFolder: (tag) => getImageDiskFolder(folders, tag),
 });
 const listNodeNames = (matches: (node: MachineNodes['all'][number]) => boolean) =>
-  nodes.all.filter(matches).map(({ stored }) => stored.name);
+  nodes.all.filter(matches).map(({ storedDescription }) => storedDescription.name);
 
-await Promise.all([networks.open(), volumes.open(), savedNodes.open()]);
-await nodes.open();
+await Promise.all([networks.load(), volumes.open(), savedNodes.load()]);
+await nodes.loadFromDisk();
 
 const execRegistry = new ExecRegistry();
 const files = new MachineFileAccess(new StoppedFiles());
 const routes = buildOwnerRoutes({
-  commands: execRegistry,
+  execs: execRegistry,
   events,
   files,
   networks,
   nodes,
-  saved: savedNodes,
+  savedNodes,
   volumes,
-  imageTags: () => listImagesWithDisks(folders),
+  listImageTags: () => listImagesWithDisks(folders),
   version: { build, builtAt: Number(builtAt) },
-  quit,
+  exitProcess: quit,
 });
 const server = createOwnerApiServer(routes, (id, socket, accept) => execRegistry.start(id, socket, accept));
 await rm(ownerSocketName, { force: true });

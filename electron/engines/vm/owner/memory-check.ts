@@ -20,12 +20,12 @@ const sum = (list: readonly number[]) => list.reduce((total, one) => total + one
 export async function assertMachinesFitInMemory(
   pendingNodes: readonly StoredNode[],
   existingNodes: readonly MachineNode[],
-  { memoryMiB: qemuOverheadMiB }: Accelerator,
+  { overheadMiB: qemuOverheadMiB }: Accelerator,
 ): Promise<void> {
   const getFullSizeMiB = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + qemuOverheadMiB;
-  const possibleGrowthMiB = existingNodes.map(({ stored: storedNode, machine }) => {
+  const possibleGrowthMiB = existingNodes.map(({ storedDescription: storedNode, machine }) => {
     const usage = machine === null ? null : readProcessUsage(machine.pid);
-    return usage === null ? 0 : Math.max(0, getFullSizeMiB(storedNode) - usage.bytes / (1024 * 1024));
+    return usage === null ? 0 : Math.max(0, getFullSizeMiB(storedNode) - usage.memoryBytes / (1024 * 1024));
   });
   const freeMiB = Math.floor((await readAvailableMiB()) - sum(possibleGrowthMiB) - reserveMiB);
   const neededMiB = sum(pendingNodes.map(getFullSizeMiB));

@@ -36,13 +36,13 @@ export class MachineNetworks {
   ) {}
 
   /** Loads the stored networks at startup, and creates a switch with the stored faults for each. */
-  async open(): Promise<void> {
+  async load(): Promise<void> {
     await mkdir(networksFolder, { recursive: true });
     for (const file of await readdir(networksFolder)) {
       const stored = file.endsWith('.json') ? await readMachineJson<StoredNetwork>(`${networksFolder}/${file}`) : null;
       if (stored === null) continue;
       const networkSwitch = new EthernetSwitch();
-      networkSwitch.links = stored.links;
+      networkSwitch.linkFaults = stored.links;
       this.#networks.set(stored.name, { stored, switch: networkSwitch });
     }
   }
@@ -91,7 +91,7 @@ export class MachineNetworks {
     if (!Array.isArray(links)) throw new OwnerApiError(400, 'Links has to be a list');
     const stored = { ...network.stored, links };
     this.#networks.set(stored.name, { stored, switch: network.switch });
-    network.switch.links = links;
+    network.switch.linkFaults = links;
     await writeMachineJson(getFilePath(stored.name), stored);
     this.events.send({ type: 'network', action: 'links', id: stored.id, attributes: { name: stored.name } });
   }
@@ -112,13 +112,13 @@ export class MachineNetworks {
   require(nameOrId: string): {
     readonly id: string;
     readonly name: string;
-    readonly prefix: string;
+    readonly prefixLength: string;
     readonly switch: EthernetSwitch;
   } {
     const network = this.#find(nameOrId);
     if (network === undefined) throw new OwnerApiError(404, `network ${nameOrId} not found`);
     const { id, name: storedName, subnet } = network.stored;
-    return { id, name: storedName, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
+    return { id, name: storedName, prefixLength: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
   }
 
   #find(nameOrId: string) {

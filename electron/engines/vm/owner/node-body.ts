@@ -43,7 +43,7 @@ export function buildStoredNode(
   body: NodeBody,
   source:
     | { readonly config: ImageConfig; readonly hardware: MachineHardware }
-    | { readonly saved: StoredNode; readonly labels: StoredNode['labels'] },
+    | { readonly savedNode: StoredNode; readonly labels: StoredNode['labels'] },
 ): StoredNode {
   const nodeEnvironment = body.Env ?? [];
   const memoryMiB = Math.round((body.HostConfig?.Memory || defaultMemoryBytes) / (1024 * 1024));
@@ -65,8 +65,8 @@ export function buildStoredNode(
   } as const;
   // A restored node keeps its saved program, hardware and memory size, because its saved memory state only works with
   // those.
-  if ('saved' in source) {
-    const { environment, directory, command, hardware, memoryMiB: savedMemoryMiB } = source.saved;
+  if ('savedNode' in source) {
+    const { environment, directory, command, hardware, memoryMiB: savedMemoryMiB } = source.savedNode;
     return {
       ...commonFields,
       environment,

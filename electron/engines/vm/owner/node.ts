@@ -19,7 +19,7 @@ import type { StoredNode } from './stored-node.ts';
 import { volumeDisk } from './volumes.ts';
 
 export interface MachineNodeDependencies {
-  readonly accelerator: () => Promise<Accelerator>;
+  readonly getAccelerator: () => Promise<Accelerator>;
   readonly events: OwnerEventStream;
   readonly networks: MachineNetworks;
   readonly keys: AgentKeyPair;
@@ -45,7 +45,7 @@ export class MachineNode {
     private description: StoredNode,
   ) {}
 
-  get stored(): StoredNode {
+  get storedDescription(): StoredNode {
     return this.description;
   }
 
@@ -68,19 +68,19 @@ export class MachineNode {
   }
 
   /** Checks whether the node runs and is connected to a network. */
-  uses(network: string): boolean {
+  isRunningOn(network: string): boolean {
     const { interfaces, cut } = this.description;
     return this.#machine !== null && !cut.includes(network) && interfaces.some((nic) => nic.network === network);
   }
 
   /** After a restart of this process, reconnects to the node's machine, or records that it has exited meanwhile. */
-  async open(): Promise<void> {
+  async reconnectMachine(): Promise<void> {
     const { started, finished } = this.description;
     // If the node is recorded as not running, any QEMU process of it is a leftover.
     const isRecordedAsRunning = started !== null && finished === null;
     if (!isRecordedAsRunning) return killMachine(this.id);
     try {
-      const machine = await QemuMachine.find(this.#machineOptions());
+      const machine = await QemuMachine.reconnect(this.#machineOptions());
       if (machine === null) return await this.#recordExit(await this.#estimateExitedAt());
       this.#adoptMachine(machine);
       this.#isPaused = await machine.isPaused();
@@ -103,18 +103,20 @@ export class MachineNode {
       // Throws if one of the node's networks no longer exists.
       for (const { network } of this.description.interfaces) this.deps.networks.require(network);
       // A node that was restored from a snapshot resumes from its saved memory instead of booting.
-      const resumes = await fileExists(`${this.folder}/${machineFiles.memory}`);
+      const resumes = await fileExists(`${this.folder}/${machineFiles.savedMemory}`);
       await this.#store({ started: new Date().toISOString(), finished: null, exitCode: null });
-      const machine = await this.launch({ withCommand: true, resumes }).catch(async (error: unknown) => {
-        await this.#recordExit(Date.now());
-        throw error;
-      });
+      const machine = await this.launch({ runsMainProgram: true, resumesFromMemory: resumes }).catch(
+        async (error: unknown) => {
+          await this.#recordExit(Date.now());
+          throw error;
+        },
+      );
       this.#adoptMachine(machine);
       const plugInterfaces = () => this.#plugInterfaces(machine);
-      if (resumes) await machine.agent.whileResuming(this.#resume(machine).then(plugInterfaces));
+      if (resumes) await machine.agent.delayConnectingUntil(this.#resume(machine).then(plugInterfaces));
       else await plugInterfaces();
       // The main program can exit before the agent responds. That still counts as a start.
-      await machine.agent.ready().catch(() => this.#exitRecorded);
+      await machine.agent.waitUntilReady().catch(() => this.#exitRecorded);
       // The guest's clock still shows the time of the snapshot.
       if (resumes && this.#machine !== null) await machine.agent.wake();
       this.#emitEvent('start');
@@ -132,7 +134,7 @@ export class MachineNode {
       const termination = machine.agent.run(['sh', '-c', 'kill -TERM "$(cat /run/quorate/pid)"']);
       // This fails if the machine exits first.
       termination.catch(() => undefined);
-      const { timeoutFactor } = await this.deps.accelerator();
+      const { timeoutFactor } = await this.deps.getAccelerator();
       const killTimer = setTimeout(() => void machine.kill(), graceSeconds * 1000 * timeoutFactor);
       await this.#exitRecorded;
       clearTimeout(killTimer);
@@ -173,18 +175,18 @@ export class MachineNode {
    * start. For a network from which the node was disconnected, this plugs the existing interface back in.
    */
   async connect(network: string, address: string): Promise<void> {
-    const { name, prefix, switch: networkSwitch } = this.deps.networks.require(network);
+    const { name, prefixLength, switch: networkSwitch } = this.deps.networks.require(network);
     const { interfaces, cut, started } = this.description;
     const index = interfaces.findIndex((nic) => nic.network === name);
     if (index === -1) {
       if (started !== null)
         throw new OwnerApiError(501, `A virtual machine cannot get a network card for ${name} later.`);
-      const newInterface = { network: name, cidr: `${address}/${prefix}`, mac: deriveMacAddress(address) };
+      const newInterface = { network: name, cidr: `${address}/${prefixLength}`, mac: deriveMacAddress(address) };
       return this.#store({ interfaces: [...interfaces, newInterface] });
     }
     if (!cut.includes(name)) throw new OwnerApiError(403, `endpoint already exists in network ${name}`);
     await this.#store({ cut: cut.filter((cutNetwork) => cutNetwork !== name) });
-    this.#machine?.ports[index]?.plugInto(networkSwitch);
+    this.#machine?.switchPorts[index]?.plugInto(networkSwitch);
     await this.#machine?.setLink(index, true);
     this.#emitEvent('connect');
   }
@@ -197,7 +199,7 @@ export class MachineNode {
     if (index === -1 || cut.includes(name))
       throw new OwnerApiError(500, `the node is not connected to network ${name}`);
     await this.#store({ cut: [...cut, name] });
-    this.#machine?.ports[index]?.plugInto(null);
+    this.#machine?.switchPorts[index]?.plugInto(null);
     await this.#machine?.setLink(index, false);
     this.#emitEvent('disconnect');
   }
@@ -217,20 +219,20 @@ export class MachineNode {
    * @param disks the disks to use instead of the node's own
    */
   async launch(
-    { withCommand, resumes }: { readonly withCommand: boolean; readonly resumes: boolean },
+    { runsMainProgram, resumesFromMemory }: { readonly runsMainProgram: boolean; readonly resumesFromMemory: boolean },
     disks?: MachineDisks,
   ): Promise<QemuMachine> {
     const { keys } = this.deps;
-    const accelerator = addInstructionClock(await this.deps.accelerator());
-    const settings = formatMachineSettings(this.description, { key: keys.public, withCommand });
+    const accelerator = addInstructionClock(await this.deps.getAccelerator());
+    const settings = formatMachineSettings(this.description, { sshPublicKey: keys.public, runsMainProgram });
     await openMachineStateFile(`${this.folder}/${machineFiles.settings}`).write(settings);
-    await rm(`${this.folder}/${machineFiles.end}`, { force: true });
+    await rm(`${this.folder}/${machineFiles.exitCode}`, { force: true });
     const qemuArgs = buildQemuArgs(
       this.description,
       this.folder,
       disks ?? (await this.#getOwnDisks()),
       accelerator,
-      resumes,
+      resumesFromMemory,
     );
     return QemuMachine.start(this.#machineOptions(), qemuArgs).catch(async (error: unknown) => {
       const log = await readFile(`${this.folder}/qemu.log`, 'utf8').catch(() => '');
@@ -247,7 +249,7 @@ export class MachineNode {
 
   /** Loads the saved memory into a new machine and lets it run. The memory file is removed even if that fails. */
   async #resume(machine: QemuMachine): Promise<void> {
-    const memoryFile = `${this.folder}/${machineFiles.memory}`;
+    const memoryFile = `${this.folder}/${machineFiles.savedMemory}`;
     try {
       await loadMemory(machine.qmp, this.folder, memoryFile);
       await machine.qmp.run('cont');
@@ -268,7 +270,7 @@ export class MachineNode {
   async #plugInterfaces(machine: QemuMachine): Promise<void> {
     for (const [index, { network }] of this.description.interfaces.entries()) {
       const isCut = this.description.cut.includes(network);
-      machine.ports[index]?.plugInto(isCut ? null : this.deps.networks.require(network).switch);
+      machine.switchPorts[index]?.plugInto(isCut ? null : this.deps.networks.require(network).switch);
       await machine.setLink(index, !isCut);
     }
   }
@@ -277,12 +279,12 @@ export class MachineNode {
   #adoptMachine(machine: QemuMachine): void {
     this.#machine = machine;
     this.#isPaused = false;
-    this.#exitRecorded = machine.ended.then(() => this.#recordExit(Date.now()));
+    this.#exitRecorded = machine.whenExited.then(() => this.#recordExit(Date.now()));
   }
 
   async #recordExit(exitedAtMs: number): Promise<void> {
     // The guest writes its main program's exit code to this file. Without one, the machine counts as killed.
-    const exitCodeText = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
+    const exitCodeText = await readFile(`${this.folder}/${machineFiles.exitCode}`, 'utf8').catch(() => '');
     const exitCode = /^\d+\s*$/.test(exitCodeText) ? Number(exitCodeText) : sigkillExitCode;
     await this.#store({ finished: new Date(exitedAtMs).toISOString(), exitCode });
     this.#machine = null;
@@ -309,7 +311,13 @@ export class MachineNode {
   #machineOptions(): MachineOptions {
     const { hostname, interfaces, labels } = this.description;
     const node = labels[labelKeys.node] ?? hostname;
-    return { folder: this.folder, id: this.id, node, interfaceCount: interfaces.length, key: this.deps.keys.private };
+    return {
+      folder: this.folder,
+      id: this.id,
+      node,
+      interfaceCount: interfaces.length,
+      privateKey: this.deps.keys.private,
+    };
   }
 
   #emitEvent(action: string, extraAttributes: Readonly<Record<string, string>> = {}): void {

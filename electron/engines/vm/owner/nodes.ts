@@ -15,11 +15,11 @@ const nodesFolder = 'nodes';
 
 export interface MachineNodesDependencies extends MachineNodeDependencies {
   readonly volumes: MachineVolumes;
-  readonly saved: SavedNodes;
+  readonly savedNodes: SavedNodes;
   /** The absolute path of the boot kit (kernel and agent) for new nodes. */
-  readonly kit: string;
+  readonly bootKitFolder: string;
   /** Returns the absolute path of the folder with an image's disk. */
-  readonly imageFolder: (tag: string) => string;
+  readonly getImageFolder: (tag: string) => string;
 }
 
 /**
@@ -33,7 +33,7 @@ export class MachineNodes {
 
   constructor(private readonly deps: MachineNodesDependencies) {}
 
-  async open(): Promise<void> {
+  async loadFromDisk(): Promise<void> {
     await mkdir(nodesFolder, { recursive: true });
     for (const name of await readdir(nodesFolder)) {
       // A folder ending in `.next` was still being built when this process was killed.
@@ -43,7 +43,7 @@ export class MachineNodes {
       if (stored === null) await removeUnfinishedFolder(`${nodesFolder}/${name}`);
       else this.#nodesById.set(stored.id, new MachineNode(this.deps, stored));
     }
-    await Promise.all([...this.#nodesById.values()].map((node) => node.open()));
+    await Promise.all([...this.#nodesById.values()].map((node) => node.reconnectMachine()));
   }
 
   get all(): readonly MachineNode[] {
@@ -52,7 +52,8 @@ export class MachineNodes {
 
   /** Returns a node. @throws OwnerApiError 404 */
   require(idOrName: string): MachineNode {
-    const node = this.#nodesById.get(idOrName) ?? this.all.find(({ stored }) => stored.name === idOrName);
+    const node =
+      this.#nodesById.get(idOrName) ?? this.all.find(({ storedDescription }) => storedDescription.name === idOrName);
     if (node === undefined) throw new OwnerApiError(404, `No such container: ${idOrName}`);
     return node;
   }
@@ -60,7 +61,7 @@ export class MachineNodes {
   /** Creates a node without starting it, and connects it to the networks in `body`. */
   async create(name: string, body: NodeBody): Promise<MachineNode> {
     const { events, networks } = this.deps;
-    if (this.#beingCreated.has(name) || this.all.some(({ stored }) => stored.name === name))
+    if (this.#beingCreated.has(name) || this.all.some(({ storedDescription }) => storedDescription.name === name))
       throw new OwnerApiError(409, `Conflict. The container name "/${name}" is already in use.`);
     const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
     // Throws for an unknown network, before anything is created.
@@ -86,7 +87,9 @@ export class MachineNodes {
 
   /** Lists the nodes of a lab that have never started, including those that are being created. */
   #listUnstarted(lab: string | undefined): readonly StoredNode[] {
-    const neverStarted = this.all.filter(({ status }) => status === 'created').map(({ stored }) => stored);
+    const neverStarted = this.all
+      .filter(({ status }) => status === 'created')
+      .map(({ storedDescription }) => storedDescription);
     const beingCreated = [...this.#beingCreated.values()].filter((stored) => stored !== null);
     return [...neverStarted, ...beingCreated].filter(({ labels }) => labels[labelKeys.lab] === lab);
   }
@@ -97,9 +100,9 @@ export class MachineNodes {
    * complete.
    */
   async #createFolder(name: string, body: NodeBody): Promise<StoredNode> {
-    const { volumes, saved, kit, imageFolder, accelerator } = this.deps;
-    const restoreSource = saved.find(body.Image);
-    const imageDiskFolder = imageFolder(body.Image);
+    const { volumes, savedNodes, bootKitFolder, getImageFolder, getAccelerator } = this.deps;
+    const restoreSource = savedNodes.find(body.Image);
+    const imageDiskFolder = getImageFolder(body.Image);
     const imageConfig =
       restoreSource === null ? await readMachineJson<ImageConfig>(`${imageDiskFolder}/config.json`) : null;
     if (restoreSource === null && imageConfig === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
@@ -107,16 +110,16 @@ export class MachineNodes {
       restoreSource === null
         ? buildStoredNode(name, body, {
             config: imageConfig ?? {},
-            hardware: await chooseMachineHardware(await accelerator()),
+            hardware: await chooseMachineHardware(await getAccelerator()),
           })
-        : buildStoredNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
+        : buildStoredNode(name, body, { savedNode: restoreSource.saved.node, labels: restoreSource.saved.labels });
     this.#beingCreated.set(name, stored);
     const unstartedLabNodes = this.#listUnstarted(stored.labels[labelKeys.lab]);
-    await assertMachinesFitInMemory(unstartedLabNodes, this.all, await accelerator());
+    await assertMachinesFitInMemory(unstartedLabNodes, this.all, await getAccelerator());
     const buildFolder = `${nodesFolder}/${stored.id}.next`;
     try {
       await mkdir(buildFolder, { mode: 0o700 });
-      const kitSource = restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`;
+      const kitSource = restoreSource === null ? bootKitFolder : `${restoreSource.folder}/${savedFiles.kit}`;
       await linkFolderFiles(kitSource, `${buildFolder}/kit`);
       if (restoreSource === null) await createDiskFromImage(`${imageDiskFolder}/disk.qcow2`, `${buildFolder}/root`);
       else await createDiskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
@@ -124,13 +127,14 @@ export class MachineNodes {
         await volumes.ensureDisk(
           volume.name,
           restoreSource === null
-            ? { empty: `${kit}/empty.qcow2` }
-            : { saved: `${restoreSource.folder}/${savedFiles.volume(index)}` },
+            ? { emptyDiskFile: `${bootKitFolder}/empty.qcow2` }
+            : { savedDiskFolder: `${restoreSource.folder}/${savedFiles.volume(index)}` },
         );
       if (restoreSource !== null) {
         // Only a node that was saved with its memory has this file.
         const savedMemory = `${restoreSource.folder}/${savedFiles.memory}`;
-        if (await fileExists(savedMemory)) await linkOrCopyFile(savedMemory, `${buildFolder}/${machineFiles.memory}`);
+        if (await fileExists(savedMemory))
+          await linkOrCopyFile(savedMemory, `${buildFolder}/${machineFiles.savedMemory}`);
       }
       await writeMachineJson(`${buildFolder}/node.json`, stored);
       await rename(buildFolder, `${nodesFolder}/${stored.id}`);

@@ -27,11 +27,11 @@ export const machineFiles = {
   agent: 'agent.sock',
   network: (index: number) => `network${index}.sock`,
   /** The file that receives the exit code of the node's main program. */
-  end: 'end',
+  exitCode: 'end',
   settings: 'settings',
   console: 'console.log',
   /** Saved memory from which the next start resumes. */
-  memory: 'memory',
+  savedMemory: 'memory',
 } as const;
 
 /**
@@ -46,7 +46,7 @@ export function buildQemuArgs(
   accelerator: Accelerator,
   resumesFromSavedMemory: boolean,
 ): readonly string[] {
-  const { control, agent, network, end, settings, console } = machineFiles;
+  const { control, agent, network, exitCode, settings, console } = machineFiles;
   const { quickStart = false, returnsMemory = false } = node.hardware;
   const buildSocketArgs = (id: string, path: string) => ['-chardev', `socket,id=${id},path=${path},server=on,wait=off`];
   const buildDiskArgs = (name: string, layerPath: string) => [
@@ -90,7 +90,7 @@ export function buildQemuArgs(
     ...['-device', `virtio-balloon-pci,id=balloon,free-page-reporting=${returnsMemory ? 'on' : 'off'}`],
     // Two serial ports: one for the agent's SSH connection, and one for the exit code of the main program.
     ...[...buildSocketArgs('agent', agent), '-device', 'virtserialport,chardev=agent,name=quorate.agent'],
-    ...['-chardev', `file,id=end,path=${end}`, '-device', 'virtserialport,chardev=end,name=quorate.end'],
+    ...['-chardev', `file,id=end,path=${exitCode}`, '-device', 'virtserialport,chardev=end,name=quorate.end'],
     ...node.interfaces.flatMap(({ mac }, index) => [
       ...['-netdev', `stream,id=network${index},server=on,addr.type=unix,addr.path=${network(index)}`],
       ...['-device', `virtio-net-pci,id=card${index},netdev=network${index},mac=${mac},romfile=`],

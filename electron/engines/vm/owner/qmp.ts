@@ -30,11 +30,11 @@ export class QmpClient {
   readonly #pendingCommands = new Map<number, PendingCommand>();
   #lastId = 0;
   /** Resolves when the connection has closed, which happens when QEMU exits. */
-  readonly ended: Promise<void>;
+  readonly whenClosed: Promise<void>;
 
   private constructor(private readonly socket: Socket) {
     socket.on('error', () => socket.destroy());
-    this.ended = once(socket, 'close').then(() => {
+    this.whenClosed = once(socket, 'close').then(() => {
       for (const { reject } of this.#pendingCommands.values()) reject(new Error('The machine has ended.'));
       this.#pendingCommands.clear();
     });

@@ -17,18 +17,18 @@ import { captureSwitchFrames } from './wiretap.ts';
 import type { MachineNode } from './node.ts';
 
 export interface OwnerRoutesDependencies {
-  readonly commands: ExecRegistry;
+  readonly execs: ExecRegistry;
   readonly events: OwnerEventStream;
   readonly files: MachineFileAccess;
   readonly networks: MachineNetworks;
   readonly nodes: MachineNodes;
-  readonly saved: SavedNodes;
+  readonly savedNodes: SavedNodes;
   readonly volumes: MachineVolumes;
   /** Lists the tags of the container images that have been converted to a disk for virtual machines. */
-  readonly imageTags: () => Promise<readonly string[]>;
+  readonly listImageTags: () => Promise<readonly string[]>;
   readonly version: OwnerVersion;
   /** Exits this process. The machines keep running. */
-  readonly quit: () => void;
+  readonly exitProcess: () => void;
 }
 
 /** The newest API version that the client in `docker/*.ts` is written for. */
@@ -48,29 +48,29 @@ const zeroTime = '0001-01-01T00:00:00Z';
  * empty response.
  */
 export function buildOwnerRoutes({
-  commands,
+  execs,
   events,
   files,
   networks,
   nodes,
-  saved,
+  savedNodes,
   volumes,
-  imageTags,
+  listImageTags,
   version,
-  quit,
+  exitProcess,
 }: OwnerRoutesDependencies): OwnerApiRoutes {
   const requireNode = ({ id = '' }: OwnerApiRequest['parameters']) => nodes.require(id);
   return {
     // The Docker CLI requests the API version first.
     'GET /_ping': ({ response }) => void response.setHeader('api-version', apiVersion),
-    'GET /events': ({ response }) => events.follow(response),
+    'GET /events': ({ response }) => events.streamTo(response),
     'GET /info': () => ({ NCPU: cpus().length, MemTotal: totalmem(), BuiltAt: version.builtAt, Build: version.build }),
-    'POST /quit': ({ response }) => void response.on('finish', quit),
+    'POST /quit': ({ response }) => void response.on('finish', exitProcess),
 
     'GET /containers/json': ({ query }) =>
       nodes.all
-        .filter(({ stored }) => matchesLabelFilter(stored.labels, query))
-        .map(({ stored: { id, name, image, labels }, status }) => ({
+        .filter(({ storedDescription }) => matchesLabelFilter(storedDescription.labels, query))
+        .map(({ storedDescription: { id, name, image, labels }, status }) => ({
           Id: id,
           Names: [`/${name}`],
           Image: image,
@@ -78,8 +78,8 @@ export function buildOwnerRoutes({
           State: status,
           Labels: labels,
         })),
-    'POST /containers/create': async ({ query, body }) => ({
-      Id: (await nodes.create(query.get('name') ?? '', body<NodeBody>())).id,
+    'POST /containers/create': async ({ query, parseJsonBody }) => ({
+      Id: (await nodes.create(query.get('name') ?? '', parseJsonBody<NodeBody>())).id,
     }),
     'GET /containers/:id/json': ({ parameters }) => describeContainer(requireNode(parameters)),
     'POST /containers/:id/start': ({ parameters }) => requireNode(parameters).start(),
@@ -90,35 +90,35 @@ export function buildOwnerRoutes({
     'POST /containers/:id/unpause': ({ parameters }) => requireNode(parameters).unpause(),
     'DELETE /containers/:id': ({ parameters: { id = '' } }) => nodes.remove(id),
     'GET /containers/:id/stats': ({ parameters }) => readStats(requireNode(parameters).machine),
-    'PUT /containers/:id/archive': ({ parameters, query, content }) =>
-      files.write(requireNode(parameters), query.get('path') ?? '/', content),
+    'PUT /containers/:id/archive': ({ parameters, query, rawBody }) =>
+      files.write(requireNode(parameters), query.get('path') ?? '/', rawBody),
     'GET /containers/:id/archive': ({ parameters, query, response }) =>
       files.read(requireNode(parameters), query.get('path') ?? '/', response),
-    'POST /containers/:id/exec': ({ parameters, body }) =>
-      commands.create(requireNode(parameters), body<ExecCreateBody>()),
-    'GET /exec/:id/json': ({ parameters: { id = '' } }) => commands.get(id),
+    'POST /containers/:id/exec': ({ parameters, parseJsonBody }) =>
+      execs.create(requireNode(parameters), parseJsonBody<ExecCreateBody>()),
+    'GET /exec/:id/json': ({ parameters: { id = '' } }) => execs.inspect(id),
     'POST /exec/:id/resize': ({ parameters: { id = '' }, query }) =>
-      commands.resize(id, Number(query.get('h')), Number(query.get('w'))),
+      execs.resize(id, Number(query.get('h')), Number(query.get('w'))),
 
     'GET /networks': ({ query }) => networks.list().filter(({ Labels: labels }) => matchesLabelFilter(labels, query)),
-    'POST /networks/create': ({ body }) => networks.create(body<NetworkBody>()),
+    'POST /networks/create': ({ parseJsonBody }) => networks.create(parseJsonBody<NetworkBody>()),
     'DELETE /networks/:id': ({ parameters: { id = '' } }) => networks.remove(id),
-    'POST /networks/:id/connect': ({ parameters: { id = '' }, body }) => {
-      const { Container: nodeName, EndpointConfig: config } = body<ConnectBody>();
+    'POST /networks/:id/connect': ({ parameters: { id = '' }, parseJsonBody }) => {
+      const { Container: nodeName, EndpointConfig: config } = parseJsonBody<ConnectBody>();
       return nodes.require(nodeName).connect(id, config?.IPAMConfig?.IPv4Address ?? '');
     },
-    'POST /networks/:id/disconnect': ({ parameters: { id = '' }, body }) =>
-      nodes.require(body<ConnectBody>().Container).disconnect(id),
+    'POST /networks/:id/disconnect': ({ parameters: { id = '' }, parseJsonBody }) =>
+      nodes.require(parseJsonBody<ConnectBody>().Container).disconnect(id),
 
     // The next two routes are extensions of Docker's API.
     'GET /networks/:id/frames': ({ parameters: { id = '' }, query, response }) =>
       captureSwitchFrames(networks.require(id).switch, query.get('node') ?? '', response),
-    'POST /networks/:id/links': ({ parameters: { id = '' }, body }) => networks.setLinks(id, body()),
+    'POST /networks/:id/links': ({ parameters: { id = '' }, parseJsonBody }) => networks.setLinks(id, parseJsonBody()),
 
     'GET /volumes': ({ query }) => ({
       Volumes: volumes.list().filter(({ Labels: labels }) => matchesLabelFilter(labels, query)),
     }),
-    'POST /volumes/create': ({ body }) => volumes.create(body()),
+    'POST /volumes/create': ({ parseJsonBody }) => volumes.create(parseJsonBody()),
     'GET /volumes/:id': ({ parameters: { id = '' } }) => volumes.get(id),
     'DELETE /volumes/:id': ({ parameters: { id = '' } }) => volumes.remove(id),
 
@@ -128,16 +128,20 @@ export function buildOwnerRoutes({
       // `changes` has one Dockerfile line per label: `LABEL name="value"`.
       const labelMatches = [...(query.get('changes') ?? '').matchAll(/^LABEL ([^=\s]+)="(.*)"$/gm)];
       const labels = Object.fromEntries(labelMatches.map(([, name = '', value = '']) => [name, value]));
-      const id = await saved.save({ tag, labels, node: sourceNode.stored }, (folder) => saveNode(sourceNode, folder));
+      const id = await savedNodes.save({ tag, labels, node: sourceNode.storedDescription }, (folder) =>
+        saveNode(sourceNode, folder),
+      );
       return { Id: id };
     },
     'GET /images/json': async ({ query }) => {
-      const diskImages = (await imageTags()).map((tag) => ({ Id: tag, RepoTags: [tag], Labels: {} }));
-      return [...diskImages, ...saved.list()].filter(({ Labels: labels }) => matchesLabelFilter(labels, query));
+      const diskImages = (await listImageTags()).map((tag) => ({ Id: tag, RepoTags: [tag], Labels: {} }));
+      return [...diskImages, ...savedNodes.listImages()].filter(({ Labels: labels }) =>
+        matchesLabelFilter(labels, query),
+      );
     },
-    'GET /images/*id/json': ({ parameters: { id = '' } }) => saved.get(id),
-    'GET /images/*id/history': ({ parameters: { id = '' } }) => saved.history(id),
-    'DELETE /images/*id': ({ parameters: { id = '' } }) => saved.remove(id),
+    'GET /images/*id/json': ({ parameters: { id = '' } }) => savedNodes.inspectImage(id),
+    'GET /images/*id/history': ({ parameters: { id = '' } }) => savedNodes.getImageHistory(id),
+    'DELETE /images/*id': ({ parameters: { id = '' } }) => savedNodes.remove(id),
   };
 }
 
@@ -166,29 +170,31 @@ async function readStats(machine: QemuMachine | null): Promise<object> {
   if (machine === null || usage === null) throw new OwnerApiError(409, 'The container is not running');
   return {
     read: new Date().toISOString(),
-    cpu_stats: { cpu_usage: { total_usage: usage.nanos } },
-    memory_stats: { usage: await machine.usedMemory() },
+    cpu_stats: { cpu_usage: { total_usage: usage.cpuNanos } },
+    memory_stats: { usage: await machine.readUsedMemoryBytes() },
   };
 }
 
 /** Describes a node in the format of `GET /containers/{id}/json`, with the fields that `docker/*.ts` reads. */
-function describeContainer({ stored, status }: MachineNode): object {
-  const { cut: disconnectedNetworks } = stored;
-  const connectedInterfaces = stored.interfaces.filter(({ network }) => !disconnectedNetworks.includes(network));
+function describeContainer({ storedDescription, status }: MachineNode): object {
+  const { cut: disconnectedNetworks } = storedDescription;
+  const connectedInterfaces = storedDescription.interfaces.filter(
+    ({ network }) => !disconnectedNetworks.includes(network),
+  );
   return {
-    Id: stored.id,
-    Name: `/${stored.name}`,
-    Created: stored.created,
+    Id: storedDescription.id,
+    Name: `/${storedDescription.name}`,
+    Created: storedDescription.created,
     State: {
       Status: status,
       Running: status === 'running' || status === 'paused',
       Paused: status === 'paused',
-      ExitCode: stored.exitCode ?? 0,
-      StartedAt: stored.started ?? zeroTime,
-      FinishedAt: stored.finished ?? zeroTime,
+      ExitCode: storedDescription.exitCode ?? 0,
+      StartedAt: storedDescription.started ?? zeroTime,
+      FinishedAt: storedDescription.finished ?? zeroTime,
     },
-    Config: { Image: stored.image, Labels: stored.labels },
-    HostConfig: { Memory: stored.memoryMiB * 1024 * 1024 },
+    Config: { Image: storedDescription.image, Labels: storedDescription.labels },
+    HostConfig: { Memory: storedDescription.memoryMiB * 1024 * 1024 },
     NetworkSettings: {
       Networks: Object.fromEntries(
         connectedInterfaces.map(({ network, cidr }) => {

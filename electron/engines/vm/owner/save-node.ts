@@ -15,7 +15,7 @@ interface SavedDisk {
   readonly name: string;
   readonly folder: string;
   /** The folder in the snapshot that receives the disk's layers. */
-  readonly to: string;
+  readonly targetFolder: string;
 }
 
 /**
@@ -27,23 +27,23 @@ export function saveNode(node: MachineNode, snapshotFolder: string): Promise<voi
   return node.runExclusively(async () => {
     // The boot kit has the kernel, modules and agent with which the machine boots.
     await linkFolderFiles(`${node.folder}/kit`, `${snapshotFolder}/${savedFiles.kit}`);
-    const volumes = node.stored.volumes.map(({ name }, index) => ({
+    const volumes = node.storedDescription.volumes.map(({ name }, index) => ({
       name: getVolumeSerial(index),
       folder: volumeDisk(name),
-      to: `${snapshotFolder}/${savedFiles.volume(index)}`,
+      targetFolder: `${snapshotFolder}/${savedFiles.volume(index)}`,
     }));
     const disks = [
-      { name: 'root', folder: `${node.folder}/root`, to: `${snapshotFolder}/${savedFiles.root}` },
+      { name: 'root', folder: `${node.folder}/root`, targetFolder: `${snapshotFolder}/${savedFiles.root}` },
       ...volumes,
     ];
     const memoryFile = `${snapshotFolder}/${savedFiles.memory}`;
     if (node.machine !== null) return saveRunningMachine(node.machine, node.folder, disks, memoryFile);
     for (const disk of disks) {
-      await linkFolderFiles(disk.folder, disk.to);
+      await linkFolderFiles(disk.folder, disk.targetFolder);
       await addLayer(disk.folder);
     }
     // A node that was restored and has not run since still has its saved memory.
-    const restoredMemory = `${node.folder}/${machineFiles.memory}`;
+    const restoredMemory = `${node.folder}/${machineFiles.savedMemory}`;
     if (await fileExists(restoredMemory)) await linkOrCopyFile(restoredMemory, memoryFile);
   });
 }
@@ -84,7 +84,7 @@ async function saveDisks(qmp: QmpClient, nodeFolder: string, disks: readonly Sav
       'query-block',
     );
   const actions = disks.map(async (disk) => {
-    await linkFolderFiles(disk.folder, disk.to);
+    await linkFolderFiles(disk.folder, disk.targetFolder);
     const layer = await addLayer(disk.folder);
     // In QMP, a "node" is a layer of a block device, and `inserted` is the device's current top layer.
     const device = blockDevices.find(({ qdev }) => qdev?.includes(`/disk-${disk.name}/`) === true);

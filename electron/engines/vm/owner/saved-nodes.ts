@@ -38,7 +38,7 @@ export class SavedNodes {
   readonly #byTag = new Map<string, SavedNode>();
 
   /** Loads the saved nodes at startup. A folder ending in `.next` is from an interrupted save, and is removed. */
-  async open(): Promise<void> {
+  async load(): Promise<void> {
     await mkdir(rootFolder, { recursive: true });
     for (const name of await readdir(rootFolder)) {
       const saved = await readMachineJson<SavedNode>(`${rootFolder}/${name}/saved.json`);
@@ -80,12 +80,12 @@ export class SavedNodes {
     }
   }
 
-  list(): readonly DockerListEntry[] {
+  listImages(): readonly DockerListEntry[] {
     return [...this.#byTag.values()].map(({ id, tag, labels }) => ({ Id: id, RepoTags: [tag], Labels: labels }));
   }
 
   /** Returns the response to Docker's image inspect request. */
-  get(tag: string): object {
+  inspectImage(tag: string): object {
     const { id, labels } = this.#require(tag).saved;
     return { Id: id, RepoTags: [tag], Config: { Labels: labels } };
   }
@@ -94,7 +94,7 @@ export class SavedNodes {
    * Returns the response to Docker's image history request, from which Quorate reads a snapshot's size. It has one
    * entry, whose size is that of the memory plus the topmost layer of each disk.
    */
-  async history(tag: string): Promise<readonly object[]> {
+  async getImageHistory(tag: string): Promise<readonly object[]> {
     const { folder: savedFolder, saved } = this.#require(tag);
     const disks = [savedFiles.root, ...saved.node.volumes.map((_, index) => savedFiles.volume(index))];
     const sizes = await Promise.all(disks.map((disk) => measureTopLayer(`${savedFolder}/${disk}`)));

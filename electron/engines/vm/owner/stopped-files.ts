@@ -22,7 +22,11 @@ export class StoppedFiles {
    * @param changesFiles if true, the node's saved memory would no longer match its disk. So it is discarded, and the
    *   node boots at its next start
    */
-  async use<T>(node: MachineNode, changesFiles: boolean, access: (agent: MachineAgent) => Promise<T>): Promise<T> {
+  async withAgent<T>(
+    node: MachineNode,
+    changesFiles: boolean,
+    access: (agent: MachineAgent) => Promise<T>,
+  ): Promise<T> {
     const key = `${node.id} ${changesFiles}`;
     const session = this.#sessions.get(key) ?? new HelperSession(node, changesFiles, () => this.#sessions.delete(key));
     this.#sessions.set(key, session);
@@ -86,12 +90,12 @@ class HelperSession {
  * copies of the disks.
  */
 async function launchHelper(node: MachineNode, changesFiles: boolean): Promise<QemuMachine> {
-  const savedMemoryFile = `${node.folder}/${machineFiles.memory}`;
-  const launchOptions = { withCommand: false, resumes: false };
+  const savedMemoryFile = `${node.folder}/${machineFiles.savedMemory}`;
+  const launchOptions = { runsMainProgram: false, resumesFromMemory: false };
   if (changesFiles) await rm(savedMemoryFile, { force: true });
   if (!(await fileExists(savedMemoryFile))) return node.launch(launchOptions);
   // Work on copies, because the disks must stay consistent with the saved memory.
-  const disks = [`${node.folder}/root`, ...node.stored.volumes.map(({ name }) => volumeDisk(name))];
+  const disks = [`${node.folder}/root`, ...node.storedDescription.volumes.map(({ name }) => volumeDisk(name))];
   const copies = disks.map(async (disk, index) => {
     const copy = `${getDiskCopiesFolder(node)}/${index}`;
     await createDiskFromSaved(disk, copy);

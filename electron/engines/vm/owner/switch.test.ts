@@ -76,10 +76,10 @@ test('delays or loses frames in one direction only', async () => {
     await settled();
   };
   if (a === undefined) throw new Error('There are no cards.');
-  a.switch.links = [{ from: 'a', to: 'b', delayMs: 0, loss: 100 }];
+  a.switch.linkFaults = [{ from: 'a', to: 'b', delayMs: 0, loss: 100 }];
   await send('one');
   expect([a.card.got, b?.card.got, c?.card.got]).toEqual([['one'], [], ['one', 'one']]);
-  a.switch.links = [{ from: 'a', to: 'b', delayMs: 30, loss: 0 }];
+  a.switch.linkFaults = [{ from: 'a', to: 'b', delayMs: 30, loss: 0 }];
   const sentAt = performance.now();
   await send('two');
   expect([a.card.got, b?.card.got]).toEqual([['one', 'two'], []]);

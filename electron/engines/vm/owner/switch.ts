@@ -79,7 +79,7 @@ export class EthernetSwitch {
     for (const [address, learnedPort] of this.#macTable) if (learnedPort === port) this.#macTable.delete(address);
   }
 
-  set links(faults: readonly LinkState[]) {
+  set linkFaults(faults: readonly LinkState[]) {
     this.#faultFilter = new LinkFaultFilter(faults);
   }
 
@@ -104,6 +104,6 @@ export class EthernetSwitch {
   }
 
   #send(from: MachinePort, to: MachinePort, frame: Buffer): void {
-    this.#faultFilter.pass(from.node, to.node, frame.subarray(lengthPrefixBytes), () => to.send(frame));
+    this.#faultFilter.applyFaults(from.node, to.node, frame.subarray(lengthPrefixBytes), () => to.send(frame));
   }
 }

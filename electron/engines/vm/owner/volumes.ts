@@ -23,7 +23,7 @@ export class MachineVolumes {
   readonly #volumes = new Map<string, StoredVolume>();
 
   /** @param listNodesUsing returns the names of the nodes that use a volume */
-  constructor(private readonly usersOf: (volume: string) => readonly string[]) {}
+  constructor(private readonly listNodesUsing: (volume: string) => readonly string[]) {}
 
   async open(): Promise<void> {
     await mkdir(volumesFolder, { recursive: true });
@@ -60,7 +60,7 @@ export class MachineVolumes {
   async remove(name: string): Promise<void> {
     // Throws if there is no such volume.
     this.get(name);
-    const nodeNames = this.usersOf(name);
+    const nodeNames = this.listNodesUsing(name);
     if (nodeNames.length > 0) throw new OwnerApiError(409, `volume is in use - [${nodeNames.join(', ')}]`);
     this.#volumes.delete(name);
     await rm(getVolumeFolder(name), { recursive: true, force: true });
@@ -70,7 +70,10 @@ export class MachineVolumes {
    * Returns the folder of a volume's disk. If the volume has no disk yet, creates it from `source`: an empty disk
    * image, or the folder of a saved disk.
    */
-  async ensureDisk(name: string, source: { readonly empty: string } | { readonly saved: string }): Promise<string> {
+  async ensureDisk(
+    name: string,
+    source: { readonly emptyDiskFile: string } | { readonly savedDiskFolder: string },
+  ): Promise<string> {
     if (!this.#volumes.has(name)) await this.create({ Name: name });
     const diskFolder = volumeDisk(name);
     const exists = await access(diskFolder).then(
@@ -78,9 +81,9 @@ export class MachineVolumes {
       () => false,
     );
     if (!exists)
-      await ('saved' in source
-        ? createDiskFromSaved(source.saved, diskFolder)
-        : createDiskFromImage(source.empty, diskFolder));
+      await ('savedDiskFolder' in source
+        ? createDiskFromSaved(source.savedDiskFolder, diskFolder)
+        : createDiskFromImage(source.emptyDiskFile, diskFolder));
     return diskFolder;
   }
 }

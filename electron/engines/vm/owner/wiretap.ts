@@ -39,7 +39,10 @@ export function captureSwitchFrames(ethernetSwitch: Pick<EthernetSwitch, 'tap'>,
   let isWaitingForDrain = false;
   const removeTap = ethernetSwitch.tap(node, (bytes) => {
     if (stream.writableLength < maxQueuedBytes)
-      return writeChunk(stdoutChannel, buildPcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
+      return writeChunk(
+        stdoutChannel,
+        buildPcapRecords([{ epochMicros: nowMicros(), wireLength: bytes.length, bytes }]),
+      );
     droppedCount++;
     if (isWaitingForDrain) return;
     isWaitingForDrain = true;

@@ -30,10 +30,10 @@ const back = (ack: number) => tcpFrame([2, 7], [1, 50_000], { seq: 0, ack });
 
 function decode(...frames: readonly Buffer[]) {
   const decoder = new PacketDecoder({
-    nodeAt: findTestNodeByAddress,
-    ports: [brackets, { transport: 'UDP', port: 8, name: 'Secret', encrypted: true }],
+    findNodeByAddress: findTestNodeByAddress,
+    ports: [brackets, { transport: 'UDP', port: 8, name: 'Secret', hasOwnEncryption: true }],
   });
-  const all = frames.map((frame, index) => decoder.push(buildCapturedPacket(frame, index)));
+  const all = frames.map((frame, index) => decoder.decode(buildCapturedPacket(frame, index)));
   const messages = all.flatMap((one) => one.messages);
   return {
     rows: all.map(({ row }) => row),
@@ -48,8 +48,8 @@ it('reads a retransmission once, and notes when the message was sent again and a
   const { texts, messages } = decode(out({ seq: 5, payload: '<a>' }), out({ seq: 5, payload: '<a><b>' }), back(8));
   expect(texts).toEqual(['a', 'retransmission, b', 'ACK']);
   expect(messages).toMatchObject([
-    { origin: { number: 1 }, resentMicros: 1, ackedMicros: 2 },
-    { origin: { number: 2 }, resentMicros: null, ackedMicros: null },
+    { origin: { number: 1 }, retransmittedAtMicros: 1, ackedAtMicros: 2 },
+    { origin: { number: 2 }, retransmittedAtMicros: null, ackedAtMicros: null },
   ]);
 });
 

@@ -8,12 +8,12 @@ import { TcpFlow, type MessageOrigin, type CapturedMessage } from './tcp-flow.ts
 /** What the decoder knows about the captured lab: its addresses, and the ports of its services. */
 export interface CaptureLabFacts {
   /** Returns the node with this IP or Ethernet address. */
-  readonly nodeAt: (address: string) => string | undefined;
+  readonly findNodeByAddress: (address: string) => string | undefined;
   readonly ports: readonly KnownPort[];
 }
 
 /** These limits bound the memory, however long a capture runs and whatever it sees, e.g. a port scan. */
-const limits = { flows: 2048, conversations: 1000, messagesInRow: 3 };
+const limits = { flows: 2048, conversations: 1000, messagesPerRow: 3 };
 
 /**
  * Returns the nodes that sent and received a frame, or else their addresses. A virtual IP address that moves between
@@ -21,7 +21,7 @@ const limits = { flows: 2048, conversations: 1000, messagesInRow: 3 };
  */
 export function resolveFrameEndpoints(
   headers: FrameHeaders,
-  nodeAt: CaptureLabFacts['nodeAt'],
+  nodeAt: CaptureLabFacts['findNodeByAddress'],
 ): Pick<PacketRow, 'from' | 'to'> {
   const { from, to, fromMac, toMac } = headers;
   return { from: nodeAt(from) ?? nodeAt(fromMac) ?? from, to: nodeAt(to) ?? nodeAt(toMac) ?? to };
@@ -52,22 +52,25 @@ export class PacketDecoder {
   }
 
   /** Decodes a packet. Returns its row, and the protocol messages that it completes. */
-  push(frame: CapturedFrame & { readonly network: string }): { row: PacketRow; messages: readonly CapturedMessage[] } {
+  decode(frame: CapturedFrame & { readonly network: string }): {
+    row: PacketRow;
+    messages: readonly CapturedMessage[];
+  } {
     const headers = parseFrameHeaders(frame.bytes);
     const knownPort = this.#findKnownPort(headers);
     const packet = {
       number: ++this.#packetCount,
-      micros: frame.micros,
+      micros: frame.epochMicros,
       network: frame.network,
-      ...resolveFrameEndpoints(headers, this.lab.nodeAt),
+      ...resolveFrameEndpoints(headers, this.lab.findNodeByAddress),
       service: knownPort?.name ?? describeProtocol(headers),
     };
     const content: DecodedPayload =
       headers.type === 'TCP'
         ? this.#readTcp(headers, knownPort, { ...packet, ports: [headers.fromPort, headers.toPort] })
         : { text: headers.type === 'UDP' ? describeUdpPayload(headers.payload, knownPort) : headers.text };
-    const row = { ...packet, bytes: frame.length, text: content.text };
-    this.#addToConversation(row, content.encrypted === true || knownPort?.encrypted === true);
+    const row = { ...packet, bytes: frame.wireLength, text: content.text };
+    this.#addToConversation(row, content.encrypted === true || knownPort?.hasOwnEncryption === true);
     return { row, messages: content.messages ?? [] };
   }
 
@@ -88,7 +91,7 @@ export class PacketDecoder {
     // An acknowledgement can release messages of the opposite direction that waited behind a gap in its stream.
     const oppositeFlow = this.#flows.get(`${receiverSocket} ${senderSocket}`);
     const releasedMessages = tcp.ack === null ? [] : (oppositeFlow?.acknowledge(tcp.ack, origin.micros) ?? []);
-    const { isRepeat: isRetransmission, messages } = flow.send(tcp, origin);
+    const { isRetransmission, messages } = flow.pushSegment(tcp, origin);
     // A segment that fills a gap also completes the messages of other packets. The row only shows its own.
     const packetMessages = messages.filter((captured) => captured.origin === origin).map(({ message }) => message);
     const payloadText =
@@ -104,7 +107,7 @@ export class PacketDecoder {
 
   #getFlow(key: string, tcp: TcpSegment, knownPort: KnownPort | undefined): TcpFlow {
     const existingFlow = this.#flows.get(key);
-    const flow = existingFlow?.owns(tcp) === true ? existingFlow : new TcpFlow(tcp, knownPort);
+    const flow = existingFlow?.isSameConnection(tcp) === true ? existingFlow : new TcpFlow(tcp, knownPort);
     // Move the flow to the end of the map, and evict the least recently used flow if there are too many.
     this.#flows.delete(key);
     this.#flows.set(key, flow);
@@ -142,7 +145,7 @@ function formatPayloadSize({ length }: Buffer, prefix: string | null): string {
 
 function formatMessages(messages: readonly ProtocolMessage[]): string {
   const texts = messages
-    .slice(0, limits.messagesInRow)
+    .slice(0, limits.messagesPerRow)
     .map(({ name, text }) => (text === '' ? name : `${name}: ${text}`));
   const omittedCount = messages.length - texts.length;
   return [...texts, ...(omittedCount > 0 ? [`${omittedCount} more`] : [])].join('; ');
@@ -150,10 +153,10 @@ function formatMessages(messages: readonly ProtocolMessage[]): string {
 
 /** Describes a UDP payload by its size, or for a tunnel such as Geneve by the frame inside. */
 function describeUdpPayload(payload: Buffer, knownPort: KnownPort | undefined): string {
-  const tunnel = knownPort?.unwrap?.(payload) ?? null;
-  if (tunnel === null) return formatPayloadSize(payload, knownPort?.encrypted === true ? 'encrypted' : null);
+  const tunnel = knownPort?.decapsulate?.(payload) ?? null;
+  if (tunnel === null) return formatPayloadSize(payload, knownPort?.hasOwnEncryption === true ? 'encrypted' : null);
   const inner = parseFrameHeaders(tunnel.frame);
   const innerFlag = inner.type === 'TCP' ? inner.flag : null;
   const content = inner.type === 'other' ? inner.text : formatPayloadSize(inner.payload, innerFlag);
-  return `${tunnel.text}: ${inner.from} → ${inner.to} ${describeProtocol(inner)} ${content}`;
+  return `${tunnel.headerDescription}: ${inner.from} → ${inner.to} ${describeProtocol(inner)} ${content}`;
 }

@@ -13,8 +13,8 @@ export interface CapturedMessage {
   readonly message: ProtocolMessage;
   readonly origin: MessageOrigin;
   /** When the message was last retransmitted, or null if it never was. */
-  resentMicros: number | null;
-  ackedMicros: number | null;
+  retransmittedAtMicros: number | null;
+  ackedAtMicros: number | null;
 }
 
 /**
@@ -34,7 +34,7 @@ export class TcpFlow {
   readonly #stream: TcpStream<MessageOrigin>;
   #reader: MessageReader | null = null;
   /** The messages that wait for their acknowledgement, each with the stream position after its last segment. */
-  #unackedMessages: { readonly end: number; readonly seen: CapturedMessage }[] = [];
+  #unackedMessages: { readonly endPosition: number; readonly captured: CapturedMessage }[] = [];
   #lastSegmentEnd = 0;
   #isTls = false;
 
@@ -51,7 +51,7 @@ export class TcpFlow {
   }
 
   /** Whether a segment belongs to this connection, and not to a new one between the same ports. */
-  owns(segment: TcpSegment): boolean {
+  isSameConnection(segment: TcpSegment): boolean {
     if (segment.flag === 'SYN') return getDataSeq(segment) === this.#stream.firstSeq;
     // A reset can carry any sequence number.
     return (
@@ -63,22 +63,22 @@ export class TcpFlow {
   /**
    * Processes a segment in this direction. Returns whether it is a retransmission, and the messages that it completes.
    */
-  send(
+  pushSegment(
     segment: TcpSegment,
     origin: MessageOrigin,
-  ): { readonly isRepeat: boolean; readonly messages: readonly CapturedMessage[] } {
+  ): { readonly isRetransmission: boolean; readonly messages: readonly CapturedMessage[] } {
     const { payload } = segment;
     const seq = getDataSeq(segment);
-    if (payload.length === 0 || segment.flag === 'RST') return { isRepeat: false, messages: [] };
-    const isRepeat = this.#stream.has(seq);
+    if (payload.length === 0 || segment.flag === 'RST') return { isRetransmission: false, messages: [] };
+    const isRepeat = this.#stream.isAlreadySeen(seq);
     const start = this.#stream.toPosition(seq);
     this.#lastSegmentEnd = start + payload.length;
     this.#isTls ||= beginsTlsRecord(payload);
     // Mark the unacknowledged messages that end within the retransmitted segment.
     if (isRepeat)
-      for (const { end, seen } of this.#unackedMessages)
-        if (start < end && end <= this.#lastSegmentEnd) seen.resentMicros = origin.micros;
-    return { isRepeat, messages: this.#parseMessages(this.#stream.push(seq, payload, origin)) };
+      for (const { endPosition, captured } of this.#unackedMessages)
+        if (start < endPosition && endPosition <= this.#lastSegmentEnd) captured.retransmittedAtMicros = origin.micros;
+    return { isRetransmission: isRepeat, messages: this.#parseMessages(this.#stream.push(seq, payload, origin)) };
   }
 
   /**
@@ -88,8 +88,9 @@ export class TcpFlow {
   acknowledge(ack: number, micros: number): readonly CapturedMessage[] {
     const messages = this.#parseMessages(this.#stream.acknowledge(ack));
     const ackedPosition = this.#stream.toPosition(ack);
-    for (const { end, seen } of this.#unackedMessages) if (end <= ackedPosition) seen.ackedMicros = micros;
-    this.#unackedMessages = this.#unackedMessages.filter(({ end }) => end > ackedPosition);
+    for (const { endPosition, captured } of this.#unackedMessages)
+      if (endPosition <= ackedPosition) captured.ackedAtMicros = micros;
+    this.#unackedMessages = this.#unackedMessages.filter(({ endPosition }) => endPosition > ackedPosition);
     return messages;
   }
 
@@ -99,11 +100,11 @@ export class TcpFlow {
   #parseMessages(chunks: readonly StreamChunk<MessageOrigin>[]): readonly CapturedMessage[] {
     const createReader = this.knownPort?.createMessageReader;
     if (createReader === undefined || this.#isTls) return [];
-    return chunks.flatMap(({ bytes, end, followsGap, tag: origin }) => {
+    return chunks.flatMap(({ bytes, endPosition, followsGap, tag: origin }) => {
       if (this.#reader === null || followsGap) this.#reader = createReader();
       return this.#reader.push(bytes).map((message) => {
-        const capturedMessage = { message, origin, resentMicros: null, ackedMicros: null };
-        this.#unackedMessages.push({ end, seen: capturedMessage });
+        const capturedMessage = { message, origin, retransmittedAtMicros: null, ackedAtMicros: null };
+        this.#unackedMessages.push({ endPosition, captured: capturedMessage });
         if (this.#unackedMessages.length > maxUnackedMessages) this.#unackedMessages.shift();
         return capturedMessage;
       });

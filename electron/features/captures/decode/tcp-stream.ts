@@ -2,7 +2,7 @@
 export interface StreamChunk<T> {
   readonly bytes: Buffer;
   /** The position after its last byte. */
-  readonly end: number;
+  readonly endPosition: number;
   /** True if bytes before this chunk are missing from the capture. */
   readonly followsGap: boolean;
   /** The caller's data that `push` got with the chunk's segment. */
@@ -21,7 +21,7 @@ export class TcpStream<T> {
   #nextPosition = 0;
   #ackedPosition = 0;
   /** The segments that wait for an earlier one, sorted by position. */
-  readonly #bufferedSegments: { readonly start: number; readonly bytes: Buffer; readonly tag: T }[] = [];
+  readonly #bufferedSegments: { readonly startPosition: number; readonly bytes: Buffer; readonly tag: T }[] = [];
 
   /** @param firstSeq the sequence number of position 0 */
   constructor(readonly firstSeq: number) {}
@@ -33,11 +33,13 @@ export class TcpStream<T> {
   }
 
   /** Whether the byte with this sequence number was seen, or was sent before the first segment. */
-  has(seq: number): boolean {
+  isAlreadySeen(seq: number): boolean {
     const position = this.toPosition(seq);
     return (
       position < this.#nextPosition ||
-      this.#bufferedSegments.some(({ start, bytes }) => start <= position && position < start + bytes.length)
+      this.#bufferedSegments.some(
+        ({ startPosition, bytes }) => startPosition <= position && position < startPosition + bytes.length,
+      )
     );
   }
 
@@ -47,8 +49,8 @@ export class TcpStream<T> {
     if (payload.length === 0 || start + payload.length <= this.#nextPosition) return [];
     // Copy a segment that has to wait, so that it does not retain the larger buffer in which it arrived.
     const bytes = start > this.#nextPosition ? Buffer.from(payload) : payload;
-    const previousIndex = this.#bufferedSegments.findLastIndex((segment) => segment.start <= start);
-    this.#bufferedSegments.splice(previousIndex + 1, 0, { start, bytes, tag });
+    const previousIndex = this.#bufferedSegments.findLastIndex((segment) => segment.startPosition <= start);
+    this.#bufferedSegments.splice(previousIndex + 1, 0, { startPosition: start, bytes, tag });
     return this.#takeReadableChunks();
   }
 
@@ -68,15 +70,20 @@ export class TcpStream<T> {
   #takeReadableChunks(): readonly StreamChunk<T>[] {
     const chunks: StreamChunk<T>[] = [];
     for (let first = this.#bufferedSegments[0]; first !== undefined; first = this.#bufferedSegments[0]) {
-      const { start, bytes, tag } = first;
-      const followsGap = start > this.#nextPosition;
-      const shouldWaitForGap = followsGap && this.#ackedPosition < start && !this.#isFull();
+      const { startPosition, bytes, tag } = first;
+      const followsGap = startPosition > this.#nextPosition;
+      const shouldWaitForGap = followsGap && this.#ackedPosition < startPosition && !this.#isFull();
       if (shouldWaitForGap) break;
       this.#bufferedSegments.shift();
-      const end = start + bytes.length;
+      const end = startPosition + bytes.length;
       // Skip a segment whose bytes have all been passed on already.
       if (end <= this.#nextPosition) continue;
-      chunks.push({ bytes: bytes.subarray(Math.max(0, this.#nextPosition - start)), end, followsGap, tag });
+      chunks.push({
+        bytes: bytes.subarray(Math.max(0, this.#nextPosition - startPosition)),
+        endPosition: end,
+        followsGap,
+        tag,
+      });
       this.#nextPosition = end;
     }
     return chunks;

@@ -26,19 +26,19 @@ export class FrameDeduplicator {
    * Records a captured frame, and returns false if another node has already reported it. A node's nth sighting of a
    * frame is new only if fewer than n copies have been passed on.
    */
-  isFirst({ bytes, length, micros, node }: CapturedFrame & { readonly node: string }): boolean {
-    const key = `${length} ${bytes.toString('latin1', 0, comparedBytes)}`;
+  recordAndCheckIfNew({ bytes, wireLength, epochMicros, node }: CapturedFrame & { readonly node: string }): boolean {
+    const key = `${wireLength} ${bytes.toString('latin1', 0, comparedBytes)}`;
     const earlier = this.#recent.get(key) ?? this.#older.get(key);
-    const isSame = earlier !== undefined && Math.abs(micros - earlier.lastSeenMicros) <= sameFrameWindowMicros;
+    const isSame = earlier !== undefined && Math.abs(epochMicros - earlier.lastSeenMicros) <= sameFrameWindowMicros;
     const entry = isSame
       ? earlier
-      : { lastSeenMicros: micros, passedOnCount: 0, sightingsByNode: new Map<string, number>() };
+      : { lastSeenMicros: epochMicros, passedOnCount: 0, sightingsByNode: new Map<string, number>() };
     if (this.#recent.size >= maxFramesPerGeneration)
       [this.#older, this.#recent] = [this.#recent, new Map<string, FrameRecord>()];
     this.#recent.set(key, entry);
     const sightings = (entry.sightingsByNode.get(node) ?? 0) + 1;
     entry.sightingsByNode.set(node, sightings);
-    entry.lastSeenMicros = micros;
+    entry.lastSeenMicros = epochMicros;
     if (sightings <= entry.passedOnCount) return false;
     entry.passedOnCount = sightings;
     return true;

@@ -11,23 +11,24 @@ const maxBatchSize = 500;
  * @returns the packets, and when to call again: at once (0) after a full batch, or null if no packet is queued
  */
 export function takeOldestPackets(
-  taps: readonly Pick<PacketTap, 'head' | 'shift' | 'hasEnded' | 'isFull'>[],
+  taps: readonly Pick<PacketTap, 'oldestQueued' | 'shift' | 'hasEnded' | 'isFull'>[],
   now: number,
-): { readonly packets: readonly TappedPacket[]; readonly dueIn: number | null } {
+): { readonly packets: readonly TappedPacket[]; readonly nextDueInMs: number | null } {
   const packets: TappedPacket[] = [];
   while (packets.length < maxBatchSize) {
     const oldestTap = taps.reduce((a, b) => (getOldestTimestampMicros(b) < getOldestTimestampMicros(a) ? b : a));
-    if (oldestTap.head === undefined) return { packets, dueIn: null };
-    const nextDueInMs = oldestTap.head.arrivedAt + reorderWindowMs - now;
+    if (oldestTap.oldestQueued === undefined) return { packets, nextDueInMs: null };
+    const nextDueInMs = oldestTap.oldestQueued.arrivedAt + reorderWindowMs - now;
     // Only a running tap with an empty queue could still deliver an older packet.
-    const isCertainlyOldest = taps.every(({ head, hasEnded }) => head !== undefined || hasEnded);
+    const isCertainlyOldest = taps.every(({ oldestQueued, hasEnded }) => oldestQueued !== undefined || hasEnded);
     // Do not wait if a tap is full, because the kernel would drop packets.
     const isUrgent = taps.some(({ isFull }) => isFull);
-    if (nextDueInMs > 0 && !isCertainlyOldest && !isUrgent) return { packets, dueIn: nextDueInMs };
-    packets.push(oldestTap.head.packet);
+    if (nextDueInMs > 0 && !isCertainlyOldest && !isUrgent) return { packets, nextDueInMs };
+    packets.push(oldestTap.oldestQueued.packet);
     oldestTap.shift();
   }
-  return { packets, dueIn: 0 };
+  return { packets, nextDueInMs: 0 };
 }
 
-const getOldestTimestampMicros = ({ head }: Pick<PacketTap, 'head'>) => head?.packet.micros ?? Infinity;
+const getOldestTimestampMicros = ({ oldestQueued }: Pick<PacketTap, 'oldestQueued'>) =>
+  oldestQueued?.packet.epochMicros ?? Infinity;

@@ -22,7 +22,8 @@ function tapped() {
   const tap = new PacketTap({ node: 'node-1', network: 'mgmt' }, createSwitchTapSource(stream), () => {});
   const texts: string[] = [];
   const read = () => {
-    for (; tap.head !== undefined; tap.shift()) texts.push(tap.head.packet.bytes.toString('latin1', 42, 50));
+    for (; tap.oldestQueued !== undefined; tap.shift())
+      texts.push(tap.oldestQueued.packet.bytes.toString('latin1', 42, 50));
     return texts;
   };
   return { send, tap, read };
@@ -36,12 +37,12 @@ it('gets the frames from and to its machine, and those for all', async () => {
   send(2, 9, 'all');
   await vi.waitFor(() => expect(read()).toEqual(['out', 'in', 'all']));
   await tap.stop();
-  expect([tap.hasEnded, tap.dropped, tap.errorOutput]).toEqual([true, 0, '']);
+  expect([tap.hasEnded, tap.droppedCount, tap.errorOutput]).toEqual([true, 0, '']);
 });
 
 it('counts the frames for which a slow reader has no room', async () => {
   const { send, tap, read } = tapped();
   for (let count = 0; count < 300; count++) send(1, 9, 'x'.repeat(60_000));
-  await vi.waitFor(() => expect(read().length + (tap.dropped ?? 0)).toBe(300));
-  expect(tap.dropped).toBeGreaterThan(0);
+  await vi.waitFor(() => expect(read().length + (tap.droppedCount ?? 0)).toBe(300));
+  expect(tap.droppedCount).toBeGreaterThan(0);
 });

@@ -13,7 +13,7 @@ export function createSwitchTapSource(stream: Readable): TapSource {
   stream.on('error', (error) => listeners.stderr(Buffer.from(`${error.message}\n`)));
   return {
     onData: (listener) => (listeners.stdout = listener),
-    onError: (listener) => (listeners.stderr = listener),
+    onStderr: (listener) => (listeners.stderr = listener),
     onEnd: (listener) => stream.once('close', () => listener(null)),
     pause: () => stream.pause(),
     resume: () => stream.resume(),

@@ -56,7 +56,7 @@ export class PacketTap {
       if (this.#parseError === null) this.#enqueueFrames(reader, bytes);
       onChange();
     });
-    source.onError((bytes) => {
+    source.onStderr((bytes) => {
       this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-maxStderrChars);
     });
     source.onEnd(() => {
@@ -89,7 +89,7 @@ export class PacketTap {
   }
 
   /** Resolves to true once the source is listening, or to false if it exits before that. */
-  get listening(): Promise<boolean> {
+  get whenListening(): Promise<boolean> {
     return this.#whenListening.promise;
   }
   get hasEnded(): boolean {
@@ -99,7 +99,7 @@ export class PacketTap {
     return this.#isPaused;
   }
   /** The oldest queued frame, and when it arrived in this process, by `performance.now()`. */
-  get head(): { readonly packet: TappedPacket; readonly arrivedAt: number } | undefined {
+  get oldestQueued(): { readonly packet: TappedPacket; readonly arrivedAt: number } | undefined {
     return this.#queue[this.#headIndex];
   }
   /** The error from parsing the pcap, or else the source's stderr without its banner and statistics. */
@@ -108,7 +108,7 @@ export class PacketTap {
     return this.#parseError ?? lines.join('\n').trim();
   }
   /** The number of frames that the kernel or switch dropped. Null until the source has reported it. */
-  get dropped(): number | null {
+  get droppedCount(): number | null {
     // The last line like `3 packets dropped by kernel` has the current total.
     const [, count] = [...this.#stderr.matchAll(/^(\d+) packets? dropped by (?:kernel|switch)$/gm)].at(-1) ?? [];
     return count === undefined ? null : Number(count);
@@ -116,7 +116,7 @@ export class PacketTap {
 
   /** Removes {@link head}. */
   shift(): void {
-    this.#queuedBytes -= (this.head?.packet.bytes.length ?? 0) + frameOverheadBytes;
+    this.#queuedBytes -= (this.oldestQueued?.packet.bytes.length ?? 0) + frameOverheadBytes;
     this.#headIndex++;
     // Compact the array once half of its frames have been taken, which is cheaper than shifting it each time.
     if (this.#headIndex * 2 >= this.#queue.length) {

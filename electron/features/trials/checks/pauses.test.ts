@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { toWriteTicks } from '../drill/drill-writes.ts';
+import { toWriteSamples } from '../drill/drill-writes.ts';
 import { WriteHistory } from '../write-history.ts';
 import { findLongestWriteGap, measureDowntimeSeconds, wasInterrupted } from './pauses.ts';
 import { areWritesWorking } from './writes-work.ts';
@@ -10,7 +10,7 @@ function attempts(...words: string[]): WriteHistory {
   const history = new WriteHistory();
   for (const [index, word] of words.entries()) {
     const [, sent, ended, sign] = /^(\d+)(?:>(\d+)([+-])|\?)$/.exec(word) ?? [];
-    const end = history.send(index + 1, Number(sent));
+    const end = history.recordSend(index + 1, Number(sent));
     if (sign !== undefined) end(sign === '+' ? 'acknowledged' : 'unknown', Number(ended));
   }
   return history;
@@ -22,31 +22,35 @@ const good = (from: number, to: number, every = 200, took = 10) =>
 
 test('the gap is the longest time between two acknowledgements that ends after the fault', () => {
   const all = attempts('100>110+', '600>610+', '900>910+', '1100>1100-', '1300>1300-', '1500>1530+', '1700>1710+');
-  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 910, firstAckAfter: 1530, length: 620 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 910, firstAckAfter: 1530, durationMs: 620 });
   expect(wasInterrupted(all, fault)).toBe(true);
 });
 
 test('ignores a longer gap before the fault', () => {
   const all = attempts('100>110+', '800>810+', '990>1010+', '1190>1210+');
-  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 810, firstAckAfter: 1010, length: 200 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 810, firstAckAfter: 1010, durationMs: 200 });
   expect(wasInterrupted(all, fault)).toBe(false);
 });
 
 test('counts a write that was sent before the fault and acknowledged after it', () => {
   const all = attempts('800>810+', '990>1400+', '1600>1610+');
-  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 810, firstAckAfter: 1400, length: 590 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 810, firstAckAfter: 1400, durationMs: 590 });
   expect(wasInterrupted(all, fault)).toBe(false);
 });
 
 test('prefers a gap in which a write failed, even if it is shorter than the interval between writes', () => {
   const all = attempts('800>810+', '990>995+', '1010>3010-', '1130>1135+', '1190>1200+', '1400>1410+');
-  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 995, firstAckAfter: 1135, length: 140 });
+  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 995, firstAckAfter: 1135, durationMs: 140 });
 });
 
 test('has a last good write but no first one until a write is acknowledged after the fault', () => {
   const all = attempts('800>810+', '1100>1100-', '1300?');
-  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 810, firstAckAfter: null, length: null });
-  expect(findLongestWriteGap(attempts(), fault)).toEqual({ lastAckBefore: null, firstAckAfter: null, length: null });
+  expect(findLongestWriteGap(all, fault)).toEqual({ lastAckBefore: 810, firstAckAfter: null, durationMs: null });
+  expect(findLongestWriteGap(attempts(), fault)).toEqual({
+    lastAckBefore: null,
+    firstAckAfter: null,
+    durationMs: null,
+  });
 });
 
 test('does not take a write that was acknowledged during the fault for the first good one while later writes fail', () => {
@@ -54,18 +58,18 @@ test('does not take a write that was acknowledged during the fault for the first
   expect(findLongestWriteGap(attempts(...struck), fault)).toEqual({
     lastAckBefore: 810,
     firstAckAfter: 1020,
-    length: 210,
+    durationMs: 210,
   });
   const failing = [...struck, '1400>1400-'];
   expect(findLongestWriteGap(attempts(...failing, '1600?'), fault)).toEqual({
     lastAckBefore: 1020,
     firstAckAfter: null,
-    length: null,
+    durationMs: null,
   });
   expect(findLongestWriteGap(attempts(...failing, '1600>1610+'), fault)).toEqual({
     lastAckBefore: 1020,
     firstAckAfter: 1610,
-    length: 590,
+    durationMs: 590,
   });
   // An old write that fails after writes work again does not open the gap.
   expect(findLongestWriteGap(attempts(...failing, '1500>1700-', '1600>1610+'), fault).firstAckAfter).toBe(1610);
@@ -99,7 +103,7 @@ test.for([
 
 test('gives the times of the writes relative to the fault', () => {
   const all = attempts('800>810+', '1100>1120-', '1300?', '1500>1510+');
-  expect(toWriteTicks(all, fault)).toEqual([
+  expect(toWriteSamples(all, fault)).toEqual([
     { ms: -200, took: 10, ok: true },
     { ms: 100, took: 20, ok: false },
     { ms: 300, took: null, ok: null },

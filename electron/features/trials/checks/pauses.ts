@@ -55,7 +55,7 @@ export interface WriteGap {
   /** The time of the first acknowledged write after the gap, or null if there is none. */
   readonly firstAckAfter: Millis | null;
   /** Null unless both times are known. */
-  readonly length: number | null;
+  readonly durationMs: number | null;
 }
 
 /**
@@ -89,6 +89,6 @@ export function findLongestWriteGap(history: WriteHistory, faultAt: Millis): Wri
   const isOngoing =
     isFailing && lastAcknowledgedAt !== null && (newestEndedWrite.endedAt ?? 0) - lastAcknowledgedAt > longestGapMs;
   if (isOngoing || longestGap === undefined)
-    return { lastAckBefore: lastAcknowledgedAt, firstAckAfter: null, length: null };
-  return { lastAckBefore: longestGap.from, firstAckAfter: longestGap.to, length: longestGap.durationMs };
+    return { lastAckBefore: lastAcknowledgedAt, firstAckAfter: null, durationMs: null };
+  return { lastAckBefore: longestGap.from, firstAckAfter: longestGap.to, durationMs: longestGap.durationMs };
 }

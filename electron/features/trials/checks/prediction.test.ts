@@ -19,7 +19,10 @@ it('takes no headline as a prediction while a check of clients has begun to fail
       return Date.now() < confirmedAt ? viewOf() : viewOf({ outage: { why: 'node-1 refuses clients' } });
     },
   };
-  const view = waitForStableHeadline({ labs } as never, 'a', { signal: new AbortController().signal, steady: 2000 });
+  const view = waitForStableHeadline({ labs } as never, 'a', {
+    signal: new AbortController().signal,
+    stableForMs: 2000,
+  });
   await vi.advanceTimersByTimeAsync(7000);
   expect(predictWrites(await view, null).predicted).toBe(false);
 });

@@ -31,12 +31,13 @@ export type WritePrediction = Pick<TrialResult, 'headline' | 'predicted' | 'reas
 export function predictWrites(view: LabView, lostNode: string | null): WritePrediction {
   const { text: headline, expendable } = getIdleHeadline(view);
   const writability = canWrite(asIdleView(view), lostNode === null ? [] : [lostNode]);
-  if (writability.can) return { headline, predicted: lostNode === null || expendable.includes(lostNode), reason: null };
+  if (writability.canWrite)
+    return { headline, predicted: lostNode === null || expendable.includes(lostNode), reason: null };
   return {
     headline,
     predicted: false,
     reason: writability.why,
-    ...(writability.maybe === true ? { maybe: true } : {}),
+    ...(writability.isUncertain === true ? { maybe: true } : {}),
   };
 }
 
@@ -58,26 +59,26 @@ export function judgePrediction({ predicted, maybe }: WritePrediction, outcome: 
 export async function waitForStableHeadline(
   { labs }: Pick<RunsDeps, 'labs'>,
   lab: string,
-  { signal, steady }: { readonly signal: AbortSignal; readonly steady: number },
+  { signal, stableForMs }: { readonly signal: AbortSignal; readonly stableForMs: number },
 ): Promise<LabView> {
   const getHeadlineKey = (view: LabView) =>
     JSON.stringify([getIdleHeadline(view).text, getIdleHeadline(view).expendable]);
-  let latestView = await labs.inspect(lab, { timeout: planInspectTimeoutMs });
+  let latestView = await labs.inspect(lab, { timeoutMs: planInspectTimeoutMs });
   let changedAt = Date.now();
   const waiter = new ConditionWaiter(defaultWriteIntervalMs);
   const onView = (view: LabView) => {
     if (getHeadlineKey(view) !== getHeadlineKey(latestView)) changedAt = Date.now();
     latestView = view;
   };
-  const unsubscribe = subscribeToLabViews({ labs }, lab, onView, (error) => waiter.end(error));
+  const unsubscribe = subscribeToLabViews({ labs }, lab, onView, (error) => waiter.abortAll(error));
   const isDecided = () => {
     const writability = canWrite(asIdleView(latestView), []);
-    return writability.can || (writability.cause !== 'unknown' && writability.cause !== 'electing');
+    return writability.canWrite || (writability.cause !== 'unknown' && writability.cause !== 'electing');
   };
-  const isStable = () => Date.now() - changedAt >= steady && isDecided();
+  const isStable = () => Date.now() - changedAt >= stableForMs && isDecided();
   // Warnings are debounced, so a check that has just begun to fail only changes the headline some seconds later.
   const isStableAfterWarningChecks = async () => {
-    const view = await labs.inspect(lab, { timeout: planInspectTimeoutMs, warnings: true });
+    const view = await labs.inspect(lab, { timeoutMs: planInspectTimeoutMs, waitsForWarnings: true });
     // The view is ignored while a warning is still being debounced.
     if (view.unsettled !== true) onView(view);
     return isStable();
@@ -85,7 +86,7 @@ export async function waitForStableHeadline(
   try {
     await waiter.waitAtMost(
       { signal },
-      stableHeadlineTimeoutMs + steady,
+      stableHeadlineTimeoutMs + stableForMs,
       () => isStable() && isStableAfterWarningChecks(),
     );
     return latestView;

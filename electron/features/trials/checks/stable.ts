@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -11,7 +11,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 export function findDatabaseLeader(database: DatabaseView, ignoredNode: string | null = null): string | null {
   const electedLeader = getQuorum(database).leader;
   if (electedLeader !== null) return electedLeader;
-  if (hasVotes(database)) return null;
+  if (hasElections(database)) return null;
   return (
     database.replicas.find(({ node, leads, answers }) => leads === true && answers && node !== ignoredNode)?.node ??
     null

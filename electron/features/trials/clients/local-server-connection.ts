@@ -14,7 +14,7 @@ import { ServerSession } from './server-session.ts';
  * after a failure.
  */
 export class LocalServerConnection {
-  readonly remote: ServerEndpoint;
+  readonly endpoint: ServerEndpoint;
   #session: ServerSession | null = null;
   #pendingConnect: Promise<ServerSession> | null = null;
   #isClosed = false;
@@ -23,9 +23,9 @@ export class LocalServerConnection {
     private readonly client: TestClient,
     readonly node: string,
   ) {
-    const endpoint = client.local ?? client.remotes.find((one) => one.node === node);
+    const endpoint = client.localEndpoint ?? client.addresses.find((one) => one.node === node);
     if (endpoint === undefined) throw new LabError('internal', `${node} has no server for a client.`);
-    this.remote = endpoint;
+    this.endpoint = endpoint;
   }
 
   /**
@@ -33,7 +33,7 @@ export class LocalServerConnection {
    * @throws LabError 'source/silent' if the server does not respond
    */
   async connect(): Promise<ServerSession> {
-    if (this.#session?.open === true) return this.#session;
+    if (this.#session?.isOpen === true) return this.#session;
     if (this.#isClosed) throw new LabError('source/silent', 'The client has ended.');
     // Concurrent callers share one attempt to connect.
     this.#pendingConnect ??= this.#openSession().finally(() => (this.#pendingConnect = null));
@@ -47,7 +47,7 @@ export class LocalServerConnection {
       return (await session.query(request)).value;
     } finally {
       // Close the session after a timeout, because later requests would queue behind this one.
-      if (session.isUnresponsive) session.close();
+      if (session.hasTimedOut) session.close();
     }
   }
 
@@ -59,13 +59,13 @@ export class LocalServerConnection {
   async #openSession(): Promise<ServerSession> {
     this.#session?.close();
     const openedOrEnded = deferred();
-    const session: ServerSession = new ServerSession(this.client, this.remote, () => {
-      if (session.open || session.ended) openedOrEnded.resolve();
+    const session: ServerSession = new ServerSession(this.client, this.endpoint, () => {
+      if (session.isOpen || session.hasEnded) openedOrEnded.resolve();
     });
     this.#session = session;
     await withFallback(openedOrEnded.promise, clientTimeoutsMs.greeting, undefined, { ref: false });
-    if (session.open) return session;
+    if (session.isOpen) return session;
     session.close();
-    throw new LabError('source/silent', `No connection to ${this.remote.address}.`);
+    throw new LabError('source/silent', `No connection to ${this.endpoint.address}.`);
   }
 }

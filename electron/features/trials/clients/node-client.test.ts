@@ -5,7 +5,7 @@ import type { TrialClients } from './trial-clients.ts';
 
 let servers: TestServers;
 let clients: TrialClients;
-const resultsOn = (index: number) => clients.nodeClients[index]?.report(0).writes.map(({ result }) => result) ?? [];
+const resultsOn = (index: number) => clients.nodeClients[index]?.getHistory(0).writes.map(({ result }) => result) ?? [];
 
 /** node-1 is active, and node-2 its backup. */
 beforeEach(async () => {
@@ -13,7 +13,7 @@ beforeEach(async () => {
   servers = new TestServers(['node-1', 'node-2'], null, 'standalone');
   servers.get('node-2').readOnly = true;
   clients = createInMemoryClients(servers, ['node-1', 'node-2']);
-  for (const client of clients.nodeClients) client.start({ reads: true });
+  for (const client of clients.nodeClients) client.start({ withReads: true });
   await advanceFakeTime(900);
 });
 afterEach(() => {
@@ -23,7 +23,7 @@ afterEach(() => {
 
 test('stays with its own server, even if that refuses writes, and reads the rows of all clients there', () => {
   expect([resultsOn(0), resultsOn(1)]).toEqual([Array(5).fill('acknowledged'), Array(5).fill('refused')]);
-  expect(clients.nodeClients[1]?.report(0).reads.at(-1)?.has).toEqual({
+  expect(clients.nodeClients[1]?.getHistory(0).reads.at(-1)?.has).toEqual({
     'node-1': [[1, expect.any(Number)]],
     'node-2': [],
   });

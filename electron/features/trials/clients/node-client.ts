@@ -28,12 +28,12 @@ type Read = ClientHistory['reads'][number];
 export interface NodeClientOptions {
   readonly node: string;
   /** The name of each client's series, by the client's node. */
-  readonly series: ReadonlyMap<string, string>;
+  readonly seriesByNode: ReadonlyMap<string, string>;
   /**
    * Creates a test client on the node. Writes and reads each get their own, so that a read does not wait behind a write
    * that hangs.
    */
-  readonly client: () => TestClient;
+  readonly createClient: () => TestClient;
 }
 
 /**
@@ -46,7 +46,7 @@ export interface NodeClientOptions {
 export class NodeClient {
   readonly node: string;
   readonly series: string;
-  readonly server: LocalServerConnection;
+  readonly writeConnection: LocalServerConnection;
   readonly history: WriteHistory;
   /** While this is set, the client only reads. */
   areWritesPaused = false;
@@ -56,12 +56,12 @@ export class NodeClient {
   #isRunning = false;
 
   constructor(private readonly options: NodeClientOptions) {
-    const { node, series: seriesByNode, client } = options;
+    const { node, seriesByNode, createClient } = options;
     this.node = node;
     this.series = seriesByNode.get(node) ?? node;
-    const writeClient = client();
-    this.server = new LocalServerConnection(writeClient, node);
-    this.#delayFactor = writeClient.isCostly === true ? costlyDelayFactor : 1;
+    const writeClient = createClient();
+    this.writeConnection = new LocalServerConnection(writeClient, node);
+    this.#delayFactor = writeClient.startsProcessPerRequest === true ? costlyDelayFactor : 1;
     this.history = new WriteHistory(delaysMs.afterWrite * this.#delayFactor);
   }
 
@@ -69,7 +69,7 @@ export class NodeClient {
    * Returns the completed writes and reads in the format of an experiment's report.
    * @param originAt the time to which the reported times are relative
    */
-  report(originAt: Millis): ClientHistory {
+  getHistory(originAt: Millis): ClientHistory {
     const writes = this.history.writes.flatMap(({ n, sentAt, endedAt, result }) =>
       result === null || endedAt === null ? [] : [{ n, ms: sentAt - originAt, took: endedAt - sentAt, result }],
     );
@@ -77,24 +77,24 @@ export class NodeClient {
   }
 
   /** Starts the write loop, and optionally the read loop. Call it only once. */
-  start({ reads }: { readonly reads: boolean }): void {
+  start({ withReads }: { readonly withReads: boolean }): void {
     this.#isRunning = true;
     void this.#repeat(() => this.#write());
-    if (!reads) return;
-    const readConnection = new LocalServerConnection(this.options.client(), this.node);
+    if (!withReads) return;
+    const readConnection = new LocalServerConnection(this.options.createClient(), this.node);
     this.#readConnection = readConnection;
     void this.#repeat(() => this.#read(readConnection));
   }
 
   /** Stops writes and reads. {@link writeConnection} stays open. */
-  stop(): void {
+  stopWriting(): void {
     this.#isRunning = false;
     this.#readConnection?.close();
   }
 
   close(): void {
-    this.stop();
-    this.server.close();
+    this.stopWriting();
+    this.writeConnection.close();
   }
 
   /** Repeats an operation until the client stops. @param operation returns the delay after it, in milliseconds */
@@ -108,23 +108,23 @@ export class NodeClient {
   /** Sends one write, and records its result. Returns the delay until the next write. */
   async #write(): Promise<number> {
     if (this.areWritesPaused) return delaysMs.afterWrite;
-    const { history, server, series } = this;
+    const { history, writeConnection, series } = this;
     const n = history.writes.length + 1;
     const startedAt = Date.now();
-    const connectFailure = await catchFailureMessage(server.connect());
+    const connectFailure = await catchFailureMessage(writeConnection.connect());
     if (!this.#isRunning) return 0;
     if (connectFailure !== null) {
-      const recordFailure = history.send(n, startedAt);
+      const recordFailure = history.recordSend(n, startedAt);
       recordFailure('refused', Date.now(), connectFailure);
       return delaysMs.afterNoConnection;
     }
     const sentAt = Date.now();
-    const recordResult = history.send(n, sentAt);
+    const recordResult = history.recordSend(n, sentAt);
     // True while a write has no response. If it fails in that state, the server may still have committed it.
     let isInDoubt = false;
     const send = async () => {
       isInDoubt = true;
-      const isWritten = await server.query((connection) => connection.write(series, n));
+      const isWritten = await writeConnection.query((connection) => connection.write(series, n));
       isInDoubt = false;
       return isWritten;
     };
@@ -132,7 +132,7 @@ export class NodeClient {
     // replica that was promoted before it had all rows. Write the mark again, unless the client has stopped, because
     // then the cleanup has removed it on purpose.
     const markAndResend = async () => {
-      if (this.#isRunning) await server.query((connection) => connection.mark(series));
+      if (this.#isRunning) await writeConnection.query((connection) => connection.registerSeries(series));
       return this.#isRunning && send();
     };
     try {
@@ -158,12 +158,12 @@ export class NodeClient {
    * Returns the delay until the next read.
    */
   async #read(readConnection: LocalServerConnection): Promise<number> {
-    const { series: seriesByNode } = this.options;
+    const { seriesByNode } = this.options;
     let startedAt = Date.now();
     try {
       await readConnection.connect();
       startedAt = Date.now();
-      const rows = await readConnection.query((connection) => connection.list());
+      const rows = await readConnection.query((connection) => connection.readAllRows());
       // Once the client has stopped, the cleanup removes the rows, so this read would look stale.
       if (!this.#isRunning) return 0;
       const rangesByNode = Object.fromEntries(

@@ -23,22 +23,22 @@ export class ServerSession {
   role: ServerRole | null = null;
   /** When the connection broke. */
   endedAt: Millis | null = null;
-  refusedAt: Millis | null = null;
+  lastWriteRefusedAt: Millis | null = null;
   /** True if the last request got no response, and none has arrived since. */
-  isUnresponsive = false;
+  hasTimedOut = false;
   /** When the last request was sent. Before the first request, when the connection was opened. */
   lastRequestAt: Millis = Date.now();
   /** Whether a read is running. */
   isReading = false;
-  readAt: Millis = 0;
+  lastReadStartedAt: Millis = 0;
 
   /** @param onChange called when the connection's state or the server's role changes */
   constructor(
     client: TestClient,
-    readonly remote: ServerEndpoint,
+    readonly address: ServerEndpoint,
     onChange: () => void,
   ) {
-    this.#connection = client.connect(remote, {
+    this.#connection = client.connect(address, {
       onArrival: (at) => (this.#lastResponseAt = at ?? Date.now()),
       onRole: (role) => {
         if (role !== this.role) this.#roleSince = this.#lastResponseAt ?? Date.now();
@@ -53,11 +53,11 @@ export class ServerSession {
   }
 
   /** Whether the server has responded and is still connected. */
-  get open(): boolean {
-    return this.role !== null && !this.ended;
+  get isOpen(): boolean {
+    return this.role !== null && !this.hasEnded;
   }
 
-  get ended(): boolean {
+  get hasEnded(): boolean {
     return this.#isClosed || this.endedAt !== null;
   }
 
@@ -70,7 +70,7 @@ export class ServerSession {
    * `follower` and `copy` only serve reads. A server with another role may still refuse a write.
    */
   get writableSince(): Millis | null {
-    return this.open && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
+    return this.isOpen && this.role !== 'follower' && this.role !== 'copy' ? this.#roleSince : null;
   }
 
   /** When the oldest pending request was sent, or null if none is pending. */
@@ -85,10 +85,10 @@ export class ServerSession {
     this.#pendingRequestTimes.push(startedAt);
     try {
       const value = await request(this.#connection);
-      this.isUnresponsive = false;
+      this.hasTimedOut = false;
       return { value, at: this.#lastResponseAt ?? Date.now() };
     } catch (error) {
-      if (error instanceof LabError && error.code === 'source/silent') this.isUnresponsive = true;
+      if (error instanceof LabError && error.code === 'source/silent') this.hasTimedOut = true;
       throw error;
     } finally {
       this.#pendingRequestTimes.splice(this.#pendingRequestTimes.indexOf(startedAt), 1);

@@ -15,7 +15,7 @@ const pendingWritesTimeoutMs = 20_000;
 
 /** What the test clients of a trial need to reach their lab. */
 export interface TrialClientsDependencies {
-  /** The trial's id, from `createSeriesName`. It is part of each row that the clients write. */
+  /** The trial's id, from `createSeriesPrefix`. It is part of each row that the clients write. */
   readonly id: string;
   readonly lab: string;
   /** The nodes that get a {@link NodeClient}. */
@@ -23,9 +23,9 @@ export interface TrialClientsDependencies {
   /** Creates the recipe's test client on a node. */
   readonly createClient: (node: string) => TestClient;
   /** The timeout factors for a slow engine, and for impaired links. */
-  readonly factors: { readonly engine: number; readonly links: number };
+  readonly timeoutFactors: { readonly engine: number; readonly links: number };
   /** Closes the relays that the clients connect through. */
-  readonly release: () => void;
+  readonly closeRelays: () => void;
 }
 
 /**
@@ -35,15 +35,15 @@ export interface TrialClientsDependencies {
  */
 export class TrialClients {
   /** Lets callers wait for a condition, which is checked again whenever a writer gets a response. */
-  readonly changes = new ConditionWaiter(defaultWriteIntervalMs);
+  readonly waiter = new ConditionWaiter(defaultWriteIntervalMs);
   /** The pinned client of each node. */
   readonly nodeClients: readonly NodeClient[];
   readonly #writers: SeriesWriter[] = [];
 
-  constructor(readonly parts: TrialClientsDependencies) {
-    const seriesByNode = new Map(parts.nodes.map((node, index) => [node, `${parts.id}.${index + 1}`]));
-    this.nodeClients = parts.nodes.map(
-      (node) => new NodeClient({ node, series: seriesByNode, client: () => parts.createClient(node) }),
+  constructor(readonly dependencies: TrialClientsDependencies) {
+    const seriesByNode = new Map(dependencies.nodes.map((node, index) => [node, `${dependencies.id}.${index + 1}`]));
+    this.nodeClients = dependencies.nodes.map(
+      (node) => new NodeClient({ node, seriesByNode, createClient: () => dependencies.createClient(node) }),
     );
   }
 
@@ -52,7 +52,7 @@ export class TrialClients {
   }
 
   /** The name of each client's series. */
-  get series(): readonly string[] {
+  get seriesNames(): readonly string[] {
     return this.#allClients.map(({ series }) => series);
   }
 
@@ -61,7 +61,7 @@ export class TrialClients {
    * series is inserted.
    */
   get probeSeries(): string {
-    return `${this.parts.id}.look`;
+    return `${this.dependencies.id}.look`;
   }
 
   /** Whether any client has sent a write that can still be acknowledged. */
@@ -75,27 +75,27 @@ export class TrialClients {
    * and 3 seven times.
    */
   get writeIntervalMs(): number {
-    return defaultWriteIntervalMs + (this.parts.factors.links - 1) * 3 * defaultWriteIntervalMs;
+    return defaultWriteIntervalMs + (this.dependencies.timeoutFactors.links - 1) * 3 * defaultWriteIntervalMs;
   }
 
   /** Scales a timeout for this lab's engine and links. */
   scaleTimeout(timeoutMs: number): number {
-    return timeoutMs * this.parts.factors.engine * this.parts.factors.links;
+    return timeoutMs * this.dependencies.timeoutFactors.engine * this.dependencies.timeoutFactors.links;
   }
 
   /**
    * Adds a writer that has not connected yet. The first writer's series is the trial's id, and later ones get `ID.w1`
    * and so on.
    */
-  addWriter(node: string, onServer: WriterOptions['onServer'] = () => undefined): SeriesWriter {
-    const { id, createClient } = this.parts;
+  addWriter(node: string, onServer: WriterOptions['onServerEvent'] = () => undefined): SeriesWriter {
+    const { id, createClient } = this.dependencies;
     const writer = new SeriesWriter({
       node,
       series: this.#writers.length === 0 ? id : `${id}.w${this.#writers.length}`,
       client: createClient(node),
       writeIntervalMs: this.writeIntervalMs,
-      onChange: () => this.changes.notify(),
-      onServer,
+      onChange: () => this.waiter.notify(),
+      onServerEvent: onServer,
     });
     this.#writers.push(writer);
     return writer;
@@ -103,17 +103,17 @@ export class TrialClients {
 
   /** Stops sending writes. The connections stay open, so that the rows can be read and removed. */
   stop(): void {
-    for (const client of this.#allClients) client.stop();
+    for (const client of this.#allClients) client.stopWriting();
   }
 
   /**
    * Stops the clients, and waits for the results of the pending writes.
    * @throws LabError 'step/timeout' | 'cancelled'
    */
-  async finish(task: Cancellable): Promise<void> {
+  async stopAndAwaitPendingWrites(task: Cancellable): Promise<void> {
     this.stop();
     const describeUnmet = () => 'Some writes have no response yet.';
-    await this.changes.waitUntil(
+    await this.waiter.waitUntil(
       task,
       this.scaleTimeout(pendingWritesTimeoutMs),
       describeUnmet,
@@ -123,7 +123,7 @@ export class TrialClients {
 
   close(): void {
     for (const client of this.#allClients) client.close();
-    this.parts.release();
+    this.dependencies.closeRelays();
   }
 
   get #allClients(): readonly (SeriesWriter | NodeClient)[] {
@@ -142,7 +142,7 @@ export class TrialSockets {
 
   constructor(
     engine: NodeAccess,
-    private readonly lab: Pick<TrialLab, 'found'>,
+    private readonly lab: Pick<TrialLab, 'resources'>,
   ) {
     this.#socketsByNodeName = new LabSockets({
       attach: (node, ...rest) => engine.attach(this.getContainerId(node), ...rest),
@@ -171,14 +171,14 @@ export function createTrialClients(
   { id, nodes }: Pick<TrialClientsDependencies, 'id' | 'nodes'>,
   sockets = new TrialSockets(engine, lab),
 ): TrialClients {
-  const { request, subnets, canary, found } = lab;
-  const linkTimeoutFactor = getLinkTimeoutFactor(buildKnownLinks(found), canary.linkWeight);
+  const { request, subnets, canary, resources } = lab;
+  const linkTimeoutFactor = getLinkTimeoutFactor(buildKnownLinks(resources), canary.linkDelayFactor);
   const replicaNodes = [...new Set([...listReplicaNodes(lab), ...nodes])].toSorted();
   const exec: ClientNode['exec'] = async (node, argv, options) => {
     const container = requireNodeContainer(lab, node);
     return engine.exec(sockets.getContainerId(node), argv, {
       ...options,
-      timeout: options.timeout * (container.timeoutFactor ?? 1),
+      timeoutMs: options.timeoutMs * (container.timeoutFactor ?? 1),
     });
   };
   return new TrialClients({
@@ -186,16 +186,16 @@ export function createTrialClients(
     lab: request.name,
     nodes,
     createClient: (node) =>
-      canary.client({
+      canary.createClient({
         request,
         subnets,
-        nodes: replicaNodes,
+        replicaNodes,
         node,
         sockets: sockets.forNode(node),
         exec,
         timeoutFactor: linkTimeoutFactor,
       }),
-    factors: { engine: engine.traits.timeoutFactor ?? 1, links: linkTimeoutFactor },
-    release: () => sockets.close(),
+    timeoutFactors: { engine: engine.traits.timeoutFactor ?? 1, links: linkTimeoutFactor },
+    closeRelays: () => sockets.close(),
   });
 }

@@ -1,12 +1,12 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { isOwnSeries, getSeriesOwner } from '../../../core/recipes/series.ts';
+import { isQuorateSeries, getSeriesPrefix } from '../../../core/recipes/series.ts';
 import type { TestConnection } from '../../../core/recipes/test-client.ts';
 import { catchFailureMessage, type Cancellable } from '../condition-waiter.ts';
 import type { TrialClients } from './trial-clients.ts';
 import type { SeriesWriter } from './writer.ts';
 
-const timeoutsMs = { request: 20_000, replicated: 10_000, removed: 90_000, singleAttempt: 0 } as const;
+const timeoutsMs = { request: 20_000, replication: 10_000, removal: 90_000, singleAttempt: 0 } as const;
 
 /** The time between two reads that show whether another trial still adds rows. */
 const growthCheckIntervalMs = 500;
@@ -22,7 +22,9 @@ export interface QueryableServer {
 export type RowsBySeries = ReadonlyMap<string, ReadonlySet<number>>;
 
 /** The rows and the node whose client read them, or the reason why they could not be read. */
-export type RowReadResult = { readonly found: RowsBySeries; readonly node: string } | { readonly why: string };
+export type RowReadResult =
+  | { readonly rowsBySeries: RowsBySeries; readonly node: string }
+  | { readonly failureReason: string };
 
 /**
  * Manages the rows that a trial's test clients write to the lab's database: it prepares them, reads them back and
@@ -40,14 +42,14 @@ export class TrialRows {
    */
   get #servers(): readonly QueryableServer[] {
     const { writers, nodeClients } = this.clients;
-    return writers.length > 0 ? writers : nodeClients.map(({ server }) => server);
+    return writers.length > 0 ? writers : nodeClients.map(({ writeConnection }) => writeConnection);
   }
 
   /**
    * All series to remove. The trial's id is included because earlier releases used it as the name of the probe series.
    */
   get #seriesToRemove(): readonly string[] {
-    return [...new Set([this.clients.parts.id, this.clients.probeSeries, ...this.clients.series])];
+    return [...new Set([this.clients.dependencies.id, this.clients.probeSeries, ...this.clients.seriesNames])];
   }
 
   /**
@@ -55,7 +57,7 @@ export class TrialRows {
    * @throws LabError 'step/timeout' if no server accepts writes, 'lab/busy' while a trial from another computer is
    *   running
    */
-  async begin(task: Cancellable): Promise<void> {
+  async prepareForWrites(task: Cancellable): Promise<void> {
     for (const { node } of this.#servers) this.cleanUpIfKilled(node);
     const rowsBefore = await this.#readOtherTrialsRows(task);
     // If another trial's number of rows still grows, that trial is running. Otherwise its rows are leftovers.
@@ -66,13 +68,14 @@ export class TrialRows {
       if (hasGrown) throw this.#createBusyError();
       await this.#queryAnyServer(task, (connection) => connection.cleanUp([...rowsAfter.keys()]));
     }
-    for (const series of this.clients.series) await this.#queryAnyServer(task, (connection) => connection.mark(series));
+    for (const series of this.clients.seriesNames)
+      await this.#queryAnyServer(task, (connection) => connection.registerSeries(series));
   }
 
   /** Arranges for a node to remove the rows if Quorate is killed, where the recipe supports that. */
   cleanUpIfKilled(node: string): void {
     const writer = this.clients.writers.findLast((one) => one.node === node);
-    (writer?.client ?? this.clients.parts.createClient(node)).cleanUpIfKilled?.(this.#seriesToRemove);
+    (writer?.client ?? this.clients.dependencies.createClient(node)).cleanUpIfKilled?.(this.#seriesToRemove);
   }
 
   /**
@@ -88,14 +91,14 @@ export class TrialRows {
    * @returns false on timeout
    */
   async waitUntilReplicated(task: Cancellable): Promise<boolean> {
-    const { changes, nodeClients, series } = this.clients;
-    const assertHasMark = async ({ server }: { readonly server: QueryableServer }) => {
-      const rows = await server.query((connection) => connection.list());
-      const lastMarkedSeries = series.at(-1) ?? '';
+    const { waiter, nodeClients, seriesNames } = this.clients;
+    const assertHasMark = async ({ writeConnection }: { readonly writeConnection: QueryableServer }) => {
+      const rows = await writeConnection.query((connection) => connection.readAllRows());
+      const lastMarkedSeries = seriesNames.at(-1) ?? '';
       if (rows.has(lastMarkedSeries)) return;
       throw new LabError('source/silent', 'The mark has not arrived.');
     };
-    const replicationWait = changes.retry(task, this.clients.scaleTimeout(timeoutsMs.replicated), () =>
+    const replicationWait = waiter.retry(task, this.clients.scaleTimeout(timeoutsMs.replication), () =>
       Promise.all(nodeClients.map(assertHasMark)),
     );
     return (await catchFailureMessage(replicationWait)) === null;
@@ -105,20 +108,20 @@ export class TrialRows {
    * Stops the clients, and reads all rows from a server that accepts writes, since other servers can lag.
    * @throws LabError 'cancelled'
    */
-  async read(
+  async stopClientsAndRead(
     task: Cancellable,
     servers = this.#servers,
     timeoutMs: number = timeoutsMs.request,
   ): Promise<RowReadResult> {
     const reading = this.clients
-      .finish(task)
+      .stopAndAwaitPendingWrites(task)
       .then(() => this.#queryAnyServer(task, this.#listRowsIfWritable, servers, timeoutMs));
     const failure = await catchFailureMessage(reading);
-    if (failure !== null) return { why: failure };
+    if (failure !== null) return { failureReason: failure };
     const { node, value: rows } = await reading;
     // A mark is replicated before the writes of its series. If no mark exists, the rows were deleted rather than lost.
-    if (this.clients.series.some((series) => rows.has(series))) return { node, found: rows };
-    return { why: 'The rows were removed, together with their marks.' };
+    if (this.clients.seriesNames.some((series) => rows.has(series))) return { node, rowsBySeries: rows };
+    return { failureReason: 'The rows were removed, together with their marks.' };
   }
 
   /**
@@ -129,10 +132,10 @@ export class TrialRows {
   async remove(task: Cancellable): Promise<string | null> {
     const { writers, nodeClients } = this.clients;
     // Wait for pending writes first: a write that has already found its mark could be committed after the removal.
-    const failures = [await catchFailureMessage(this.clients.finish(task))];
+    const failures = [await catchFailureMessage(this.clients.stopAndAwaitPendingWrites(task))];
     for (const writer of writers) failures.push(await this.#removeThroughWriter(task, writer));
     const nodes = nodeClients.map(({ node }) => node);
-    if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.removed));
+    if (writers.length === 0) failures.push(await this.removeFromNodes(task, nodes, timeoutsMs.removal));
     return failures.find((failure) => failure !== null) ?? null;
   }
 
@@ -142,9 +145,9 @@ export class TrialRows {
    * @returns the reason why some may remain, or null
    */
   async removeFromNodes(task: Cancellable, nodes: readonly string[], timeoutMs: number): Promise<string | null> {
-    const { changes, nodeClients, parts } = this.clients;
+    const { waiter, nodeClients, dependencies } = this.clients;
     const listOwnSeries = async (connection: TestConnection) =>
-      [...(await connection.list()).keys()].filter((series) => getSeriesOwner(series) === parts.id);
+      [...(await connection.readAllRows()).keys()].filter((series) => getSeriesPrefix(series) === dependencies.id);
     const removeOwnRows = async (connection: TestConnection) => {
       const ownSeries = await listOwnSeries(connection);
       if (ownSeries.length === 0) return;
@@ -156,21 +159,21 @@ export class TrialRows {
     // round.
     const removeFromEachNode = async () => {
       const failures = new Map<string, string>();
-      for (const { node, server } of nodeClients.filter((one) => nodes.includes(one.node))) {
-        const failure = await catchFailureMessage(server.query(removeOwnRows));
+      for (const { node, writeConnection } of nodeClients.filter((one) => nodes.includes(one.node))) {
+        const failure = await catchFailureMessage(writeConnection.query(removeOwnRows));
         if (failure !== null) failures.set(node, failure);
       }
       const [failure] = failures.values();
       if (failure !== undefined) throw new LabError('source/silent', `${formatList([...failures.keys()])}: ${failure}`);
     };
-    return catchFailureMessage(changes.retry(task, this.clients.scaleTimeout(timeoutMs), removeFromEachNode));
+    return catchFailureMessage(waiter.retry(task, this.clients.scaleTimeout(timeoutMs), removeFromEachNode));
   }
 
   /** Removes the rows through a writer's connections. Returns the reason why some may remain, or null. */
   async #removeThroughWriter(task: Cancellable, writer: SeriesWriter): Promise<string | null> {
     // Without a mark there are no rows, so a failure does not matter. Try once anyway, because a failed attempt to
     // write a mark can leave parts of it behind.
-    const hasRows = writer.marked.size > 0;
+    const hasRows = writer.markedServers.size > 0;
     const cleanUp = (connection: TestConnection) => connection.cleanUp(this.#seriesToRemove);
     const failure = await catchFailureMessage(
       this.#queryAnyServer(task, cleanUp, [writer], hasRows ? timeoutsMs.request : timeoutsMs.singleAttempt),
@@ -184,14 +187,15 @@ export class TrialRows {
    */
   async #readOtherTrialsRows(task: Cancellable): Promise<RowsBySeries> {
     const { value: allRows } = await this.#queryAnyServer(task, this.#listRowsIfWritable);
-    const isOfOtherTrial = (series: string) => isOwnSeries(series) && getSeriesOwner(series) !== this.clients.parts.id;
+    const isOfOtherTrial = (series: string) =>
+      isQuorateSeries(series) && getSeriesPrefix(series) !== this.clients.dependencies.id;
     return new Map([...allRows].filter(([series]) => isOfOtherTrial(series)));
   }
 
   /** Lists all rows. It writes the probe's mark first, so it fails on a server that accepts no writes. */
   readonly #listRowsIfWritable = async (connection: TestConnection) => {
-    await connection.mark(this.clients.probeSeries);
-    return connection.list();
+    await connection.registerSeries(this.clients.probeSeries);
+    return connection.readAllRows();
   };
 
   /**
@@ -204,7 +208,7 @@ export class TrialRows {
     servers = this.#servers,
     timeoutMs: number = timeoutsMs.request,
   ): Promise<{ readonly node: string; readonly value: T }> {
-    return this.clients.changes.retry(task, this.clients.scaleTimeout(timeoutMs), async () => {
+    return this.clients.waiter.retry(task, this.clients.scaleTimeout(timeoutMs), async () => {
       const failures: string[] = [];
       for (const server of servers) {
         const response = server.query(request);
@@ -218,7 +222,7 @@ export class TrialRows {
   }
 
   #createBusyError(): LabError {
-    return new LabError('lab/busy', `Another drill or experiment is running in ${this.clients.parts.lab}.`, {
+    return new LabError('lab/busy', `Another drill or experiment is running in ${this.clients.dependencies.lab}.`, {
       fix: 'Wait until it has ended.',
     });
   }

@@ -33,11 +33,11 @@ interface ConnectionOptions {
   /** Called whenever a session changes state. */
   readonly onChange: () => void;
   /** `leads`: the server has become the leader of its cluster. `closed`: a session to it has ended. */
-  readonly onServer: (event: 'leads' | 'closed', address: ServerEndpoint, at: Millis) => void;
+  readonly onServerEvent: (event: 'leads' | 'closed', address: ServerEndpoint, at: Millis) => void;
   /** Called repeatedly while an address has no working session. */
   readonly onUnresponsive: (address: ServerEndpoint) => void;
   /** Called when a server starts to accept writes, whether it is clustered or standalone. */
-  readonly onLeader: () => void;
+  readonly onWritableServer: () => void;
 }
 
 /**
@@ -58,7 +58,7 @@ export class WriterConnections {
 
   constructor(private readonly options: ConnectionOptions) {}
 
-  all(): readonly ServerSession[] {
+  listSessions(): readonly ServerSession[] {
     return [...this.#sessionsByAddress.values()].flat();
   }
 
@@ -66,22 +66,22 @@ export class WriterConnections {
   connect(): void {
     const { client } = this.options;
     const hasWritableServer = this.#hasWritableServer();
-    for (const address of client.remotes) {
-      const sessions = (this.#sessionsByAddress.get(address) ?? []).filter(({ ended }) => !ended);
+    for (const address of client.addresses) {
+      const sessions = (this.#sessionsByAddress.get(address) ?? []).filter(({ hasEnded }) => !hasEnded);
       this.#sessionsByAddress.set(address, sessions);
-      if (sessions.some((session) => session.open && dependsOnLeader(session))) continue;
+      if (sessions.some((session) => session.isOpen && dependsOnLeader(session))) continue;
       // A stalled session does not count as working: after a virtual address has moved, old sessions hang while new
       // ones work.
-      if (sessions.some((session) => session.open && !this.#isStalled(session))) continue;
+      if (sessions.some((session) => session.isOpen && !this.#isStalled(session))) continue;
       this.options.onUnresponsive(address);
       // Normally dial on every call: after an address has moved, a later session can succeed while an earlier one
       // hangs. Throttle if another server accepts writes, or if the cluster has no leader. Its servers then stall on
       // any session, and each new one costs a process and a handshake.
-      const isStalledWithoutLeader = sessions.some((session) => session.open && session.isClustered);
+      const isStalledWithoutLeader = sessions.some((session) => session.isOpen && session.isClustered);
       const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(address) ?? 0) < reconnectIntervalMs;
       const isThrottled = hasWritableServer || isStalledWithoutLeader;
       if (isThrottled && wasDialledRecently) continue;
-      const connectingSessions = sessions.filter(({ open }) => !open);
+      const connectingSessions = sessions.filter(({ isOpen }) => !isOpen);
       // Before the first write there is no hurry, and on a busy machine several sessions would delay each other.
       if (!this.options.hasWritten() && connectingSessions.length > 0) continue;
       const [oldestConnecting] = connectingSessions;
@@ -99,8 +99,8 @@ export class WriterConnections {
   listWriteTargets(): readonly ServerSession[] {
     const candidates = this.#rankWritableSessions();
     if (candidates.some((session) => !this.#isStalled(session))) return candidates;
-    const connectingSessions = this.options.client.remotes.flatMap((address) => {
-      const session = this.#sessionsByAddress.get(address)?.findLast(({ open, ended }) => !open && !ended);
+    const connectingSessions = this.options.client.addresses.flatMap((address) => {
+      const session = this.#sessionsByAddress.get(address)?.findLast(({ isOpen, hasEnded }) => !isOpen && !hasEnded);
       return isVirtualAddress(address) && session !== undefined ? [session] : [];
     });
     return [...connectingSessions, ...candidates];
@@ -114,17 +114,17 @@ export class WriterConnections {
     if (this.#hasWritableServer()) return [];
     const isIdle = ({ oldestPendingAt, lastRequestAt }: ServerSession) =>
       oldestPendingAt === null && Date.now() - lastRequestAt >= reconnectIntervalMs;
-    return this.all().filter((session) => session.open && session.role === 'follower' && isIdle(session));
+    return this.listSessions().filter((session) => session.isOpen && session.role === 'follower' && isIdle(session));
   }
 
   /** Records that a server has accepted a write, so that it is preferred for the next one. */
-  recordAcceptedWrite({ remote: address, isClustered }: ServerSession): void {
+  recordAcceptedWrite({ address, isClustered }: ServerSession): void {
     this.#lastAcceptingAddress = isClustered ? null : address;
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const session of this.all()) session.close();
+    for (const session of this.listSessions()) session.close();
   }
 
   #hasWritableServer(): boolean {
@@ -139,13 +139,13 @@ export class WriterConnections {
     const { client } = this.options;
     let wasOpen = false;
     const session: ServerSession = new ServerSession(client, address, () => {
-      if (session.open && !wasOpen) {
+      if (session.isOpen && !wasOpen) {
         wasOpen = true;
         for (const other of this.#sessionsByAddress.get(address) ?? [])
           if (other !== session && this.#isReplaceable(other)) other.close();
       }
-      if (session.ended && wasOpen && !this.#isClosed)
-        this.options.onServer('closed', address, session.endedAt ?? Date.now());
+      if (session.hasEnded && wasOpen && !this.#isClosed)
+        this.options.onServerEvent('closed', address, session.endedAt ?? Date.now());
       this.#reportIfNewlyWritable(session);
       this.options.onChange();
     });
@@ -161,8 +161,8 @@ export class WriterConnections {
     }
     if (this.#reportedWritableSessions.has(session)) return;
     this.#reportedWritableSessions.add(session);
-    if (session.role === 'leader') this.options.onServer('leads', session.remote, session.writableSince ?? 0);
-    this.options.onLeader();
+    if (session.role === 'leader') this.options.onServerEvent('leads', session.address, session.writableSince ?? 0);
+    this.options.onWritableServer();
   }
 
   /**
@@ -171,17 +171,14 @@ export class WriterConnections {
    * response will ever come.
    */
   #isReplaceable(session: ServerSession): boolean {
-    if (!session.open) return true;
-    const isStandaloneOnVirtualAddress = !session.isClustered && isVirtualAddress(session.remote);
-    return isStandaloneOnVirtualAddress ? this.#isStalled(session) : session.isUnresponsive;
+    if (!session.isOpen) return true;
+    const isStandaloneOnVirtualAddress = !session.isClustered && isVirtualAddress(session.address);
+    return isStandaloneOnVirtualAddress ? this.#isStalled(session) : session.hasTimedOut;
   }
 
   /** Whether a request has had no response for at least `thresholdMs`, or the last one timed out. */
-  #isStalled(
-    { oldestPendingAt, isUnresponsive }: ServerSession,
-    thresholdMs: Millis = defaultWriteIntervalMs,
-  ): boolean {
-    return isUnresponsive || (oldestPendingAt !== null && Date.now() - oldestPendingAt >= thresholdMs);
+  #isStalled({ oldestPendingAt, hasTimedOut }: ServerSession, thresholdMs: Millis = defaultWriteIntervalMs): boolean {
+    return hasTimedOut || (oldestPendingAt !== null && Date.now() - oldestPendingAt >= thresholdMs);
   }
 
   /**
@@ -192,12 +189,13 @@ export class WriterConnections {
   #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();
     const getPenalty = (session: ServerSession) => {
-      const hasRefusedRecently = session.refusedAt !== null && now - session.refusedAt < refusalPenaltyMs;
+      const hasRefusedRecently =
+        session.lastWriteRefusedAt !== null && now - session.lastWriteRefusedAt < refusalPenaltyMs;
       const isSlow = this.#isStalled(session, slowResponseMs);
       return (hasRefusedRecently ? 1 : 0) + (isSlow ? 2 : 0);
     };
-    const acceptedLastWrite = (session: ServerSession) => Number(session.remote === this.#lastAcceptingAddress);
-    return this.all()
+    const acceptedLastWrite = (session: ServerSession) => Number(session.address === this.#lastAcceptingAddress);
+    return this.listSessions()
       .filter(({ writableSince }) => writableSince !== null)
       .toSorted(
         (a, b) =>

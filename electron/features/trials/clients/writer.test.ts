@@ -9,13 +9,13 @@ let writer: SeriesWriter;
 const dialled: string[] = [];
 
 function openWriter(options = {}): SeriesWriter {
-  const { remotes, connect } = servers.client();
+  const { addresses, connect } = servers.client();
   const opened = new SeriesWriter({
     node: 'node-2',
     series: 'd1',
     writeIntervalMs: 200,
     client: {
-      remotes,
+      addresses,
       connect: (remote, events) => {
         dialled.push(remote.address);
         return connect(remote, events);
@@ -23,7 +23,7 @@ function openWriter(options = {}): SeriesWriter {
     },
 
     onChange: () => {},
-    onServer: () => {},
+    onServerEvent: () => {},
     ...options,
   });
   opened.open();
@@ -36,8 +36,8 @@ beforeEach(async () => {
   servers = new TestServers(['node-1', 'node-2', 'node-3'], 'node-1');
   writer = openWriter();
   await advanceFakeTime(200);
-  await writer.query((connection) => connection.mark('d1'));
-  writer.write();
+  await writer.query((connection) => connection.registerSeries('d1'));
+  writer.startWriting();
   await advanceFakeTime(1000);
   dialled.length = 0;
 });
@@ -65,7 +65,7 @@ test('opens few new connections during a long election, because they would slow 
 test('without reads, finds a new leader that has given up its connection during a partition', async () => {
   writer.close();
   writer = openWriter({ reads: false });
-  writer.write();
+  writer.startWriting();
   await advanceFakeTime(1000);
   servers.get('node-3').forgetClients();
   servers.setLeader(null);
@@ -81,19 +81,26 @@ test('keeps its one connection to a forwarder that waits for a leader', async ()
   const never = () => new Promise<never>(() => {});
   const connect = vi.fn<TestClient['connect']>((_remote, events) => {
     queueMicrotask(() => events.onRole('forwarder'));
-    return { mark: never, write: never, read: never, list: never, cleanUp: never, close: () => {} };
+    return {
+      registerSeries: never,
+      write: never,
+      hasWrite: never,
+      readAllRows: never,
+      cleanUp: never,
+      close: () => {},
+    };
   });
-  const client = { remotes: [{ address: 'unix:/a', node: 'node-2' }], connect };
+  const client = { addresses: [{ address: 'unix:/a', node: 'node-2' }], connect };
   writer = new SeriesWriter({
     node: 'node-2',
     series: 'd1',
     writeIntervalMs: 200,
     client,
     onChange: () => {},
-    onServer: () => {},
+    onServerEvent: () => {},
   });
   writer.open();
-  writer.write();
+  writer.startWriting();
   await advanceFakeTime(5000);
   expect(connect).toHaveBeenCalledOnce();
 });
@@ -114,8 +121,8 @@ test('after a promotion, a server that is slow for a moment keeps its writes, an
   promoted.readOnly = true;
   writer = openWriter();
   await advanceFakeTime(200);
-  await writer.query((connection) => connection.mark('d1'));
-  writer.write();
+  await writer.query((connection) => connection.registerSeries('d1'));
+  writer.startWriting();
   await advanceFakeTime(1000);
   frozen.silent = true;
   promoted.readOnly = false;
@@ -136,18 +143,20 @@ test('tells a write that a server may still commit from one that no server has t
   await advanceFakeTime(400);
   expect(writer.history.failedWrites.at(-1)).toMatchObject({
     result: 'refused',
-    why: 'No leader among node-2, node-3.',
+    failureReason: 'No leader among node-2, node-3.',
   });
 });
 
 test('does not call servers silent that end each connection, as they do for a wrong password', async () => {
-  const { remotes } = servers.client();
+  const { addresses } = servers.client();
   const connect: TestClient['connect'] = (_, events) => {
     setTimeout(events.onEnded);
     return { close: () => {} } as never;
   };
   writer.close();
-  writer = openWriter({ client: { remotes, connect } });
+  writer = openWriter({ client: { remotes: addresses, connect } });
   await advanceFakeTime(500);
-  await expect(writer.query((connection) => connection.mark('d1'))).rejects.toThrow('cannot connect to any server');
+  await expect(writer.query((connection) => connection.registerSeries('d1'))).rejects.toThrow(
+    'cannot connect to any server',
+  );
 });

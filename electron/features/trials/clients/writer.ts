@@ -26,7 +26,7 @@ export interface WriterOptions {
    * - `wrote`: it is not clustered, and has accepted a request.
    * - `closed`: a connection to it has ended.
    */
-  readonly onServer: (event: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
+  readonly onServerEvent: (event: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
 }
 
 /** Limits for *costly* clients, which start a process for each request. */
@@ -53,7 +53,7 @@ export class SeriesWriter {
    * The servers that may have the series' marker: the row that registers the series. Without it, a server accepts none
    * of the series' writes.
    */
-  readonly marked = new Set<ServerEndpoint>();
+  readonly markedServers = new Set<ServerEndpoint>();
   readonly #connections: WriterConnections;
   readonly #readStates = new Map<ServerEndpoint, ReadState['state']>();
   #timer: NodeJS.Timeout | null = null;
@@ -66,11 +66,11 @@ export class SeriesWriter {
     this.history = new WriteHistory(options.writeIntervalMs);
     this.#connections = new WriterConnections({
       ...options,
-      client: withMarkTracking(options.client, this.marked),
+      client: withMarkTracking(options.client, this.markedServers),
       hasWritten: () => this.history.writes.length > 0,
       onUnresponsive: (remote) => this.#readStates.set(remote, 'silent'),
       // Write to a new leader at once, because the next regular write can be 200 ms away.
-      onLeader: () => this.writeNow(),
+      onWritableServer: () => this.writeNow(),
     });
   }
 
@@ -78,9 +78,9 @@ export class SeriesWriter {
    * The outcome of the latest read from each server: `current` if it has the last acknowledged write, `stale` if not,
    * and `silent` if it is unresponsive. A costly client leaves out addresses that belong to no node.
    */
-  get reads(): readonly ReadState[] {
+  get readStates(): readonly ReadState[] {
     const isReported = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
-      node !== null || this.options.client.isCostly !== true;
+      node !== null || this.options.client.startsProcessPerRequest !== true;
     return [...this.#readStates]
       .filter(isReported)
       .map(([{ node, address }, state]) => ({ node: node ?? address, state }));
@@ -91,7 +91,7 @@ export class SeriesWriter {
    * observers.
    */
   get receivesLeaderEvents(): boolean {
-    return this.#connections.all().some(({ role }) => role === 'leader' || role === 'follower');
+    return this.#connections.listSessions().some(({ role }) => role === 'leader' || role === 'follower');
   }
 
   /** Connects to all servers. {@link startWriting} starts the writes. */
@@ -100,7 +100,7 @@ export class SeriesWriter {
     this.#timer = setInterval(() => this.#tick(), this.history.pace);
   }
 
-  write(): void {
+  startWriting(): void {
     this.#isWriting = true;
   }
 
@@ -110,7 +110,7 @@ export class SeriesWriter {
   }
 
   /** Stops the writes. The connections stay open to check the rows and to remove them. */
-  stop(): void {
+  stopWriting(): void {
     this.#isWriting = false;
   }
 
@@ -129,11 +129,12 @@ export class SeriesWriter {
     this.#connections.connect();
     if (!this.#isWriting) return;
     if (!this.#isBacklogged()) void this.#attemptWrite();
-    if (this.options.readsBack !== false) for (const session of this.#connections.all()) void this.#readBack(session);
+    if (this.options.readsBack !== false)
+      for (const session of this.#connections.listSessions()) void this.#readBack(session);
     // During a partition, a server may have dropped a connection unnoticed. It then cannot announce on that connection
     // that it has become leader. Only a request reveals the dead connection, so send any read, and ignore its result.
     for (const session of this.#connections.listSessionsToProbe())
-      void catchFailureMessage(session.query((connection) => connection.read(this.series, 0)));
+      void catchFailureMessage(session.query((connection) => connection.hasWrite(this.series, 0)));
   }
 
   /**
@@ -141,7 +142,7 @@ export class SeriesWriter {
    * slow each other down until all time out.
    */
   #isBacklogged(): boolean {
-    if (this.options.client.isCostly !== true) return false;
+    if (this.options.client.startsProcessPerRequest !== true) return false;
     const { pendingWrites, roundTrip } = this.history;
     const sinceLastSendMs = Date.now() - (pendingWrites.at(-1)?.sentAt ?? 0);
     const isWithinRoundTrip = sinceLastSendMs < roundTrip;
@@ -153,7 +154,7 @@ export class SeriesWriter {
   async #attemptWrite(): Promise<void> {
     const writeNumber = this.history.sentCount + 1;
     const sentAt = Date.now();
-    const recordResult = this.history.send(writeNumber, sentAt);
+    const recordResult = this.history.recordSend(writeNumber, sentAt);
     // True if the write failed without a refusal, so the server may still have committed it.
     let isInDoubt = false;
     const write = (connection: TestConnection) =>
@@ -186,16 +187,16 @@ export class SeriesWriter {
     for (const session of this.#connections.listWriteTargets()) {
       try {
         const response = await session.query(request);
-        session.refusedAt = null;
+        session.lastWriteRefusedAt = null;
         this.#connections.recordAcceptedWrite(session);
-        if (!session.isClustered) this.options.onServer('wrote', session.remote, response.at);
+        if (!session.isClustered) this.options.onServerEvent('wrote', session.address, response.at);
         return response;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         failure = error;
         if (isRefusal(error)) {
-          session.refusedAt = Date.now();
-          if (!session.isClustered) refusingServers.add(session.remote);
+          session.lastWriteRefusedAt = Date.now();
+          if (!session.isClustered) refusingServers.add(session.address);
         } else if (isMeasuredWrite || error.code !== 'source/silent') throw error;
       }
     }
@@ -207,7 +208,7 @@ export class SeriesWriter {
    * ones are the real cause, since it is normal for a standby to refuse writes.
    */
   #explainFailure(failure: LabError, refusingServers: ReadonlySet<ServerEndpoint>): LabError {
-    const unresponsive = this.options.client.remotes.filter((remote) => !refusingServers.has(remote));
+    const unresponsive = this.options.client.addresses.filter((remote) => !refusingServers.has(remote));
     if (refusingServers.size === 0 || unresponsive.length === 0) return failure;
     const formatServerNames = (remotes: Iterable<ServerEndpoint>) =>
       formatList([...remotes].map(({ node, address }) => node ?? address).toSorted());
@@ -224,7 +225,7 @@ export class SeriesWriter {
   async #writeRow(connection: TestConnection, writeNumber: number): Promise<void> {
     if (await connection.write(this.series, writeNumber)) return;
     if (this.#isWriting) {
-      await connection.mark(this.series);
+      await connection.registerSeries(this.series);
       if (await connection.write(this.series, writeNumber)) return;
     }
     throw new LabError('source/unreadable', 'The mark of the client is missing.');
@@ -237,23 +238,27 @@ export class SeriesWriter {
   async #readBack(session: ServerSession): Promise<void> {
     const { onChange, client } = this.options;
     const lastAcknowledged = this.history.listAcknowledged().at(-1);
-    if (!session.open || session.isReading || lastAcknowledged === undefined) return;
+    if (!session.isOpen || session.isReading || lastAcknowledged === undefined) return;
     const costlyReadIntervalMs =
-      client.isCostly === true ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip) : null;
+      client.startsProcessPerRequest === true
+        ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip)
+        : null;
     // A costly client reads less often, and only from the servers with the role `copy`, which get no writes.
     if (costlyReadIntervalMs !== null) {
       if (session.role !== 'copy') return;
-      const isTooSoon = Date.now() - session.readAt < costlyReadIntervalMs;
+      const isTooSoon = Date.now() - session.lastReadStartedAt < costlyReadIntervalMs;
       if (isTooSoon) return;
     }
     session.isReading = true;
-    session.readAt = Date.now();
+    session.lastReadStartedAt = Date.now();
     const unresponsiveTimer = setTimeout(
       () => this.#setReadState(session, 'silent'),
       costlyReadIntervalMs ?? defaultWriteIntervalMs * 3,
     );
     try {
-      const { value: hasRow } = await session.query((connection) => connection.read(this.series, lastAcknowledged.n));
+      const { value: hasRow } = await session.query((connection) =>
+        connection.hasWrite(this.series, lastAcknowledged.n),
+      );
       this.#setReadState(session, hasRow ? 'current' : 'stale');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -267,14 +272,14 @@ export class SeriesWriter {
 
   /** Records the outcome of a read. A late response on a connection that has since ended is ignored. */
   #setReadState(session: ServerSession, state: ReadState['state']): void {
-    if (session.open || state === 'silent') this.#readStates.set(session.remote, state);
+    if (session.isOpen || state === 'silent') this.#readStates.set(session.address, state);
   }
 
   /** Returns the message for a write that has no server to go to. */
   #describeNoWritableServer(): string {
-    const openSessions = this.#connections.all().filter((session) => session.open);
+    const openSessions = this.#connections.listSessions().filter((session) => session.isOpen);
     if (openSessions.length === 0) return 'The client cannot connect to any server.';
-    return `No leader among ${[...new Set(openSessions.map(({ remote }) => remote.node ?? remote.address))].join(', ')}.`;
+    return `No leader among ${[...new Set(openSessions.map(({ address }) => address.node ?? address.address))].join(', ')}.`;
   }
 }
 
@@ -285,13 +290,13 @@ const isRefusal = (error: unknown) => error instanceof LabError && error.code ==
 function withMarkTracking(client: TestClient, markedServers: Set<ServerEndpoint>): TestClient {
   const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
     write: (series, writeNumber) => connection.write(series, writeNumber),
-    read: (series, writeNumber) => connection.read(series, writeNumber),
-    list: () => connection.list(),
+    hasWrite: (series, writeNumber) => connection.hasWrite(series, writeNumber),
+    readAllRows: () => connection.readAllRows(),
     cleanUp: (series) => connection.cleanUp(series),
     close: () => connection.close(),
-    mark: async (series) => {
+    registerSeries: async (series) => {
       try {
-        await connection.mark(series);
+        await connection.registerSeries(series);
         markedServers.add(remote);
       } catch (error) {
         if (!isRefusal(error)) markedServers.add(remote);

@@ -1,10 +1,10 @@
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { DrillParameters } from '../../../../shared/model/drill.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
-import { acceptLosses } from '../../../core/recipes/guard/accept.ts';
+import { requireConsentForLosses } from '../../../core/recipes/guard/accept.ts';
 import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
 import { runGuard } from '../../../core/recipes/guard/guard.ts';
 import { ignoringTestRows, tryReadDigest } from '../../../core/recipes/guard/test-rows.ts';
@@ -23,7 +23,7 @@ export class DrillGuard {
   readonly #promotionCandidate: string | null;
   readonly #changes: readonly GuardedChange[];
   /** A hash of the user's data on the primary before the fault, without the test rows. Null if unknown. */
-  digest: string | null = null;
+  digestBeforeFault: string | null = null;
 
   constructor(
     private readonly recipe: Recipe,
@@ -45,9 +45,9 @@ export class DrillGuard {
    * @returns the result as text for the step
    * @throws LabError 'input/invalid' if they would, and the drill is not forced
    */
-  async beforeFault(operator: Operator): Promise<string> {
+  async checkBeforeFault(operator: Operator): Promise<string> {
     const { recipe, canary, drill, parameters } = this;
-    const digester = this.#promotionCandidate === null ? undefined : canary.byHand?.digest;
+    const digester = this.#promotionCandidate === null ? undefined : canary.manualFailover?.digester;
     const digestBeforeFault = digester === undefined ? null : await tryReadDigest(digester, operator, drill.target);
     const forcedDrillArgv = [
       'quorate',
@@ -70,16 +70,16 @@ export class DrillGuard {
       consent,
     });
     const willRejoinAfterPromotion =
-      parameters.restore && this.#promotionCandidate !== null && canary.byHand !== undefined;
+      parameters.restore && this.#promotionCandidate !== null && canary.manualFailover !== undefined;
     if (willRejoinAfterPromotion && digester === undefined) {
       const description = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
-      acceptedLoss ??= acceptLosses(
-        [{ description: description, advice: 'Run the drill without the repair.' }],
+      acceptedLoss ??= requireConsentForLosses(
+        [{ description, advice: 'Run the drill without the repair.' }],
         consent,
         null,
       );
     }
-    this.digest = digestBeforeFault;
+    this.digestBeforeFault = digestBeforeFault;
     return acceptedLoss ?? 'No write is at risk.';
   }
 
@@ -92,32 +92,38 @@ export class DrillGuard {
    * @returns the result as text for the step
    * @throws LabError 'input/invalid'
    */
-  async beforeRejoin(operator: Operator, waitForView: () => Promise<LabView>, isFinalCheck: boolean): Promise<string> {
+  async checkBeforeRejoin(
+    operator: Operator,
+    waitForView: () => Promise<LabView>,
+    isFinalCheck: boolean,
+  ): Promise<string> {
     const { recipe, canary, drill, parameters } = this;
-    const { byHand } = canary;
+    const { manualFailover } = canary;
     const promotedNode = this.#promotionCandidate;
     const notComparedText = 'Not compared.';
-    if (promotedNode === null || byHand === undefined) return notComparedText;
+    if (promotedNode === null || manualFailover === undefined) return notComparedText;
     const view = await waitForView();
     const wasPrimary = drill.view.databases.some(
       (one) => one.id === canary.database && getTally(one).leader === drill.target,
     );
-    const writeBlock = isFinalCheck && wasPrimary ? byHand.holdWrites?.(drill.target) : undefined;
-    const { hold: blockCommands = [], release: unblockCommands = [] } = writeBlock ?? {};
+    const writeBlock = isFinalCheck && wasPrimary ? manualFailover.buildWriteBlockCommands?.(drill.target) : undefined;
+    const { block: blockCommands = [], unblock: unblockCommands = [] } = writeBlock ?? {};
     for (const command of blockCommands) await operator.run(command);
     if (parameters.force === true) return notComparedText;
     const database = view.databases.find(({ id }) => id === canary.database);
     const comparer = recipe.createComparer?.({ ...drill, view });
     if (database === undefined || comparer === undefined) return notComparedText;
     // This action is not run here. If the guard refuses the change, it names this action as the way to force it.
-    const followAction = byHand.chooseFollowAction(drill.target, promotedNode, /* acceptsWrites */ true);
-    const canBlockWrites = byHand.holdWrites !== undefined;
+    const followAction = manualFailover.chooseFollowAction(drill.target, promotedNode, /* acceptsWrites */ true);
+    const canBlockWrites = manualFailover.buildWriteBlockCommands !== undefined;
     const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
     const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
     await runGuard(operator, {
-      changes: [{ does: 'replace', database, source: drill.target, survivor: promotedNode }],
+      changes: [{ kind: 'replace', database, source: drill.target, survivor: promotedNode }],
       comparer:
-        byHand.digest === undefined ? comparer : ignoringTestRows(comparer, byHand.digest, this.digest, canBlockWrites),
+        manualFailover.digester === undefined
+          ? comparer
+          : ignoringTestRows(comparer, manualFailover.digester, this.digestBeforeFault, canBlockWrites),
       consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...followAction, settings }) },
       advice: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
@@ -137,9 +143,9 @@ function listPlannedChanges(
   { view, target, fault }: DrillRequest,
   candidate: string | null,
 ): readonly GuardedChange[] {
-  const hasSuccessor = candidate !== null || canWrite(view, /* lost */ [target]).can;
+  const hasSuccessor = candidate !== null || canWrite(view, /* lost */ [target]).canWrite;
   return view.databases
-    .filter((database) => !hasVotes(database) && getTally(database).leader === target)
+    .filter((database) => !hasElections(database) && getTally(database).leader === target)
     .flatMap((database): readonly GuardedChange[] => {
       const hasFailoverManager = database.promotedBy !== undefined;
       // The fault `process` kills only the server of the canary's database. Another database is only affected if a
@@ -148,10 +154,10 @@ function listPlannedChanges(
       // The target comes back as the primary if no other node takes its place.
       const restartsInOldRole = !hasSuccessor || (fault === 'process' && candidate === null);
       return [
-        ...(hasFailoverManager ? [{ does: 'promote', database } as const] : []),
-        ...(candidate === null ? [] : [{ does: 'promote', database, candidate } as const]),
+        ...(hasFailoverManager ? [{ kind: 'promote', database } as const] : []),
+        ...(candidate === null ? [] : [{ kind: 'promote', database, candidate } as const]),
         ...(fault === 'kill' || fault === 'process'
-          ? [{ does: 'crash', database, node: target, restartsInOldRole: restartsInOldRole } as const]
+          ? [{ kind: 'crash', database, node: target, restartsInOldRole } as const]
           : []),
       ];
     });

@@ -269,10 +269,10 @@ test('writes immediately to a server that was promoted by hand', async () => {
   breakNode.mockImplementation(() => Promise.resolve(void (active.silent = true)));
   await advanceUntilSettled(drill.establishBaseline(task));
   await strike();
-  drill.promotionStarted();
+  drill.onPromotionStarted();
   await advanceFakeTime(120);
   backup.readOnly = false;
-  drill.commandEnded();
+  drill.onPromotionCommandEnded();
   const measuring = drill.measure(task);
   see(pairView(2));
   await advanceUntilSettled(measuring);

@@ -11,7 +11,7 @@ import type { TrialRows } from '../clients/trial-rows.ts';
 import type { SeriesWriter } from '../clients/writer.ts';
 import type { DataPathMonitor } from './data-path.ts';
 import { addWriteEvents, formatDrillOutcome, formatDrillProgress } from './drill-notes.ts';
-import { DrillWrites, toWriteTicks } from './drill-writes.ts';
+import { DrillWrites, toWriteSamples } from './drill-writes.ts';
 import { FailoverTracker } from './failover-tracker.ts';
 import type { DrillSubject } from './subject.ts';
 
@@ -42,7 +42,7 @@ export interface DrillInstruments {
  */
 export class DrillMeasurement {
   /** The reason why the clients' rows could not be removed, or null. */
-  cleanupFailure: string | null = null;
+  cleanupError: string | null = null;
   /** When the broken node was repaired. */
   repairedAt: Millis | null = null;
   readonly #canary: SeriesWriter;
@@ -59,7 +59,7 @@ export class DrillMeasurement {
     private readonly instruments: DrillInstruments,
   ) {
     this.#failover = new FailoverTracker(subject);
-    this.#canary = instruments.clients.addWriter(subject.from, this.#failover.onServer);
+    this.#canary = instruments.clients.addWriter(subject.writerNode, this.#failover.onServerEvent);
     this.#writes = new DrillWrites(this.#canary, instruments.clients);
   }
 
@@ -70,16 +70,16 @@ export class DrillMeasurement {
 
   /** Returns the drill as measured so far. */
   view(): DrillView {
-    const { lab, recipe, database, wasLeader, parameters, remedy } = this.subject;
-    const { way: clientRoute, target: targetNode, from: canaryNode } = this.subject;
+    const { lab, recipe, database, wasLeader, parameters, getRepairCommands } = this.subject;
+    const { clientRoute, target: targetNode, writerNode: canaryNode } = this.subject;
     const { target: requestedTarget } = parameters;
-    const { history, reads } = this.#canary;
-    const { laps } = this.#failover;
+    const { history, readStates } = this.#canary;
+    const { eventRecorder } = this.#failover;
     const faultAt = this.#faultAt;
     const { pace: writeIntervalMs } = history;
     const timelineOrigin = faultAt ?? history.writes[0]?.sentAt ?? 0;
     const leftoverRowsMessage =
-      this.cleanupFailure && `The canary's rows are still in ${database.title}: ${this.cleanupFailure}`;
+      this.cleanupError && `The canary's rows are still in ${database.title}: ${this.cleanupError}`;
     const pingResults = this.#pings?.view(faultAt) ?? null;
     return {
       lab,
@@ -91,46 +91,46 @@ export class DrillMeasurement {
       at: faultAt,
       outcome: this.#outcome,
       ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
-      laps: laps === null ? [] : addWriteEvents(laps.all, history, faultAt ?? 0),
-      ...this.#writes.view(faultAt),
-      reads,
-      canary: { from: canaryNode, every: writeIntervalMs, ticks: toWriteTicks(history, timelineOrigin) },
+      laps: eventRecorder === null ? [] : addWriteEvents(eventRecorder.sortedEvents, history, faultAt ?? 0),
+      ...this.#writes.getCounts(faultAt),
+      reads: readStates,
+      canary: { from: canaryNode, every: writeIntervalMs, ticks: toWriteSamples(history, timelineOrigin) },
       path: pingResults,
       left: leftoverRowsMessage,
       restored: this.repairedAt !== null,
       ...(this.repairedAt === null ? {} : { restoredAt: this.repairedAt }),
-      remedy: remedy?.() ?? [],
+      remedy: getRepairCommands?.() ?? [],
     };
   }
 
   /** Starts the clients and monitors, and waits until writes work. @throws LabError 'step/timeout' | 'lab/busy' */
   async establishBaseline(task: StepTaskContext): Promise<void> {
     const { clients, rows, watchViews, watchAddressArrivals, startPings } = this.instruments;
-    const { changes } = clients;
+    const { waiter } = clients;
     const { history } = this.#canary;
     const onView = (view: LabView) => {
-      this.#failover.observe(view);
-      if (this.#outcome === null) this.#failover.record();
-      changes.notify();
+      this.#failover.setLatestView(view);
+      if (this.#outcome === null) this.#failover.recordViewEvents();
+      waiter.notify();
     };
-    this.#unsubscribers.push(watchViews(onView, (error) => changes.end(error)));
+    this.#unsubscribers.push(watchViews(onView, (error) => waiter.abortAll(error)));
     if (watchAddressArrivals !== null)
       this.#unsubscribers.push(
         watchAddressArrivals((name, node, arrivedAt) =>
-          this.#failover.laps?.recordAddressArrival(`${name} is on ${node}`, arrivedAt ?? Date.now()),
+          this.#failover.eventRecorder?.recordAddressArrival(`${name} is on ${node}`, arrivedAt ?? Date.now()),
         ),
       );
     this.#canary.open();
-    this.#pings = startPings?.(() => changes.notify()) ?? null;
-    await rows.begin(task).catch((error: unknown) => {
+    this.#pings = startPings?.(() => waiter.notify()) ?? null;
+    await rows.prepareForWrites(task).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
       throw new LabError(error.code, `The canary could not start: ${error.message}`, { cause: error });
     });
-    this.#canary.write();
-    for (const client of clients.nodeClients) client.start({ reads: false });
+    this.#canary.startWriting();
+    for (const client of clients.nodeClients) client.start({ withReads: false });
     await this.#waitForWrites(task, () => {
       task.note(`${history.listAcknowledged().length} writes acknowledged`);
-      return this.#failover.isObserved && areWritesWorking(history, /* since */ 0, Date.now());
+      return this.#failover.hasView && areWritesWorking(history, /* since */ 0, Date.now());
     });
     await rows.assertNoOtherTrial(task);
   }
@@ -144,11 +144,11 @@ export class DrillMeasurement {
     await this.#waitForWrites(task, () => this.#canary.history.listAcknowledged(requestedAt).length > 0);
     const faultAt = Date.now();
     this.#faultAt = faultAt;
-    const eventRecorder = this.#failover.begin(faultAt, this.#canary.receivesLeaderEvents);
+    const eventRecorder = this.#failover.startRecording(faultAt, this.#canary.receivesLeaderEvents);
     const injecting = inject();
     task.notifyChange();
     await injecting;
-    eventRecorder.add('broken', this.subject.eventText, Date.now());
+    eventRecorder.add('broken', this.subject.faultEventText, Date.now());
     // Write at once. The next regular write can be 200 ms away, and a fast promotion could be over by then, which would
     // hide the interruption.
     this.#canary.writeNow();
@@ -156,15 +156,15 @@ export class DrillMeasurement {
   }
 
   /** Records the start of a manual promotion. Call it before the first of its commands. */
-  promotionStarted(): void {
-    this.#failover.laps?.add('promote', 'The drill starts the promotion', Date.now());
+  onPromotionStarted(): void {
+    this.#failover.eventRecorder?.add('promote', 'The drill starts the promotion', Date.now());
   }
 
   /**
    * Call it after each command of the promotion. That command may have made writes work again, so the canary writes at
    * once, unless a write has already succeeded since the fault.
    */
-  commandEnded(): void {
+  onPromotionCommandEnded(): void {
     const justAfterFaultAt = (this.#faultAt ?? 0) + 1;
     const hasWrittenSinceFault = this.#canary.history.listAcknowledged(justAfterFaultAt).length > 0;
     if (!hasWrittenSinceFault) this.#canary.writeNow();
@@ -179,7 +179,7 @@ export class DrillMeasurement {
     const { history } = this.#canary;
     const { limit: timeoutSeconds } = this.subject.parameters;
     const describeUnsettled = () => this.#failover.describeUnsettled(this.#pings?.view(faultAt) ?? null);
-    const hasSettledInTime = await this.instruments.clients.changes.waitAtMost(
+    const hasSettledInTime = await this.instruments.clients.waiter.waitAtMost(
       task,
       faultAt + timeoutSeconds * 1000 - Date.now(),
       () => {
@@ -204,10 +204,10 @@ export class DrillMeasurement {
    * unchecked, which is not an error.
    */
   async readBack(task: StepTaskContext): Promise<void> {
-    const readResult = await this.instruments.rows.read(task);
-    if ('why' in readResult) return task.note(`Writes not checked: ${readResult.why}`);
-    this.#writes.check(readResult.found, this.#faultAt ?? Date.now());
-    const counts = this.#writes.view(this.#faultAt);
+    const readResult = await this.instruments.rows.stopClientsAndRead(task);
+    if ('failureReason' in readResult) return task.note(`Writes not checked: ${readResult.failureReason}`);
+    this.#writes.recordLostWrites(readResult.rowsBySeries, this.#faultAt ?? Date.now());
+    const counts = this.#writes.getCounts(this.#faultAt);
     task.note(`${countAcknowledgedWrites(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
   }
 
@@ -225,6 +225,6 @@ export class DrillMeasurement {
   #waitForWrites(task: Cancellable, isMet: () => boolean): Promise<void> {
     const { clients } = this.instruments;
     const unmet = () => `The canary's writes do not succeed: ${this.#canary.history.lastError ?? 'no response'}`;
-    return clients.changes.waitUntil(task, clients.scaleTimeout(baselineTimeoutMs), unmet, isMet);
+    return clients.waiter.waitUntil(task, clients.scaleTimeout(baselineTimeoutMs), unmet, isMet);
   }
 }

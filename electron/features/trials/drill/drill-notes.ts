@@ -50,7 +50,7 @@ export function formatDrillOutcome(
   timeoutSeconds: number,
   instabilityReason: string | null,
 ): string {
-  const { length: gapMs } = findLongestWriteGap(history, faultAt);
+  const { durationMs: gapMs } = findLongestWriteGap(history, faultAt);
   const gapText = gapMs === null ? '' : `${(gapMs / 1000).toFixed(2)} s without an acknowledged write`;
   if (outcome === 'uninterrupted') return `No write failed; longest time between two writes: ${(gapMs ?? 0) / 1000} s`;
   if (outcome === 'recovered') return gapText;

@@ -11,7 +11,7 @@ import {
   buildDrillView,
 } from '../../../../test/fakes/trials/drill.ts';
 import { TestServers } from '../../../../test/fakes/trials/servers.ts';
-import { createSeriesName } from '../../../core/recipes/series.ts';
+import { createSeriesPrefix } from '../../../core/recipes/series.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void vi.useRealTimers());
@@ -47,14 +47,14 @@ test('removes the rows of an earlier drill and no others, unless that drill stil
   const other = servers.get('node-1').connect();
   const write = (drill: string) =>
     other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertSeriesMarker(drill)] }));
-  const dead = createSeriesName();
+  const dead = createSeriesPrefix();
   for (const series of [dead, 'orders']) write(series);
   await advanceFakeTime(1);
   const first = openDrill(servers, clusterView('up', 'up', 'up'));
   await advanceUntilSettled(first.drill.establishBaseline(first.task));
   await first.remove();
   expect(getServerRows(servers, 'node-1').map((row) => row['quorate-canary'])).toEqual(['orders']);
-  const living = createSeriesName();
+  const living = createSeriesPrefix();
 
   let n = 0;
   const writer = setInterval(
@@ -131,7 +131,7 @@ test('notices another drill that started at the same time before it breaks anyth
   const baseline = first.drill.establishBaseline(first.task);
   await advanceFakeTime(400);
   const other = servers.get('node-1').connect();
-  other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertSeriesMarker(createSeriesName())] }));
+  other.write(JSON.stringify({ id: 1, method: 'transact', params: ['', insertSeriesMarker(createSeriesPrefix())] }));
   await expect(advanceUntilSettled(baseline)).rejects.toMatchObject({ code: 'lab/busy' });
   expect(first.breakNode).not.toHaveBeenCalled();
   first.close();

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DrillParameters } from '../../../../shared/model/drill.ts';
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
-import { findTrialWarning } from '../trial-rules.ts';
+import { findTrialWarning } from '../trial-hooks.ts';
 
 let lab: ExperimentLab;
 beforeEach(async () => void (lab = await ExperimentLab.open()));
@@ -10,8 +10,8 @@ afterEach(() => void vi.useRealTimers());
 const measuring = 'Wait until writes work and the cluster is stable';
 const clean = { states: Array(3).fill('running'), links: [], rows: Array(3).fill('mine'), record: null };
 const start = (asked: Partial<DrillParameters> = {}) =>
-  lab.trials.drill('a', { fault: 'kill', target: 'leader', restore: false, limit: 20, ...asked });
-const warning = async () => (await findTrialWarning(lab.engine, lab.stores.open, 'a'))?.code;
+  lab.trials.startDrill('a', { fault: 'kill', target: 'leader', restore: false, limit: 20, ...asked });
+const warning = async () => (await findTrialWarning(lab.engine, lab.stores.openTrials, 'a'))?.code;
 
 /** Kills the backend in the middle of a drill. */
 async function interrupt(asked: Partial<DrillParameters> = {}): Promise<void> {
@@ -79,7 +79,11 @@ test('leaves an old primary disconnected that has got a write of the user', asyn
   lab.server('node-1').rows.add('late');
   expect(await lab.follow(started)).toMatchObject({ error: { code: 'input/invalid' }, drill: { restored: false } });
   expect([...lab.server('node-1').rows]).toContain('late');
-  expect((await lab.engine.list('a')).nodes.map(({ attached }) => attached.length > 0)).toEqual([false, true, true]);
+  expect((await lab.engine.list('a')).nodes.map(({ attachedNetworks }) => attachedNetworks.length > 0)).toEqual([
+    false,
+    true,
+    true,
+  ]);
 });
 
 test.for(['kill', 'cut'] as const)(

@@ -26,12 +26,12 @@ export interface ManualPromotion {
   /** The node to promote, or null if there is none. */
   readonly candidate: string | null;
   readonly commands: readonly NodeCommand[];
-  readonly executed: NodeCommand[];
+  readonly executedCommands: NodeCommand[];
   /**
    * Returns the commands that make the returning node a follower in the databases promoted so far. In the other
    * databases, it may be the only active server.
    */
-  rejoin(): readonly NodeCommand[];
+  listRejoinCommands(): readonly NodeCommand[];
 }
 
 export interface DrillRunDependencies {
@@ -39,7 +39,7 @@ export interface DrillRunDependencies {
   readonly measurement: DrillMeasurement;
   readonly fault: PlannedFault;
   readonly promotion: ManualPromotion;
-  readonly guard: Pick<DrillGuard, 'isNeeded' | 'digest' | 'beforeFault' | 'beforeRejoin'>;
+  readonly guard: Pick<DrillGuard, 'isNeeded' | 'digestBeforeFault' | 'checkBeforeFault' | 'checkBeforeRejoin'>;
   readonly results: Pick<Results, 'storeDrill'>;
 }
 
@@ -79,8 +79,8 @@ export class DrillRun implements TrialConductor {
     const { measurement } = this.dependencies;
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
-        undo: (attemptRollback, isComplete) => this.#undo(stage, attemptRollback, isComplete),
+        runSchedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
+        endFaults: (attemptRollback, isComplete) => this.#undo(stage, attemptRollback, isComplete),
         // If the canary's rows cannot be removed, the user need not run `quorate finish`, because the next trial
         // removes them.
         mayLeaveRows: () => true,
@@ -88,13 +88,13 @@ export class DrillRun implements TrialConductor {
     } catch (error) {
       // A 'cancelled' error tells the user that the lab was rolled back. So if the rollback has failed, throw that
       // failure instead.
-      const rollbackFailure = trial.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
+      const rollbackFailure = trial.rollbackFailures.find(({ isOnlyRowRemoval }) => isOnlyRowRemoval !== true);
       throw rollbackFailure !== undefined && toWireError(error).code === 'cancelled'
         ? fromWireError(rollbackFailure.error)
         : error;
     } finally {
-      measurement.cleanupFailure =
-        trial.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval)?.error.message ?? null;
+      measurement.cleanupError =
+        trial.rollbackFailures.find(({ isOnlyRowRemoval }) => isOnlyRowRemoval)?.error.message ?? null;
       measurement.close();
     }
   }
@@ -105,23 +105,23 @@ export class DrillRun implements TrialConductor {
    * @throws LabError
    */
   async repair(stage: TrialStage): Promise<void> {
-    const { deps, lab, record, open } = this.trial;
-    this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, open);
+    const { deps, lab, record, openTrials } = this.trial;
+    this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, openTrials);
     await runTrial(stage, this.trial, {
-      schedule: () => this.#bringBackAndWait(stage),
+      runSchedule: () => this.#bringBackAndWait(stage),
       // There is nothing to undo. This only reports whether the fault is gone; if not, `quorate finish` has to end it.
-      undo: () => Promise.resolve(this.#repairState !== 'failed'),
+      endFaults: () => Promise.resolve(this.#repairState !== 'failed'),
       shouldRemoveRows: () => false,
     });
   }
 
   async #schedule(stage: TrialStage): Promise<void> {
     const { subject, measurement, guard, promotion } = this.dependencies;
-    const { database, from: clientNode, parameters } = subject;
+    const { database, writerNode: clientNode, parameters } = subject;
     const title = `Write to ${database.title} every ${measurement.view().canary.every} ms from ${clientNode}`;
-    const checkDataSurvives = (operator: Operator) => guard.beforeFault(operator);
+    const checkDataSurvives = (operator: Operator) => guard.checkBeforeFault(operator);
     // Add all steps at once, so that nothing comes between the fault and the promotion.
-    await stage.run([
+    await stage.runSteps([
       workStep('baseline', title, (task) => measurement.establishBaseline(task)),
       // The clients write during this check, so a follower that only seems to be connected falls behind and is noticed.
       ...(guard.isNeeded ? [procedureStep('guard', 'Check that your data survives the fault', checkDataSurvives)] : []),
@@ -151,10 +151,10 @@ export class DrillRun implements TrialConductor {
           ...trial.record.leaders,
           ...(promotion.candidate === null ? [] : [promotion.candidate]),
         ];
-        await trial.updateRecord({ hasBegun: true, leaders: possibleLeaders, digest: guard.digest });
+        await trial.updateRecord({ hasBegun: true, leaders: possibleLeaders, digest: guard.digestBeforeFault });
         const nodeFault = await trial.faults.prepareNodeFault(subject.target);
         await measurement.injectFault(task, () =>
-          isEngineAction ? nodeFault.act(injection, onCommand) : this.#runCommand(injection),
+          isEngineAction ? nodeFault.runAction(injection, onCommand) : this.#runCommand(injection),
         );
       },
       isEngineAction ? [] : formatNodeCommands([injection]),
@@ -164,11 +164,11 @@ export class DrillRun implements TrialConductor {
   #buildPromoteStep(): Step {
     const { measurement, promotion } = this.dependencies;
     const promote = async () => {
-      measurement.promotionStarted();
+      measurement.onPromotionStarted();
       for (const command of promotion.commands) {
         await this.#runCommand(command);
-        promotion.executed.push(command);
-        measurement.commandEnded();
+        promotion.executedCommands.push(command);
+        measurement.onPromotionCommandEnded();
       }
     };
     return workStep(
@@ -183,7 +183,7 @@ export class DrillRun implements TrialConductor {
    * Runs a command in a node. A cancellation does not interrupt it, so it is always known whether it has taken effect.
    */
   #runCommand(command: NodeCommand): Promise<string> {
-    return createUnrecordedOperator(this.trial.deps.engine, this.trial.lab.found).run(command);
+    return createUnrecordedOperator(this.trial.deps.engine, this.trial.lab.resources).run(command);
   }
 
   /**
@@ -215,7 +215,7 @@ export class DrillRun implements TrialConductor {
         describeInstability(view, database.id, /* ignoredNode */ null) ??
         describePendingRepair(view, database.id, target);
       await stage.inspectLab();
-      const unmetReason = await stage.waitFor(task, recoveryTimeoutMs, unmet);
+      const unmetReason = await stage.waitWithProgress(task, recoveryTimeoutMs, unmet);
       if (unmetReason !== null)
         throw new LabError('step/timeout', `${target} is back, but the cluster is not stable: ${unmetReason}`);
     });
@@ -228,7 +228,7 @@ export class DrillRun implements TrialConductor {
   async #bringBack(stage: TrialStage): Promise<void> {
     const { subject, measurement, fault, guard, promotion } = this.dependencies;
     const { target, database, parameters } = subject;
-    const rejoinCommands = promotion.rejoin();
+    const rejoinCommands = promotion.listRejoinCommands();
     const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
       procedureStep(id, title, async (operator) => {
         for (const command of stepCommands) await operator.run(command);
@@ -237,19 +237,19 @@ export class DrillRun implements TrialConductor {
     const title = `Bring ${target} back`;
     // A killed server process is restarted with a command. Any other fault is ended through the engine.
     const endFaultStep =
-      fault.start === undefined
+      fault.startServerCommand === undefined
         ? workStep('wake', title, async (_task, onCommand) => {
             // The guard allowed the fault because a failover would follow. After a cancellation, that may not have
             // happened yet.
             if (parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
             await this.trial.faults.end(onCommand);
           })
-        : buildCommandsStep('wake', title, [fault.start]);
+        : buildCommandsStep('wake', title, [fault.startServerCommand]);
     const waitUntilRecovered = () =>
       stage.waitForView(recoveryTimeoutMs, (view) => describePendingRepair(view, database.id, target));
     const buildCompareStep = (id: string, isFinalCheck: boolean) =>
       procedureStep(id, `Check what only ${target} has`, (operator) =>
-        guard.beforeRejoin(operator, waitUntilRecovered, isFinalCheck),
+        guard.checkBeforeRejoin(operator, waitUntilRecovered, isFinalCheck),
       );
     // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
     const guardedEndFaultSteps = [
@@ -263,7 +263,7 @@ export class DrillRun implements TrialConductor {
         : [...guardedEndFaultSteps, buildCommandsStep('follow', `Let ${target} follow`, rejoinCommands)];
     try {
       // With `whole`, a cancellation waits until all these steps have finished.
-      await stage.run(steps, { whole: true });
+      await stage.runSteps(steps, { whole: true });
     } catch (error) {
       const isRefusedByGuard = toWireError(error).code === 'input/invalid';
       this.#repairState = isRefusedByGuard ? 'refused' : 'failed';

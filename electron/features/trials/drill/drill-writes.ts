@@ -8,7 +8,7 @@ import type { SeriesWriter } from '../clients/writer.ts';
 import type { WriteHistory } from '../write-history.ts';
 
 /** Converts a client's writes to the samples of a drill's chart, with times relative to the fault. */
-export const toWriteTicks = ({ writes }: WriteHistory, faultAt: Millis): readonly DrillSample[] =>
+export const toWriteSamples = ({ writes }: WriteHistory, faultAt: Millis): readonly DrillSample[] =>
   writes.map(({ sentAt, endedAt, result }) => ({
     ms: sentAt - faultAt,
     took: endedAt === null ? null : endedAt - sentAt,
@@ -22,7 +22,7 @@ export class DrillWrites {
   #checkedAt: Millis | null = null;
 
   constructor(
-    private readonly writer: SeriesWriter,
+    private readonly canary: SeriesWriter,
     private readonly clients: Pick<TrialClients, 'nodeClients'>,
   ) {}
 
@@ -30,7 +30,7 @@ export class DrillWrites {
    * Finds the lost writes, by comparing the write histories with the rows that exist. A write that was missing once
    * stays lost, even if a returning replica has it.
    */
-  check(rows: RowsBySeries, faultAt: Millis): void {
+  recordLostWrites(rows: RowsBySeries, faultAt: Millis): void {
     const findLost = ({ history, series }: Pick<SeriesWriter, 'history' | 'series'>) =>
       findLostWrites(history.listAcknowledged(), rows.get(series) ?? new Set()).map(({ n, endedAt }) => ({
         n,
@@ -38,7 +38,7 @@ export class DrillWrites {
       }));
     const allLost: readonly LostWrite[] = [
       ...(this.#lostWrites ?? []),
-      ...findLost(this.writer),
+      ...findLost(this.canary),
       ...this.clients.nodeClients.flatMap((client) =>
         findLost(client).map((write) => ({ ...write, node: client.node })),
       ),
@@ -55,8 +55,8 @@ export class DrillWrites {
    * `recordLostWrites` has run.
    * @param faultAt null before the fault
    */
-  view(faultAt: Millis | null): Required<Pick<DrillView, 'writes' | 'clients'>> {
-    const { history, series } = this.writer;
+  getCounts(faultAt: Millis | null): Required<Pick<DrillView, 'writes' | 'clients'>> {
+    const { history, series } = this.canary;
     const canaryRows = this.#rows === null ? null : (this.#rows.get(series) ?? new Set<number>());
     const counts = countWrites(history.writes, canaryRows);
     const storedDespiteFailure = (counts.unknownPresent ?? 0) + (counts.refusedPresent ?? 0);
@@ -67,7 +67,7 @@ export class DrillWrites {
         failed: counts.refused + counts.unknown,
         lost: this.#lostWrites,
         unacknowledged: canaryRows === null ? null : storedDespiteFailure,
-        longestGap: faultAt === null ? null : findLongestWriteGap(history, faultAt).length,
+        longestGap: faultAt === null ? null : findLongestWriteGap(history, faultAt).durationMs,
         why: history.lastError,
         ...(this.#checkedAt === null ? {} : { checkedAt: this.#checkedAt }),
       },

@@ -4,7 +4,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WriterOptions } from '../clients/writer.ts';
 import { isDataPathInterrupted } from './data-path.ts';
-import { LapRecorder } from './lap-recorder.ts';
+import { DrillEventRecorder } from './event-recorder.ts';
 import { describeInstability } from '../checks/stable.ts';
 import type { DrillSubject } from './subject.ts';
 
@@ -15,15 +15,15 @@ import type { DrillSubject } from './subject.ts';
 export class FailoverTracker {
   #latestView: LabView | null = null;
   /** Records the events on the drill's timeline. Null before the fault. */
-  laps: LapRecorder | null = null;
+  eventRecorder: DrillEventRecorder | null = null;
 
   constructor(private readonly subject: DrillSubject) {}
 
-  get isObserved(): boolean {
+  get hasView(): boolean {
     return this.#latestView !== null;
   }
 
-  observe(view: LabView): void {
+  setLatestView(view: LabView): void {
     this.#latestView = view;
   }
 
@@ -31,41 +31,42 @@ export class FailoverTracker {
    * Starts recording events. Call it right before the fault.
    * @param receivesLeaderEvents whether {@link onServerEvent} is notified of each new leader
    */
-  begin(at: Millis, receivesLeaderEvents: boolean): LapRecorder {
+  startRecording(at: Millis, receivesLeaderEvents: boolean): DrillEventRecorder {
     if (this.#latestView === null) throw new LabError('internal', 'The lab was not observed before the fault.');
     const { database, failoverResources } = this.subject;
-    this.laps = new LapRecorder(at, database.id, this.#getIgnoredNode(), this.#latestView, {
+    this.eventRecorder = new DrillEventRecorder(at, database.id, this.#getIgnoredNode(), this.#latestView, {
       failoverResources,
-      isToldOfLeaders: receivesLeaderEvents,
+      clientReportsLeaders: receivesLeaderEvents,
     });
-    return this.laps;
+    return this.eventRecorder;
   }
 
   /**
    * Records what the canary's connections report about a server: `closed` (the connection ended), `wrote` (a standalone
    * server accepted a write) or `leads` (it is a cluster's new leader).
    */
-  readonly onServer: WriterOptions['onServer'] = (event, { node, address }, at) => {
+  readonly onServerEvent: WriterOptions['onServerEvent'] = (event, { node, address }, at) => {
     const { target, parameters } = this.subject;
     if (event === 'closed') {
-      if (node === null || node === target) this.laps?.add('closed', `Connection to ${node ?? address} closed`, at);
+      if (node === null || node === target)
+        this.eventRecorder?.add('closed', `Connection to ${node ?? address} closed`, at);
     } else if (event === 'wrote') {
       // A server that accepts a write is active, even if no observer has seen that yet.
-      if (node !== null && node !== target) this.laps?.recordLeader(node, at, /* mayBeOldLeader */ false);
+      if (node !== null && node !== target) this.eventRecorder?.recordLeader(node, at, /* mayBeOldLeader */ false);
     } else if (node !== null) {
       // A server whose process was killed restarts, and can be elected again.
       const mayBeOldLeader = parameters.fault === 'process';
-      this.laps?.recordLeader(node, at, mayBeOldLeader);
+      this.eventRecorder?.recordLeader(node, at, mayBeOldLeader);
     }
   };
 
   /** Records the events that the latest view shows. */
-  record(): void {
-    const [eventRecorder, view] = [this.laps, this.#latestView];
+  recordViewEvents(): void {
+    const [eventRecorder, view] = [this.eventRecorder, this.#latestView];
     if (eventRecorder === null || view === null) return;
     const node = view.nodes.find(({ name }) => name === this.subject.target);
-    if (node?.state !== 'running' || node.cut) eventRecorder.add('broken', this.subject.eventText, view.at);
-    eventRecorder.observe(view);
+    if (node?.state !== 'running' || node.cut) eventRecorder.add('broken', this.subject.faultEventText, view.at);
+    eventRecorder.recordViewChanges(view);
   }
 
   /**
@@ -84,8 +85,8 @@ export class FailoverTracker {
     const view = this.#latestView;
     if (view === null) return 'The state of the lab is unknown.';
     const reason = describeInstability(view, this.subject.database.id, ignoredNode);
-    if (reason !== null) this.laps?.drop('settled');
-    else this.laps?.addAfterFault('settled', 'Cluster stable', view.at);
+    if (reason !== null) this.eventRecorder?.remove('settled');
+    else this.eventRecorder?.addAfterFault('settled', 'Cluster stable', view.at);
     return reason;
   }
 
@@ -96,7 +97,7 @@ export class FailoverTracker {
     const [firstResource] = failoverResources;
     if (firstResource === undefined || view === null) return null;
     const unmovedResource = failoverResources.find(
-      ({ findHost }) => findHost(view) === null || findHost(view) === target,
+      ({ findOwnerNode }) => findOwnerNode(view) === null || findOwnerNode(view) === target,
     );
     if (unmovedResource !== undefined) return `The ${unmovedResource.kind} ${unmovedResource.name} has not moved yet.`;
     return isDataPathInterrupted(pingResults) ? `Pings through the ${firstResource.kind} fail.` : null;
@@ -104,8 +105,8 @@ export class FailoverTracker {
 
   /** Returns the broken node, whose view of the roles does not count. Null if its server restarts by itself. */
   #getIgnoredNode(): string | null {
-    const { remedy, target } = this.subject;
-    const needsRepair = remedy !== null;
+    const { getRepairCommands, target } = this.subject;
+    const needsRepair = getRepairCommands !== null;
     return needsRepair ? target : null;
   }
 }

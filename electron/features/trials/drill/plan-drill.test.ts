@@ -11,7 +11,10 @@ import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { buildDrillPlan } from './plan-drill.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
-const deps = { engine: { traits: { lines: createDockerCommandLines('docker') } }, recipes } as unknown as RunsDeps;
+const deps = {
+  engine: { traits: { commandLines: createDockerCommandLines('docker') } },
+  recipes,
+} as unknown as RunsDeps;
 const request = {
   name: 'a',
   recipe: 'ovn-raft',
@@ -34,7 +37,7 @@ const nodes = names.map(
       id: `id-${node}`,
       name: `a-${node}`,
       node,
-      attached: ['a-mgmt', 'a-underlay'].map((network) => ({ network, address: '' })),
+      attachedNetworks: ['a-mgmt', 'a-underlay'].map((network) => ({ network, address: '' })),
     }) as unknown as FoundNode,
 );
 const whole = viewOf([cluster(['up', 'up', 'up'])]);
@@ -42,8 +45,16 @@ const whole = viewOf([cluster(['up', 'up', 'up'])]);
 function plan(asked: Partial<DrillParameters> = {}, view = whole) {
   const recipe = recipes.get('ovn-raft') ?? expect.fail('no recipe');
   const canary = recipe.canary ?? expect.fail('no canary');
-  const found = { nodes, networks: [], missing: [] };
-  const lab = { recipe, canary, request, subnets: { mgmt: '172.28.0', underlay: '172.28.1' }, image: '', found, view };
+  const found = { nodes, networks: [], listingErrors: [] };
+  const lab = {
+    recipe,
+    canary,
+    request,
+    subnets: { mgmt: '172.28.0', underlay: '172.28.1' },
+    image: '',
+    resources: found,
+    view,
+  };
   const usual = { fault: 'kill', target: 'leader', restore: false, limit: drillTimeoutSeconds.usual } as const;
   const { title, getDrillView } = buildDrillPlan(deps, lab, { ...usual, ...asked }, new StoresInMemory());
   return { title, view: getDrillView ?? expect.fail('no drill') };

@@ -26,7 +26,7 @@ import type { DrillSubject } from './subject.ts';
 import { chooseDrillTarget, chooseWriterNode } from './targets.ts';
 
 interface DrillStores {
-  readonly open: OpenTrials;
+  readonly openTrials: OpenTrials;
   readonly results: Pick<Results, 'storeDrill'>;
 }
 
@@ -41,7 +41,7 @@ export async function planDrill(
   stores: DrillStores,
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, labName);
-  await stores.open.assertNoOtherTrial(labName, lab.found);
+  await stores.openTrials.assertNoOtherTrial(labName, lab.resources);
   return buildDrillPlan(deps, lab, options, stores);
 }
 
@@ -53,7 +53,7 @@ export function buildDrillPlan(
   deps: RunsDeps,
   lab: TrialLab,
   options: DrillParameters,
-  { open, results }: DrillStores,
+  { openTrials, results }: DrillStores,
 ): RunPlan {
   const { recipe, canary, request, view } = lab;
   const database = requireUnsplitDatabase(lab);
@@ -66,30 +66,32 @@ export function buildDrillPlan(
   const isRestartedBySupervisor = repairCommands === null;
   const promotion: ManualPromotion = {
     candidate: canary.chooseCandidate?.(drillRequest) ?? null,
-    commands: canary.promote?.(drillRequest) ?? [],
-    executed: [],
-    rejoin: () => canary.rejoin?.(drillRequest, promotion.executed) ?? [],
+    commands: canary.buildPromoteCommands?.(drillRequest) ?? [],
+    executedCommands: [],
+    listRejoinCommands: () => canary.buildRejoinCommands?.(drillRequest, promotion.executedCommands) ?? [],
   };
   const subject: DrillSubject = {
     lab: request.name,
     recipe: request.recipe,
-    ...(canary.getClientRoute === undefined ? {} : { way: canary.getClientRoute(request) }),
+    ...(canary.getClientRoute === undefined ? {} : { clientRoute: canary.getClientRoute(request) }),
     database: { id: database.id, title: database.title },
     target,
     wasLeader: target === leader,
-    from: writerNode,
-    eventText: fault.eventText,
+    writerNode,
+    faultEventText: fault.faultEventText,
     // A function, because the commands to rejoin depend on how far the promotion has got.
-    remedy: isRestartedBySupervisor ? null : () => [...repairCommands, ...formatNodeCommands(promotion.rejoin())],
+    getRepairCommands: isRestartedBySupervisor
+      ? null
+      : () => [...repairCommands, ...formatNodeCommands(promotion.listRejoinCommands())],
     // If the server comes back by itself, nothing has to move off the node.
-    failoverResources: isRestartedBySupervisor ? [] : (canary.workloads?.listFailovers(view, target) ?? []),
+    failoverResources: isRestartedBySupervisor ? [] : (canary.workloads?.listFailoverResources(view, target) ?? []),
     parameters: options,
   };
-  const record = createTrialRecord('drill', lab.found, {
+  const record = createTrialRecord('drill', lab.resources, {
     clients: listServingNodes(lab),
     leaders: leader === null ? [] : [leader],
   });
-  const trial = new Trial(deps, lab, record, open);
+  const trial = new Trial(deps, lab, record, openTrials);
   const measurement = new DrillMeasurement(subject, createInstruments(trial, subject));
   const guard = new DrillGuard(recipe, canary, drillRequest, options);
   const drillRun = new DrillRun(trial, { subject, measurement, fault, promotion, guard, results });
@@ -110,10 +112,10 @@ export function buildDrillPlan(
  * Collects what a drill measures with: the test clients and the lab's views, and if the lab has them, a watch on its
  * virtual address and pings between workloads.
  */
-function createInstruments(trial: Trial, { target, from }: DrillSubject): DrillInstruments {
+function createInstruments(trial: Trial, { target, writerNode }: DrillSubject): DrillInstruments {
   const { deps, name: labName, lab, clients, rows, sockets } = trial;
-  const pingEndpoints = lab.canary.workloads?.choosePingEndpoints(lab.view, target, from) ?? null;
-  const virtualAddress = findVirtualAddress(lab.view, clients.parts.createClient(from).remotes);
+  const pingEndpoints = lab.canary.workloads?.choosePingEndpoints(lab.view, target, writerNode) ?? null;
+  const virtualAddress = findVirtualAddress(lab.view, clients.dependencies.createClient(writerNode).addresses);
   return {
     clients,
     rows,

@@ -1,6 +1,6 @@
 import type { DrillView, DrillFault } from '../../../../shared/model/drill.ts';
 import type { NodeAction } from '../../../../shared/model/node-action.ts';
-import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
 import type { Engine } from '../../../engines/engine.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import { assertEngineSupports } from '../../../engines/unsupported-features.ts';
@@ -13,13 +13,13 @@ export interface PlannedFault {
   /** The title of its step, e.g. `Kill node-1`. */
   readonly title: string;
   /** The event shown once the fault is injected, e.g. `node-1 killed`. */
-  readonly eventText: string;
+  readonly faultEventText: string;
   /** How the fault is injected: an engine action on the node, or a command to run inside it. */
   readonly injection: NodeAction | NodeCommand;
   /** The commands that end the fault, as a user would type them. Null if a supervisor restarts the server. */
   readonly remedy: DrillView['remedy'] | null;
   /** The command that starts the killed server, if no supervisor does. */
-  readonly start?: NodeCommand;
+  readonly startServerCommand?: NodeCommand;
 }
 
 /** Formats commands that run in nodes as the lines that a drill shows. */
@@ -34,13 +34,18 @@ export function planDrillFault(
   fault: DrillFault,
   container: FoundNode,
   engine: Pick<Engine, 'traits'>,
-  serverCommands: Pick<CanarySpec, 'killServer' | 'startServer'>,
+  serverCommands: Pick<CanarySpec, 'buildKillServerCommand' | 'buildStartServerCommand'>,
 ): PlannedFault {
   const nodeName = container.node;
   const formatEngineCommands = (action: NodeAction) => {
     const isConnectedAfterFault = fault !== 'cut';
-    const addresses = container.attached.map((one) => ({ ...one, connected: isConnectedAfterFault }));
-    return fillNodeCommandTemplates(engine.traits.lines.actions, action, container.name, addresses).map((line) => ({
+    const addresses = container.attachedNetworks.map((one) => ({ ...one, connected: isConnectedAfterFault }));
+    return fillNodeCommandTemplates(
+      engine.traits.commandLines.nodeActionTemplates,
+      action,
+      container.name,
+      addresses,
+    ).map((line) => ({
       on: 'engine',
       line,
     }));
@@ -49,7 +54,7 @@ export function planDrillFault(
     case 'kill':
       return {
         title: `Kill ${nodeName}`,
-        eventText: `${nodeName} killed`,
+        faultEventText: `${nodeName} killed`,
         injection: fault,
         remedy: formatEngineCommands('start'),
       };
@@ -57,24 +62,26 @@ export function planDrillFault(
       assertEngineSupports(engine, ['pause']);
       return {
         title: `Pause ${nodeName}`,
-        eventText: `${nodeName} paused`,
+        faultEventText: `${nodeName} paused`,
         injection: fault,
         remedy: formatEngineCommands('resume'),
       };
     case 'cut':
       return {
         title: `Disconnect ${nodeName} from its networks`,
-        eventText: `${nodeName} disconnected`,
+        faultEventText: `${nodeName} disconnected`,
         injection: fault,
         remedy: formatEngineCommands('reconnect'),
       };
     case 'process': {
-      const start = serverCommands.startServer?.(nodeName);
+      const start = serverCommands.buildStartServerCommand?.(nodeName);
       return {
         title: `Kill the database server on ${nodeName}`,
-        eventText: `Database server on ${nodeName} killed`,
-        injection: serverCommands.killServer(nodeName),
-        ...(start === undefined ? { remedy: null } : { start, remedy: formatNodeCommands([start]) }),
+        faultEventText: `Database server on ${nodeName} killed`,
+        injection: serverCommands.buildKillServerCommand(nodeName),
+        ...(start === undefined
+          ? { remedy: null }
+          : { startServerCommand: start, remedy: formatNodeCommands([start]) }),
       };
     }
   }

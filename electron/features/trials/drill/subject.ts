@@ -9,7 +9,7 @@ export interface DrillSubject {
   readonly lab: string;
   readonly recipe: string;
   /** The method by which clients reach the servers, if the recipe has several. */
-  readonly way?: string;
+  readonly clientRoute?: string;
   /** The database that the clients write to. */
   readonly database: { readonly id: string; readonly title: string };
   /** The node to break. */
@@ -17,14 +17,14 @@ export interface DrillSubject {
   /** Whether `target` led the database before the fault. */
   readonly wasLeader: boolean;
   /** The node on which the canary runs. */
-  readonly from: string;
+  readonly writerNode: string;
   /** The event shown once the fault is injected, e.g. `node-1 killed`. */
-  readonly eventText: string;
+  readonly faultEventText: string;
   /**
    * Returns the commands that repair the node: they bring it back, and make it a standby in each database where another
    * node has been promoted by hand. Null if a supervisor restarts the node's server.
    */
-  readonly remedy: (() => DrillView['remedy']) | null;
+  readonly getRepairCommands: (() => DrillView['remedy']) | null;
   /** What has to move off the broken node before traffic flows again, such as a gateway. */
   readonly failoverResources: readonly FailoverResource[];
   readonly parameters: DrillParameters;

@@ -19,9 +19,9 @@ export function chooseDrillTarget(
   const { target: selector, fault } = options;
   const isUsable = (name: string) =>
     view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
-  const { node: target, says: roleDescription } = resolveNode(view, selector, {
+  const { node: target, explanation: roleDescription } = resolveNode(view, selector, {
     database: database.id,
-    field: 'target',
+    errorField: 'target',
   });
   const isSelectedByRole = roleDescription !== null;
   if (isSelectedByRole && Object.hasOwn(validatorsByRole, selector)) validatorsByRole[selector]?.(view, fault);

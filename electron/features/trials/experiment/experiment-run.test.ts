@@ -83,7 +83,7 @@ test('erases it with consent, and needs none for a write on the new primary', as
 
 test('does not erase what a standby lacked before the experiment', async () => {
   const cuts = ['node-2', 'node-3'].map((to) => ({ from: 'node-1', to, network: 'mgmt', delayMs: 0, loss: 100 }));
-  const work = { signal: new AbortController().signal, image: async () => '', onCommand: () => undefined };
+  const work = { signal: new AbortController().signal, ensureImage: async () => '', onCommand: () => undefined };
   await lab.engine.links.change('a', () => cuts, work);
   lab.server('node-1').rows.add('early');
   await lab.follow(await lab.start(['wait: 1s', 'failover', 'wait: 1s']));

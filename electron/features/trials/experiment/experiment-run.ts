@@ -2,7 +2,7 @@ import { LabError, toWireError } from '../../../../shared/errors.ts';
 import { describeExperimentVerdict } from '../../../../shared/experiment/report-text.ts';
 import type { ExperimentView } from '../../../../shared/model/experiment.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { netImage } from '../../../engines/images/images.ts';
+import { sidecarImageName } from '../../../engines/images/images.ts';
 import { editLinks } from '../../../core/links/change-links.ts';
 import { imageStep } from '../../../core/runs/node-images.ts';
 import type { Step, StepTaskContext } from '../../../core/steps/step.ts';
@@ -39,13 +39,18 @@ export interface ExperimentRunDependencies {
  * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
  */
 export class ExperimentRun implements TrialConductor {
-  readonly #progress: ExperimentProgress = { at: null, stoppedAt: null, complete: false, read: null };
+  readonly #progress: ExperimentProgress = {
+    startedAt: null,
+    stoppedAt: null,
+    isScheduleComplete: false,
+    finalRead: null,
+  };
   #cachedView: { readonly value: ExperimentView; readonly expiresAt: number } | null = null;
 
   constructor(
     private readonly trial: Trial,
     private readonly experiment: ResolvedExperiment,
-    private readonly parts: ExperimentRunDependencies,
+    private readonly dependencies: ExperimentRunDependencies,
   ) {}
 
   isRolledBack(): boolean {
@@ -54,7 +59,7 @@ export class ExperimentRun implements TrialConductor {
 
   /** `at` is the time at which the clients started. */
   get #haveClientsStarted(): boolean {
-    return this.#progress.at !== null;
+    return this.#progress.startedAt !== null;
   }
 
   get view(): ExperimentView {
@@ -67,38 +72,38 @@ export class ExperimentRun implements TrialConductor {
 
   /** Runs the experiment. Even after a cancellation or a failure, it checks the writes made so far. @throws LabError */
   async conduct(stage: TrialStage): Promise<void> {
-    const { trial, parts } = this;
-    const actions = new TrialActions(stage, trial, parts.planAction, parts.force);
-    const disks = new TrialDisks(stage, trial, parts.planReplace);
+    const { trial, dependencies } = this;
+    const actions = new TrialActions(stage, trial, dependencies.planAction, dependencies.force);
+    const disks = new TrialDisks(stage, trial, dependencies.planReplace);
     const failoverDriver = new FailoverDriver(stage, trial, actions, disks);
     // Ending a fault brings a node back, which can lose data. Unless the user accepts that, wait until it is safe.
     const waitUntilSafe = async (endingFaults?: EndingFaults) => {
-      if (!parts.force) await waitUntilSafeToEndFaults(trial, endingFaults);
+      if (!dependencies.force) await waitUntilSafeToEndFaults(trial, endingFaults);
     };
     const stepRunner = new ScheduleStepRunner(stage, trial, {
       waitUntilSafe,
       actions,
       failoverDriver,
       disks,
-      force: parts.force,
-      isViewOld: () => Date.now() > (this.#cachedView?.expiresAt ?? 0),
+      force: dependencies.force,
+      isViewExpired: () => Date.now() > (this.#cachedView?.expiresAt ?? 0),
     });
-    await stage.run(this.#buildGuardSteps());
+    await stage.runSteps(this.#buildGuardSteps());
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#runSchedule(stage, stepRunner),
-        undo: async (tryUndoPart) => {
+        runSchedule: () => this.#runSchedule(stage, stepRunner),
+        endFaults: async (tryUndoPart) => {
           // `tryUndoPart` returns whether its task succeeded. Its text is what users see if the task fails.
           const isSafeToEndFaults = await tryUndoPart('A node cannot come back', waitUntilSafe);
           return isSafeToEndFaults && failoverDriver.undo(tryUndoPart);
         },
-        check: () => this.#checkWrites(stage),
+        checkRows: () => this.#checkWrites(stage),
       });
     } finally {
       await this.#storeReport();
     }
     if (!trial.isRolledBack)
-      throw new LabError('engine/refused', trial.cleanupFailures.map(describeRollbackFailure).join(' '));
+      throw new LabError('engine/refused', trial.rollbackFailures.map(describeRollbackFailure).join(' '));
   }
 
   /**
@@ -111,15 +116,15 @@ export class ExperimentRun implements TrialConductor {
       this.trial.lab,
       {
         // Without a failover manager, only a `failover` step promotes. With one, any fault can cause a promotion.
-        canPromote: ({ promotedBy: failoverManager }) =>
+        mayPromoteStandby: ({ promotedBy: failoverManager }) =>
           failoverManager === undefined ? hasStepKind('failover') : hasStepKind('node', 'disk', 'link', 'partition'),
         // Other faults can be in place at the promotion, and may have taken the newest replica away.
-        afterFaults: true,
+        followsOtherFaults: true,
         crashesServers:
           hasStepKind('disk') ||
           steps.some((step) => step.kind === 'node' && ['kill', 'stop', 'restart'].includes(step.action)),
       },
-      { force: this.parts.force, howToForce: 'start the experiment with `--force` in a shell' },
+      { force: this.dependencies.force, howToForce: 'start the experiment with `--force` in a shell' },
     );
   }
 
@@ -128,7 +133,7 @@ export class ExperimentRun implements TrialConductor {
       await this.#prepareLinks(stage);
       await this.#startClients(stage);
       for (const step of this.experiment.steps) await stepRunner.run(step);
-      this.#updateProgress({ complete: true });
+      this.#updateProgress({ isScheduleComplete: true });
     } catch (error) {
       // An 'input/*' error promises that nothing was changed, which does not hold once the schedule has begun.
       if (!(error instanceof LabError) || !error.code.startsWith('input/')) throw error;
@@ -143,9 +148,9 @@ export class ExperimentRun implements TrialConductor {
     const { deps, name: labName, faults } = this.trial;
     if (!this.experiment.steps.some(({ kind }) => kind === 'link' || kind === 'partition')) return;
     // Build the sidecar image in advance, or the first link fault would wait for the build.
-    const image = { folder: netImage, tag: await deps.images.tag(netImage) };
-    if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.has(image.tag)))
-      await stage.run([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
+    const image = { folder: sidecarImageName, tag: await deps.images.tag(sidecarImageName) };
+    if (deps.engine.traits.hasSidecars === true && !(await deps.engine.images.exists(image.tag)))
+      await stage.runSteps([{ ...imageStep(image), title: 'Prepare the image for faults of links' }]);
     // Read the existing link faults through an edit that changes nothing. Unlike a plain listing, an edit also returns
     // the faults of nodes that are down.
     const { links: existingLinks } = await editLinks(deps, labName, (currentLinks) => currentLinks);
@@ -159,22 +164,25 @@ export class ExperimentRun implements TrialConductor {
   async #startClients(stage: TrialStage): Promise<void> {
     const { trial } = this;
     const { lab, rows, clients } = trial;
-    const digestSpec = canEraseData(lab.recipe, this.experiment.steps) ? lab.canary.byHand?.digest : undefined;
-    const digest = digestSpec === undefined ? null : await new UserDataChecker(stage, trial, digestSpec).read();
+    const digestSpec = canEraseData(lab.recipe, this.experiment.steps)
+      ? lab.canary.manualFailover?.digester
+      : undefined;
+    const digest =
+      digestSpec === undefined ? null : await new UserDataChecker(stage, trial, digestSpec).readInitialDigest();
     await stage.runStep('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
-      await rows.begin(task);
+      await rows.prepareForWrites(task);
       await rows.assertNoOtherTrial(task);
       const isDigestOnAllNodes = digest !== null && (await rows.waitUntilReplicated(task));
       await trial.updateRecord({ hasBegun: true, digest: isDigestOnAllNodes ? digest : null });
-      this.#updateProgress({ at: Date.now() });
-      for (const client of clients.nodeClients) client.start({ reads: true });
+      this.#updateProgress({ startedAt: Date.now() });
+      for (const client of clients.nodeClients) client.start({ withReads: true });
     });
   }
 
   async #checkWrites(stage: TrialStage): Promise<void> {
     if (!this.#haveClientsStarted) return;
     await stage.runStep('check', 'Check each acknowledged write', async (task) => {
-      this.#updateProgress({ read: await this.#readFinalRows(stage, task) });
+      this.#updateProgress({ finalRead: await this.#readFinalRows(stage, task) });
       task.note(describeExperimentVerdict(this.view) ?? '');
     });
   }
@@ -190,11 +198,11 @@ export class ExperimentRun implements TrialConductor {
     const leaders = trial.listLeaders(labView);
     const isSplit = leaders.length > 1;
     const servers = trial.clients.nodeClients
-      .map(({ server }) => server)
-      .filter(({ node }) => !isSplit || (node === leader && trial.isClientPinned(node)))
+      .map(({ writeConnection }) => writeConnection)
+      .filter(({ node }) => !isSplit || (node === leader && trial.hasClientOfOwnServer(node)))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
-    if (servers.length === 0) return { why: `${formatList(leaders)} each accept writes.` };
-    return trial.rows.read(task, servers, finalReadTimeoutMs);
+    if (servers.length === 0) return { failureReason: `${formatList(leaders)} each accept writes.` };
+    return trial.rows.stopClientsAndRead(task, servers, finalReadTimeoutMs);
   }
 
   /**
@@ -202,13 +210,15 @@ export class ExperimentRun implements TrialConductor {
    * do.
    */
   async #storeReport(): Promise<void> {
-    const { trial, experiment, parts } = this;
-    const hasMissedFinalRead = this.#haveClientsStarted && this.#progress.read === null;
-    this.#updateProgress({ read: hasMissedFinalRead ? { why: 'The rows could not be read.' } : this.#progress.read });
-    await parts.results
+    const { trial, experiment, dependencies } = this;
+    const hasMissedFinalRead = this.#haveClientsStarted && this.#progress.finalRead === null;
+    this.#updateProgress({
+      finalRead: hasMissedFinalRead ? { failureReason: 'The rows could not be read.' } : this.#progress.finalRead,
+    });
+    await dependencies.results
       .storeExperiment(buildExperimentReport(trial, experiment, this.#progress))
       .catch((error: unknown) => {
-        trial.cleanupFailures.push({ summary: 'The report was not stored', error: toWireError(error) });
+        trial.rollbackFailures.push({ summary: 'The report was not stored', error: toWireError(error) });
       });
     this.#cachedView = null;
   }

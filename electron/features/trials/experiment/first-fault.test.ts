@@ -13,7 +13,7 @@ const first = (steps: readonly ScheduleStep[], isLed = true) =>
     steps,
     {
       database: 'nb',
-      clients: ['node-1', 'node-2'],
+      clientNodes: ['node-1', 'node-2'],
     },
   );
 

@@ -14,7 +14,7 @@ import { listStepLinks, toStepPartition, describeScheduleStep, type ScheduleStep
 export function previewFirstFault(
   view: LabView,
   steps: readonly ScheduleStep[],
-  { database, clients }: { readonly database: string; readonly clients: readonly string[] },
+  { database, clientNodes }: { readonly database: string; readonly clientNodes: readonly string[] },
 ): FirstFault | null {
   const unresolvedStep = steps.find(({ kind }) => kind !== 'wait');
   if (unresolvedStep === undefined) return null;
@@ -24,7 +24,7 @@ export function previewFirstFault(
       nodes: resolveNodes(view, unresolvedStep.nodes, { database }).map(({ node }) => node),
     };
     const title = describeScheduleStep(step, /* actions */ []);
-    if (step.kind === 'link') return { title, links: listStepLinks(step, clients), how: 'link' };
+    if (step.kind === 'link') return { title, links: listStepLinks(step, clientNodes), how: 'link' };
     if (step.kind === 'partition') {
       const networkField = step.network === undefined ? {} : { network: step.network };
       const links = planPartition(view, toStepPartition(step)).links.map((link) => ({ ...link, ...networkField }));

@@ -19,10 +19,10 @@ export async function planExperiment(
   deps: RunsDeps,
   labName: string,
   namedExperiment: NamedExperiment,
-  experimentOptions: ExperimentRunDependencies & { readonly open: OpenTrials },
+  experimentOptions: ExperimentRunDependencies & { readonly openTrials: OpenTrials },
 ): Promise<RunPlan> {
   const lab = await readTrialLab(deps, labName);
-  await experimentOptions.open.assertNoOtherTrial(labName, lab.found);
+  await experimentOptions.openTrials.assertNoOtherTrial(labName, lab.resources);
   const resolved = resolveExperiment(deps, lab, namedExperiment, experimentOptions.force);
   const { isUpgrade } = namedExperiment;
   const [firstError] = resolved.errors;
@@ -33,13 +33,13 @@ export async function planExperiment(
       firstError.message,
       firstError.fix === undefined ? {} : { fix: firstError.fix },
     );
-  if (firstError !== undefined) throw combineValidationErrors(resolved.errors, resolved.file);
-  const record = createTrialRecord('experiment', lab.found, {
+  if (firstError !== undefined) throw combineValidationErrors(resolved.errors, resolved.fileName);
+  const record = createTrialRecord('experiment', lab.resources, {
     clients: listServingNodes(lab),
     leaders: listInitialLeaders(lab),
   });
   const experimentRun = new ExperimentRun(
-    new Trial(deps, lab, { ...record, ...(isUpgrade ? { isUpgrade } : {}) }, experimentOptions.open),
+    new Trial(deps, lab, { ...record, ...(isUpgrade ? { isUpgrade } : {}) }, experimentOptions.openTrials),
     resolved,
     experimentOptions,
   );

@@ -52,7 +52,7 @@ export function resolveExperiment(
 export function canEraseData({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
   const canActionErase = (id: string) =>
     info.actions.some((action) => action.id === id && (hasForceParameter(action) || action.loses !== undefined));
-  const failsOverManually = canary?.byHand !== undefined;
+  const failsOverManually = canary?.manualFailover !== undefined;
   return steps.some((step) => {
     if (step.kind === 'action') return canActionErase(step.action);
     return step.kind === 'failover' && failsOverManually;
@@ -84,7 +84,7 @@ export async function previewExperiment(
     firstFault:
       errors.length > 0
         ? null
-        : previewFirstFault(lab.view, steps, { database: lab.canary.database, clients: listServingNodes(lab) }),
+        : previewFirstFault(lab.view, steps, { database: lab.canary.database, clientNodes: listServingNodes(lab) }),
     mayErase: canEraseData(lab.recipe, steps),
     problems: toSortedProblems(errors),
   };

@@ -16,13 +16,13 @@ const maxPlotPoints = 600;
 /** How far a running experiment has progressed. */
 export interface ExperimentProgress {
   /** When the clients began to write. Null until then. */
-  at: Millis | null;
+  startedAt: Millis | null;
   /** When the clients stopped. Null until then. */
   stoppedAt: Millis | null;
   /** Whether the schedule has run to its end. */
-  complete: boolean;
+  isScheduleComplete: boolean;
   /** The result of reading the clients' rows from the database at the end. Null until then. */
-  read: RowReadResult | null;
+  finalRead: RowReadResult | null;
 }
 
 /** Builds an experiment's full report: its view, plus every write and read of every client. */
@@ -33,7 +33,7 @@ export function buildExperimentReport(
 ): ExperimentReport {
   return {
     ...buildExperimentView(trial, resolved, progress),
-    history: collectClientHistories(trial, progress.at ?? 0),
+    history: collectClientHistories(trial, progress.startedAt ?? 0),
   };
 }
 
@@ -47,23 +47,24 @@ export function buildExperimentView(
   { name, experiment }: ResolvedExperiment,
   progress: ExperimentProgress,
 ): ExperimentView {
-  const { at: startedAt, stoppedAt, complete, read: finalRead } = progress;
+  const { startedAt, stoppedAt, isScheduleComplete, finalRead } = progress;
   const { request, view: labView } = trial.lab;
   const durationMs = startedAt === null ? 0 : (stoppedAt ?? Date.now()) - startedAt;
   const histories = collectClientHistories(trial, startedAt ?? 0);
   const hasFinalRead = finalRead !== null;
-  const successfulRead = hasFinalRead && 'found' in finalRead ? finalRead : null;
+  const successfulRead = hasFinalRead && 'rowsBySeries' in finalRead ? finalRead : null;
   const rowsByNode =
     successfulRead === null
       ? null
       : new Map(
           trial.clients.nodeClients.map(({ node, series }) => [
             node,
-            successfulRead.found.get(series) ?? new Set<number>(),
+            successfulRead.rowsBySeries.get(series) ?? new Set<number>(),
           ]),
         );
   const analysis = checkHistory(histories, rowsByNode, durationMs);
-  const unknownVerdictReason = hasFinalRead && 'why' in finalRead ? finalRead.why : 'No write was acknowledged.';
+  const unknownVerdictReason =
+    hasFinalRead && 'failureReason' in finalRead ? finalRead.failureReason : 'No write was acknowledged.';
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
   return {
@@ -80,26 +81,30 @@ export function buildExperimentView(
     duration: durationMs,
     verdict: hasFinalRead ? analysis.verdict : null,
     why: hasFinalRead && analysis.verdict === 'unknown' ? unknownVerdictReason : null,
-    complete,
-    faults: trial.timeline.spans(startedAt ?? 0),
+    complete: isScheduleComplete,
+    faults: trial.timeline.listSpans(startedAt ?? 0),
     writes: analysis.writes,
     lost: analysis.lost,
     gaps: analysis.gaps,
     clients: analysis.clients.map((summary, index) => {
       const client = trial.clients.nodeClients[index];
-      return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.lastError ?? null };
+      return {
+        ...summary,
+        server: client?.writeConnection.endpoint.address ?? '',
+        why: client?.history.lastError ?? null,
+      };
     }),
     readFrom: successfulRead === null ? [] : [successfulRead.node],
     points: keepLargestPerKey(analysis.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
     stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // `left` lists what the rollback could not undo.
-    left: trial.cleanupFailures.map(describeRollbackFailure),
+    left: trial.rollbackFailures.map(describeRollbackFailure),
   };
 }
 
 /** Returns the writes and reads of each client, with times relative to `originAt`. */
 const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
-  clients.nodeClients.map((client) => client.report(originAt));
+  clients.nodeClients.map((client) => client.getHistory(originAt));
 
 /**
  * Lists how the lab differed from its recipe's defaults at the start of the experiment: changed settings, and link

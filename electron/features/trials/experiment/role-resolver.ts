@@ -38,7 +38,7 @@ export class RoleResolver {
         database: trial.lab.canary.database,
         sides: listPartitionSides(trial, view),
         // In a split brain, the role `leader` means this node.
-        inSplit: trial.findLeader(view),
+        preferredSplitLeader: trial.findLeader(view),
       };
       try {
         nodes = resolveNodes(view, selectors, context).map(({ node }) => node);
@@ -52,7 +52,7 @@ export class RoleResolver {
     if (namesRole) {
       // Inspect the lab first, because the cached view could be from before the previous fault.
       let unmetReason = tryResolve(await stage.inspectLab());
-      if (unmetReason) unmetReason = await stage.waitFor(task, roleTimeoutMs, tryResolve);
+      if (unmetReason) unmetReason = await stage.waitWithProgress(task, roleTimeoutMs, tryResolve);
       if (unmetReason !== null) throw new LabError('step/timeout', `After ${roleTimeoutMs / 1000} s: ${unmetReason}`);
     }
     const { as: alias } = step;

@@ -1,7 +1,7 @@
 import { assertNever } from '../../../../shared/errors.ts';
 import type { LinksChanged } from '../../../../shared/model/link.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { isReturnAction } from '../../../../shared/verdict/second-primary.ts';
+import { bringsNodeBack } from '../../../../shared/verdict/second-primary.ts';
 import { editLinks, partitionLab, setLinks, type LinkChangeHooks } from '../../../core/links/change-links.ts';
 import type { EngineCallRecorder, StepTaskContext } from '../../../core/steps/step.ts';
 import type { TrialActions } from '../faults/trial-actions.ts';
@@ -28,7 +28,7 @@ interface StepRunnerDependencies {
    */
   readonly waitUntilSafe: (ending?: EndingFaults) => Promise<void>;
   /** Whether the experiment's cached view has expired, and so lacks the latest writes. */
-  readonly isViewOld: () => boolean;
+  readonly isViewExpired: () => boolean;
 }
 
 /**
@@ -62,7 +62,7 @@ export class ScheduleStepRunner {
       case 'node':
         return stage.runStep(step.action, title, async (task, onCommand) => {
           const { nodes } = await withResolvedNodes(step, task);
-          if (isReturnAction(step.action)) await dependencies.waitUntilSafe({ nodes });
+          if (bringsNodeBack(step.action)) await dependencies.waitUntilSafe({ nodes });
           await trial.faults.actOnNodes(nodes, step.action, onCommand);
         });
       case 'link':
@@ -72,13 +72,17 @@ export class ScheduleStepRunner {
         );
       case 'action': {
         const { nodes } = await stage.runStep('do', title, (task) => withResolvedNodes(step, task));
-        return dependencies.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
+        return dependencies.actions.runForcingIfOnlyTestRows({
+          action: step.action,
+          node: nodes[0],
+          settings: step.settings,
+        });
       }
       case 'disk': {
         const { nodes } = await stage.runStep('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
           withResolvedNodes(step, task),
         );
-        return dependencies.disks.break(nodes, step.fault, dependencies.force);
+        return dependencies.disks.inject(nodes, step.fault, dependencies.force);
       }
       case 'heal':
         await dependencies.disks.heal();
@@ -115,22 +119,22 @@ export class ScheduleStepRunner {
       await trial.faults.end(onCommand);
     });
     await this.dependencies.disks.replaceWiped();
-    await failoverDriver.settle();
-    await failoverDriver.reunite();
+    await failoverDriver.waitUntilSettled();
+    await failoverDriver.makeAllFollowLeader();
     for (const client of oldPrimaryClients) client.areWritesPaused = false;
   }
 
   /** Lets the clients write for `durationMs`, and keeps the experiment's view up to date meanwhile. */
   async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
-    const { changes } = this.trial.clients;
-    const wakeTimer = setTimeout(() => changes.notify(), durationMs);
+    const { waiter } = this.trial.clients;
+    const wakeTimer = setTimeout(() => waiter.notify(), durationMs);
     // `waitAtMost` calls this after each change in the clients. It always returns false, so the wait takes its full
     // duration.
     const refreshExpiredView = () => {
-      if (this.dependencies.isViewOld()) task.notifyChange();
+      if (this.dependencies.isViewExpired()) task.notifyChange();
       return false;
     };
-    await changes.waitAtMost(task, durationMs, refreshExpiredView).finally(() => clearTimeout(wakeTimer));
+    await waiter.waitAtMost(task, durationMs, refreshExpiredView).finally(() => clearTimeout(wakeTimer));
   }
 
   /**
@@ -143,7 +147,7 @@ export class ScheduleStepRunner {
     const previousFaultyLinks = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
     timeline.recordLinkChange(await this.#applyLinkStep(step, onCommand), {
       title: describeScheduleStep(step, []),
-      before: previousFaultyLinks,
+      previousFaultyLinks,
     });
   }
 
@@ -155,7 +159,7 @@ export class ScheduleStepRunner {
     const { deps, name: lab, record } = this.trial;
     const hooks: LinkChangeHooks = {
       onCommand,
-      check: (links) => this.dependencies.waitUntilSafe({ nodes: [], links }),
+      beforeChange: (links) => this.dependencies.waitUntilSafe({ nodes: [], links }),
     };
     if (step.kind === 'partition')
       return partitionLab(deps, { lab, partition: toStepPartition(step), network: step.network }, hooks);

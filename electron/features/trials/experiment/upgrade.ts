@@ -22,7 +22,7 @@ export function buildUpgradeExperiment(versions: ProductVersions, request: Actio
   const { product, previous: previousVersion, current: currentVersion } = versions;
   return {
     name: upgradeId,
-    file: upgradeId,
+    fileName: upgradeId,
     isUpgrade: true,
     errors: [],
     experiment: {

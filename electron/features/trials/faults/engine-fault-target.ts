@@ -1,6 +1,6 @@
-import { fillNodeCommandTemplates } from '../../../../shared/node-lines.ts';
+import { fillNodeCommandTemplates } from '../../../../shared/node-command-templates.ts';
 import { nodeVerbs } from '../../../../shared/text/node-verbs.ts';
-import { actOnFound } from '../../../engines/node-actions.ts';
+import { actOnFoundNode } from '../../../engines/node-actions.ts';
 import { editLinks } from '../../../core/links/change-links.ts';
 import { getLabelledAddresses } from '../../../engines/nodes/addresses.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
@@ -12,25 +12,25 @@ import type { FaultTimeline } from './fault-timeline.ts';
  * recorded in the timeline. A cancellation never stops a fault halfway.
  */
 export const createEngineFaultTarget = (deps: RunsDeps, labName: string, timeline: FaultTimeline): BreakableLab => ({
-  putLinks: async (links, onCommand) =>
+  replaceLinkFaults: async (links, onCommand) =>
     timeline.recordLinkChange(await editLinks(deps, labName, () => links, { onCommand })),
-  node: async (node) => {
-    const container = (await deps.labs.find(labName)).nodes.find((one) => one.node === node);
+  findNode: async (node) => {
+    const container = (await deps.labs.requireResources(labName)).nodes.find((one) => one.node === node);
     if (container === undefined) return null;
     const addresses = [...getLabelledAddresses(container)].map(([network, address]) => ({
       network,
       address,
-      connected: container.attached.some((one) => one.network === network),
+      connected: container.attachedNetworks.some((one) => one.network === network),
     }));
     return {
       state: container.state,
       cut: addresses.some(({ connected }) => !connected),
-      act: async (action, onCommand) => {
+      runAction: async (action, onCommand) => {
         const startedAt = Date.now();
-        const actionInProgress = actOnFound(deps, container, action);
+        const actionInProgress = actOnFoundNode(deps, container, action);
         // The ledger shows the engine's commands that are equivalent to the action.
         const commandLines = fillNodeCommandTemplates(
-          deps.engine.traits.lines.actions,
+          deps.engine.traits.commandLines.nodeActionTemplates,
           action,
           container.name,
           addresses,

@@ -3,7 +3,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { describeInstability, describePendingRepair } from '../checks/stable.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { getSeriesOwner } from '../../../core/recipes/series.ts';
+import { getSeriesPrefix } from '../../../core/recipes/series.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
 import type { TrialActions } from './trial-actions.ts';
 import { listLabLinks, findPartitionSides } from '../../../../shared/links/reach.ts';
@@ -62,12 +62,12 @@ export class FailoverDriver {
       await this.disks.replaceWiped();
     });
     await attempt('The lab has not recovered', async () => {
-      const unmetReason = await this.settle();
+      const unmetReason = await this.waitUntilSettled();
       if (unmetReason !== null) throw new LabError('step/timeout', unmetReason);
     });
     await attempt('Not all servers follow one leader', async () => {
       await this.#removeRowsFromRivals();
-      await this.reunite();
+      await this.makeAllFollowLeader();
     });
     return areFaultsEnded && areDisksHealed;
   }
@@ -79,8 +79,8 @@ export class FailoverDriver {
    */
   async failover(title: string): Promise<void> {
     const { stage, trial } = this;
-    const { byHand } = trial.lab.canary;
-    if (byHand === undefined) return stage.runStep('failover', title, (task) => this.#awaitWrites(task));
+    const { manualFailover } = trial.lab.canary;
+    if (manualFailover === undefined) return stage.runStep('failover', title, (task) => this.#awaitWrites(task));
     const rankedNodes = await stage.runStep('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.inspectLab();
     // A disconnected leader's own client keeps writing. The candidate lacks those test rows, so the guard would refuse
@@ -88,8 +88,10 @@ export class FailoverDriver {
     const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
-        const input = { action: byHand.promoteActionId, node };
-        return await (isLeaderCut ? this.actions.run(input) : this.actions.runUnchecked(input));
+        const input = { action: manualFailover.promoteActionId, node };
+        return await (isLeaderCut
+          ? this.actions.runForcingIfOnlyTestRows(input)
+          : this.actions.runWithoutDataCheck(input));
       } catch (error) {
         // The guard refuses a candidate if another standby has received more data, which row counts do not always show.
         // Try the next candidate.
@@ -108,33 +110,33 @@ export class FailoverDriver {
     const { record, lab } = this.trial;
     const { clients: clientNodes, broken: faultedNodes } = record;
     const affectedNodes = hasPromotedNode(record) ? clientNodes : faultedNodes;
-    if (affectedNodes.length === 0 || lab.canary.startServer === undefined) return;
+    if (affectedNodes.length === 0 || lab.canary.buildStartServerCommand === undefined) return;
     const view = await this.stage.inspectLab();
     const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
     const chains = (findWrittenDatabase(this.trial.lab, view)?.replicas ?? [])
       .filter(({ node, kind }) => kind === 'stopped' && affectedNodes.includes(node) && isRunning(node))
-      .flatMap(({ node }) => lab.canary.startServer?.(node) ?? [])
+      .flatMap(({ node }) => lab.canary.buildStartServerCommand?.(node) ?? [])
       .map((command) => [command]);
-    if (chains.length > 0) await this.stage.run([commandsStep('servers', 'Start the stopped servers', chains)]);
+    if (chains.length > 0) await this.stage.runSteps([commandsStep('servers', 'Start the stopped servers', chains)]);
   }
 
   /**
    * Waits until all servers respond and agree on a leader. With manual failover, any leader is enough.
    * @returns what is still missing on timeout, or null
    */
-  settle(): Promise<string | null> {
+  waitUntilSettled(): Promise<string | null> {
     const { stage, trial } = this;
-    const { database, byHand } = trial.lab.canary;
+    const { database, manualFailover } = trial.lab.canary;
     const unmet = (view: LabView) => {
       const [pendingRepair] = trial.record.clients.flatMap((node) => describePendingRepair(view, database, node) ?? []);
       if (pendingRepair !== undefined) return pendingRepair;
-      const isFailoverAutomatic = byHand === undefined;
+      const isFailoverAutomatic = manualFailover === undefined;
       if (isFailoverAutomatic) return describeInstability(view, database, null);
       return trial.listLeaders(view).length === 0 ? 'No server accepts writes.' : null;
     };
     return stage.runStep('settle', 'Wait until all servers are back', async (task) => {
       await stage.inspectLab();
-      return stage.waitFor(task, settleTimeoutMs, unmet);
+      return stage.waitWithProgress(task, settleTimeoutMs, unmet);
     });
   }
 
@@ -143,11 +145,11 @@ export class FailoverDriver {
    * failover is automatic.
    * @throws LabError of an action, including its refusal if the user's data is at risk
    */
-  async reunite(): Promise<void> {
+  async makeAllFollowLeader(): Promise<void> {
     const { stage, trial } = this;
-    const { byHand } = trial.lab.canary;
+    const { manualFailover } = trial.lab.canary;
     const handledNodes = new Set<string>();
-    if (byHand === undefined) return;
+    if (manualFailover === undefined) return;
     for (;;) {
       const view = await stage.inspectLab();
       const survivor = trial.findLeader(view);
@@ -166,7 +168,10 @@ export class FailoverDriver {
       handledNodes.add(node);
       const isRival = rivals.includes(node);
       const overwrittenReplicas = { nodes: isRival ? rivals : [node], survivor };
-      await this.actions.run(byHand.chooseFollowAction(node, survivor, isRival), overwrittenReplicas);
+      await this.actions.runForcingIfOnlyTestRows(
+        manualFailover.chooseFollowAction(node, survivor, isRival),
+        overwrittenReplicas,
+      );
     }
   }
 
@@ -178,7 +183,7 @@ export class FailoverDriver {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
     const survivor = trial.findLeader(view);
-    const rivals = trial.listLeaders(view).filter((node) => node !== survivor && trial.isClientPinned(node));
+    const rivals = trial.listLeaders(view).filter((node) => node !== survivor && trial.hasClientOfOwnServer(node));
     const noRetryMs = 0;
     if (survivor !== null && rivals.length > 0) await trial.rows.removeFromNodes(neverCancelled, rivals, noRetryMs);
   }
@@ -204,9 +209,9 @@ export class FailoverDriver {
     const candidates = trial.clients.nodeClients.filter(
       ({ node }) => otherSide.includes(node) && standbys.some((one) => one.node === node),
     );
-    const pendingRowCounts = candidates.map(async ({ node, server }) => {
-      const rows = await server.query((connection) => connection.list()).catch(ignoreLabError);
-      const trialSeries = [...(rows ?? [])].filter(([series]) => getSeriesOwner(series) === trial.record.id);
+    const pendingRowCounts = candidates.map(async ({ node, writeConnection }) => {
+      const rows = await writeConnection.query((connection) => connection.readAllRows()).catch(ignoreLabError);
+      const trialSeries = [...(rows ?? [])].filter(([series]) => getSeriesPrefix(series) === trial.record.id);
       return { node, count: trialSeries.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
     });
     const rankedNodes = (await Promise.all(pendingRowCounts))
@@ -227,7 +232,7 @@ export class FailoverDriver {
     const listWritingNodes = () =>
       clients.filter(({ history }) => areWritesWorking(history, startedAt, Date.now())).map(({ node }) => node);
     let writingNodes: readonly string[] = [];
-    await trial.clients.changes.waitAtMost(task, timeoutMs, () => {
+    await trial.clients.waiter.waitAtMost(task, timeoutMs, () => {
       task.notifyChange();
       writingNodes = listWritingNodes();
       return writingNodes.length > 0;

@@ -29,7 +29,7 @@ export class FaultTimeline {
   readonly #entries: { readonly span: FaultSpan; readonly cause: NodeOperation | readonly LabLink[] | null }[] = [];
 
   /** Returns the recorded spans. @param originAt the time to which their times are relative */
-  spans(originAt: Millis): readonly FaultSpan[] {
+  listSpans(originAt: Millis): readonly FaultSpan[] {
     const toRelative = (time: Millis | null) => (time === null ? null : time - originAt);
     return this.#entries.map(({ span }) => ({
       ...span,
@@ -75,7 +75,7 @@ export class FaultTimeline {
    */
   recordLinkChange(
     { links: faultyLinks, startedAt, endedAt }: LinksChanged,
-    newFault?: { title: string; before: readonly LabLink[] },
+    newFault?: { title: string; previousFaultyLinks: readonly LabLink[] },
   ): void {
     const containsLink = (list: readonly LabLink[], link: LabLink) =>
       list.some((other) => isDeepStrictEqual(other, link));
@@ -84,7 +84,7 @@ export class FaultTimeline {
       if (isLinkSpan && !addedLinks.some((link) => containsLink(faultyLinks, link))) span.to ??= endedAt;
     }
     if (newFault === undefined) return;
-    const newLinks = faultyLinks.filter((link) => !containsLink(newFault.before, link));
+    const newLinks = faultyLinks.filter((link) => !containsLink(newFault.previousFaultyLinks, link));
     if (newLinks.length === 0) return;
     const nodes = [...new Set(newLinks.flatMap(({ from, to }) => [from, to]))].toSorted();
     const span = { kind: 'links', title: newFault.title, nodes, from: startedAt, inPlace: endedAt, to: null } as const;

@@ -1,9 +1,9 @@
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { LinkEdit } from '../../../engines/links.ts';
 import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
-import { guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
 import type { LossConsent } from '../../../core/recipes/losses.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import type { TrialLab } from '../trial-lab.ts';
@@ -15,12 +15,12 @@ import type { Trial } from '../trial.ts';
 /** What the faults of a trial can do to a lab, whichever nodes they hit. */
 export interface FaultImpact {
   /** Whether another replica of a database without elections can become its primary. */
-  readonly canPromote: (database: DatabaseView) => boolean;
+  readonly mayPromoteStandby: (database: DatabaseView) => boolean;
   /**
    * Set if several faults can be in place when a replica is promoted. A failover manager may then be unable to see the
    * newest replica.
    */
-  readonly afterFaults?: true;
+  readonly followsOtherFaults?: true;
   /** Whether servers are killed, stopped or restarted. */
   readonly crashesServers: boolean;
 }
@@ -31,25 +31,24 @@ export interface FaultImpact {
  */
 export function listFaultChanges(
   { view }: Pick<TrialLab, 'view'>,
-  { canPromote: canFaultsPromote, crashesServers, ...promoteOptions }: FaultImpact,
+  { mayPromoteStandby: canFaultsPromote, crashesServers, ...promoteOptions }: FaultImpact,
 ): readonly GuardedChange[] {
   return view.databases.flatMap((database): readonly GuardedChange[] => {
     const { leaders, voting } = getTally(database);
     // In a leaderless database all members are alike, so checking one is enough.
     const writableNodes = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
-    const canPromote = !hasVotes(database) && canFaultsPromote(database);
+    const canPromote = !hasElections(database) && canFaultsPromote(database);
     // An experiment ends its faults itself, at a point where the guard can no longer refuse. So check in advance that
     // the old primary can return and follow the node that a failover manager has promoted.
     const hasFailoverManager = database.promotedBy !== undefined;
-    const hasConcurrentFaults = promoteOptions.afterFaults === true;
+    const hasConcurrentFaults = promoteOptions.followsOtherFaults === true;
     const returningPrimaries = canPromote && hasConcurrentFaults && hasFailoverManager ? leaders : [];
     const promotionCandidates = listFailoverReadyNodes(database);
     const changes: GuardedChange[] = [];
-    if (canPromote) changes.push({ does: 'promote', database, ...promoteOptions });
-    for (const node of returningPrimaries)
-      changes.push({ does: 'reunite', database, node, after: promotionCandidates });
+    if (canPromote) changes.push({ kind: 'promote', database, ...promoteOptions });
+    for (const node of returningPrimaries) changes.push({ kind: 'reunite', database, node, promotionCandidates });
     if (crashesServers)
-      for (const node of writableNodes) changes.push({ does: 'crash', database, node, restartsInOldRole: true });
+      for (const node of writableNodes) changes.push({ kind: 'crash', database, node, restartsInOldRole: true });
     return changes;
   });
 }
@@ -62,7 +61,7 @@ export function buildFaultGuardSteps(lab: TrialLab, impact: FaultImpact, consent
   const comparer = lab.recipe.createComparer?.(lab);
   if (comparer === undefined) return [];
   const changes = listFaultChanges(lab, impact);
-  return guardSteps('guard', { changes, comparer, consent }, 'Check that your data survives the faults');
+  return buildGuardSteps('guard', { changes, comparer, consent }, 'Check that your data survives the faults');
 }
 
 /** The time that a failover manager has to replace a lost primary. */
@@ -93,7 +92,7 @@ export async function waitUntilSafeToEndFaults(
   const { nodes, links } = ending ?? { nodes: record.broken, links: 'heal' };
   const revertToLinksBeforeTrial: LinkEdit = (currentLinks) => record.links ?? currentLinks;
   const linkEdit = links === 'heal' ? revertToLinksBeforeTrial : links;
-  await clients.changes.retry(neverCancelled, clients.scaleTimeout(failoverTimeoutMs), async () => {
+  await clients.waiter.retry(neverCancelled, clients.scaleTimeout(failoverTimeoutMs), async () => {
     for (const action of ['start', 'resume', 'reconnect'] as const) await guardNodeReturn(deps, name, action, nodes);
     if (linkEdit !== undefined) await guardLinks(deps, name, linkEdit, `\`quorate heal ${name} --force\` in a shell`);
   });

@@ -31,8 +31,8 @@ export class TrialActions {
   constructor(
     private readonly stage: TrialStage,
     private readonly trial: Trial,
-    private readonly plan: PlanAction,
-    private readonly force: boolean,
+    private readonly planAction: PlanAction,
+    private readonly hasUserConsent: boolean,
   ) {}
 
   /**
@@ -40,20 +40,20 @@ export class TrialActions {
    * @param replacedReplicas the affected replicas. Default: those that the kind of action may overwrite
    * @throws LabError of the action; 'input/invalid' if it would erase the user's data
    */
-  async run(input: ActionInput, replacedReplicas?: ReplacedReplicas): Promise<void> {
+  async runForcingIfOnlyTestRows(input: ActionInput, replacedReplicas?: ReplacedReplicas): Promise<void> {
     const { lab } = this.trial;
     const actionInfo = lab.recipe.info.actions.find(({ id }) => id === input.action);
     const hasOwnGuard = actionInfo !== undefined && hasForceParameter(actionInfo);
-    const overwritesReplicas = lab.canary.byHand?.replaceCopies.includes(input.action) === true;
-    if (!hasOwnGuard && !overwritesReplicas) return this.runUnchecked(input);
-    const mayForceDemotion = hasOwnGuard && !this.force && actionInfo.repairs === 'old primary';
+    const overwritesReplicas = lab.canary.manualFailover?.replicaOverwritingActionIds.includes(input.action) === true;
+    if (!hasOwnGuard && !overwritesReplicas) return this.runWithoutDataCheck(input);
+    const mayForceDemotion = hasOwnGuard && !this.hasUserConsent && actionInfo.repairs === 'old primary';
     const unblockSteps = mayForceDemotion ? await this.#blockWrites(input.node) : [];
     try {
       await this.#runChecked(input, hasOwnGuard, replacedReplicas);
     } catch (error) {
       // Unblocking fails if the action has left the server stopped. That failure is shown in its step, but not thrown,
       // so that it does not hide the action's error. With `whole`, a cancellation waits for the steps.
-      await catchFailureMessage(this.stage.run(unblockSteps, { whole: true }));
+      await catchFailureMessage(this.stage.runSteps(unblockSteps, { whole: true }));
       throw error;
     }
   }
@@ -65,7 +65,7 @@ export class TrialActions {
    */
   async #blockWrites(node: string | undefined): Promise<readonly Step[]> {
     const { stage, trial } = this;
-    const commands = node === undefined ? undefined : trial.lab.canary.byHand?.holdWrites?.(node);
+    const commands = node === undefined ? undefined : trial.lab.canary.manualFailover?.buildWriteBlockCommands?.(node);
     const view = await stage.inspectLab();
     const leaders = trial.listLeaders(view);
     const usableNodes = listUsableNodes(view);
@@ -73,8 +73,8 @@ export class TrialActions {
     const isUsableLeader = leaders.some((leader) => leader === node && usableNodes.includes(leader));
     if (commands === undefined || !isSplit || !isUsableLeader) return [];
     // With `whole`, a cancellation waits until the steps have finished.
-    await stage.run([commandsStep('hold', `Refuse writes on ${node}`, [commands.hold])], { whole: true });
-    return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
+    await stage.runSteps([commandsStep('hold', `Refuse writes on ${node}`, [commands.block])], { whole: true });
+    return [commandsStep('release', `Accept writes on ${node} again`, [commands.unblock])];
   }
 
   /**
@@ -90,14 +90,14 @@ export class TrialActions {
     replacedReplicas: ReplacedReplicas | undefined,
   ): Promise<void> {
     const { name } = this.trial;
-    const risk = this.force ? null : await this.#describeDataAtRisk(input, replacedReplicas);
+    const risk = this.hasUserConsent ? null : await this.#describeDataAtRisk(input, replacedReplicas);
     if (risk !== null && !hasOwnGuard) {
       const { action, node, settings = {} } = input;
       const command = quoteRemedy(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
       throw new LabError('input/invalid', `Data could be lost. ${risk}`, { fix: `To give them up: ${command}` });
     }
     const forceSetting = risk === null && hasOwnGuard ? { [forceParameter.key]: true } : {};
-    await this.runUnchecked({ ...input, settings: { ...forceSetting, ...input.settings } });
+    await this.runWithoutDataCheck({ ...input, settings: { ...forceSetting, ...input.settings } });
   }
 
   /**
@@ -105,13 +105,13 @@ export class TrialActions {
    * is left stopped.
    * @throws LabError of the action
    */
-  async runUnchecked(input: ActionInput): Promise<void> {
+  async runWithoutDataCheck(input: ActionInput): Promise<void> {
     const { stage, trial } = this;
-    const { title, steps } = await this.plan(input);
+    const { title, steps } = await this.planAction(input);
     const { node = null } = input;
-    if (node !== null && input.action === trial.lab.canary.byHand?.promoteActionId)
+    if (node !== null && input.action === trial.lab.canary.manualFailover?.promoteActionId)
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
-    await trial.timeline.recordAction(title, node, () => stage.run(steps, { whole: true }));
+    await trial.timeline.recordAction(title, node, () => stage.runSteps(steps, { whole: true }));
     const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
     if (hasCreatedContainers) await trial.trackReplacedContainers();
   }
@@ -122,7 +122,7 @@ export class TrialActions {
     replacedReplicas: ReplacedReplicas | undefined,
   ): Promise<string | null> {
     const { stage, trial } = this;
-    const digester = trial.lab.canary.byHand?.digest;
+    const digester = trial.lab.canary.manualFailover?.digester;
     if (digester === undefined) return 'The data of this recipe cannot be compared.';
     const { nodes, survivor } = replacedReplicas ?? (await this.#inferReplacedReplicas(input));
     return new UserDataChecker(stage, trial, digester).describeRisk(nodes, survivor);
@@ -145,7 +145,7 @@ export class TrialActions {
     }
     // Cut nodes count as running, since commands still reach them.
     const runningNodes = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
-    if (action !== trial.lab.canary.byHand?.promoteActionId) return { nodes: runningNodes, survivor: null };
+    if (action !== trial.lab.canary.manualFailover?.promoteActionId) return { nodes: runningNodes, survivor: null };
     return { nodes: runningNodes.filter((one) => one !== node), survivor: node ?? null };
   }
 }

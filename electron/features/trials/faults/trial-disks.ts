@@ -15,7 +15,7 @@ export type PlanReplace = (node: string) => Promise<RunPlan>;
  */
 export class TrialDisks {
   constructor(
-    private readonly stage: TrialStage,
+    private readonly stepRunner: TrialStage,
     private readonly trial: Trial,
     private readonly planReplace: PlanReplace,
   ) {}
@@ -27,12 +27,12 @@ export class TrialDisks {
    * @param force whether a wipe may erase the user's data
    * @throws LabError
    */
-  async break(nodes: readonly string[], fault: DiskFault, force: boolean): Promise<void> {
-    const { stage, trial } = this;
+  async inject(nodes: readonly string[], fault: DiskFault, force: boolean): Promise<void> {
+    const { stepRunner, trial } = this;
     const steps = await buildDiskFaultSteps(trial.deps, trial.name, { nodes, fault, force });
     // The guards are the steps of the kind `procedure`. They run first, so that a refusal leaves nothing in the record.
     const guards = steps.filter(({ kind }) => kind === 'procedure');
-    await stage.run(guards);
+    await stepRunner.runSteps(guards);
     // Any disk fault can make a server exit, so record the nodes as broken.
     for (const node of nodes) await trial.faults.prepareNodeFault(node);
     const { disks: badDiskNodes = [], wiped: wipedNodes = [] } = trial.record;
@@ -41,7 +41,7 @@ export class TrialDisks {
     const startedAt = Date.now();
     const faultSteps = steps.filter((step) => !guards.includes(step));
     // With `whole`, a cancellation does not interrupt the steps.
-    await stage.run(faultSteps, { whole: true });
+    await stepRunner.runSteps(faultSteps, { whole: true });
     for (const node of nodes)
       trial.timeline.recordNodeAction(
         node,
@@ -53,10 +53,10 @@ export class TrialDisks {
 
   /** Ends the persistent disk faults (slow, full, errors). @throws LabError */
   async heal(): Promise<void> {
-    const { stage, trial } = this;
+    const { stepRunner, trial } = this;
     const { disks: badDiskNodes = [] } = trial.record;
     if (badDiskNodes.length === 0) return;
-    await stage.runStep('disks', `Heal the disk of ${formatList([...new Set(badDiskNodes)])}`, () =>
+    await stepRunner.runStep('disks', `Heal the disk of ${formatList([...new Set(badDiskNodes)])}`, () =>
       healDisks(trial.deps, trial.name, badDiskNodes),
     );
     for (const node of badDiskNodes) trial.timeline.recordDiskFaultEnd(node, 'bad');
@@ -65,13 +65,13 @@ export class TrialDisks {
 
   /** Replaces the nodes whose data was wiped. @throws LabError */
   async replaceWiped(): Promise<void> {
-    const { stage, trial } = this;
+    const { stepRunner, trial } = this;
     for (const node of new Set(trial.record.wiped)) {
       // A replacement can consist of several plans. `planNext` returns the next plan, and `onNodesRunning` tells a plan
       // that its new containers exist.
       let plan: RunPlan | undefined = await this.planReplace(node);
       for (; plan !== undefined; plan = await plan.planNext?.()) {
-        await stage.run(plan.steps, { whole: true });
+        await stepRunner.runSteps(plan.steps, { whole: true });
         await plan.onNodesRunning?.();
       }
       await trial.trackReplacedContainers();

@@ -9,15 +9,15 @@ import type { TrialRecord } from '../open-trials.ts';
 /** A node's current state, and a way to apply an action to it, such as `kill` or `reconnect`. */
 export interface BreakableNode extends Pick<NodeView, 'state'> {
   readonly cut: boolean;
-  act(action: NodeAction, onCommand: EngineCallRecorder): Promise<void>;
+  runAction(action: NodeAction, onCommand: EngineCallRecorder): Promise<void>;
 }
 
 /** The operations on a lab that injecting and ending faults needs. */
 export interface BreakableLab {
   /** Returns a node's current state, or null if it does not exist. */
-  node(name: string): Promise<BreakableNode | null>;
+  findNode(name: string): Promise<BreakableNode | null>;
   /** Replaces all of the lab's link faults. */
-  putLinks(links: readonly LabLink[], onCommand: EngineCallRecorder): Promise<void>;
+  replaceLinkFaults(links: readonly LabLink[], onCommand: EngineCallRecorder): Promise<void>;
 }
 
 /**
@@ -61,7 +61,7 @@ export class TrialFaults {
   async prepareNodeFault(node: string): Promise<BreakableNode> {
     const { broken: brokenNodes } = this.store.record;
     if (!brokenNodes.includes(node)) await this.store.updateRecord({ broken: [...brokenNodes, node] });
-    const target = await this.lab.node(node);
+    const target = await this.lab.findNode(node);
     if (target === null) throw new LabError('engine/not-found', `${node} does not exist.`);
     return target;
   }
@@ -73,7 +73,7 @@ export class TrialFaults {
   async actOnNodes(nodes: readonly string[], action: NodeAction, onCommand = ignoreCommand): Promise<void> {
     const targets: BreakableNode[] = [];
     for (const node of nodes) targets.push(await this.prepareNodeFault(node));
-    await waitForAll(targets.map((node) => node.act(action, onCommand)));
+    await waitForAll(targets.map((node) => node.runAction(action, onCommand)));
   }
 
   /**
@@ -95,7 +95,7 @@ export class TrialFaults {
   /** Restores the link faults from before the trial, except those that have expired. */
   async heal(onCommand = ignoreCommand): Promise<void> {
     const unexpiredLinks = this.store.record.links?.filter(({ until }) => until === undefined || until > Date.now());
-    if (unexpiredLinks !== undefined) await this.lab.putLinks(unexpiredLinks, onCommand);
+    if (unexpiredLinks !== undefined) await this.lab.replaceLinkFaults(unexpiredLinks, onCommand);
   }
 
   /** Ends all faults. @throws LabError of the first that failed, after all were tried */
@@ -110,11 +110,11 @@ export class TrialFaults {
 
   /** Resumes, reconnects or starts a node, as its current state requires. */
   async #reviveNode(name: string, onCommand: EngineCallRecorder): Promise<void> {
-    const node = await this.lab.node(name);
+    const node = await this.lab.findNode(name);
     if (node === null) return;
-    if (node.state === 'paused') await node.act('resume', onCommand);
+    if (node.state === 'paused') await node.runAction('resume', onCommand);
     // Reconnect before starting, because the node's servers need their addresses when they start.
-    if (node.cut) await node.act('reconnect', onCommand);
-    if (node.state !== 'paused' && node.state !== 'running') await node.act('start', onCommand);
+    if (node.cut) await node.runAction('reconnect', onCommand);
+    if (node.state !== 'paused' && node.state !== 'running') await node.runAction('start', onCommand);
   }
 }

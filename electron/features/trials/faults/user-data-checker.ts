@@ -22,7 +22,7 @@ export class UserDataChecker {
    * Returns the digest of the user's data on the initial leader, or null if it is unreadable. The other nodes have the
    * same digest only once they have caught up with that leader.
    */
-  async read(): Promise<string | null> {
+  async readInitialDigest(): Promise<string | null> {
     const [leader = ''] = this.trial.record.leaders;
     let digest: string | null = null;
     // The returned text is shown as the step's note.
@@ -30,7 +30,7 @@ export class UserDataChecker {
       digest = await tryReadDigest(this.digester, operator, leader);
       return digest === null ? `${leader} cannot be read.` : '';
     };
-    await this.stage.run([procedureStep('own-data', "Take a digest of the lab's own data", takeDigest)]);
+    await this.stage.runSteps([procedureStep('own-data', "Take a digest of the lab's own data", takeDigest)]);
     return digest;
   }
 
@@ -41,7 +41,7 @@ export class UserDataChecker {
    */
   async describeRisk(nodes: readonly string[], survivor: string | null): Promise<string | null> {
     const { digest: initialDigest } = this.trial.record;
-    const canBlockWrites = this.trial.lab.canary.byHand?.holdWrites !== undefined;
+    const canBlockWrites = this.trial.lab.canary.manualFailover?.buildWriteBlockCommands !== undefined;
     const writableLeaders = canBlockWrites
       ? []
       : this.trial.listLeaders(await this.stage.inspectLab()).filter((one) => nodes.includes(one));
@@ -69,7 +69,9 @@ export class UserDataChecker {
       }
       return reason ?? 'Only the rows of the clients.';
     };
-    await this.stage.run([procedureStep('at-stake', `Check what was written to ${formatList(nodes)}`, compareDigests)]);
+    await this.stage.runSteps([
+      procedureStep('at-stake', `Check what was written to ${formatList(nodes)}`, compareDigests),
+    ]);
     return reason;
   }
 }

@@ -44,9 +44,12 @@ export function rankWriterNodes(view: LabView, databaseId: string, killedNodes: 
 export function chooseNodesToKill(
   view: LabView,
   databaseId: string,
-  { asked, troubled }: { readonly asked: readonly string[]; readonly troubled: readonly string[] },
+  {
+    requestedNames,
+    nodesWithStoppedDaemon,
+  }: { readonly requestedNames: readonly string[]; readonly nodesWithStoppedDaemon: readonly string[] },
 ): { readonly nodes: readonly string[]; readonly skipped: readonly SkippedNode[] } {
-  const requestedNodes = view.nodes.filter(({ name }) => asked.length === 0 || asked.includes(name));
+  const requestedNodes = view.nodes.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name));
   const skipped = requestedNodes.flatMap((node) => {
     const why = findSkipReason(node, rankWriterNodes(view, databaseId, [node.name]));
     return why === null ? [] : [{ node: node.name, why }];
@@ -55,7 +58,7 @@ export function chooseNodesToKill(
   const leader = writtenDatabase === undefined ? null : findDatabaseLeader(writtenDatabase);
   const replicas = view.databases.flatMap((one) => one.replicas);
   const hasProblem = (name: string) =>
-    troubled.includes(name) ||
+    nodesWithStoppedDaemon.includes(name) ||
     view.warnings.some(({ node }) => node === name) ||
     replicas.some(({ node, kind, answers }) => node === name && kind !== 'none' && !answers);
   // Lower ranks are killed first: followers (0), the leader (1), then nodes with a problem (2 or 3).

@@ -1,6 +1,6 @@
 import { listLabLinks } from '../../../../shared/links/reach.ts';
 import { describeLinkInput } from '../../../../shared/text/link-text.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
@@ -33,7 +33,7 @@ const pairDatabases = (before: LabView, after: LabView): readonly (readonly [Dat
  */
 export function describePersistentChange(before: LabView, after: LabView): string | null {
   for (const [oldDatabase, newDatabase] of pairDatabases(before, after)) {
-    const comparesVotes = hasVotes(newDatabase);
+    const comparesVotes = hasElections(newDatabase);
     const hasRole = ({ votes, leads }: DatabaseView['replicas'][number]) => (comparesVotes ? votes : leads);
     const lackedRoleBefore = (node: string) =>
       oldDatabase.replicas.some((replica) => replica.node === node && hasRole(replica) === false);

@@ -32,16 +32,16 @@ export async function awaitFirstWrite(
   task: Cancellable,
   timeoutMs: number,
 ): Promise<string | null> {
-  const { changes: clientChanges } = clients;
+  const { waiter: clientChanges } = clients;
   const { history, series } = writer;
   const startedAt = Date.now();
-  const registerSeries = () => writer.query((connection) => connection.mark(series));
+  const registerSeries = () => writer.query((connection) => connection.registerSeries(series));
   const hasWrittenBefore = history.writes.length > 0;
   const registrationFailure = hasWrittenBefore
     ? null
     : await catchFailureMessage(clientChanges.retry(task, clients.scaleTimeout(timeoutMs), registerSeries));
   if (registrationFailure !== null) return registrationFailure;
-  writer.write();
+  writer.startWriting();
   writer.writeNow();
   const isWritten = await clientChanges.waitAtMost(
     task,
@@ -64,9 +64,11 @@ export async function countLostWritesUntil(
   writer: SeriesWriter,
   cutoffAt: Millis,
   task: Cancellable,
-): Promise<{ readonly lost: number } | { readonly why: string }> {
-  const readResult = await rows.read(task, [writer]);
-  if ('why' in readResult) return readResult;
+): Promise<{ readonly lostCount: number } | { readonly failureReason: string }> {
+  const readResult = await rows.stopClientsAndRead(task, [writer]);
+  if ('failureReason' in readResult) return readResult;
   const acknowledgedWrites = writer.history.listAcknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
-  return { lost: findLostWrites(acknowledgedWrites, readResult.found.get(writer.series) ?? new Set()).length };
+  return {
+    lostCount: findLostWrites(acknowledgedWrites, readResult.rowsBySeries.get(writer.series) ?? new Set()).length,
+  };
 }

@@ -24,7 +24,7 @@ const script = `sv status /etc/service/* 2>/dev/null
 grep -ls '^State:.T' /proc/[0-9]*/status | while read -r file; do grep -s '^Name:' "$file"; done`;
 
 /** Returns the stopped and paused daemons of all running nodes. Nodes that do not respond are skipped. */
-export async function findHeldDaemons(
+export async function findStoppedOrPausedDaemons(
   engine: Pick<NodeAccess, 'exec'>,
   { nodes }: FoundResources,
 ): Promise<readonly HeldDaemon[]> {
@@ -32,7 +32,10 @@ export async function findHeldDaemons(
     .filter(({ state }) => state === 'running')
     .map(async ({ id, node }) => {
       try {
-        return parseHeldDaemons(node, (await engine.exec(id, ['sh', '-c', script], { timeout: execTimeoutMs })).stdout);
+        return parseHeldDaemons(
+          node,
+          (await engine.exec(id, ['sh', '-c', script], { timeoutMs: execTimeoutMs })).stdout,
+        );
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         return [];

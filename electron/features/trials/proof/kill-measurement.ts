@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { ProofOutcome, TrialResult } from '../../../../shared/model/proof.ts';
@@ -29,9 +29,9 @@ const durationsMs = {
    */
   steady: 2000,
   /** The timeout for the first write from a node, if the headline promises that writes work. */
-  promised: 20_000,
+  firstWriteIfPromised: 20_000,
   /** The same timeout, if the headline does not promise that. */
-  unpromised: 4000,
+  firstWriteIfNotPromised: 4000,
 } as const;
 
 /** The maximum number of nodes from which the first write is tried. */
@@ -110,7 +110,7 @@ export class KillMeasurement {
     // The prediction for the lab as it is, with no node killed.
     const prediction = predictWrites(view, null);
     const isPromised = prediction.predicted;
-    const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
+    const timeoutMs = isPromised ? durationsMs.firstWriteIfPromised : durationsMs.firstWriteIfNotPromised;
     const startedAt = Date.now();
     const failedAttempts: { readonly writer: SeriesWriter; readonly why: string }[] = [];
     for (const writerNode of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
@@ -118,16 +118,16 @@ export class KillMeasurement {
       const writer = openWriter(clientsWithRows, writerNode);
       this.#writer = writer;
       let failure = await awaitFirstWrite(clientsWithRows, writer, task, timeoutMs);
-      writer.stop();
+      writer.stopWriting();
       if (failure === null) {
         this.#mustSurviveCutoffAt = Date.now();
         this.#viewBeforeKill = await waitForStableHeadline(this.deps, request.name, {
           signal: task.signal,
-          steady: durationsMs.steady,
+          stableForMs: durationsMs.steady,
         });
         failure = await awaitFirstWrite(clientsWithRows, writer, task, timeoutMs);
         if (failure === null) return true;
-        writer.stop();
+        writer.stopWriting();
       }
       failedAttempts.push({ writer, why: failure });
     }
@@ -163,14 +163,14 @@ export class KillMeasurement {
    * @param recoverySeconds the time in which writes must work again, if the headline predicted that
    * @throws LabError 'cancelled'
    */
-  async watch(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
+  async measureOutcome(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
     const { writer, clientsWithRows } = this;
     const { clients } = clientsWithRows;
     const killedAt = this.#killedAt;
     if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
     const prediction = predictWrites(this.#viewBeforeKill, this.node);
     const isPromised = prediction.predicted;
-    const { hold: minObservationMs, failover: unpromisedWritesTimeoutMs } = getObservationTimes(this.#viewBeforeKill);
+    const { minObservationMs, unpromisedWritesTimeoutMs } = getObservationTimes(this.#viewBeforeKill);
     const waitForWritesMs = isPromised
       ? recoverySeconds * 1000
       : Math.min(unpromisedWritesTimeoutMs, recoverySeconds * 1000);
@@ -186,20 +186,20 @@ export class KillMeasurement {
         doWritesWork && now - killedAt >= clients.scaleTimeout(minObservationMs) && this.#describeOtherOutage() === null
       );
     };
-    const hasRecovered = await clients.changes.waitAtMost(task, timeoutMs, isRecovered);
+    const hasRecovered = await clients.waiter.waitAtMost(task, timeoutMs, isRecovered);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
     const outage = hasRecovered ? null : this.#describeOtherOutage();
     const workedUntilEnd = Date.now() - lastWorkedAt < steadyWritesMs;
-    writer.stop();
+    writer.stopWriting();
     // 2. If writes worked at the end, confirm them from a follower, and count the lost rows.
-    const firstWriteTimeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
+    const firstWriteTimeoutMs = isPromised ? durationsMs.firstWriteIfPromised : durationsMs.firstWriteIfNotPromised;
     const failure = workedUntilEnd
       ? await this.#confirmWritesFromFollower(writer, task, firstWriteTimeoutMs)
       : describeWriteFailure(writer);
     const readBack =
       failure === null
         ? await countLostWritesUntil(clientsWithRows, writer, this.#mustSurviveCutoffAt, task)
-        : { why: failure };
+        : { failureReason: failure };
     // 3. Compare the outcome with the prediction.
     const [happened, why] = classifyOutcome(readBack, outage);
     if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
@@ -246,7 +246,7 @@ export class KillMeasurement {
     for (const writerNode of followers.slice(0, maxWriterNodes)) {
       const followerWriter = openWriter(this.clientsWithRows, writerNode);
       const writeFailure = await awaitFirstWrite(this.clientsWithRows, followerWriter, task, timeoutMs);
-      followerWriter.stop();
+      followerWriter.stopWriting();
       if (writeFailure === null) return null;
       failure ??= `Only a client on ${node} itself can write. From ${writerNode}: ${writeFailure}`;
     }
@@ -259,9 +259,9 @@ export class KillMeasurement {
    * evidence.
    */
   #describeOtherOutage(): string | null {
-    const { ground, text, detail } = getIdleHeadline(this.#latestView);
+    const { background, text, detail } = getIdleHeadline(this.#latestView);
     const writtenDatabase = findWrittenDatabase(this.lab, this.#latestView);
-    const isRed = ground === 'danger';
+    const isRed = background === 'danger';
     if (!isRed || writtenDatabase === undefined || getQuorum(writtenDatabase).state !== 'quorum') return null;
     return detail === '' ? `${text}.` : `${text}: ${detail}.`;
   }
@@ -279,12 +279,12 @@ function classifyOutcome(
   readBack: Awaited<ReturnType<typeof countLostWritesUntil>>,
   outage: string | null,
 ): readonly [ProofOutcome, string | null] {
-  if ('why' in readBack) return ['no-writes', readBack.why];
-  const { lost } = readBack;
-  if (lost > 0)
+  if ('failureReason' in readBack) return ['no-writes', readBack.failureReason];
+  const { lostCount } = readBack;
+  if (lostCount > 0)
     return [
       'lost-writes',
-      `${lost} acknowledged ${plural(lost, 'write', 'writes')} from before the kill ${plural(lost, 'is', 'are')} gone.`,
+      `${lostCount} acknowledged ${plural(lostCount, 'write', 'writes')} from before the kill ${plural(lostCount, 'is', 'are')} gone.`,
     ];
   return outage === null ? ['writes', null] : ['other-outage', outage];
 }
@@ -294,11 +294,14 @@ function classifyOutcome(
  * nothing: a failover manager takes seconds to notice a loss, and may only then stop the database. The timeout applies
  * if the headline has not promised that writes work.
  */
-function getObservationTimes({ databases }: LabView): { readonly hold: number; readonly failover: number } {
+function getObservationTimes({ databases }: LabView): {
+  readonly minObservationMs: number;
+  readonly unpromisedWritesTimeoutMs: number;
+} {
   const hasFailoverManager = databases.some(({ promotedBy: failoverManager }) => failoverManager !== undefined);
-  if (hasFailoverManager) return { hold: 15_000, failover: 40_000 };
-  if (!databases.some(hasVotes)) return { hold: 4000, failover: 6000 };
+  if (hasFailoverManager) return { minObservationMs: 15_000, unpromisedWritesTimeoutMs: 40_000 };
+  if (!databases.some(hasElections)) return { minObservationMs: 4000, unpromisedWritesTimeoutMs: 6000 };
   // Allow three election timeouts, or 20 s if a database's timeout is unknown.
   const electionWaitsMs = databases.map(({ electionTimer }) => (electionTimer === null ? 20_000 : 3 * electionTimer));
-  return { hold: 4000, failover: Math.max(10_000, ...electionWaitsMs) };
+  return { minObservationMs: 4000, unpromisedWritesTimeoutMs: Math.max(10_000, ...electionWaitsMs) };
 }

@@ -1,13 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { ProofParameters, ProofPreview } from '../../../../shared/model/proof.ts';
-import { unknownNode } from '../../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../../lib/unknown-errors.ts';
 import { createUnrecordedOperator } from '../../../core/steps/unrecorded-operator.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
 import { refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
-import { refuseUnsaveable } from '../../../core/runs/snapshots/take.ts';
+import { assertCanTakeSnapshot } from '../../../core/runs/snapshots/take.ts';
 import { chooseNodesToKill } from './choose-nodes.ts';
-import { findHeldDaemons, describeHeldDaemon } from './held-daemons.ts';
+import { findStoppedOrPausedDaemons, describeHeldDaemon } from './held-daemons.ts';
 import { getIdleHeadline } from '../checks/prediction.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
@@ -22,7 +22,7 @@ import { readTrialLab, type TrialLab } from '../trial-lab.ts';
  */
 export async function readLabWithWarnings(deps: RunsDeps, labName: string): Promise<TrialLab> {
   // This waits for the checks behind the warnings, so that the view that is read next includes them.
-  await deps.labs.inspect(labName, { timeout: planInspectTimeoutMs, warnings: true });
+  await deps.labs.inspect(labName, { timeoutMs: planInspectTimeoutMs, waitsForWarnings: true });
   return readTrialLab(deps, labName);
 }
 
@@ -39,14 +39,14 @@ export const buildProofConsent = (lab: string, force: boolean): LossConsent => (
 async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
   const changes = lab.view.databases.flatMap((database) =>
     getTally(database).leaders.map((node): GuardedChange => ({
-      does: 'crash',
+      kind: 'crash',
       database,
       node,
       restartsInOldRole: false,
     })),
   );
   const consent = buildProofConsent(lab.request.name, /* force */ false);
-  await runGuard(createUnrecordedOperator(engine, lab.found), {
+  await runGuard(createUnrecordedOperator(engine, lab.resources), {
     changes,
     comparer: lab.recipe.createComparer?.(lab),
     consent,
@@ -63,19 +63,19 @@ export async function previewProof(
   { nodes: requestedNodes, force = false }: Omit<ProofParameters, 'limit'>,
   openTrials: OpenTrials,
 ): Promise<ProofPreview> {
-  const { nodes: allNodes } = await deps.labs.find(labName);
+  const { nodes: allNodes } = await deps.labs.requireResources(labName);
   const unknownName = requestedNodes.find((requestedNode) => !allNodes.some(({ node }) => node === requestedNode));
-  if (unknownName !== undefined) throw unknownNode(labName, unknownName, allNodes);
+  if (unknownName !== undefined) throw createNoSuchNodeError(labName, unknownName, allNodes);
   await refuseDuringProof(deps.engine, labName);
   await openTrials.assertNoOtherTrial(labName, { nodes: allNodes });
-  refuseUnsaveable(deps.engine, labName, allNodes);
+  assertCanTakeSnapshot(deps.engine, labName, allNodes);
   const lab = await readLabWithWarnings(deps, labName);
-  const { view, canary, found, recipe } = lab;
+  const { view, canary, resources, recipe } = lab;
   if (!force) await assertReplicated(deps, lab);
-  const stoppedOrPausedDaemons = await findHeldDaemons(deps.engine, found);
+  const stoppedOrPausedDaemons = await findStoppedOrPausedDaemons(deps.engine, resources);
   const { nodes, skipped } = chooseNodesToKill(view, canary.database, {
-    asked: requestedNodes,
-    troubled: stoppedOrPausedDaemons.map(({ node }) => node),
+    requestedNames: requestedNodes,
+    nodesWithStoppedDaemon: stoppedOrPausedDaemons.map(({ node }) => node),
   });
   if (nodes.length === 0)
     throw new LabError('input/invalid', `${labName} has no node that a proof could kill.`, {
@@ -89,6 +89,6 @@ export async function previewProof(
     database: databaseTitle,
     nodes,
     skipped,
-    held: stoppedOrPausedDaemons.map(describeHeldDaemon),
+    haltedDaemons: stoppedOrPausedDaemons.map(describeHeldDaemon),
   };
 }

@@ -13,7 +13,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const start = (...nodes: string[]) => lab.trials.prove('a', { nodes, limit: 10 });
+const start = (...nodes: string[]) => lab.trials.startProof('a', { nodes, limit: 10 });
 const prove = async (...nodes: string[]) => lab.follow(await start(...nodes));
 const table = ({ proof }: RunView) =>
   proof?.trials.map(({ node, predicted, happened, judgement }) => `${node} ${predicted} ${happened} ${judgement}`);
@@ -22,7 +22,7 @@ const stop = async (name: string) =>
   lab.engine.nodes.kill((await lab.nodes()).find(({ node }) => node === name)?.id ?? '');
 const left = async () => ({
   states: (await lab.nodes()).map(({ state }) => state).join(),
-  snapshots: (await lab.runs.snapshots('a')).length,
+  snapshots: (await lab.runs.listSnapshots('a')).length,
 });
 const untouched = { states: 'running,running,running', snapshots: 0 };
 const withOutage = (view: LabView, id: string): LabView => ({
@@ -137,7 +137,7 @@ describe('a proof', () => {
       node.node === 'node-2' && isStopped ? { stdout: 'down: /etc/service/cron: 5s, normally up\n' } : {};
     expect(await lab.trials.previewProof('a', { nodes: [] })).toMatchObject({
       nodes: ['node-3', 'node-1', 'node-2'],
-      held: ['cron is stopped on node-2'],
+      haltedDaemons: ['cron is stopped on node-2'],
     });
     expect((await prove()).proof?.changes).toEqual(['cron on node-2 is no longer stopped.']);
   });
@@ -221,7 +221,7 @@ describe('a proof that does not end', () => {
 it('a proof is refused for an unknown node, and on an engine without snapshots', async () => {
   await expect(start('node-9')).rejects.toMatchObject({ code: 'input/unknown' });
   Object.assign(lab.engine.traits, {
-    unsupportedFeatures: [{ abilities: ['pause'], message: 'No pause.', why: '', fix: '' }],
+    unsupportedFeatures: [{ missingAbilities: ['pause'], message: 'No pause.', why: '', fix: '' }],
   });
   lab.engine.calls.length = 0;
   await expect(start()).rejects.toMatchObject({ code: 'engine/refused' });

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { toWireError } from '../../../../shared/errors.ts';
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import {
   findWorstJudgement,
@@ -18,8 +18,8 @@ import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import { refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
-import { removeProofSnapshotStep, planRestoreSteps } from '../../../core/runs/snapshots/restore.ts';
-import { takeSnapshotStep } from '../../../core/runs/snapshots/take.ts';
+import { buildRemoveProofSnapshotStep, planRestoreSteps } from '../../../core/runs/snapshots/restore.ts';
+import { buildTakeSnapshotStep } from '../../../core/runs/snapshots/take.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
 import { ConditionWaiter } from '../condition-waiter.ts';
 import { getIdleHeadline, waitForStableHeadline } from '../checks/prediction.ts';
@@ -36,7 +36,7 @@ import {
   describeRemainingOutage,
   type ObservedLabState,
 } from './differences.ts';
-import { findHeldDaemons } from './held-daemons.ts';
+import { findStoppedOrPausedDaemons } from './held-daemons.ts';
 import { KillMeasurement } from './kill-measurement.ts';
 import { buildProofConsent, previewProof, readLabWithWarnings } from './preview.ts';
 
@@ -50,7 +50,7 @@ const durationsMs = {
 } as const;
 
 interface ProofStores {
-  readonly open: OpenTrials;
+  readonly openTrials: OpenTrials;
   readonly results: Pick<Results, 'storeProof'>;
 }
 
@@ -64,7 +64,7 @@ export async function planProof(
   parameters: ProofParameters,
   stores: ProofStores,
 ): Promise<RunPlan> {
-  const proof = new ProofRun(await previewProof(deps, run.lab, parameters, stores.open), parameters, stores);
+  const proof = new ProofRun(await previewProof(deps, run.lab, parameters, stores.openTrials), parameters, stores);
   return { ...buildTrialRunPlan(deps, run, proof), getProofView: () => proof.view };
 }
 
@@ -80,7 +80,7 @@ class ProofRun implements TrialConductor {
   view: ProofView;
   readonly #snapshot: SnapshotId;
   /** The lab before the first kill. */
-  #initialState: (ObservedLabState & { readonly afresh: LabView }) | null = null;
+  #initialState: (ObservedLabState & { readonly viewFromNewObservers: LabView }) | null = null;
   /** False while a kill trial or the removal of the snapshot is unfinished. */
   #isRolledBack = true;
 
@@ -104,19 +104,19 @@ class ProofRun implements TrialConductor {
     const { deps } = stage;
     await stage.runStep('headline', 'Read the headline', async (task) => {
       const [observed, afresh] = await Promise.all([observeLab(stage, task), inspectWithNewObservers(stage)]);
-      this.#initialState = { ...observed, afresh };
+      this.#initialState = { ...observed, viewFromNewObservers: afresh };
       this.#updateView({ headline: getIdleHeadline(this.#initialState.view).text });
       task.note(this.view.headline);
       // Another process can have begun a proof meanwhile.
       await refuseDuringProof(deps.engine, stage.lab);
     });
     const lab = await readLabWithWarnings(deps, stage.lab);
-    await stage.run(this.#buildGuardSteps(lab));
+    await stage.runSteps(this.#buildGuardSteps(lab));
     // The snapshot is marked with this process as its owner. `at` becomes the proof's start time.
     const { at, ...owner } = thisProcess();
     this.#updateView({ at });
     try {
-      await stage.run([takeSnapshotStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
+      await stage.runSteps([buildTakeSnapshotStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
       for (const node of this.view.nodes) {
         const didWritesFailBeforeKill = this.view.trials.some(({ happened }) => happened === 'no-first-write');
         if (didWritesFailBeforeKill) this.#skip({ node, why: 'clients cannot write' });
@@ -139,7 +139,7 @@ class ProofRun implements TrialConductor {
     return buildFaultGuardSteps(
       lab,
       {
-        canPromote: (database) =>
+        mayPromoteStandby: (database) =>
           database.promotedBy !== undefined && getTally(database).leaders.some((node) => nodesToKill.includes(node)),
         crashesServers: true,
       },
@@ -156,21 +156,21 @@ class ProofRun implements TrialConductor {
     this.#updateView({ current: node });
     const lab = await stage.runStep(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
       // The headline need not have been stable for long, because the prediction is only taken after the first write.
-      const view = await waitForStableHeadline(deps, stage.lab, { signal, steady: 0 });
+      const view = await waitForStableHeadline(deps, stage.lab, { signal, stableForMs: 0 });
       return { ...(await readLabWithWarnings(deps, stage.lab)), view };
     });
     // The record lets `quorate finish` clean up after an interruption. It removes the test rows through the nodes in
     // `clients`.
-    const record = { ...createTrialRecord('proof', lab.found, { clients: listServingNodes(lab) }), hasBegun: true };
-    const trial = new Trial(deps, lab, record, this.stores.open);
+    const record = { ...createTrialRecord('proof', lab.resources, { clients: listServingNodes(lab) }), hasBegun: true };
+    const trial = new Trial(deps, lab, record, this.stores.openTrials);
     const measurement = new KillMeasurement(deps, lab, node, trial);
     /** The reason why only restoring the snapshot brings the lab back, or null. */
     let restoreReason: string | null = null;
     this.#isRolledBack = false;
     try {
       await runTrial(stage, trial, {
-        schedule: () => this.#killAndMeasure(stage, trial, measurement),
-        undo: async () => {
+        runSchedule: () => this.#killAndMeasure(stage, trial, measurement),
+        endFaults: async () => {
           restoreReason = measurement.persistentChange;
           if (restoreReason === null && measurement.isKilled)
             restoreReason = await this.#restartNode(stage, trial, measurement);
@@ -180,12 +180,12 @@ class ProofRun implements TrialConductor {
       });
     } finally {
       measurement.close();
-      const hasRollbackFailures = trial.cleanupFailures.length > 0;
+      const hasRollbackFailures = trial.rollbackFailures.length > 0;
       if (hasRollbackFailures || hasWrittenToSeveralServers(trial))
         restoreReason ??= "the test client's rows could not be removed";
       const reason: string | null = restoreReason;
       if (reason !== null) await stage.runUncancellable(() => this.#restore(stage, node, reason));
-      await this.stores.open.forget(stage.lab, record.id);
+      await this.stores.openTrials.removeRecord(stage.lab, record.id);
       this.#isRolledBack = true;
     }
   }
@@ -199,13 +199,13 @@ class ProofRun implements TrialConductor {
       return hasWritten;
     });
     if (canKill)
-      await stage.run([
+      await stage.runSteps([
         workStep(`kill:${node}`, `Kill ${node}`, async (_task, onCommand) => {
           const target = await trial.faults.prepareNodeFault(node);
-          await measurement.injectKill(() => target.act('kill', onCommand));
+          await measurement.injectKill(() => target.runAction('kill', onCommand));
         }),
         workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
-          task.note(formatTrialCells(await measurement.watch(task, this.parameters.limit)).happened),
+          task.note(formatTrialCells(await measurement.measureOutcome(task, this.parameters.limit)).happened),
         ),
       ]);
     if (measurement.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
@@ -231,7 +231,7 @@ class ProofRun implements TrialConductor {
       // A persistent change ends the wait at once, because the snapshot has to be restored anyway.
       const unmet = (view: LabView) =>
         measurement.persistentChange === null ? describeIncompleteRecovery(measurement.viewBeforeKill, view) : null;
-      const unmetReason = await stage.waitFor(task, durationsMs.recoveryAfterStartTimeout, unmet);
+      const unmetReason = await stage.waitWithProgress(task, durationsMs.recoveryAfterStartTimeout, unmet);
       if (unmetReason === null) return measurement.persistentChange;
       return `the lab was not as before within ${stage.scaleTimeout(durationsMs.recoveryAfterStartTimeout) / 1000} s (${unmetReason})`;
     });
@@ -245,13 +245,13 @@ class ProofRun implements TrialConductor {
     // A timeout is not a failure here. Some things stop working for good when their node restarts, and the proof's
     // result lists them as changes.
     const waitForRecovery = async (task: StepTaskContext) => {
-      await stage.waitFor(task, durationsMs.recoveryAfterRestoreTimeout, (view) =>
+      await stage.waitWithProgress(task, durationsMs.recoveryAfterRestoreTimeout, (view) =>
         describeRemainingOutage(this.#initialState?.view ?? view, view),
       );
     };
     const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
-      await stage.run([
+      await stage.runSteps([
         ...steps,
         workStep(`settled:${node}`, 'Wait until everything works as before', waitForRecovery),
       ]);
@@ -265,12 +265,13 @@ class ProofRun implements TrialConductor {
     const { restarted, restores } = this.view;
     this.#isRolledBack = false;
     this.#updateView({ current: null });
-    await stage.run([removeProofSnapshotStep(stage.deps.engine, this.#snapshot)]);
+    await stage.runSteps([buildRemoveProofSnapshotStep(stage.deps.engine, this.#snapshot)]);
     this.#isRolledBack = true;
     await stage.runStep('compare', 'Compare the lab with how it began', async (task) => {
       const wasAnyNodeRestarted = restarted.length + restores.length > 0;
       const initialState = this.#initialState;
-      if (wasAnyNodeRestarted && initialState !== null) await waitUntilReconnected(stage, task, initialState.afresh);
+      if (wasAnyNodeRestarted && initialState !== null)
+        await waitUntilReconnected(stage, task, initialState.viewFromNewObservers);
       this.#updateView({
         changes:
           wasAnyNodeRestarted && initialState !== null
@@ -294,12 +295,12 @@ class ProofRun implements TrialConductor {
 
 /** Waits until the lab's headline is stable. Returns the view, and the daemons that are stopped or paused. */
 async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext): Promise<ObservedLabState> {
-  const view = await waitForStableHeadline(deps, lab, { signal, steady: durationsMs.stableHeadline });
-  return { view, heldDaemons: await findHeldDaemons(deps.engine, await deps.labs.find(lab)) };
+  const view = await waitForStableHeadline(deps, lab, { signal, stableForMs: durationsMs.stableHeadline });
+  return { view, heldDaemons: await findStoppedOrPausedDaemons(deps.engine, await deps.labs.requireResources(lab)) };
 }
 
 const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
-  deps.labs.inspect(lab, { timeout: planInspectTimeoutMs, warnings: true, afresh: true });
+  deps.labs.inspect(lab, { timeoutMs: planInspectTimeoutMs, waitsForWarnings: true, usesSeparateObservers: true });
 
 /**
  * Waits until newly started observers, like those of the user's next command, report no new problem. The current
@@ -324,5 +325,8 @@ async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, in
  */
 function hasWrittenToSeveralServers({ lab, clients }: Trial): boolean {
   const database = findWrittenDatabase(lab, lab.view);
-  return (database === undefined || !hasVotes(database)) && clients.writers.some(({ marked }) => marked.size > 1);
+  return (
+    (database === undefined || !hasElections(database)) &&
+    clients.writers.some(({ markedServers }) => markedServers.size > 1)
+  );
 }

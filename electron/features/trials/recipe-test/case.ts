@@ -15,7 +15,7 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
   /** Deploys and holds the lab in which the case runs. */
   readonly labFixture: LabFixture;
   /** Skips the kills after which the headline promises nothing. They take longest, and can only end in a warning. */
-  readonly quick: boolean;
+  readonly skipsUnpromisedKills: boolean;
   /** The kills that any case of this run has begun, each with the id of that case, so that none is repeated. */
   readonly triedKills: Map<string, string>;
   /**
@@ -23,11 +23,11 @@ export interface CaseContext<R extends RecipeUnderTest = RecipeUnderTest> {
    * comes.
    */
   readonly skipsSlowKills: boolean;
-  report(check: CaseCheck): void;
+  reportCheck(check: CaseCheck): void;
   /** Receives each view that the case judges, so that it can be recorded. */
   onJudgedMoment(moment: JudgedMoment): void;
   /** Reports what the case is currently doing. */
-  note(text: string): void;
+  reportProgress(text: string): void;
 }
 
 /** One case of a recipe test, which is one line of `quorate recipe test --list`. Each case can run alone. */
@@ -36,7 +36,7 @@ export interface RecipeTestCase<R extends RecipeUnderTest = RecipeUnderTest> {
   readonly id: string;
   readonly title: string;
   /** Set if the case is part of a quick run. */
-  readonly quick?: true;
+  readonly isInQuickRun?: true;
   /** Runs the case. @throws LabError if a step of the recipe fails, which fails the case; 'cancelled', 'engine/*' */
   readonly run: (context: CaseContext<R>) => Promise<void>;
 }

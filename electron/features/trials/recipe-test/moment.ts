@@ -18,13 +18,13 @@ export interface WriteWindow {
  * without a lab.
  */
 export type JudgedMoment = { readonly view: LabView } & (
-  | { readonly is: 'healthy'; readonly leader: string | null; readonly followers: readonly string[] }
+  | { readonly kind: 'healthy'; readonly leader: string | null; readonly followers: readonly string[] }
   // The trouble has been caused.
-  | { readonly is: 'staged'; readonly writes: WriteWindow }
+  | { readonly kind: 'staged'; readonly writes: WriteWindow }
   // `initial poll`: the first view of a new observer, which did not see the trouble begin.
-  | { readonly is: 'initial poll' | 'repaired' }
+  | { readonly kind: 'initial poll' | 'repaired' }
   // `command` is the remedy that is about to run.
-  | { readonly is: 'before repair'; readonly command: string }
-  | { readonly is: 'before kill'; readonly nodes: readonly string[]; readonly hasSurvived: boolean }
-  | { readonly is: 'after kill'; readonly writes: ObservedWrites['writes'] }
+  | { readonly kind: 'before repair'; readonly command: string }
+  | { readonly kind: 'before kill'; readonly nodes: readonly string[]; readonly hasSurvived: boolean }
+  | { readonly kind: 'after kill'; readonly writes: ObservedWrites['writeOutcome'] }
 );

@@ -6,7 +6,7 @@ import { canaryCases } from './cases/canary.ts';
 import { dataCases } from './cases/data.ts';
 import { fileCases, type ScriptLineMapper } from './cases/file.ts';
 import { memberCases } from './cases/members.ts';
-import { declaredTestCases } from './cases/declared-tests.ts';
+import { listDeclaredTestCases } from './cases/declared-tests.ts';
 import { statusCases, unformedCase } from './cases/status.ts';
 import { healthyCase, stateCases, variantCases } from './cases/verdict.ts';
 import { wholeLabCases } from './cases/whole-lab.ts';
@@ -22,13 +22,13 @@ import { operationCases } from './cases/operations.ts';
 export interface TestPlan {
   readonly scope: TestReport['scope'];
   /** The cases that run first, one after another. The others rely on them, so a failure ends the test. */
-  readonly basics: readonly RecipeTestCase[];
+  readonly basicCases: readonly RecipeTestCase[];
   /** The remaining cases. Different sequences can run in parallel, each on its own lab. */
-  readonly series: readonly CaseSeries[];
+  readonly sequences: readonly CaseSequence[];
 }
 
 /** Cases that run in order on the same lab. */
-export interface CaseSeries {
+export interface CaseSequence {
   readonly cases: readonly RecipeTestCase[];
   /** Set if the sequence changes its lab permanently, so that no other sequence can reuse the lab. */
   readonly usesUpLab?: true;
@@ -42,9 +42,9 @@ export interface CaseSelection {
 }
 
 /** Returns all cases of a plan, in the order of the report. */
-export const listPlanCases = ({ basics, series }: Omit<TestPlan, 'scope'>): readonly RecipeTestCase[] => [
-  ...basics,
-  ...series.flatMap(({ cases }) => cases),
+export const listPlanCases = ({ basicCases, sequences }: Omit<TestPlan, 'scope'>): readonly RecipeTestCase[] => [
+  ...basicCases,
+  ...sequences.flatMap(({ cases }) => cases),
 ];
 
 /** Plans the test of a recipe folder. @throws LabError 'input/unknown' if `only` names no case */
@@ -55,10 +55,10 @@ export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper
       ...folderCase,
       run: (context) => folderCase.run({ ...context, recipe: file }),
     }));
-  const labStateCases = [...stateCases(file), ...declaredTestCases(file), ...variantCases(file)];
+  const labStateCases = [...stateCases(file), ...listDeclaredTestCases(file), ...variantCases(file)];
   return selectCases(file, selection, {
-    basics: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
-    series: [
+    basicCases: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
+    sequences: [
       ...asSeparateSequences(
         bindToRecipe([...labStateCases, ...troubleCases(listRecipeTroubles(file)), ...dataCases(file)]),
       ),
@@ -78,14 +78,14 @@ export const planBuiltInTest = (
   selection: CaseSelection,
 ): TestPlan =>
   selectCases(recipe, selection, {
-    basics: [],
-    series: [
+    basicCases: [],
+    sequences: [
       ...asSeparateSequences([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(operations)]),
       { cases: wholeLabCases, usesUpLab: true },
     ],
   });
 
-const asSeparateSequences = (cases: readonly RecipeTestCase[]): readonly CaseSeries[] =>
+const asSeparateSequences = (cases: readonly RecipeTestCase[]): readonly CaseSequence[] =>
   cases.map((testCase) => ({ cases: [testCase] }));
 
 /**
@@ -95,9 +95,9 @@ const asSeparateSequences = (cases: readonly RecipeTestCase[]): readonly CaseSer
 function selectCases(
   recipe: RecipeUnderTest,
   { only: selectedNames, quick: isQuickTest }: CaseSelection,
-  { basics, series }: Omit<TestPlan, 'scope'>,
+  { basicCases, sequences }: Omit<TestPlan, 'scope'>,
 ): TestPlan {
-  const allCases = listPlanCases({ basics, series });
+  const allCases = listPlanCases({ basicCases, sequences });
   // A name is a case's id (`data/hold`), its group (`data`), or a trouble's id without the prefix `troubles/`.
   const matchesName = ({ id }: RecipeTestCase, name: string) =>
     id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
@@ -113,11 +113,11 @@ function selectCases(
   const hasNamedCases = selectedNames.length > 0;
   const isSelected = (testCase: RecipeTestCase) => {
     if (hasNamedCases) return selectedNames.some((name) => matchesName(testCase, name));
-    return !isQuickTest || testCase.quick === true;
+    return !isQuickTest || testCase.isInQuickRun === true;
   };
   const selectedCases = {
-    basics: basics.filter(isSelected),
-    series: series
+    basicCases: basicCases.filter(isSelected),
+    sequences: sequences
       .map((sequence) => ({ ...sequence, cases: sequence.cases.filter(isSelected) }))
       .filter(({ cases }) => cases.length > 0),
   };

@@ -15,7 +15,7 @@ const recipeErrorCodes: readonly ErrorCode[] = [
 
 /** How a case ended. */
 export interface CaseOutcome {
-  readonly ended: CaseResult;
+  readonly caseResult: CaseResult;
   /** The error that interrupted the case and is not the recipe's fault, e.g. Ctrl-C or an engine failure. */
   readonly error?: unknown;
 }
@@ -26,7 +26,7 @@ export interface CaseOutcome {
  */
 export async function runCase(
   { id, title, run }: RecipeTestCase,
-  context: Omit<CaseContext, 'id' | 'report'>,
+  context: Omit<CaseContext, 'id' | 'reportCheck'>,
   signal: AbortSignal,
 ): Promise<CaseOutcome> {
   const startedAt = Date.now();
@@ -34,7 +34,7 @@ export async function runCase(
   let currentActivity = 'preparing the lab';
   const reportActivity = (text: string) => {
     currentActivity = text;
-    context.note(text);
+    context.reportProgress(text);
   };
   const buildCaseResult = (result: CaseResult['result']) => ({
     id,
@@ -43,20 +43,20 @@ export async function runCase(
     seconds: getElapsedSeconds(startedAt),
     checks,
   });
-  context.labFixture.note = reportActivity;
+  context.labFixture.reportProgress = reportActivity;
   try {
-    await run({ ...context, id, note: reportActivity, report: (check) => void checks.push(check) });
+    await run({ ...context, id, reportProgress: reportActivity, reportCheck: (check) => void checks.push(check) });
   } catch (error) {
     const { code, message, detail = '' } = toWireError(error);
     const isRecipeError = recipeErrorCodes.includes(code) && !signal.aborted;
     if (!isRecipeError) {
       const hasFailedCheck = getWorstCheckResult(checks) === 'failed';
-      return { ended: buildCaseResult(hasFailedCheck ? 'failed' : 'not-run'), error };
+      return { caseResult: buildCaseResult(hasFailedCheck ? 'failed' : 'not-run'), error };
     }
     const details = [...getLastOutputLines(message), ...getLastOutputLines(detail).map((line) => `  ${line}`)];
     checks.push({ what: currentActivity, claimed: 'it works', happened: 'it fails', result: 'failed', details });
   } finally {
-    context.labFixture.note = () => undefined;
+    context.labFixture.reportProgress = () => undefined;
   }
-  return { ended: buildCaseResult(getWorstCheckResult(checks)) };
+  return { caseResult: buildCaseResult(getWorstCheckResult(checks)) };
 }

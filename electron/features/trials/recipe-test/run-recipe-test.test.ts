@@ -13,7 +13,9 @@ beforeEach(
 );
 afterEach(() => void vi.useRealTimers());
 
-interface Given extends Partial<Pick<RunRecipeTestOptions, 'jobs' | 'quick' | 'keep' | 'signal'>> {
+interface Given extends Partial<
+  Pick<RunRecipeTestOptions, 'parallelLabCount' | 'quick' | 'keepsFailedLab' | 'signal'>
+> {
   readonly kind?: 'majority' | 'primary';
   readonly flaws?: SimulatedFlaws;
   readonly yaml?: string;
@@ -26,8 +28,13 @@ async function tested({ kind = 'majority', flaws, yaml, only = [], prepare, quic
   const backend = new SimulatedBackend(kind, flaws);
   prepare?.(backend);
   const plan = planFolderTest(recipe, ({ path }, line) => 10 * path.length + line, { only, quick });
-  const quiet = { onProgress: () => undefined, onCase: () => undefined };
-  const usual = { jobs: 1, keep: false, signal: new AbortController().signal, request: { recipe: 'demo' } };
+  const quiet = { onProgress: () => undefined, onCaseResult: () => undefined };
+  const usual = {
+    parallelLabCount: 1,
+    keepsFailedLab: false,
+    signal: new AbortController().signal,
+    request: { recipe: 'demo' },
+  };
   let isOver = false;
   const running = runRecipeTest(plan, { ...usual, ...quiet, ...rest, backend, recipe, quick });
   void running.finally(() => (isOver = true));
@@ -134,7 +141,7 @@ describe('a sound recipe', () => {
   });
 
   test('shares its cases among parallel labs', async () => {
-    const { report, backend } = await tested({ jobs: 3, only: ['verdict/healthy', 'lab', 'members/add'] });
+    const { report, backend } = await tested({ parallelLabCount: 3, only: ['verdict/healthy', 'lab', 'members/add'] });
     expect([report.passed, backend.mostLabs, backend.labs.size]).toEqual([true, 3, 0]);
   });
 
@@ -262,7 +269,7 @@ describe('labs', () => {
     async (at) => {
       const interrupt = new AbortController();
       const prepare = (one: SimulatedBackend) => (one.onChange = (line) => void (line === at && interrupt.abort()));
-      const { report, backend, error } = await tested({ jobs: 3, signal: interrupt.signal, prepare });
+      const { report, backend, error } = await tested({ parallelLabCount: 3, signal: interrupt.signal, prepare });
       expect(error).toMatchObject({ code: 'cancelled' });
       expect([report.passed, toStoredTestResult(report, 7), backend.labs.size]).toEqual([false, null, 0]);
     },
@@ -272,13 +279,17 @@ describe('labs', () => {
     const refuse = (line: string) => {
       if (line === 'member.add') throw new LabError('engine/refused', 'No space left.');
     };
-    const { report, backend, error } = await tested({ jobs: 3, prepare: (one) => (one.onChange = refuse) });
+    const { report, backend, error } = await tested({ parallelLabCount: 3, prepare: (one) => (one.onChange = refuse) });
     expect(error).toMatchObject({ message: 'No space left.' });
     expect([report.passed, toStoredTestResult(report, 7), backend.labs.size]).toEqual([false, null, 0]);
   });
 
   test('of a failed case are kept as they are, if that is asked for', async () => {
-    const { report, backend, error } = await tested({ flaws: { losesWrites: true }, keep: true, only: ['verdict'] });
+    const { report, backend, error } = await tested({
+      flaws: { losesWrites: true },
+      keepsFailedLab: true,
+      only: ['verdict'],
+    });
     expect([error, [...backend.labs.keys()]]).toEqual([undefined, report.kept]);
     expect([report.kept.length, backend.log.at(-1)]).toEqual([1, 'kill node-1']);
     // Otherwise `finish` would remove it.

@@ -4,20 +4,20 @@ import { waitForAll } from '../../../lib/wait-for-all.ts';
 import type { RecipeTestCase } from './case.ts';
 import { LabFixture, type LabFixtureOptions } from './lab/lab-fixture.ts';
 import { removeAbandonedLabs, reserveTestLabNames } from './lab/names.ts';
-import { listPlanCases, type CaseSeries, type TestPlan } from './plan.ts';
+import { listPlanCases, type CaseSequence, type TestPlan } from './plan.ts';
 import { getElapsedSeconds, type CaseResult, type TestReport } from './report.ts';
 import { runCase } from './run-case.ts';
 
-export interface RunRecipeTestOptions extends Omit<LabFixtureOptions, 'nextName'> {
+export interface RunRecipeTestOptions extends Omit<LabFixtureOptions, 'createLabName'> {
   /** How many labs run at the same time. */
-  readonly jobs: number;
+  readonly parallelLabCount: number;
   /** Skips the kills after which the headline promises nothing, which take longest. */
   readonly quick: boolean;
   /** Stops the test at the first case that fails, and leaves its lab as it is. */
-  readonly keep: boolean;
+  readonly keepsFailedLab: boolean;
   /** Called with what a case is doing. `id` is null for progress of the whole test. */
   readonly onProgress: (id: string | null, text: string) => void;
-  readonly onCase: (result: CaseResult) => void;
+  readonly onCaseResult: (result: CaseResult) => void;
 }
 
 export interface RecipeTestOutcome {
@@ -48,7 +48,7 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
   const passed = !wasInterrupted && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
   return {
     ...errorField,
-    report: { scope: plan.scope, passed, seconds: getElapsedSeconds(startedAt), cases, kept: test.kept },
+    report: { scope: plan.scope, passed, seconds: getElapsedSeconds(startedAt), cases, kept: test.keptLabs },
   };
 }
 
@@ -59,7 +59,7 @@ export async function runRecipeTest(plan: TestPlan, options: RunRecipeTestOption
 class RecipeTest {
   readonly results = new Map<string, CaseResult>();
   /** The labs that were left in place because of `keepsFailedLab`. */
-  readonly kept: string[] = [];
+  readonly keptLabs: string[] = [];
   /** The kills that have been tried, each with the id of its case, so that no other case repeats them. */
   readonly #triedKills = new Map<string, string>();
   /** Cancels the cases that are running in the other labs. */
@@ -70,30 +70,31 @@ class RecipeTest {
     private readonly nextName: () => string,
   ) {}
 
-  async run({ basics, series }: TestPlan): Promise<void> {
-    const { jobs, signal } = this.options;
+  async run({ basicCases, sequences }: TestPlan): Promise<void> {
+    const { parallelLabCount, signal } = this.options;
     const combinedSignal = AbortSignal.any([signal, this.#stopController.signal]);
     // The scripts of all labs listen to this signal, and Node warns about more than ten listeners.
     setMaxListeners(Infinity, combinedSignal);
     // Each fixture deploys and holds one lab at a time.
-    const createFixture = () => new LabFixture({ ...this.options, nextName: this.nextName, signal: combinedSignal });
+    const createFixture = () =>
+      new LabFixture({ ...this.options, createLabName: this.nextName, signal: combinedSignal });
     const firstFixture = createFixture();
-    const fixtures = [firstFixture, ...Array.from({ length: jobs - 1 }, createFixture)];
-    const pendingSequences = [...series];
+    const fixtures = [firstFixture, ...Array.from({ length: parallelLabCount - 1 }, createFixture)];
+    const pendingSequences = [...sequences];
     const runPendingSequences = async (labFixture: LabFixture) => {
       // The first fixture takes sequences from the front, since those can reuse the lab of the basic cases. The other
       // fixtures begin with the long sequences at the end.
       const takeNextSequence = () => (labFixture === firstFixture ? pendingSequences.shift() : pendingSequences.pop());
       for (let sequence = takeNextSequence(); sequence !== undefined; sequence = takeNextSequence())
         await this.#runSequence(labFixture, sequence);
-      await labFixture.discard();
+      await labFixture.destroyLab();
     };
     const stopOthers = (error: unknown) => {
       this.#stopController.abort();
       throw error;
     };
     try {
-      for (const basicCase of basics) {
+      for (const basicCase of basicCases) {
         const result = await this.#runCase(firstFixture, basicCase);
         if (result === 'failed') return;
       }
@@ -102,20 +103,20 @@ class RecipeTest {
       // If the user has not cancelled, `cancelled` comes from `#stopAndKeepLab`, and is no error.
       if (signal.aborted || toWireError(error).code !== 'cancelled') throw error;
     } finally {
-      await waitForAll(fixtures.map((labFixture) => labFixture.discard()));
+      await waitForAll(fixtures.map((labFixture) => labFixture.destroyLab()));
     }
   }
 
-  async #runSequence(labFixture: LabFixture, { cases, usesUpLab }: CaseSeries): Promise<void> {
+  async #runSequence(labFixture: LabFixture, { cases, usesUpLab }: CaseSequence): Promise<void> {
     for (const testCase of cases) await this.#runCase(labFixture, testCase);
-    if (usesUpLab) await labFixture.discard();
+    if (usesUpLab) await labFixture.destroyLab();
   }
 
   /**
    * Runs a case and records its result. After a failure, it discards the lab, or with `keepsFailedLab` stops the test.
    */
   async #runCase(labFixture: LabFixture, testCase: RecipeTestCase): Promise<CaseResult['result']> {
-    const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
+    const { recipe, quick, keepsFailedLab, signal, onProgress, onCaseResult } = this.options;
     if (signal.aborted || this.#stopController.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     const reportProgress = (text: string) => onProgress(testCase.id, text);
     const outcome = await runCase(
@@ -123,25 +124,25 @@ class RecipeTest {
       {
         recipe,
         labFixture,
-        quick,
+        skipsUnpromisedKills: quick,
         triedKills: this.#triedKills,
         skipsSlowKills: false,
-        note: reportProgress,
+        reportProgress,
         onJudgedMoment: () => undefined,
       },
       signal,
     );
-    const { result } = outcome.ended;
-    this.results.set(testCase.id, outcome.ended);
-    if (result !== 'not-run') onCase(outcome.ended);
+    const { result } = outcome.caseResult;
+    this.results.set(testCase.id, outcome.caseResult);
+    if (result !== 'not-run') onCaseResult(outcome.caseResult);
     if ('error' in outcome) throw outcome.error;
-    if (result === 'failed') await (keep ? this.#stopAndKeepLab(labFixture) : labFixture.discard());
+    if (result === 'failed') await (keepsFailedLab ? this.#stopAndKeepLab(labFixture) : labFixture.destroyLab());
     return result;
   }
 
   async #stopAndKeepLab(labFixture: LabFixture): Promise<void> {
     this.#stopController.abort();
-    const lab = await labFixture.abandon();
-    if (lab !== null) this.kept.push(lab);
+    const lab = await labFixture.handOverToUser();
+    if (lab !== null) this.keptLabs.push(lab);
   }
 }

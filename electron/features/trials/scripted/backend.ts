@@ -17,24 +17,24 @@ export interface ScriptCall {
    * - `client`: those of its node, and the list of members.
    * - `step`: all of these, and the leader.
    */
-  readonly kind: 'node' | 'client' | 'step';
-  readonly values?: Readonly<Record<string, string>>;
+  readonly variableScope: 'node' | 'client' | 'step';
+  readonly extraVariables?: Readonly<Record<string, string>>;
 }
 
 /** The services of Quorate that a recipe test uses. */
 export interface RecipeTestBackend {
   readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
   readonly engine: Pick<LabListing, 'list'>;
-  readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
+  readonly openTrials: Pick<OpenTrials, 'write' | 'removeRecord'>;
   /** Runs a script in a node. @throws LabError 'node/not-running' | 'cancelled' | 'engine/*' */
   runScript(
     view: LabView,
     node: string,
     script: ScriptCall,
-    options: { readonly timeout: number; readonly signal: AbortSignal },
+    options: { readonly timeoutMs: number; readonly signal: AbortSignal },
   ): Promise<ExecResult>;
   /** Runs the recipe's `leave` steps for a node, without removing the node. @throws LabError of the step */
-  leave(view: LabView, node: string, signal: AbortSignal): Promise<void>;
+  runLeaveSteps(view: LabView, node: string, signal: AbortSignal): Promise<void>;
 }
 
 /**
@@ -77,7 +77,7 @@ export async function destroyTestLab(backend: RecipeTestBackend, lab: string): P
     // An unknown lab is fine: a cancelled deploy has already removed it.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
   }
-  await backend.openTrials.forget(lab);
+  await backend.openTrials.removeRecord(lab);
   const [{ nodes, networks }, snapshots] = await Promise.all([engine.list(lab), client.call('snapshot.list', { lab })]);
   return [...nodes, ...networks, ...snapshots].map(({ name }) => name);
 }

@@ -5,7 +5,7 @@ import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
 import type { RecipeUnderTest } from './recipe-under-test.ts';
 import { LabRoles } from './roles.ts';
 import type { TestedLab } from './tested-lab.ts';
-import { createSeriesName } from '../../../core/recipes/series.ts';
+import { createSeriesPrefix } from '../../../core/recipes/series.ts';
 import { getLastOutputLines } from './last-lines.ts';
 import { listWorkingNodes } from '../../../../shared/verdict/working.ts';
 
@@ -42,35 +42,35 @@ export class CanaryClient {
    * The numbers of the acknowledged writes that have reached all replicas. They must survive every loss of nodes that
    * the headline allows.
    */
-  readonly rows = new Set<number>();
-  readonly canary: ClientScripts;
+  readonly expectedWrites = new Set<number>();
+  readonly scripts: ClientScripts;
   /** The output of the last script that failed. */
-  lastFailure: readonly string[] = [];
+  lastFailureOutput: readonly string[] = [];
   /** The factor by which the staged trouble slows writes down. */
-  slowdown = 1;
+  slowdownFactor = 1;
   #lastWriteNumber = 0;
 
   /** @throws LabError 'input/invalid' if the recipe has no canary */
   constructor(
     readonly recipe: RecipeUnderTest,
     readonly lab: TestedLab,
-    readonly drill = createSeriesName(),
+    readonly series = createSeriesPrefix(),
   ) {
     if (recipe.canary === null)
       throw new LabError('input/invalid', 'The recipe has no canary, so no write can be tried.');
-    this.canary = recipe.canary;
+    this.scripts = recipe.canary;
   }
 
   /** The time within which writes must work again after a fault. */
-  get failoverMs(): number {
-    const { failover: failoverSeconds } = this.canary;
-    const extraMsForSlowWrites = (this.slowdown - 1) * fewWritesMs;
+  get failoverTimeoutMs(): number {
+    const { failover: failoverSeconds } = this.scripts;
+    const extraMsForSlowWrites = (this.slowdownFactor - 1) * fewWritesMs;
     return (failoverSeconds * 1000 + extraMsForSlowWrites) * this.lab.timeoutFactor;
   }
 
   /** The timeout for anything that needs no failover, e.g. for a write to reach a replica. */
   get timeoutMs(): number {
-    return Math.max(this.failoverMs, scriptTimeoutMs * this.lab.timeoutFactor);
+    return Math.max(this.failoverTimeoutMs, scriptTimeoutMs * this.lab.timeoutFactor);
   }
 
   get roles(): LabRoles {
@@ -87,20 +87,25 @@ export class CanaryClient {
    * stopped, the result is a failure.
    */
   async run(name: ScriptName, node: string, values: ScriptVariables = {}, signal?: AbortSignal) {
-    const scriptText = this.canary[name] ?? null;
+    const scriptText = this.scripts[name] ?? null;
     if (scriptText === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
     const needsSeries = ['write', 'has', 'remove'].includes(name);
     const variables = {
-      ...(this.slowdown > 1 && { slowdown: String(this.slowdown) }),
+      ...(this.slowdownFactor > 1 && { slowdown: String(this.slowdownFactor) }),
       // Scripts get the name of the series as `$drill`.
-      ...(needsSeries ? { drill: this.drill } : {}),
+      ...(needsSeries ? { drill: this.series } : {}),
       ...Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)])),
     };
-    const script = { text: scriptText, user: this.canary.user ?? null, kind: 'client', values: variables } as const;
+    const script = {
+      text: scriptText,
+      user: this.scripts.user ?? null,
+      variableScope: 'client',
+      extraVariables: variables,
+    } as const;
     const result = await this.lab
-      .run(node, script, scriptTimeoutMs * this.slowdown, signal)
+      .runScript(node, script, scriptTimeoutMs * this.slowdownFactor, signal)
       .catch(toFailureIfNodeNotRunning);
-    if (result.exitCode !== 0) this.lastFailure = formatScriptOutput(`canary.${name}`, node, result);
+    if (result.exitCode !== 0) this.lastFailureOutput = formatScriptOutput(`canary.${name}`, node, result);
     return result;
   }
 
@@ -118,7 +123,7 @@ export class CanaryClient {
     let output: string | null = null;
     let attempts = 0;
     await this.#retry(async () => {
-      const candidates = nodes ?? this.lab.members;
+      const candidates = nodes ?? this.lab.clientNodes;
       const node = candidates[attempts % candidates.length];
       attempts++;
       const result = node === undefined ? null : await this.run(name, node, getValues());
@@ -146,7 +151,7 @@ export class CanaryClient {
    */
   async list(nodes?: readonly string[]): Promise<ReadonlySet<number> | null> {
     const output = await this.runUntilSuccess('list', undefined, nodes);
-    return output === null ? null : (parseCanaryList(output).get(this.drill) ?? new Set());
+    return output === null ? null : (parseCanaryList(output).get(this.series) ?? new Set());
   }
 
   /** Returns those of `nodes` whose own replica has this write. */
@@ -173,9 +178,9 @@ export class CanaryClient {
   /**
    * Counts how many of {@link expectedWrites} are lost, and removes those from the set. Null if no node can list them.
    */
-  async countLostRows(): Promise<number | null> {
-    const lostNumbers = await this.#findLostWrites([...this.rows]);
-    for (const writeNumber of lostNumbers ?? []) this.rows.delete(writeNumber);
+  async countAndForgetLostWrites(): Promise<number | null> {
+    const lostNumbers = await this.#findLostWrites([...this.expectedWrites]);
+    for (const writeNumber of lostNumbers ?? []) this.expectedWrites.delete(writeNumber);
     return lostNumbers?.length ?? null;
   }
 
@@ -183,7 +188,7 @@ export class CanaryClient {
    * Describes how many of these acknowledged writes are lost, or that they cannot be listed. Null if a client finds
    * them all.
    */
-  async describeUnlistedWrites(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
+  async describeLostWrites(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
     const lostNumbers = await this.#findLostWrites(acknowledged, nodes);
     if (lostNumbers === null) return 'no node can list the writes';
     return lostNumbers.length === 0

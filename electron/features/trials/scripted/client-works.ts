@@ -20,7 +20,7 @@ export async function waitUntilWritesWork(client: CanaryClient): Promise<boolean
 }
 
 async function describeFailureOnAnyNode(client: CanaryClient): Promise<string | null> {
-  for (const node of client.lab.members) {
+  for (const node of client.lab.clientNodes) {
     const hasWriteTimedOut = (await client.write([node])) === null;
     if (hasWriteTimedOut) return `a client on ${node} cannot write`;
     const hasWorkTimedOut = (await client.runUntilSuccess('works', /* getValues */ undefined, [node])) === null;
@@ -34,7 +34,7 @@ async function describeFailureOnAnyNode(client: CanaryClient): Promise<string | 
  * steadily. Returns a description of the first failure, without a full stop, or null if nothing fails.
  */
 export async function describeClientFailure(client: CanaryClient): Promise<string | null> {
-  client.lastFailure = [];
+  client.lastFailureOutput = [];
   const unsteadyWritesFailure = waitUntilWritesWork(client).then((areWorking) =>
     areWorking ? null : 'writes keep pausing',
   );

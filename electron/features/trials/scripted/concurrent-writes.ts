@@ -31,7 +31,7 @@ export async function writeDuringChange(
     if (await client.lab.waitUntil(client.timeoutMs, () => writes.history.listAcknowledged().length > 0))
       return change();
     throw new LabError('command/failed', 'No write is acknowledged, so none could be lost.', {
-      detail: client.lastFailure.join('\n'),
+      detail: client.lastFailureOutput.join('\n'),
     });
   };
   // The writes continue until the change has ended, whether it succeeds or fails.
@@ -47,14 +47,14 @@ export async function writeDuringChange(
  * leader, the leader's node is left out. A write from there does not use the network, so it could succeed although the
  * view is right.
  */
-function listWritingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
+function listWritingNodes({ lab: { clientNodes }, roles }: CanaryClient): readonly string[] {
   const leaderReplica = roles.database.replicas.find(({ node }) => node === roles.leader);
-  const nonLeaders = members.filter((node) => node !== roles.leader);
+  const nonLeaders = clientNodes.filter((node) => node !== roles.leader);
   const leaderRefusesClients = leaderReplica?.refusesClients !== undefined;
   // `reachedBy` lists the nodes whose clients reach the replica. It is only set if a link is cut.
   const isCutFromLeader = (node: string) => leaderReplica?.reachedBy?.includes(node) === false;
   const isLeaderUnreachable = leaderRefusesClients || nonLeaders.every(isCutFromLeader);
-  return isLeaderUnreachable && nonLeaders.length > 0 ? nonLeaders : members;
+  return isLeaderUnreachable && nonLeaders.length > 0 ? nonLeaders : clientNodes;
 }
 
 /**
@@ -81,7 +81,7 @@ export class ConcurrentWrites {
    * @throws the error of an earlier write that could not be attempted, e.g. because the engine failed
    */
   sendIfDue(baseIntervalMs: number): void {
-    const intervalMs = baseIntervalMs * this.client.slowdown;
+    const intervalMs = baseIntervalMs * this.client.slowdownFactor;
     if (this.#errors.length > 0) throw this.#errors[0];
     const writingNodes = listWritingNodes(this.client).filter((node) => node !== this.excludedNode);
     const { history } = this;
@@ -91,7 +91,7 @@ export class ConcurrentWrites {
     const lastSentAt = history.writes.at(-1)?.sentAt ?? 0;
     if (node === undefined || Date.now() - lastSentAt < intervalMs) return;
     const writeNumber = this.client.nextWriteNumber();
-    const recordResult = history.send(writeNumber, Date.now());
+    const recordResult = history.recordSend(writeNumber, Date.now());
     const pendingWrite: Promise<void> = this.client
       .run('write', node, { n: writeNumber }, this.#abortController.signal)
       .then(

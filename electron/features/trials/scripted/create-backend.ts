@@ -28,13 +28,13 @@ export function createRecipeTestBackend(
     runScript: (view, node, script, execOptions) => {
       const containerId = view.nodes.find(({ name }) => name === node)?.id;
       if (containerId === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
-      const environment = { ...getScriptVariables(file, view, node, script), ...script.values };
-      return engine.exec(containerId, buildScriptArgv(script.text, script.user, execOptions.timeout), {
+      const environment = { ...getScriptVariables(file, view, node, script), ...script.extraVariables };
+      return engine.exec(containerId, buildScriptArgv(script.text, script.user, execOptions.timeoutMs), {
         ...execOptions,
         environment,
       });
     },
-    leave: async (view, node, signal) => {
+    runLeaveSteps: async (view, node, signal) => {
       if (file === null) throw new LabError('internal', 'Only a folder has the steps of leave.');
       await runLeaveSteps(file, await engine.getForLab(view.name), { view, node }, signal);
     },
@@ -46,7 +46,7 @@ function getScriptVariables(
   file: RecipeFile | null,
   view: LabView,
   node: string,
-  { kind }: ScriptCall,
+  { variableScope }: ScriptCall,
 ): Record<string, string> {
   const getAddress = (nodeName: string | null) =>
     view.nodes.find(({ name }) => name === nodeName)?.addresses[0]?.address ?? '';
@@ -58,10 +58,10 @@ function getScriptVariables(
     const memberNames = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
     return { node, address: getAddress(node), ...describeMembers(memberNames) };
   }
-  if (kind === 'node') return {};
-  const { all: members, leader } = getStepMembers(file, view);
+  if (variableScope === 'node') return {};
+  const { allNodes: members, leader } = getStepMembers(file, view);
   const memberVariables = describeMembers(members);
-  return kind === 'client'
+  return variableScope === 'client'
     ? memberVariables
     : { ...memberVariables, leader: leader ?? '', leaderAddress: getAddress(leader) };
 }
@@ -82,19 +82,19 @@ async function runLeaveSteps(
   const steps = planRecipeLeaveSteps(file, {
     request: view.request,
     subnets,
-    found: resources,
+    resources,
     view,
     image: '',
     node,
     force: false,
   });
-  const record = new ExecutionRecord(steps, engine.traits.lines, view.name);
+  const record = new ExecutionRecord(steps, engine.traits.commandLines, view.name);
   const rejectAsUnneeded = () =>
     Promise.reject(new LabError('internal', 'The steps of leave need no image and no wait.'));
   const deps = { engine, images: { ensure: rejectAsUnneeded }, labs: { waitFor: rejectAsUnneeded } };
   try {
-    await executeSteps(record, deps, { signal, found: resources, changed: () => undefined });
+    await executeSteps(record, deps, { signal, knownResources: resources, onChange: () => undefined });
   } catch (error) {
-    throw withFailedStep(error, record.views());
+    throw withFailedStep(error, record.buildStepViews());
   }
 }

@@ -22,7 +22,7 @@ export class FaultStepRunner {
   constructor(
     private readonly user: SimulatedUser,
     private readonly roles: RoleAssignment,
-    private readonly note: (text: string) => void,
+    private readonly reportProgress: (text: string) => void,
   ) {}
 
   /**
@@ -32,7 +32,7 @@ export class FaultStepRunner {
    */
   async run(faultSteps: readonly FaultStep[]): Promise<boolean> {
     for (const step of faultSteps) {
-      const nodes = this.roles.nodes(step.on);
+      const nodes = this.roles.requireNodes(step.on);
       if ('run' in step) {
         if (!(await this.#runScriptStep(step, nodes))) return false;
       } else {
@@ -49,13 +49,13 @@ export class FaultStepRunner {
    * `leave`.
    */
   async #runBuiltInStep(step: Exclude<FaultStep, { run: string }>, nodes: readonly string[]): Promise<void> {
-    const { user, roles, note } = this;
+    const { user, roles, reportProgress } = this;
     const { lab } = user;
     if ('act' in step) {
-      note(`${step.act} ${formatList(nodes)}`);
-      await lab.act(step.act, nodes);
+      reportProgress(`${step.act} ${formatList(nodes)}`);
+      await lab.actOnNodes(step.act, nodes);
     } else if ('do' in step) {
-      note(`do ${step.do}`);
+      reportProgress(`do ${step.do}`);
       const isNodeAction = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
       const settings = roles.substituteVariables(step.with ?? {});
       // An action on the whole lab runs once, without a node.
@@ -63,19 +63,19 @@ export class FaultStepRunner {
         await user.applyRemedy({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
       const { reports: expectedReport } = step;
       if (expectedReport !== undefined)
-        requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), expectedReport);
+        requireText(`The report of ${step.do}`, lab.lastRunNotes.join(' '), expectedReport);
     } else if ('remedy' in step) {
-      note(step.remedy);
+      reportProgress(step.remedy);
       if (step.remedy !== 'remove-member') await user.applyRemedy({ do: step.remedy });
       else
         for (const node of nodes) await user.applyRemedy({ do: step.remedy, node, ...(step.force && { force: true }) });
     } else if ('partition' in step) {
-      note(`cutting the links to a ${step.partition}`);
-      await lab.setLinks({ partition: { shape: step.partition } });
+      reportProgress(`cutting the links to a ${step.partition}`);
+      await lab.injectLinkFaults({ partition: { shape: step.partition } });
     } else if ('linkTo' in step) {
-      note(`making the links of ${formatList(nodes)} bad`);
+      reportProgress(`making the links of ${formatList(nodes)} bad`);
       // The fault applies from the step's nodes to their peers, and unless `oneWay` is set, also in reverse.
-      const peers = roles.nodes(step.linkTo);
+      const peers = roles.requireNodes(step.linkTo);
       const isFaultyDirection = (from: string, to: string) => from !== to && nodes.includes(from) && peers.includes(to);
       const endpoints = [...new Set([...nodes, ...peers])];
       const links = endpoints.flatMap((from) =>
@@ -83,10 +83,10 @@ export class FaultStepRunner {
           .filter((to) => isFaultyDirection(from, to) || (step.oneWay !== true && isFaultyDirection(to, from)))
           .map((to) => ({ ...step.fault, from, to })),
       );
-      await lab.setLinks({ links });
+      await lab.injectLinkFaults({ links });
     } else {
-      note(`leave for ${formatList(nodes)}`);
-      for (const node of nodes) await lab.leave(node);
+      reportProgress(`leave for ${formatList(nodes)}`);
+      for (const node of nodes) await lab.runLeaveSteps(node);
     }
   }
 
@@ -99,23 +99,23 @@ export class FaultStepRunner {
     nodes: readonly string[],
   ) {
     const { lab } = this.user;
-    this.note(`run on ${formatList(nodes)}`);
+    this.reportProgress(`run on ${formatList(nodes)}`);
     const script = {
       text,
       user: unixUser,
-      kind: 'step',
-      values: { ...this.roles.values, ...this.#savedOutputs },
+      variableScope: 'step',
+      extraVariables: { ...this.roles.scriptVariables, ...this.#savedOutputs },
     } as const;
     let canStage = true;
     const runOn = async (node: string) => {
-      const result = await lab.run(node, script, scriptTimeoutMs);
+      const result = await lab.runScript(node, script, scriptTimeoutMs);
       if (result.exitCode === cannotStageExitCode) canStage = false;
       else if (outputVariable === undefined) requireSuccess(result, node, 'The script of the trouble');
       else this.#savedOutputs[outputVariable] = requireSuccess(result, node, 'The script of the trouble').trim();
     };
     if (outputVariable !== undefined && nodes.length > 1)
       throw new LabError('input/invalid', `"${outputVariable}" cannot be the output of several nodes.`);
-    await lab.change(() => waitForAll(nodes.map(runOn)));
+    await lab.applyChange(() => waitForAll(nodes.map(runOn)));
     return canStage;
   }
 }

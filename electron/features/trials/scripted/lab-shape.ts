@@ -9,12 +9,12 @@ export interface LabShape {
 }
 
 /** Returns the shape of a recipe's default test lab, optionally with another node count and other settings. */
-export function getLabShape(
+export function getLabSizeAndSettings(
   recipe: RecipeUnderTest,
   nodeCount: number | null = null,
   overrides: LabShape['settings'] = {},
 ): LabShape {
-  const requestedSettings = { ...recipe.usualSettings, ...overrides };
+  const requestedSettings = { ...recipe.testSettings, ...overrides };
   const nonDefaultEntries = recipe.settings.flatMap(({ key, default: defaultValue }) => {
     const value = Object.hasOwn(requestedSettings, key) ? requestedSettings[key] : undefined;
     return value === undefined || value === defaultValue ? [] : [[key, value] as const];

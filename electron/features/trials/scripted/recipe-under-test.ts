@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
 import type { FileDatabase, RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
@@ -14,7 +14,7 @@ export interface RecipeUnderTest extends Pick<RecipeFile, 'name' | 'nodes' | 'se
     Partial<Pick<FileDatabase, 'status' | 'user'>>)[];
   readonly canary: ClientScripts | null;
   /** The settings that all test labs of the recipe use instead of the defaults. */
-  readonly usualSettings?: LabRequest['settings'];
+  readonly testSettings?: LabRequest['settings'];
 }
 
 /** Describes a built-in recipe for a recipe test. */
@@ -23,14 +23,14 @@ export const toRecipeUnderTest = (
   { client: canaryScripts, settings = {} }: RecipeTroubles,
 ): RecipeUnderTest => ({
   name: info.kind,
-  nodes: { default: info.defaultNodes, min: nodeLimits.min, max: info.maxNodes ?? nodeLimits.usual },
+  nodes: { default: info.defaultNodes, min: nodeLimits.min, max: info.maxNodes ?? nodeLimits.usualMax },
   settings: info.parameters,
   databases: info.databases.map((database) => ({
     id: database.id,
-    kind: hasVotes(database) ? 'majority' : 'primary',
+    kind: hasElections(database) ? 'majority' : 'primary',
     leaderless: database.traits.leaderless === true,
     words: database.traits.words,
   })),
   canary: canaryScripts,
-  usualSettings: settings,
+  testSettings: settings,
 });

@@ -26,14 +26,14 @@ export class RoleAssignment {
    * Returns the nodes that a selector (a role or a node's name) stands for.
    * @throws LabError 'input/invalid' if the lab has no such node
    */
-  nodes(selector: NodeSelector): readonly string[] {
+  requireNodes(selector: NodeSelector): readonly string[] {
     const nodes = this.#selectNodes(selector).flatMap((node) => node ?? []);
     if (nodes.length > 0) return nodes;
     throw new LabError('input/invalid', `The trouble needs the node "${selector}", which its lab does not have.`);
   }
 
   /** The variables for a script, e.g. `follower` and `followerAddress`. A variable is `''` if no node has that role. */
-  get values(): Readonly<Record<string, string>> {
+  get scriptVariables(): Readonly<Record<string, string>> {
     return Object.fromEntries(
       (['leader', 'follower', 'other'] as const).flatMap((selector) => {
         const [node = ''] = this.#selectNodes(selector);
@@ -49,7 +49,7 @@ export class RoleAssignment {
   /** Replaces setting values such as `$leader` with the node's name or address. */
   substituteVariables(settings: Readonly<Record<string, Setting>>): Readonly<Record<string, Setting>> {
     const valueByVariable = new Map<Setting, string>(
-      Object.entries(this.values).map(([key, value]) => [`$${key}`, value]),
+      Object.entries(this.scriptVariables).map(([key, value]) => [`$${key}`, value]),
     );
     return Object.fromEntries(
       Object.entries(settings).map(([key, value]) => [key, valueByVariable.get(value) ?? value]),

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
@@ -34,7 +34,7 @@ export class LabRoles {
     if (database === undefined) throw new LabError('internal', `${view.name} has no database ${id}.`);
     this.database = database;
     this.leader = leaderless ? null : getTally(database).leader;
-    this.#nodesFitToLead = hasVotes(database) ? listWorkingNodes(database) : listFailoverReadyNodes(database);
+    this.#nodesFitToLead = hasElections(database) ? listWorkingNodes(database) : listFailoverReadyNodes(database);
     this.#workingNodesByDatabase = view.databases.map(listWorkingNodes);
     const workingNonLeaders = view.nodes
       .filter(({ state, cut }) => state === 'running' && !cut)
@@ -69,7 +69,7 @@ export class LabRoles {
    * Returns the leader, or one follower.
    * @throws LabError 'input/invalid' if there is none, or if several nodes lead
    */
-  pick(role: 'leader' | 'follower'): string {
+  pickNode(role: 'leader' | 'follower'): string {
     return resolveNode(this.view, role, { database: this.database.id }).node;
   }
 }

@@ -29,30 +29,30 @@ const directSteps: TrialSteps = {
  */
 export async function runScriptedTrial<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {
   const subject: TrialSubject = {
-    cleanupFailures: [],
+    rollbackFailures: [],
     // There is nothing to stop, because each write loop has already ended. `true` reports that the lab still exists.
     stopClients: () => Promise.resolve(true),
     removeRows: async () => {
-      const { exitCode } = await client.run('remove', client.lab.members[0] ?? '');
-      if (exitCode !== 0) throw new LabError('command/failed', client.lastFailure.join('\n'));
+      const { exitCode } = await client.run('remove', client.lab.clientNodes[0] ?? '');
+      if (exitCode !== 0) throw new LabError('command/failed', client.lastFailureOutput.join('\n'));
     },
   };
   let result!: T;
   let hasLabRecovered = false;
   await runTrial(directSteps, subject, {
-    schedule: async () => {
+    runSchedule: async () => {
       result = await plan.schedule();
     },
-    undo: async (attempt, didScheduleComplete) => {
+    endFaults: async (attempt, didScheduleComplete) => {
       if (!didScheduleComplete) return false;
       return attempt('The faults were not ended', async () => {
         hasLabRecovered = await plan.undo(result);
       });
     },
-    check: async () => (hasLabRecovered ? plan.check?.(result) : undefined),
+    checkRows: async () => (hasLabRecovered ? plan.check?.(result) : undefined),
     shouldRemoveRows: () => hasLabRecovered,
   });
-  const fatalFailure = subject.cleanupFailures.find(({ isRowRemoval }) => isRowRemoval !== true);
+  const fatalFailure = subject.rollbackFailures.find(({ isOnlyRowRemoval }) => isOnlyRowRemoval !== true);
   if (fatalFailure !== undefined) throw fromWireError(fatalFailure.error);
   return result;
 }

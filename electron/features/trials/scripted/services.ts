@@ -18,7 +18,7 @@ export async function runScriptOrThrow(
   title: string,
   script: ScriptCall,
 ): Promise<string> {
-  return requireSuccess(await lab.run(node, script, faultScriptTimeoutMs), node, title);
+  return requireSuccess(await lab.runScript(node, script, faultScriptTimeoutMs), node, title);
 }
 
 /** Returns the stdout of a script that succeeded. @throws LabError as {@link runScriptOrThrow} */
@@ -48,8 +48,8 @@ export function stopServices(lab: TestedLab, nodes: readonly string[], services:
   const buildScriptCall = (text: string, names: readonly string[]): ScriptCall => ({
     text,
     user: null,
-    kind: 'node',
-    values: { services: names.join(' ') },
+    variableScope: 'node',
+    extraVariables: { services: names.join(' ') },
   });
   const stoppedServicesByNode = new Map<string, readonly string[]>();
   const stopOn = async (node: string) => {
@@ -65,7 +65,7 @@ export function stopServices(lab: TestedLab, nodes: readonly string[], services:
     const startOrder = (stoppedServicesByNode.get(node) ?? []).toReversed();
     await runScriptOrThrow(lab, node, 'systemctl start', buildScriptCall(startScript, startOrder));
   };
-  return lab.change(
+  return lab.applyChange(
     () => waitForAll(nodes.map(stopOn)),
     () => waitForAll(nodes.map(startOn)),
   );

@@ -68,35 +68,35 @@ export class SimulatedUser {
       case 'reconnect':
       case 'restart':
       case 'kill':
-        return testedLab.change(() =>
+        return testedLab.applyChange(() =>
           waitForAll(remedy.nodes.map((node) => client.call('node.act', { lab, node, action: remedy.do, force }))),
         );
       case 'action': {
         const { action, node } = remedy;
         const settings = { ...remedy.settings, ...(force ? { force } : {}) };
         const input = { lab, action, settings, ...(node === undefined ? {} : { node }) };
-        return testedLab.perform(() => client.call('lab.action', input));
+        return testedLab.performRun(() => client.call('lab.action', input));
       }
       case 'type': {
         // The remedy is a command to type. Run it as in a user's shell, without the strict mode of a recipe's scripts.
-        const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, kind: 'node' } as const;
-        return testedLab.change(() =>
-          runScriptOrThrow(testedLab, remedy.node ?? testedLab.members[0] ?? '', remedy.command, script),
+        const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, variableScope: 'node' } as const;
+        return testedLab.applyChange(() =>
+          runScriptOrThrow(testedLab, remedy.node ?? testedLab.clientNodes[0] ?? '', remedy.command, script),
         );
       }
       case 'finish':
-        return testedLab.perform(() => client.call('lab.finish', { lab }));
+        return testedLab.performRun(() => client.call('lab.finish', { lab }));
       case 'add-member':
-        return testedLab.perform(() => client.call('member.add', { lab }));
+        return testedLab.performRun(() => client.call('member.add', { lab }));
       case 'remove-member':
       case 'replace-member': {
         const method = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
-        return testedLab.perform(() =>
+        return testedLab.performRun(() =>
           client.call(method, { lab, node: remedy.node, force: force || remedy.force === true }),
         );
       }
       case 'heal':
-        return testedLab.change(() => client.call('links.heal', { lab, force }));
+        return testedLab.applyChange(() => client.call('links.heal', { lab, force }));
       case 'snapshots':
         return Promise.reject(new LabError('input/invalid', 'A list of snapshots repairs nothing.'));
       default:

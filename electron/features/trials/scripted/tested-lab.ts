@@ -22,7 +22,7 @@ const pollIntervalMs = 200;
  */
 export class TestedLab {
   /** The notes of the steps of the last run. */
-  lastNotes: readonly string[] = [];
+  lastRunNotes: readonly string[] = [];
   readonly #waiter = new ConditionWaiter(pollIntervalMs);
   #faults: TrialFaults;
   readonly #unwatch: () => void;
@@ -46,7 +46,8 @@ export class TestedLab {
       { lab: initialView.name, usage: false },
       (view) => this.#onView(view),
       // When the subscription ends, all waits fail. Unless the engine has failed, the lab is taken to be gone.
-      (error) => this.#waiter.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : destroyedError),
+      (error) =>
+        this.#waiter.abortAll(error?.code.startsWith('engine/') === true ? fromWireError(error) : destroyedError),
     );
   }
 
@@ -65,17 +66,17 @@ export class TestedLab {
     return this.#view;
   }
 
-  get verdict(): Verdict {
+  get headline(): Verdict {
     return this.#headline;
   }
 
   /** Whether the headline has stayed the same for a while, and nothing was done to the lab meanwhile. */
-  get isSteady(): boolean {
+  get isHeadlineStable(): boolean {
     return Date.now() - this.#lastChangeAt >= stableHeadlineMs;
   }
 
   /** When the headline last changed, or something was last done to the lab. */
-  get changedAt(): Millis {
+  get lastChangeAt(): Millis {
     return this.#lastChangeAt;
   }
 
@@ -88,7 +89,7 @@ export class TestedLab {
    * The {@link usableNodes} on which a client of this cluster can run. That excludes auxiliary nodes, and nodes whose
    * server belongs to another cluster.
    */
-  get members(): readonly string[] {
+  get clientNodes(): readonly string[] {
     const { nodes, databases } = this.#view;
     const excludedNodes = [
       ...nodes.filter(({ auxiliary }) => auxiliary !== undefined).map(({ name }) => name),
@@ -118,18 +119,18 @@ export class TestedLab {
   }
 
   /** Runs a script in a node. @param timeoutMs is multiplied by {@link timeoutFactor} */
-  run(node: string, script: ScriptCall, timeoutMs: number, signal = this.signal): Promise<ExecResult> {
-    return this.backend.runScript(this.#view, node, script, { timeout: timeoutMs * this.timeoutFactor, signal });
+  runScript(node: string, script: ScriptCall, timeoutMs: number, signal = this.signal): Promise<ExecResult> {
+    return this.backend.runScript(this.#view, node, script, { timeoutMs: timeoutMs * this.timeoutFactor, signal });
   }
 
   /** Kills, pauses, disconnects or restarts nodes at the same time. */
-  act(action: NodeAction, nodes: readonly string[]): Promise<void> {
-    return this.change(() => this.#faults.actOnNodes(nodes, action));
+  actOnNodes(action: NodeAction, nodes: readonly string[]): Promise<void> {
+    return this.applyChange(() => this.#faults.actOnNodes(nodes, action));
   }
 
   /** Injects link faults or a partition, which {@link repair} heals. */
-  setLinks(faults: { links: LinkInput[] } | { partition: Partition }): Promise<void> {
-    return this.change(async () => {
+  injectLinkFaults(faults: { links: LinkInput[] } | { partition: Partition }): Promise<void> {
+    return this.applyChange(async () => {
       const { client, name: lab } = this;
       await ('links' in faults
         ? client.call('links.set', { lab, ...faults })
@@ -144,7 +145,7 @@ export class TestedLab {
    * Makes a change to the lab, after which the headline has to become stable again.
    * @param undo is run by {@link repair}
    */
-  async change(work: () => Promise<unknown>, undo?: () => Promise<void>): Promise<void> {
+  async applyChange(work: () => Promise<unknown>, undo?: () => Promise<void>): Promise<void> {
     await work();
     if (undo !== undefined) this.#faults.addUndo(undo);
     this.#lastChangeAt = Date.now();
@@ -154,7 +155,7 @@ export class TestedLab {
   async repair(): Promise<void> {
     const faults = this.#faults;
     this.forgetFaults();
-    if (faults.hasRecordedFaults) await this.change(() => faults.end());
+    if (faults.hasRecordedFaults) await this.applyChange(() => faults.end());
   }
 
   /** Forgets the faults without repairing them, e.g. because their node is being removed. */
@@ -163,24 +164,24 @@ export class TestedLab {
   }
 
   /** Starts a run, and waits for its end. @throws LabError if the run fails */
-  async perform<T extends { readonly runId: string }>(
+  async performRun<T extends { readonly runId: string }>(
     start: (client: RecipeTestBackend['client']) => Promise<T>,
   ): Promise<T> {
     const started = await start(this.backend.client);
-    await this.change(async () => {
-      this.lastNotes = (await waitForRunSteps(this.backend, started.runId, this.signal)).map(({ note }) => note);
+    await this.applyChange(async () => {
+      this.lastRunNotes = (await waitForRunSteps(this.backend, started.runId, this.signal)).map(({ note }) => note);
     });
     return started;
   }
 
   /** Stops or starts all nodes. */
-  actOnAll(action: 'stop' | 'start'): Promise<void> {
-    return this.change(() => this.backend.client.call('lab.act', { lab: this.name, action, force: true }));
+  actOnAllNodes(action: 'stop' | 'start'): Promise<void> {
+    return this.applyChange(() => this.backend.client.call('lab.act', { lab: this.name, action, force: true }));
   }
 
   /** Runs the recipe's `leave` steps for a node, without removing the node. */
-  leave(node: string): Promise<void> {
-    return this.change(() => this.backend.leave(this.#view, node, this.signal));
+  runLeaveSteps(node: string): Promise<void> {
+    return this.applyChange(() => this.backend.runLeaveSteps(this.#view, node, this.signal));
   }
 
   /** Stops watching. */
@@ -212,14 +213,14 @@ function createRpcFaults({ client, engine }: RecipeTestBackend, lab: string): Tr
   };
   const breakable: BreakableLab = {
     // A test lab begins without link faults, so restoring its links always means healing all of them.
-    putLinks: async () => void (await client.call('links.heal', { lab, force: true })),
-    node: async (node) => {
+    replaceLinkFaults: async () => void (await client.call('links.heal', { lab, force: true })),
+    findNode: async (node) => {
       const container = (await engine.list(lab)).nodes.find((one) => one.node === node);
       if (container === undefined) return null;
       const act = async (action: NodeAction) =>
         void (await client.call('node.act', { lab, node, action, force: true }));
-      const hasNoNetwork = container.attached.length === 0;
-      return { state: container.state, cut: hasNoNetwork, act };
+      const hasNoNetwork = container.attachedNetworks.length === 0;
+      return { state: container.state, cut: hasNoNetwork, runAction: act };
     },
   };
   return new TrialFaults(breakable, store);

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { StoredWriting, WritingView } from '../../../../shared/model/writing.ts';
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
-import { createSeriesName } from '../../../core/recipes/series.ts';
+import { createSeriesPrefix } from '../../../core/recipes/series.ts';
 import { KeepWritingService } from './keep-writing-service.ts';
 
 const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
@@ -48,14 +48,14 @@ afterEach(() => {
 });
 
 it('knows no count before a check, then counts, and removes only its own rows', async () => {
-  const other = `${createSeriesName()}/1`;
+  const other = `${createSeriesPrefix()}/1`;
   lab.server('node-1').rows.add(other).add('users/1');
   await writings.start('a');
   expect(view).toMatchObject({ state: 'starting', lost: null, atRisk: null });
   await seconds(1);
   expect(kept).toMatchObject([{ hasEnded: false }]);
   await seconds(99);
-  expect(view).toMatchObject({ state: 'writing', failed: 0, atRisk: 0, lost: 0, pause: null });
+  expect(view).toMatchObject({ state: 'writing', failed: 0, atRisk: 0, lost: 0, lastPause: null });
   expect(view.clients).toMatchObject([{ node: 'node-3', server: 'node-1', writes: 'acknowledged', reads: 'current' }]);
   expect(view.acknowledged).toBeGreaterThan(480);
   await stop();
@@ -70,13 +70,13 @@ it('has a client on each side, and loses exactly the writes of the old primary w
   await seconds(5);
   await lab.isolate('node-1');
   await seconds(60);
-  expect(view).toMatchObject({ lost: 0, risks: [{ nodes: ['node-1'] }], pause: { to: null } });
+  expect(view).toMatchObject({ lost: 0, atRiskGroups: [{ nodes: ['node-1'] }], lastPause: { to: null } });
   expect(view.atRisk).toBeGreaterThan(280);
   expect(view.clients).toMatchObject([
     { side: ['node-1'], writes: 'acknowledged', reads: 'current', atRisk: view.atRisk },
     { side: ['node-2', 'node-3'], writes: 'failed', error: 'read-only', reads: 'stale', acknowledged: 0 },
   ]);
-  await lab.follow(await inTime(lab.runs.action('a', { action: 'promote', node: 'node-2' })));
+  await lab.follow(await inTime(lab.runs.startAction('a', { action: 'promote', node: 'node-2' })));
   await seconds(5);
   await lab.isolate(null);
   await seconds(5);
@@ -85,7 +85,9 @@ it('has a client on each side, and loses exactly the writes of the old primary w
   );
   expect(view).toMatchObject({ lost: 0, clients: [{ side: null, server: 'node-2' }] });
   expect(view.longestPause).toBeGreaterThan(60_000);
-  await lab.follow(await inTime(lab.runs.action('a', { action: 'rejoin', node: 'node-1', settings: { force: true } })));
+  await lab.follow(
+    await inTime(lab.runs.startAction('a', { action: 'rejoin', node: 'node-1', settings: { force: true } })),
+  );
   await seconds(5);
   expect(view).toMatchObject({ state: 'writing', lost: onOld.length, atRisk: 0 });
 });
@@ -97,7 +99,7 @@ it('loses nothing if the partition is healed', async () => {
   await seconds(60);
   await lab.isolate(null);
   await seconds(5);
-  expect(view).toMatchObject({ lost: 0, atRisk: 0, risks: [], clients: [{ reads: 'current' }] });
+  expect(view).toMatchObject({ lost: 0, atRisk: 0, atRiskGroups: [], clients: [{ reads: 'current' }] });
 });
 
 it('does not blame the cluster for the end of the node on which its client runs', async () => {
@@ -105,7 +107,7 @@ it('does not blame the cluster for the end of the node on which its client runs'
   await seconds(5);
   await lab.engine.nodes.kill(await idOf('node-3'));
   await seconds(5);
-  expect(view).toMatchObject({ failed: 0, pause: null, atRisk: 0, clients: [{ node: 'node-2' }] });
+  expect(view).toMatchObject({ failed: 0, lastPause: null, atRisk: 0, clients: [{ node: 'node-2' }] });
 });
 
 it('does not know what is lost while no server can be read', async () => {
@@ -114,7 +116,7 @@ it('does not know what is lost while no server can be read', async () => {
   await seconds(5);
   for (const node of ['node-1', 'node-2']) await lab.engine.nodes.kill(await idOf(node));
   await seconds(15);
-  expect(view).toMatchObject({ lost: null, atRisk: 0, pause: { to: null }, clients: [{ reads: 'failed' }] });
+  expect(view).toMatchObject({ lost: null, atRisk: 0, lastPause: { to: null }, clients: [{ reads: 'failed' }] });
 });
 
 it('waits for an experiment, whose result and faults are not its own', async () => {

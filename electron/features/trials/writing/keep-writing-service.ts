@@ -12,13 +12,13 @@ import type { WritingCoordinator } from './writing-coordinator.ts';
 
 const durationsMs = {
   /** Between two views sent to subscribers. */
-  push: 450,
+  publishInterval: 450,
   /** Between two attempts to remove leftover rows. */
-  cleanup: 10_000,
+  removalRetryInterval: 10_000,
   /** Between two saves of the counts. */
-  store: 15_000,
+  storeInterval: 15_000,
   /** How long a write can still arrive after its session has ended: TCP's longest retransmission timeout. */
-  lateWrites: 120_000,
+  lateWriteWindow: 120_000,
 } as const;
 
 type ViewListener = (view: WritingView | null) => void;
@@ -27,9 +27,9 @@ type ViewListener = (view: WritingView | null) => void;
 interface LabEntry {
   readonly listeners: Set<ViewListener>;
   view: WritingView | null;
-  running: { readonly session: WritingSession; readonly ended: Promise<void> } | null;
+  activeSession: { readonly session: WritingSession; readonly ended: Promise<void> } | null;
   /** The last queued operation. Starts, stops and removals run one at a time. */
-  queue: Promise<unknown>;
+  lastOperation: Promise<unknown>;
   cancelCleanup: () => void;
 }
 
@@ -49,7 +49,7 @@ export class KeepWritingService {
   #isClosed = false;
 
   constructor(
-    private readonly runs: Pick<Runs, 'getLabDeps' | 'isChanging'>,
+    private readonly runs: Pick<Runs, 'getLabDeps' | 'isChangedByAnyProcess'>,
     private readonly coordinator: WritingCoordinator,
     private readonly results: Pick<Results, 'storeWriting' | 'reportStoreFailure'>,
     private readonly maxTrackedWrites: number = defaultMaxTrackedWrites,
@@ -62,31 +62,31 @@ export class KeepWritingService {
   start(labName: string): Promise<void> {
     const entry = this.#getEntry(labName);
     return this.#enqueue(entry, async () => {
-      if (entry.running !== null) return;
+      if (entry.activeSession !== null) return;
       const deps = await this.runs.getLabDeps(labName);
       const lab = await readTrialLab(deps, labName);
       if (lab.view.state === 'incomplete' || findWrittenDatabase(lab, lab.view) === undefined)
         throw new LabError('input/invalid', `${labName} is only partly deployed.`, {
           fix: `\`quorate finish ${labName}\``,
         });
-      const otherSession = await this.coordinator.open.find(labName, () => Promise.resolve(lab.found));
+      const otherSession = await this.coordinator.openSessions.find(labName, () => Promise.resolve(lab.resources));
       if (otherSession?.isRunning === true) throw createTrialBusyError(labName, otherSession);
       let publishedAt = 0;
       const onTick = () => {
-        if (Date.now() - publishedAt < durationsMs.push) return;
+        if (Date.now() - publishedAt < durationsMs.publishInterval) return;
         publishedAt = Date.now();
         this.#publishView(entry, session.view());
       };
-      const isChanging = () => this.runs.isChanging(labName, deps.engine);
+      const isChanging = () => this.runs.isChangedByAnyProcess(labName, deps.engine);
       const session: WritingSession = new WritingSession({
-        deps,
+        runsDeps: deps,
         lab: labName,
         coordinator: this.coordinator,
         maxTrackedWrites: this.maxTrackedWrites,
-        isChanging,
+        isLabChanging: isChanging,
         onTick,
       });
-      entry.running = { session, ended: this.#runSession(entry, session, labName) };
+      entry.activeSession = { session, ended: this.#runSession(entry, session, labName) };
       onTick();
     });
   }
@@ -95,8 +95,8 @@ export class KeepWritingService {
   stop(labName: string): Promise<void> {
     const entry = this.#getEntry(labName);
     return this.#enqueue(entry, async () => {
-      if (entry.running === null) return;
-      const { session, ended } = entry.running;
+      if (entry.activeSession === null) return;
+      const { session, ended } = entry.activeSession;
       session.stop();
       this.#publishView(entry, session.view());
       await ended;
@@ -116,9 +116,9 @@ export class KeepWritingService {
   }
 
   /** Clears the counts of an earlier lab with this name, unless a session is active. */
-  discard(labName: string): void {
+  clearView(labName: string): void {
     const entry = this.#entriesByLab.get(labName);
-    if (entry !== undefined && entry.running === null) this.#publishView(entry, null);
+    if (entry !== undefined && entry.activeSession === null) this.#publishView(entry, null);
   }
 
   async close(): Promise<void> {
@@ -142,7 +142,7 @@ export class KeepWritingService {
     };
     // Store the counts at once too, so that a session whose process is killed early has a result.
     storeInterimCounts();
-    const timer = setInterval(storeInterimCounts, durationsMs.store);
+    const timer = setInterval(storeInterimCounts, durationsMs.storeInterval);
     await session.run();
     clearInterval(timer);
     await pendingStore;
@@ -150,11 +150,11 @@ export class KeepWritingService {
     await storeCounts(view).catch((error: unknown) => {
       view = { ...view, problem: view.problem ?? `The result was not stored: ${toWireError(error).message}` };
     });
-    entry.running = null;
+    entry.activeSession = null;
     this.#publishView(entry, view);
-    this.#scheduleCleanup(durationsMs.cleanup, labName, entry);
+    this.#scheduleCleanup(durationsMs.removalRetryInterval, labName, entry);
     if (view.failed > 0 && session.id !== null)
-      this.#scheduleLateRemoval(labName, entry, session.id, Date.now() + durationsMs.lateWrites);
+      this.#scheduleLateRemoval(labName, entry, session.id, Date.now() + durationsMs.lateWriteWindow);
   }
 
   /**
@@ -166,12 +166,12 @@ export class KeepWritingService {
     const remove = async () => {
       const deps = await this.runs.getLabDeps(labName);
       // A new session may have reused this session id, and then removes the rows itself.
-      if (entry.running !== null || (await this.runs.isChanging(labName, deps.engine))) return;
+      if (entry.activeSession !== null || (await this.runs.isChangedByAnyProcess(labName, deps.engine))) return;
       await removeWritingRows(deps, await readTrialLab(deps, labName), sessionId);
     };
     // Ignore failures: the removal is repeated, and the next trial removes whatever remains.
     const retry = () => this.#scheduleLateRemoval(labName, entry, sessionId, deadlineAt);
-    const cancel = nodeTimers.after(durationsMs.cleanup, () => {
+    const cancel = nodeTimers.after(durationsMs.removalRetryInterval, () => {
       this.#lateRemovalCancellers.delete(cancel);
       this.#enqueue(entry, remove).then(retry, retry);
     });
@@ -184,7 +184,7 @@ export class KeepWritingService {
     if (this.#isClosed) return;
     entry.cancelCleanup = nodeTimers.after(delayMs, () => {
       const retry = () => {
-        if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.cleanup, labName, entry);
+        if (entry.listeners.size > 0) this.#scheduleCleanup(durationsMs.removalRetryInterval, labName, entry);
       };
       // After a failure, the session's record stays, so that the next attempt finds it, and `quorate finish` reports
       // the rows.
@@ -196,19 +196,19 @@ export class KeepWritingService {
 
   /** Removes leftover rows, unless a run is changing the lab. @returns false if rows still remain */
   async #cleanUp(labName: string, entry: LabEntry): Promise<boolean> {
-    if (entry.running !== null || !(await this.coordinator.open.has(labName))) return true;
+    if (entry.activeSession !== null || !(await this.coordinator.openSessions.hasRecord(labName))) return true;
     const deps = await this.runs.getLabDeps(labName);
-    if (!(await hasLeftoverRows(deps, this.coordinator.open, labName))) return true;
-    if (await this.runs.isChanging(labName, deps.engine)) return false;
-    const problem = await removeLeftoverRows(deps, this.coordinator.open, labName);
+    if (!(await hasLeftoverRows(deps, this.coordinator.openSessions, labName))) return true;
+    if (await this.runs.isChangedByAnyProcess(labName, deps.engine)) return false;
+    const problem = await removeLeftoverRows(deps, this.coordinator.openSessions, labName);
     if (entry.view !== null) this.#publishView(entry, { ...entry.view, problem });
     return problem === null;
   }
 
   /** Runs `work` after the lab's earlier operations, whether those have succeeded or failed. */
   #enqueue<T>(entry: LabEntry, work: () => Promise<T>): Promise<T> {
-    const result = entry.queue.then(work, work);
-    entry.queue = result;
+    const result = entry.lastOperation.then(work, work);
+    entry.lastOperation = result;
     return result;
   }
 
@@ -218,7 +218,12 @@ export class KeepWritingService {
   }
 
   #getEntry(labName: string): LabEntry {
-    const defaults = { view: null, running: null, queue: Promise.resolve(), cancelCleanup: () => undefined };
+    const defaults = {
+      view: null,
+      activeSession: null,
+      lastOperation: Promise.resolve(),
+      cancelCleanup: () => undefined,
+    };
     const entry = this.#entriesByLab.get(labName) ?? { ...defaults, listeners: new Set() };
     this.#entriesByLab.set(labName, entry);
     return entry;

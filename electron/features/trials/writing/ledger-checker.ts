@@ -1,8 +1,8 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
-import { getSeriesOwner } from '../../../core/recipes/series.ts';
+import { getSeriesPrefix } from '../../../core/recipes/series.ts';
 import type { TestConnection } from '../../../core/recipes/test-client.ts';
 import { catchFailureMessage } from '../condition-waiter.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
@@ -24,7 +24,7 @@ export interface CheckRound {
   /** The writing client on each side of a partition. Without a partition there is one side. */
   readonly sides: readonly SideClient[];
   /** The nodes on each side of a partition; empty without one. */
-  readonly groups: readonly (readonly string[])[];
+  readonly nodesBySide: readonly (readonly string[])[];
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
@@ -32,7 +32,7 @@ const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || k
 const mayAcceptWrites = (replica: Replica) => !isDown(replica) && (replica.leads ?? replica.kind === 'unknown');
 const hasRow = (rows: RowsBySeries, { series, n: writeNumber }: TrackedWrite) =>
   rows.get(series)?.has(writeNumber) === true;
-const wasLastWriteAcknowledged = ({ last }: SideClient) => last.writes === 'acknowledged';
+const wasLastWriteAcknowledged = ({ lastWrite }: SideClient) => lastWrite.writes === 'acknowledged';
 /**
  * Returns the node whose replica a side reads: the client's own if its server responds, otherwise another on its side.
  */
@@ -45,7 +45,7 @@ const getReaderNode = ({ node, placement }: SideClient) =>
  */
 function selectSidesToList({ database, sides }: CheckRound): readonly SideClient[] {
   const writingSides = sides.filter(wasLastWriteAcknowledged);
-  return hasVotes(database) && writingSides.length > 0 ? writingSides : sides;
+  return hasElections(database) && writingSides.length > 0 ? writingSides : sides;
 }
 
 /**
@@ -59,7 +59,7 @@ export class LedgerChecker {
    * When the latest conclusive round started, separately for lost writes and for writes at risk. Null until there has
    * been such a round.
    */
-  readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
+  readonly lastCheckedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
   /** By node: the connection that polls its replica. */
   #readers = new Map<string, ReplicaReader>();
   /** The rows that each side listed in the last round. */
@@ -84,24 +84,26 @@ export class LedgerChecker {
    * 4. It decides which writes are lost, which are at risk, and which need no more tracking.
    */
   async check(round: CheckRound): Promise<void> {
-    const { ledger, checkedAt } = this;
+    const { ledger, lastCheckedAt } = this;
     const { database } = round;
     const sides = selectSidesToList(round);
     const startedAt = Date.now();
-    const writes = [...ledger.tracked];
+    const writes = [...ledger.trackedWrites];
     const readersAtStart = this.#readers;
     // `disconnect` replaces the map of readers. This round's data is then out of date.
     const wasDisconnected = () => readersAtStart !== this.#readers;
-    this.#lastRowsBySide = await this.#listRowsBySide(sides, (connection) => connection.list());
+    this.#lastRowsBySide = await this.#listRowsBySide(sides, (connection) => connection.readAllRows());
     const lists = [...this.#lastRowsBySide.values()];
     const didAnySideRespond = lists.length > 0;
-    if (didAnySideRespond) for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
-    const unlistedWrites = didAnySideRespond ? writes.filter(({ isListed }) => !isListed) : [];
+    if (didAnySideRespond)
+      for (const write of writes) write.wasFoundInLastCheck = lists.some((rows) => hasRow(rows, write));
+    const unlistedWrites = didAnySideRespond ? writes.filter(({ wasFoundInLastCheck }) => !wasFoundInLastCheck) : [];
     const missingWrites = await this.#confirmMissing(sides, unlistedWrites);
     // In a consensus database, no acknowledged write is at risk, so its replicas need no comparison.
-    const replicas = hasVotes(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
+    const replicas = hasElections(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
     const writesToPoll = writes.filter(
-      ({ at, isListed }) => startedAt - at >= replicationGraceMs || isListed === false,
+      ({ acknowledgedAt, wasFoundInLastCheck }) =>
+        startedAt - acknowledgedAt >= replicationGraceMs || wasFoundInLastCheck === false,
     );
     if (wasDisconnected()) return;
     const runningNodes = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
@@ -116,14 +118,17 @@ export class LedgerChecker {
       );
     // In a consensus database, an unlisted write may only mean that the server lags. Unless a write was confirmed as
     // missing, such a round proves nothing.
-    const isInconclusive = hasVotes(database) && missingWrites.length === 0 && writes.some(({ isListed }) => !isListed);
-    if (didAnySideRespond && !isInconclusive) checkedAt.lost = startedAt;
+    const isInconclusive =
+      hasElections(database) &&
+      missingWrites.length === 0 &&
+      writes.some(({ wasFoundInLastCheck }) => !wasFoundInLastCheck);
+    if (didAnySideRespond && !isInconclusive) lastCheckedAt.lost = startedAt;
     const wereRespondingReplicasRead = replicas.every((replica) => wasRead(replica) || !replica.answers);
     if (wereRespondingReplicasRead) {
-      for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.groups);
-      checkedAt.atRisk = startedAt;
+      for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.nodesBySide);
+      lastCheckedAt.atRisk = startedAt;
     }
-    ledger.settle(
+    ledger.forgetSafeWrites(
       replicas.map(({ node }) => node),
       startedAt,
     );
@@ -132,29 +137,35 @@ export class LedgerChecker {
   /**
    * Removes a few obsolete series among those that the last check listed. After a failure, the next round tries again.
    */
-  async sweep({ parts: { id: trialId } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
+  async removeSomeObsoleteSeries(
+    { dependencies: { id: trialId } }: TrialClients,
+    sides: readonly SideClient[],
+  ): Promise<void> {
     // A busy series can contain writes that the ledger does not know yet.
-    const busySeriesOfAllSides = sides.flatMap(({ busySeries }) => busySeries);
-    const neededSeries = new Set([...busySeriesOfAllSides, ...this.ledger.tracked.map(({ series }) => series)]);
+    const busySeriesOfAllSides = sides.flatMap(({ unflushedSeries }) => unflushedSeries);
+    const neededSeries = new Set([...busySeriesOfAllSides, ...this.ledger.trackedWrites.map(({ series }) => series)]);
     for (const side of sides.filter(wasLastWriteAcknowledged)) {
       const ownSeries = [...(this.#lastRowsBySide.get(side)?.keys() ?? [])].filter(
-        (series) => getSeriesOwner(series) === trialId,
+        (series) => getSeriesPrefix(series) === trialId,
       );
       const obsoleteSeries = ownSeries.filter((series) => !neededSeries.has(series)).slice(0, maxSeriesRemovedPerRound);
       if (obsoleteSeries.length > 0)
         await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
       // Tell the client which series to remove if Quorate is killed before it can do so itself.
-      side.writer.client.cleanUpIfKilled?.([...new Set([...ownSeries, ...neededSeries, side.batches.next])]);
+      side.writer.client.cleanUpIfKilled?.([...new Set([...ownSeries, ...neededSeries, side.batches.nextSeries])]);
     }
   }
 
   /** Removes all rows that the ledger does not need. Call it only while no client writes. */
-  async clear({ parts: { id: trialId } }: TrialClients, sides: readonly SideClient[]): Promise<void> {
-    const neededSeries = new Set(this.ledger.tracked.map(({ series }) => series));
+  async removeUnneededRows(
+    { dependencies: { id: trialId } }: TrialClients,
+    sides: readonly SideClient[],
+  ): Promise<void> {
+    const neededSeries = new Set(this.ledger.trackedWrites.map(({ series }) => series));
     for (const side of sides) {
       const listedSeries = [...(this.#lastRowsBySide.get(side)?.keys() ?? [])];
       const obsoleteSeries = listedSeries.filter(
-        (series) => getSeriesOwner(series) === trialId && !neededSeries.has(series),
+        (series) => getSeriesPrefix(series) === trialId && !neededSeries.has(series),
       );
       if (obsoleteSeries.length > 0)
         await catchFailureMessage(side.writer.query((connection) => connection.cleanUp(obsoleteSeries)));
@@ -176,15 +187,16 @@ export class LedgerChecker {
     writes: readonly TrackedWrite[],
   ): Promise<readonly TrackedWrite[]> {
     if (writes.length === 0) return [];
-    const rowsBySide = await this.#listRowsBySide(sides, async (connection, { batches: { current } }) => {
-      await connection.mark(current);
-      const rows = await connection.list();
-      if (!rows.has(current)) throw new LabError('source/silent', 'The rows are from another server than the mark.');
+    const rowsBySide = await this.#listRowsBySide(sides, async (connection, { batches: { currentSeries } }) => {
+      await connection.registerSeries(currentSeries);
+      const rows = await connection.readAllRows();
+      if (!rows.has(currentSeries))
+        throw new LabError('source/silent', 'The rows are from another server than the mark.');
       return rows;
     });
     const lists = [...rowsBySide.values()];
-    for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
-    return lists.length === 0 ? [] : writes.filter(({ isListed }) => !isListed);
+    for (const write of writes) write.wasFoundInLastCheck = lists.some((rows) => hasRow(rows, write));
+    return lists.length === 0 ? [] : writes.filter(({ wasFoundInLastCheck }) => !wasFoundInLastCheck);
   }
 
   /** Runs a listing request on each side, and returns the rows of those sides on which it succeeded. */
@@ -210,9 +222,9 @@ export class LedgerChecker {
     }
     for (const node of nodes) {
       if (this.#readers.has(node)) continue;
-      const client = clients.parts.createClient(node);
+      const client = clients.dependencies.createClient(node);
       // Skip nodes without a server, of which a side can consist entirely.
-      const hasServer = client.remotes.some((remote) => remote.node === node) || client.local?.node === node;
+      const hasServer = client.addresses.some((remote) => remote.node === node) || client.localEndpoint?.node === node;
       if (hasServer) this.#readers.set(node, new ReplicaReader(client, node));
     }
     await Promise.all([...this.#readers.values()].map((reader) => reader.poll(writes, clients.probeSeries)));
@@ -226,7 +238,7 @@ export class LedgerChecker {
 export function isWriteAtRisk(
   { replicaNodes }: Pick<TrackedWrite, 'replicaNodes'>,
   replicas: readonly Replica[],
-  nodesBySide: CheckRound['groups'],
+  nodesBySide: CheckRound['nodesBySide'],
 ): boolean {
   const replicasLackingWrite = replicas.filter(({ node }) => !replicaNodes.has(node));
   if (replicasLackingWrite.length === 0) return false;

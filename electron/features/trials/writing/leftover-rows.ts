@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';
@@ -36,14 +36,14 @@ export async function removeWritingRows(
     throw new LabError('source/silent', 'No server responds.');
   const { leader, voting: workingVoters } = getTally(database);
   const preferredNode = leader ?? workingVoters[0] ?? respondingNodes[0] ?? '';
-  const nodesToClean = hasVotes(database) ? [preferredNode] : respondingNodes;
+  const nodesToClean = hasElections(database) ? [preferredNode] : respondingNodes;
   const clients = createTrialClients(engine, lab, { id: sessionId, nodes: nodesToClean });
   const failure = await new TrialRows(clients)
     .removeFromNodes(neverCancelled, nodesToClean, removalTimeoutMs)
     .finally(() => clients.close());
   if (failure !== null) throw new LabError('source/silent', failure);
   const unreachablePrimaries = replicas.filter(
-    (replica) => !hasVotes(database) && !replica.answers && wasPrimary(database, replica),
+    (replica) => !hasElections(database) && !replica.answers && wasPrimary(database, replica),
   );
   const names = formatList(unreachablePrimaries.map(({ node }) => node));
   if (unreachablePrimaries.length > 0)
@@ -58,7 +58,7 @@ export async function removeWritingRows(
  */
 export async function runBackgroundTrial(
   trial: Trial,
-  plan: Pick<TrialPlan, 'schedule' | 'shouldRemoveRows'>,
+  plan: Pick<TrialPlan, 'runSchedule' | 'shouldRemoveRows'>,
 ): Promise<string | null> {
   const { deps, name: labName, record } = trial;
   const task = { ...neverCancelled, note: () => undefined, notifyChange: () => undefined };
@@ -66,19 +66,19 @@ export async function runBackgroundTrial(
   const executeSteps = async (steps: readonly Step[]) => {
     for (const step of steps) if (step.kind === 'work') await step.run(task, () => undefined);
   };
-  await runTrial(new TrialStage(deps, labName, { run: executeSteps, finish: executeSteps }), trial, {
+  await runTrial(new TrialStage(deps, labName, { run: executeSteps, runUncancellable: executeSteps }), trial, {
     ...plan,
     // Keep writing injects no faults, so there is nothing to undo.
-    undo: () => Promise.resolve(true),
+    endFaults: () => Promise.resolve(true),
     removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, labName), record.id),
   });
-  const failureText = trial.cleanupFailures.map(describeRollbackFailure).join(' ');
+  const failureText = trial.rollbackFailures.map(describeRollbackFailure).join(' ');
   return failureText === '' ? null : failureText;
 }
 
 /** Whether Keep writing ended in a lab, or its process was killed, without removing its rows. */
 export const hasLeftoverRows = async ({ labs }: RunsDeps, openTrials: OpenTrials, lab: string): Promise<boolean> =>
-  (await openTrials.find(lab, () => labs.find(lab)))?.isRunning === false;
+  (await openTrials.find(lab, () => labs.requireResources(lab)))?.isRunning === false;
 
 /**
  * Removes the rows that an earlier Keep writing session left, if any.
@@ -91,11 +91,11 @@ export async function removeLeftoverRows(
   labName: string,
 ): Promise<string | null> {
   const lab = await readTrialLab(deps, labName);
-  const openTrial = await openTrials.find(labName, () => Promise.resolve(lab.found));
+  const openTrial = await openTrials.find(labName, () => Promise.resolve(lab.resources));
   if (openTrial === null || openTrial.isRunning) return null;
   // Resume the ended session as a trial with an empty schedule, which then only removes the rows.
   const trial = new Trial(deps, lab, { ...openTrial.record, process: thisProcess() }, openTrials);
-  return runBackgroundTrial(trial, { schedule: () => Promise.resolve() });
+  return runBackgroundTrial(trial, { runSchedule: () => Promise.resolve() });
 }
 
 /** The step with which `quorate finish` removes the leftover rows of Keep writing. */

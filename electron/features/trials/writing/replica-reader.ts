@@ -18,8 +18,8 @@ export class ReplicaReader {
   ) {
     // A client's local endpoint is reached from its own node, but for the client of a recipe folder it may lead on to
     // the primary. So that endpoint is only used if it belongs to this node's replica.
-    const { local, ...clientWithoutLocal } = client;
-    this.#server = new LocalServerConnection(local?.node === node ? client : clientWithoutLocal, node);
+    const { localEndpoint, ...clientWithoutLocal } = client;
+    this.#server = new LocalServerConnection(localEndpoint?.node === node ? client : clientWithoutLocal, node);
   }
 
   /**
@@ -41,9 +41,11 @@ export class ReplicaReader {
     const streams = new Map<string, TrackedWrite[]>();
     // Check the writes that the replica is not known to have. Keep writing also lists all rows from time to time
     // (`isListed`). Check a write that was missing from that listing too, since its replica may have been overwritten.
-    for (const write of writes.filter(({ replicaNodes, isListed }) => !replicaNodes.has(node) || isListed === false)) {
+    for (const write of writes.filter(
+      ({ replicaNodes, wasFoundInLastCheck }) => !replicaNodes.has(node) || wasFoundInLastCheck === false,
+    )) {
       // Writes with different results in the listing are searched separately.
-      const key = `${write.stream} ${write.isListed}`;
+      const key = `${write.stream} ${write.wasFoundInLastCheck}`;
       const streamWrites = streams.get(key) ?? [];
       streamWrites.push(write);
       streams.set(key, streamWrites);
@@ -57,7 +59,7 @@ export class ReplicaReader {
         else write.replicaNodes.delete(node);
       }
     }
-    const oldestMissingAt = writes.find(({ replicaNodes }) => !replicaNodes.has(node))?.at;
+    const oldestMissingAt = writes.find(({ replicaNodes }) => !replicaNodes.has(node))?.acknowledgedAt;
     this.staleSince =
       oldestMissingAt === undefined ? null : Math.min(oldestMissingAt, this.staleSince ?? oldestMissingAt);
   }
@@ -81,6 +83,6 @@ export class ReplicaReader {
   }
 
   #replicaHasWrite({ series, n }: Pick<TrackedWrite, 'series' | 'n'>): Promise<boolean> {
-    return this.#server.query((connection) => connection.read(series, n));
+    return this.#server.query((connection) => connection.hasWrite(series, n));
   }
 }

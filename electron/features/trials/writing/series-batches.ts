@@ -21,21 +21,21 @@ export class SeriesBatches {
   #isClosed = false;
   readonly #pendingRequests = new Set<Promise<unknown>>();
   /** The most recent write that a server has refused, with the server's message. */
-  refusal: { readonly n: number; readonly message: string } | null = null;
+  lastRefusal: { readonly writeNumber: number; readonly message: string } | null = null;
 
   /** @param mayRegisterAgain returns false once the rows may have been removed, so that they are not created again */
   constructor(
     private readonly name: string,
-    private readonly mayMark: () => boolean,
+    private readonly mayRegisterAgain: () => boolean,
   ) {}
 
   /** The series of the newest write. */
-  get current(): string {
+  get currentSeries(): string {
     return this.getSeries(this.#newestWriteNumber);
   }
 
   /** The series after the current one. */
-  get next(): string {
+  get nextSeries(): string {
     return this.getSeries(this.#newestWriteNumber + writesPerSeries);
   }
 
@@ -62,9 +62,9 @@ export class SeriesBatches {
   /** Wraps a client so that each write goes to the series for its number, whichever series the caller names. */
   wrapClient(client: TestClient): TestClient {
     const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
-      mark: (series) => this.#trackRequest(() => this.#registerSeries(connection, series)),
-      read: (series, writeNumber) => connection.read(series, writeNumber),
-      list: () => connection.list(),
+      registerSeries: (series) => this.#trackRequest(() => this.#registerSeries(connection, series)),
+      hasWrite: (series, writeNumber) => connection.hasWrite(series, writeNumber),
+      readAllRows: () => connection.readAllRows(),
       cleanUp: (series) => connection.cleanUp(series),
       close: () => connection.close(),
       write: async (_series, writeNumber) => {
@@ -73,7 +73,7 @@ export class SeriesBatches {
           await this.#trackRequest(() => this.#write(connection, writeNumber));
         } catch (error) {
           const isRefusal = error instanceof LabError && error.code === 'source/unreadable';
-          if (isRefusal) this.refusal = { n: writeNumber, message: error.message };
+          if (isRefusal) this.lastRefusal = { writeNumber, message: error.message };
           throw error;
         }
         this.#serverByWrite.set(writeNumber, remote.node);
@@ -101,7 +101,7 @@ export class SeriesBatches {
   }
 
   async #registerSeries(connection: TestConnection, series: string): Promise<void> {
-    await connection.mark(series);
+    await connection.registerSeries(series);
     this.#hasRegisteredAny = true;
   }
 
@@ -110,8 +110,8 @@ export class SeriesBatches {
     if (!this.#hasRegisteredAny) await this.#registerSeries(connection, series);
     if (await connection.write(series, writeNumber)) return;
     // `write` has returned false, because the series is not registered on this server.
-    if (this.mayMark()) {
-      await connection.mark(series);
+    if (this.mayRegisterAgain()) {
+      await connection.registerSeries(series);
       if (await connection.write(series, writeNumber)) return;
     }
     throw new LabError('source/unreadable', 'The mark of the client is missing.');

@@ -7,7 +7,7 @@ import type { TrialClients } from '../clients/trial-clients.ts';
 import { SeriesWriter } from '../clients/writer.ts';
 import type { ClientWrite } from '../write-history.ts';
 import { SeriesBatches } from './series-batches.ts';
-import { createWriteScore, type WriteLedger, type WriteScore } from './write-ledger.ts';
+import { createWriteCounts, type WriteLedger, type LedgerWriteCounts } from './write-ledger.ts';
 import type { ClientPlacement } from './placement.ts';
 
 /** The time for a new client to reach a server, before its failures count. */
@@ -38,9 +38,9 @@ export class SideClient {
   readonly writer: SeriesWriter;
   readonly batches: SeriesBatches;
   /** This client's counts of acknowledged, failed and lost writes. */
-  score: WriteScore = createWriteScore();
+  writeCounts: LedgerWriteCounts = createWriteCounts();
   /** The outcome of the latest write. */
-  last: LastWriteStatus = { writes: null, error: null, server: null, took: null };
+  lastWrite: LastWriteStatus = { writes: null, error: null, server: null, took: null };
   /**
    * A short, unique name: `k`, the time in base 36, and one digit that tells apart clients created in the same
    * millisecond.
@@ -56,26 +56,26 @@ export class SideClient {
     public placement: ClientPlacement,
     client: TestClient,
   ) {
-    const series = `${clients.parts.id}.${this.#name}`;
+    const series = `${clients.dependencies.id}.${this.#name}`;
     this.batches = new SeriesBatches(series, () => this.#shouldWrite);
     this.writer = new SeriesWriter({
       node,
       series,
       client: this.batches.wrapClient(client),
-      writeIntervalMs: clients.writeIntervalMs * (client.isCostly === true ? costlyIntervalFactor : 1),
+      writeIntervalMs: clients.writeIntervalMs * (client.startsProcessPerRequest === true ? costlyIntervalFactor : 1),
       onChange: () => undefined,
-      onServer: () => undefined,
+      onServerEvent: () => undefined,
       readsBack: false,
     });
   }
 
   /** Whether the client can only reach the database through the server on its own node. */
-  get needsOwnServer(): boolean {
-    return this.writer.client.remotes.every(({ node }) => node === this.node);
+  get connectsOnlyToOwnNode(): boolean {
+    return this.writer.client.addresses.every(({ node }) => node === this.node);
   }
 
   /** The series that can contain writes which have not been flushed to the ledger yet. */
-  get busySeries(): readonly string[] {
+  get unflushedSeries(): readonly string[] {
     return this.batches.listSeriesSince(this.#lastFlushedWriteNumber + 1);
   }
 
@@ -86,10 +86,10 @@ export class SideClient {
     // A failure is ignored here, because it shows again in the first write.
     const registerSeries = async () => {
       if (!this.#shouldWrite) return false;
-      return writer.query((connection) => connection.mark(batches.current));
+      return writer.query((connection) => connection.registerSeries(batches.currentSeries));
     };
     await catchFailureMessage(
-      clients.changes.retry(neverCancelled, clients.scaleTimeout(connectTimeoutMs), registerSeries),
+      clients.waiter.retry(neverCancelled, clients.scaleTimeout(connectTimeoutMs), registerSeries),
     );
     this.#isReady = true;
     this.setWriting(this.#shouldWrite);
@@ -97,8 +97,8 @@ export class SideClient {
 
   setWriting(shouldWrite: boolean): void {
     this.#shouldWrite = shouldWrite;
-    if (shouldWrite && this.#isReady) this.writer.write();
-    else this.writer.stop();
+    if (shouldWrite && this.#isReady) this.writer.startWriting();
+    else this.writer.stopWriting();
   }
 
   /** Passes the results so far to the ledger, in the order of their writes. */
@@ -106,17 +106,17 @@ export class SideClient {
     ledger: WriteLedger,
     options: {
       /** Whether this client's pauses count as the lab's downtime. */
-      isMain: boolean;
+      tracksDowntime: boolean;
       /** The node that accepts writes on this side. It is used if the client cannot tell which server took a write. */
       leader: string | null;
       /** Only set on the last flush: whether the client's node still `runs`, or is `away` (down). */
-      end?: 'runs' | 'away';
+      nodeStateAtClose?: 'runs' | 'away';
     },
   ): void {
     const { history } = this.writer;
-    const { isMain: tracksDowntime, leader, end } = options;
-    const isLastFlush = end !== undefined;
-    const countsFailures = end !== 'away';
+    const { tracksDowntime, leader, nodeStateAtClose } = options;
+    const isLastFlush = nodeStateAtClose !== undefined;
+    const countsFailures = nodeStateAtClose !== 'away';
     for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWriteNumber)) {
       const { n, sentAt, endedAt, result } = write;
       const isAcknowledged = result === 'acknowledged' && endedAt !== null;
@@ -127,10 +127,10 @@ export class SideClient {
       if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime, leader);
       else if (countsFailures && result !== null) {
         // Prefer a server's own message, if it has refused this write or a later one.
-        const { refusal } = this.batches;
-        const error = refusal !== null && refusal.n >= n ? refusal.message : write.why;
-        this.last = { ...this.last, writes: 'failed', error };
-        ledger.recordFailed(this.score, this.placement.lane, sentAt);
+        const { lastRefusal } = this.batches;
+        const error = lastRefusal !== null && lastRefusal.writeNumber >= n ? lastRefusal.message : write.failureReason;
+        this.lastWrite = { ...this.lastWrite, writes: 'failed', error };
+        ledger.recordFailed(this.writeCounts, this.placement.lane, sentAt);
         if (tracksDowntime) ledger.pauses.recordFailed(sentAt);
       }
     }
@@ -152,23 +152,23 @@ export class SideClient {
     leader: string | null,
   ): void {
     const { n, sentAt, endedAt: acknowledgedAt } = write;
-    const { batches, score, placement, writer } = this;
+    const { batches, writeCounts, placement, writer } = this;
     const acceptingNode = batches.takeServer(n);
     // A client that only connects to its own node cannot tell which server committed the write.
-    const server = (this.needsOwnServer ? null : acceptingNode) ?? leader;
+    const server = (this.connectsOnlyToOwnNode ? null : acceptingNode) ?? leader;
     const series = batches.getSeries(n);
     // The writes of one client to one server replicate in order.
     const stream = `${this.#name} ${server}`;
     ledger.recordAcknowledged({
       series,
       n,
-      at: acknowledgedAt,
+      acknowledgedAt,
       lane: placement.lane,
-      score,
+      clientCounts: writeCounts,
       stream,
       replicaNodes: new Set(acceptingNode === null ? [] : [acceptingNode]),
     });
-    this.last = { writes: 'acknowledged', error: null, server, took: Math.round(acknowledgedAt - sentAt) };
+    this.lastWrite = { writes: 'acknowledged', error: null, server, took: Math.round(acknowledgedAt - sentAt) };
     if (!tracksDowntime) return;
     // A very slow write counts as a pause too.
     if (acknowledgedAt - sentAt > getPauseThresholdMs(writer.history)) ledger.pauses.recordFailed(sentAt);

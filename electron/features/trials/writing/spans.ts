@@ -39,38 +39,38 @@ export class WriteSpans {
  */
 export class WritePauseTracker {
   /** The latest pause, or null if there was none. Its `to` is null while it is ongoing. */
-  last: WritePause | null = null;
+  latestPause: WritePause | null = null;
   /** The duration of the longest completed pause. */
-  longest: number | null = null;
+  longestPauseMs: number | null = null;
   #lastAcknowledgedAt: Millis | null = null;
 
   get #isPauseOngoing(): boolean {
-    return this.last !== null && this.last.to === null;
+    return this.latestPause !== null && this.latestPause.to === null;
   }
 
   /** Begins a pause at the last acknowledged write, unless one is ongoing. */
   recordFailed(sentAt: Millis): void {
     if (this.#isPauseOngoing) return;
-    const { last } = this;
+    const { latestPause } = this;
     const from = this.#lastAcknowledgedAt ?? sentAt;
-    const reopensLastPause = last !== null && last.to !== null && from - last.to < steadyWritesMs;
-    this.last = { from: reopensLastPause ? last.from : from, to: null };
+    const reopensLastPause = latestPause !== null && latestPause.to !== null && from - latestPause.to < steadyWritesMs;
+    this.latestPause = { from: reopensLastPause ? latestPause.from : from, to: null };
   }
 
   /** Ends the ongoing pause, if there is one. */
   recordAcknowledged(at: Millis): void {
     this.#lastAcknowledgedAt = Math.max(at, this.#lastAcknowledgedAt ?? at);
-    if (this.last === null || !this.#isPauseOngoing) return;
-    this.last = { from: this.last.from, to: this.#lastAcknowledgedAt };
-    this.longest = Math.max(this.longest ?? 0, this.#lastAcknowledgedAt - this.last.from);
+    if (this.latestPause === null || !this.#isPauseOngoing) return;
+    this.latestPause = { from: this.latestPause.from, to: this.#lastAcknowledgedAt };
+    this.longestPauseMs = Math.max(this.longestPauseMs ?? 0, this.#lastAcknowledgedAt - this.latestPause.from);
   }
 
   /**
    * Call this when no write will be tried for a while. An ongoing pause is discarded, because its end would not be
    * observed.
    */
-  interrupt(): void {
+  discardOngoingPause(): void {
     this.#lastAcknowledgedAt = null;
-    if (this.#isPauseOngoing) this.last = null;
+    if (this.#isPauseOngoing) this.latestPause = null;
   }
 }

@@ -1,22 +1,31 @@
 import { expect, it } from 'vitest';
 import { WriteHistory } from '../write-history.ts';
-import { WriteLedger, createWriteScore } from './write-ledger.ts';
+import { WriteLedger, createWriteCounts } from './write-ledger.ts';
 
 /**
  * Five writes a second for an hour, of which every tenth fails. Each is found on these copies.
  * @returns the most that the ledger has kept
  */
 function hourWith(on: readonly string[]) {
-  const [ledger, score] = [new WriteLedger(300), createWriteScore()];
+  const [ledger, score] = [new WriteLedger(300), createWriteCounts()];
   const most = { watched: 0, spans: 0 };
   for (let n = 1; n <= 18_000; n++) {
     const at = n * 200;
     if (n % 10 === 0) ledger.recordFailed(score, 0, at);
-    else ledger.recordAcknowledged({ series: 's', n, at, lane: 0, score, stream: '', replicaNodes: new Set(on) });
+    else
+      ledger.recordAcknowledged({
+        series: 's',
+        n,
+        acknowledgedAt: at,
+        lane: 0,
+        clientCounts: score,
+        stream: '',
+        replicaNodes: new Set(on),
+      });
     if (n % 25 !== 0) continue;
-    for (const write of ledger.tracked) write.isListed = true;
-    ledger.settle(['a', 'b', 'c'], at);
-    most.watched = Math.max(most.watched, ledger.tracked.length);
+    for (const write of ledger.trackedWrites) write.wasFoundInLastCheck = true;
+    ledger.forgetSafeWrites(['a', 'b', 'c'], at);
+    most.watched = Math.max(most.watched, ledger.trackedWrites.length);
     most.spans = Math.max(most.spans, ledger.spans.length);
   }
   expect(ledger.total).toEqual({ acknowledged: 16_200, failed: 1800, lost: 0 });
@@ -36,14 +45,14 @@ it('counts writes that were never found as unchecked, not as lost', () => {
   ledger.recordAcknowledged({
     series: 's',
     n: 1,
-    at: 0,
+    acknowledgedAt: 0,
     lane: 0,
-    score: createWriteScore(),
+    clientCounts: createWriteCounts(),
     stream: '',
     replicaNodes: new Set(),
   });
-  ledger.close();
-  expect([ledger.unchecked, ledger.total.lost]).toEqual([1, 0]);
+  ledger.forgetAllWrites();
+  expect([ledger.uncheckedCount, ledger.total.lost]).toEqual([1, 0]);
 });
 
 it('joins two pauses between which writes did not work for long', () => {
@@ -51,12 +60,12 @@ it('joins two pauses between which writes did not work for long', () => {
   for (const at of [1000, -1200, 3000, -3200, 4000, 9000, -9200, 9400])
     if (at > 0) pauses.recordAcknowledged(at);
     else pauses.recordFailed(-at);
-  expect([pauses.last, pauses.longest]).toEqual([{ from: 9000, to: 9400 }, 3000]);
+  expect([pauses.latestPause, pauses.longestPauseMs]).toEqual([{ from: 9000, to: 9400 }, 3000]);
 });
 
 it('a history that forgets still gives each result to its write', () => {
   const history = new WriteHistory();
-  const ends = [1, 2, 3].map((n) => history.send(n, 0));
+  const ends = [1, 2, 3].map((n) => history.recordSend(n, 0));
   history.forgetUpTo(2);
   for (const end of ends.toReversed()) end('acknowledged', 5);
   expect([history.sentCount, history.writes]).toMatchObject([3, [{ n: 3, result: 'acknowledged' }]]);

@@ -10,24 +10,24 @@ const minTrackedMs = 30_000;
 export const maxTrackedWrites = 3000;
 
 /** The numbers of acknowledged, failed and lost writes of one client, or of all. */
-export interface WriteScore {
+export interface LedgerWriteCounts {
   acknowledged: number;
   failed: number;
   lost: number;
 }
 
-export const createWriteScore = (): WriteScore => ({ acknowledged: 0, failed: 0, lost: 0 });
+export const createWriteCounts = (): LedgerWriteCounts => ({ acknowledged: 0, failed: 0, lost: 0 });
 
 /** An acknowledged write that is still tracked. Its row in the database must not be removed. */
 export interface TrackedWrite {
   readonly series: string;
   /** The number of the write within its series. */
   readonly n: number;
-  readonly at: Millis;
+  readonly acknowledgedAt: Millis;
   /** The lane of the chart that shows the write. Each side of a partition has its own. */
   readonly lane: number;
   /** The counts of the client that sent it. */
-  readonly score: WriteScore;
+  readonly clientCounts: LedgerWriteCounts;
   /**
    * Identifies the client and the server. Writes of one stream replicate in order, so a replica that has one of them
    * has the earlier ones.
@@ -36,7 +36,7 @@ export interface TrackedWrite {
   /** The nodes whose replicas are known to have the write. */
   readonly replicaNodes: Set<string>;
   /** Whether the last check of the database's rows found the write. Null before its first check. */
-  isListed: boolean | null;
+  wasFoundInLastCheck: boolean | null;
   isAtRisk: boolean;
 }
 
@@ -45,10 +45,10 @@ export interface TrackedWrite {
  * them) or were lost. To bound its memory, it only tracks the writes that can still be lost, and counts the others.
  */
 export class WriteLedger {
-  readonly total = createWriteScore();
+  readonly total = createWriteCounts();
   readonly pauses = new WritePauseTracker();
   /** The number of writes that stopped being tracked before a check had confirmed them. */
-  unchecked = 0;
+  uncheckedCount = 0;
   #tracked: TrackedWrite[] = [];
   readonly #sentSpans = new WriteSpans();
   readonly #lostSpans = new WriteSpans();
@@ -56,7 +56,7 @@ export class WriteLedger {
   constructor(private readonly capacity: number = maxTrackedWrites) {}
 
   /** The tracked writes, oldest first. */
-  get tracked(): readonly TrackedWrite[] {
+  get trackedWrites(): readonly TrackedWrite[] {
     return this.#tracked;
   }
 
@@ -65,7 +65,7 @@ export class WriteLedger {
   }
 
   /** The writes at risk, grouped by the nodes that have them, largest group first. */
-  get risks(): readonly WritesAtRisk[] {
+  get atRiskGroups(): readonly WritesAtRisk[] {
     const groups = new Map<string, WritesAtRisk>();
     for (const { replicaNodes } of this.#tracked.filter(({ isAtRisk }) => isAtRisk)) {
       const nodes = [...replicaNodes].toSorted(compareNames);
@@ -77,26 +77,27 @@ export class WriteLedger {
   /** The periods of acknowledged, failed, at-risk and lost writes, for the chart. */
   get spans(): readonly WriteSpan[] {
     const atRisk = new WriteSpans();
-    for (const { isAtRisk, lane, at } of this.#tracked) if (isAtRisk) atRisk.add(lane, 'at-risk', at);
+    for (const { isAtRisk, lane, acknowledgedAt } of this.#tracked)
+      if (isAtRisk) atRisk.add(lane, 'at-risk', acknowledgedAt);
     return [...this.#sentSpans.all, ...atRisk.all, ...this.#lostSpans.all];
   }
 
-  recordAcknowledged(write: Omit<TrackedWrite, 'isListed' | 'isAtRisk'>): void {
-    for (const counts of [this.total, write.score]) counts.acknowledged += 1;
-    this.#tracked.push({ ...write, isListed: null, isAtRisk: false });
-    this.#sentSpans.add(write.lane, 'acknowledged', write.at);
+  recordAcknowledged(write: Omit<TrackedWrite, 'wasFoundInLastCheck' | 'isAtRisk'>): void {
+    for (const counts of [this.total, write.clientCounts]) counts.acknowledged += 1;
+    this.#tracked.push({ ...write, wasFoundInLastCheck: null, isAtRisk: false });
+    this.#sentSpans.add(write.lane, 'acknowledged', write.acknowledgedAt);
   }
 
-  recordFailed(clientCounts: WriteScore, lane: number, sentAt: Millis): void {
+  recordFailed(clientCounts: LedgerWriteCounts, lane: number, sentAt: Millis): void {
     for (const counts of [this.total, clientCounts]) counts.failed += 1;
     this.#sentSpans.add(lane, 'failed', sentAt);
   }
 
   /** Counts writes as lost, and stops tracking them. They stay lost even if a returning replica has them. */
   recordLost(writes: readonly TrackedWrite[]): void {
-    for (const { score, lane, at } of writes) {
-      for (const counts of [this.total, score]) counts.lost += 1;
-      this.#lostSpans.add(lane, 'lost', at);
+    for (const { clientCounts, lane, acknowledgedAt } of writes) {
+      for (const counts of [this.total, clientCounts]) counts.lost += 1;
+      this.#lostSpans.add(lane, 'lost', acknowledgedAt);
     }
     this.#forget(writes);
   }
@@ -105,9 +106,10 @@ export class WriteLedger {
    * Stops tracking the safe writes that all `requiredNodes` have. A write is safe if it is old, was found in the last
    * check, and is not at risk. Above 90% of the capacity, the oldest safe writes are dropped even if a node lacks them.
    */
-  settle(requiredNodes: readonly string[], now: Millis): void {
+  forgetSafeWrites(requiredNodes: readonly string[], now: Millis): void {
     const oldSafeWrites = this.#tracked.filter(
-      ({ at, isListed, isAtRisk }) => now - at >= minTrackedMs && isListed && !isAtRisk,
+      ({ acknowledgedAt, wasFoundInLastCheck, isAtRisk }) =>
+        now - acknowledgedAt >= minTrackedMs && wasFoundInLastCheck && !isAtRisk,
     );
     const surplus = this.#tracked.length - 0.9 * this.capacity;
     this.#forget(
@@ -121,8 +123,8 @@ export class WriteLedger {
    * Stops tracking all writes, because their rows are about to be removed or replaced. Those that no check has
    * confirmed are added to `uncheckedCount`.
    */
-  close(): void {
-    this.unchecked += this.#tracked.filter(({ isListed }) => isListed !== true).length;
+  forgetAllWrites(): void {
+    this.uncheckedCount += this.#tracked.filter(({ wasFoundInLastCheck }) => wasFoundInLastCheck !== true).length;
     this.#tracked = [];
   }
 

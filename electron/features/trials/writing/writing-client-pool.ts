@@ -1,5 +1,5 @@
 import { buildLinkOverview } from '../../../../shared/links/overview.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
@@ -9,7 +9,7 @@ import { getLinkTimeoutFactor } from '../../../core/labs/found-links.ts';
 import type { TrialClients } from '../clients/trial-clients.ts';
 import { listUsableNodes } from '../trial-lab.ts';
 import { LedgerChecker } from './ledger-checker.ts';
-import { createWriteScore, type WriteLedger } from './write-ledger.ts';
+import { createWriteCounts, type WriteLedger } from './write-ledger.ts';
 import { planClientPlacements, type ClientPlacement } from './placement.ts';
 import { SideClient } from './side-client.ts';
 
@@ -40,7 +40,7 @@ export class WritingClientPool {
   /** @param createTrialClients may throw LabError */
   constructor(
     private readonly ledger: WriteLedger,
-    private readonly createClients: (view: LabView) => Promise<TrialClients>,
+    private readonly createTrialClients: (view: LabView) => Promise<TrialClients>,
     /** How strongly slow links lengthen the clients' timeouts, see `CanarySpec.linkWeight`. */
     private readonly linkWeight?: number,
   ) {
@@ -66,29 +66,31 @@ export class WritingClientPool {
   get freshCounts(): { readonly lost: boolean; readonly atRisk: boolean } {
     const isFresh = (at: Millis | null) =>
       at !== null && Date.now() - at < (this.#trialClients?.scaleTimeout(maxCheckAgeMs) ?? 0);
-    const { checkedAt } = this.#checker;
+    const { lastCheckedAt } = this.#checker;
     // In a database with elections, a majority has every acknowledged write, so none can be at risk.
-    const canNoneBeAtRisk = this.#latest !== null && hasVotes(this.#latest.database);
-    return { lost: isFresh(checkedAt.lost), atRisk: canNoneBeAtRisk || isFresh(checkedAt.atRisk) };
+    const canNoneBeAtRisk = this.#latest !== null && hasElections(this.#latest.database);
+    return { lost: isFresh(lastCheckedAt.lost), atRisk: canNoneBeAtRisk || isFresh(lastCheckedAt.atRisk) };
   }
 
   /**
    * Returns the status of each side client.
    * @param freshCounts which counts are backed by a recent check. Any other count is reported as null while it is 0
    */
-  clients(freshCounts: WritingClientPool['freshCounts']): readonly WritingClient[] {
+  listClientStatuses(freshCounts: WritingClientPool['freshCounts']): readonly WritingClient[] {
     const sortedClients = this.#sideClients.toSorted((a, b) => a.placement.lane - b.placement.lane);
     return sortedClients.map((sideClient) => {
-      const { node, placement, score, last, writer } = sideClient;
-      const atRiskCount = this.ledger.tracked.filter((write) => write.isAtRisk && write.score === score).length;
+      const { node, placement, writeCounts, lastWrite, writer } = sideClient;
+      const atRiskCount = this.ledger.trackedWrites.filter(
+        (write) => write.isAtRisk && write.clientCounts === writeCounts,
+      ).length;
       return {
         node,
         side: placement.side,
-        ...score,
-        lost: freshCounts.lost || score.lost > 0 ? score.lost : null,
+        ...writeCounts,
+        lost: freshCounts.lost || writeCounts.lost > 0 ? writeCounts.lost : null,
         atRisk: freshCounts.atRisk || atRiskCount > 0 ? atRiskCount : null,
-        ...last,
-        pace: writer.history.pace,
+        ...lastWrite,
+        intervalMs: writer.history.pace,
         ...this.#checker.getReadStatus(sideClient),
       };
     });
@@ -98,7 +100,7 @@ export class WritingClientPool {
    * Moves the side clients to the nodes that this view calls for, and passes their results to the ledger.
    * @throws LabError of `createTrialClients`
    */
-  async follow(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
+  async updatePlacements(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
     this.#latest = { view, database };
     const { leaders } = getTally(database);
     if (leaders.length === 1) this.#lastSoleLeader = leaders[0] ?? null;
@@ -116,7 +118,7 @@ export class WritingClientPool {
     ]);
     const hasTopologyChanged = topologyKey !== this.#topologyKey;
     const trialClients =
-      hasTopologyChanged || this.#trialClients === null ? await this.createClients(view) : this.#trialClients;
+      hasTopologyChanged || this.#trialClients === null ? await this.createTrialClients(view) : this.#trialClients;
     const previousClients = this.#sideClients;
     // Reuse a side client if it can stay on its node. The write counts belong to the side of the partition, so they
     // pass to whichever client now serves it.
@@ -128,14 +130,14 @@ export class WritingClientPool {
       const predecessor = previousClients.find(
         (previous) => String(previous.placement.side) === String(placement.side),
       );
-      return { client: sideClient, placement, inheritedCounts: predecessor?.score };
+      return { client: sideClient, placement, inheritedCounts: predecessor?.writeCounts };
     });
     for (const sideClient of previousClients)
       if (!assignments.some(({ client }) => client === sideClient)) this.#closeSideClient(sideClient);
     if (hasTopologyChanged) this.#closeConnections();
     for (const { client, placement, inheritedCounts } of assignments) {
       client.placement = placement;
-      client.score = inheritedCounts ?? createWriteScore();
+      client.writeCounts = inheritedCounts ?? createWriteCounts();
     }
     this.#trialClients = trialClients;
     this.#topologyKey = topologyKey;
@@ -151,7 +153,7 @@ export class WritingClientPool {
     for (const sideClient of this.#sideClients) {
       sideClient.setWriting(shouldWrite);
       this.#flushResults(sideClient);
-      if (!shouldWrite) sideClient.last = { ...sideClient.last, writes: null, error: null };
+      if (!shouldWrite) sideClient.lastWrite = { ...sideClient.lastWrite, writes: null, error: null };
     }
   }
 
@@ -166,22 +168,23 @@ export class WritingClientPool {
       clients: trialClients,
       database: latest.database,
       sides: sideClients,
-      groups: partitionSides,
+      nodesBySide: partitionSides,
     });
     const areClientsStillOpen = sideClients.every((sideClient) => this.#sideClients.includes(sideClient));
-    if (removesOldRows && areClientsStillOpen) await this.#checker.sweep(trialClients, this.#sideClients);
+    if (removesOldRows && areClientsStillOpen)
+      await this.#checker.removeSomeObsoleteSeries(trialClients, this.#sideClients);
   }
 
   /**
    * Stops tracking the writes that are safe, and removes their rows, so that a snapshot does not contain them. No write
    * may be in flight.
    */
-  async clear(): Promise<void> {
+  async removeSafeWrites(): Promise<void> {
     // Forget the safe writes at once, however recent they are, and without waiting for any replica.
     const requiredNodes: readonly string[] = [];
     const farFuture = Infinity;
-    this.ledger.settle(requiredNodes, farFuture);
-    if (this.#trialClients !== null) await this.#checker.clear(this.#trialClients, this.#sideClients);
+    this.ledger.forgetSafeWrites(requiredNodes, farFuture);
+    if (this.#trialClients !== null) await this.#checker.removeUnneededRows(this.#trialClients, this.#sideClients);
   }
 
   /** Closes all clients. Resolves when no write is in flight. */
@@ -196,9 +199,9 @@ export class WritingClientPool {
   /** Creates a client on the placement's best node. It connects to all servers except that of `oldPrimary`. */
   #createSideClient(trialClients: TrialClients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
     const [node = ''] = placement.nodes;
-    const client = trialClients.parts.createClient(node);
-    const remotes = client.remotes.filter((remote) => oldPrimary === null || remote.node !== oldPrimary);
-    return new SideClient(trialClients, node, placement, { ...client, remotes });
+    const client = trialClients.dependencies.createClient(node);
+    const remotes = client.addresses.filter((remote) => oldPrimary === null || remote.node !== oldPrimary);
+    return new SideClient(trialClients, node, placement, { ...client, addresses: remotes });
   }
 
   /**
@@ -216,7 +219,11 @@ export class WritingClientPool {
     );
     const leader = secondLeader === undefined ? firstLeader : null;
     const isMain = sideClient === this.#sideClients[0];
-    sideClient.flushResults(this.ledger, { isMain, leader, ...(nodeStateAtClose && { end: nodeStateAtClose }) });
+    sideClient.flushResults(this.ledger, {
+      tracksDowntime: isMain,
+      leader,
+      ...(nodeStateAtClose && { nodeStateAtClose }),
+    });
   }
 
   #closeSideClient(sideClient: SideClient): void {
@@ -226,7 +233,7 @@ export class WritingClientPool {
     const isUp =
       view !== undefined &&
       listUsableNodes(view).includes(sideClient.node) &&
-      (doesServerRespond || !sideClient.needsOwnServer);
+      (doesServerRespond || !sideClient.connectsOnlyToOwnNode);
     this.#flushResults(sideClient, isUp ? 'runs' : 'away');
     this.#pendingCloses = Promise.all([this.#pendingCloses, sideClient.close()]).then(() => undefined);
   }
@@ -242,7 +249,7 @@ export class WritingClientPool {
  * Whether a client may remain on its node. It must move if the node is unusable, or if it needs a responding server on
  * its own node and only other nodes have one.
  */
-function canStay({ node, needsOwnServer }: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
-  const isMovePointless = !needsOwnServer || respondingNodes.length === 0 || respondingNodes.includes(node);
+function canStay({ node, connectsOnlyToOwnNode }: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
+  const isMovePointless = !connectsOnlyToOwnNode || respondingNodes.length === 0 || respondingNodes.includes(node);
   return nodes.includes(node) && isMovePointless;
 }

@@ -22,13 +22,13 @@ export class WritingCoordinator {
    * The Keep writing sessions that are running or have left rows in a database. They are stored like trials, but
    * separately, so that a trial can begin while those rows remain.
    */
-  readonly open: OpenTrials;
+  readonly openSessions: OpenTrials;
 
   constructor(
     records: TrialRecordFiles,
     private readonly notices: Notices,
   ) {
-    this.open = new OpenTrials(records);
+    this.openSessions = new OpenTrials(records);
   }
 
   /**
@@ -37,19 +37,20 @@ export class WritingCoordinator {
    * @param listLabNodes returns the lab's nodes. A session belongs to this lab if it recorded those nodes
    */
   async announce(lab: string, kind: RunKind, listLabNodes: Parameters<OpenTrials['find']>[1]): Promise<void> {
-    const session = await this.open.find(lab, listLabNodes);
+    const session = await this.openSessions.find(lab, listLabNodes);
     if (session?.isRunning !== true) return;
     await this.notices.write(lab, { kind });
     const nodes = (session.record.containers ?? []).map((id) => ({ id }));
     const isNoticeRemoved = async () => (await this.notices.read(lab)) === undefined;
-    const hasSessionEnded = async () => (await this.open.find(lab, async () => ({ nodes })))?.isRunning !== true;
+    const hasSessionEnded = async () =>
+      (await this.openSessions.find(lab, async () => ({ nodes })))?.isRunning !== true;
     const isReady = async () => (await isNoticeRemoved()) || (await hasSessionEnded());
     const timeoutMs = kind === 'destroy' ? readyTimeoutBeforeDestroyMs : readyTimeoutMs;
     await new ConditionWaiter(pollIntervalMs).waitAtMost(neverCancelled, timeoutMs, isReady);
   }
 
   /** Returns the kind of the run that is waiting for Keep writing, or null. */
-  async readAnnouncement(lab: string): Promise<string | null> {
+  async readNotice(lab: string): Promise<string | null> {
     const notice = await this.notices.read(lab);
     return v.is(v.object({ kind: v.string() }), notice) ? notice.kind : null;
   }

@@ -32,11 +32,11 @@ const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
 };
 
 export interface WritingSessionDependencies {
-  readonly deps: RunsDeps;
+  readonly runsDeps: RunsDeps;
   readonly lab: string;
   readonly coordinator: WritingCoordinator;
   /** Whether a run of any process holds the lab's lock. */
-  readonly isChanging: () => Promise<boolean>;
+  readonly isLabChanging: () => Promise<boolean>;
   /** The maximum number of writes that the write ledger tracks. */
   readonly maxTrackedWrites: number;
   /** Called several times a second, so that the view can be published. */
@@ -71,7 +71,7 @@ export class WritingSession {
   #isStopped = false;
   #currentCheck: Promise<void> = Promise.resolve();
   /** The at-risk counts at the end of the last trial, which the view shows once the session has ended. */
-  #lastRisks: Pick<WritingView, 'atRisk' | 'risks'> = { atRisk: null, risks: [] };
+  #lastRisks: Pick<WritingView, 'atRisk' | 'atRiskGroups'> = { atRisk: null, atRiskGroups: [] };
   #ending: { readonly at: number; readonly problem: string | null } | null = null;
 
   constructor(private readonly dependencies: WritingSessionDependencies) {
@@ -84,14 +84,17 @@ export class WritingSession {
   }
 
   view(): WritingView {
-    const { total, pauses, unchecked, spans, risks, tracked } = this.#ledger;
+    const { total, pauses, uncheckedCount, spans, atRiskGroups, trackedWrites } = this.#ledger;
     // The ledger tracks a write while it can still be lost, but may also drop it unchecked.
-    const areWritesKnownSafe = tracked.length === 0 && total.acknowledged > unchecked;
+    const areWritesKnownSafe = trackedWrites.length === 0 && total.acknowledged > uncheckedCount;
     const isCountFresh = this.#clientPool?.freshCounts ?? { lost: false, atRisk: false };
-    const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
+    const atRisk = atRiskGroups.reduce((sum, { count }) => sum + count, 0);
     const state = this.#getState();
     // While the writes are suspended, the last check stays valid.
-    const didLastCheckFindAll = state === 'waiting' && tracked.length > 0 && tracked.every(({ isListed }) => isListed);
+    const didLastCheckFindAll =
+      state === 'waiting' &&
+      trackedWrites.length > 0 &&
+      trackedWrites.every(({ wasFoundInLastCheck }) => wasFoundInLastCheck);
     const isLostCountKnown = total.lost > 0 || isCountFresh.lost || areWritesKnownSafe || didLastCheckFindAll;
     const isAtRiskCountKnown = isCountFresh.atRisk || atRisk > 0;
     return {
@@ -102,11 +105,11 @@ export class WritingSession {
       ...total,
       // A count of 0 is only shown if a check backs it.
       lost: isLostCountKnown ? total.lost : null,
-      ...(state === 'ended' ? this.#lastRisks : { atRisk: isAtRiskCountKnown ? atRisk : null, risks }),
-      unchecked,
-      clients: this.#clientPool?.clients(isCountFresh) ?? [],
-      pause: pauses.last,
-      longestPause: pauses.longest,
+      ...(state === 'ended' ? this.#lastRisks : { atRisk: isAtRiskCountKnown ? atRisk : null, atRiskGroups }),
+      unchecked: uncheckedCount,
+      clients: this.#clientPool?.listClientStatuses(isCountFresh) ?? [],
+      lastPause: pauses.latestPause,
+      longestPause: pauses.longestPauseMs,
       spans,
       problem: this.#ending?.problem ?? null,
     };
@@ -114,11 +117,11 @@ export class WritingSession {
 
   /** Runs the session until it is stopped or fails. A failure is not thrown, but reported in the view. */
   async run(): Promise<void> {
-    const { deps, lab, isChanging } = this.dependencies;
+    const { runsDeps, lab, isLabChanging } = this.dependencies;
     let problem: string | null = null;
     try {
       while (!this.#isStopped) {
-        if (!(await isChanging())) problem = await this.#runTrial(await readTrialLab(deps, lab));
+        if (!(await isLabChanging())) problem = await this.#runTrial(await readTrialLab(runsDeps, lab));
         else {
           this.#waitReason ??= 'change';
           await this.#tick();
@@ -141,7 +144,7 @@ export class WritingSession {
     if (this.#ending !== null) return 'ended';
     if (this.#isStopped) return 'stopping';
     if (this.#waitReason !== null) return 'waiting';
-    const hasNoResultYet = acknowledged + failed === 0 && this.#ledger.pauses.last === null;
+    const hasNoResultYet = acknowledged + failed === 0 && this.#ledger.pauses.latestPause === null;
     return hasNoResultYet ? 'starting' : 'writing';
   }
 
@@ -150,18 +153,18 @@ export class WritingSession {
    * @returns why test rows remain in the database afterwards, or null
    */
   async #runTrial(lab: TrialLab): Promise<string | null> {
-    const { deps, coordinator, isChanging, lab: labName } = this.dependencies;
-    const record = createTrialRecord('writing', lab.found);
+    const { runsDeps, coordinator, isLabChanging, lab: labName } = this.dependencies;
+    const record = createTrialRecord('writing', lab.resources);
     // Reuse the id of an earlier session that left rows, so that they are removed along with this session's.
-    const earlierSession = await coordinator.open.find(labName, () => Promise.resolve(lab.found));
+    const earlierSession = await coordinator.openSessions.find(labName, () => Promise.resolve(lab.resources));
     this.#id ??= earlierSession?.isRunning === false ? earlierSession.record.id : record.id;
-    const trial = new Trial(deps, lab, { ...record, id: this.#id }, coordinator.open);
+    const trial = new Trial(runsDeps, lab, { ...record, id: this.#id }, coordinator.openSessions);
     let interruptingRun: string | null = null;
     return runBackgroundTrial(trial, {
-      schedule: async () => {
+      runSchedule: async () => {
         await coordinator.acknowledge(labName);
         // Check the lock again, because a run that began before the record was stored has not announced itself.
-        if (!(await isChanging())) interruptingRun = await this.#writeUntilInterrupted(trial);
+        if (!(await isLabChanging())) interruptingRun = await this.#writeUntilInterrupted(trial);
       },
       // These two runs discard the lab's data, and the rows with it.
       shouldRemoveRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
@@ -184,11 +187,11 @@ export class WritingSession {
       () => (latest.view = null),
     );
     const createClients = async (view: LabView) => {
-      const found = await deps.labs.find(labName);
+      const found = await deps.labs.requireResources(labName);
       // `nodes` is empty, because the pool decides later on which nodes the clients run.
-      return createTrialClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
+      return createTrialClients(deps.engine, { ...lab, resources: found, view }, { id: record.id, nodes: [] });
     };
-    const clientPool = new WritingClientPool(this.#ledger, createClients, lab.canary.linkWeight);
+    const clientPool = new WritingClientPool(this.#ledger, createClients, lab.canary.linkDelayFactor);
     this.#clientPool = clientPool;
     const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
     // The checks run in the background, one at a time, so none is due while one is running. The loop throws their
@@ -208,7 +211,7 @@ export class WritingSession {
         const isPausedForSnapshot = view?.saving !== undefined;
         const shouldWrite = this.#waitReason === null;
         if (view === null || database === undefined || isPausedForSnapshot) clientPool.setWriting(false);
-        else await catchFailureMessage(clientPool.follow(view, database, shouldWrite));
+        else await catchFailureMessage(clientPool.updatePlacements(view, database, shouldWrite));
         const isWaitingForRun = this.#waitReason !== null && this.#waitReason !== 'copies';
         if (Date.now() < checkSchedule.dueAt || isWaitingForRun) continue;
         checkSchedule.dueAt = Infinity;
@@ -228,12 +231,12 @@ export class WritingSession {
       return null;
     } finally {
       unsubscribeFromViews();
-      const { atRisk, risks } = this.view();
-      this.#lastRisks = { atRisk, risks };
+      const { atRisk, atRiskGroups } = this.view();
+      this.#lastRisks = { atRisk, atRiskGroups };
       const writersClosed = clientPool.close();
-      this.#ledger.close();
+      this.#ledger.forgetAllWrites();
       this.#clientPool = null;
-      if (!this.#isStopped) this.#ledger.pauses.interrupt();
+      if (!this.#isStopped) this.#ledger.pauses.discardOngoingPause();
       await writersClosed;
     }
   }
@@ -243,11 +246,11 @@ export class WritingSession {
    * @returns the run's kind if the trial has to end for it
    */
   async #yieldToRuns(clientPool: WritingClientPool): Promise<string | null> {
-    const { coordinator, lab, isChanging } = this.dependencies;
-    const kind = await coordinator.readAnnouncement(lab);
+    const { coordinator, lab, isLabChanging } = this.dependencies;
+    const kind = await coordinator.readNotice(lab);
     if (kind === null) {
       // No new run. Once the previous run has ended, resume the writes, unless the write ledger is full.
-      if (this.#isRunInProgress) this.#isRunInProgress = await isChanging();
+      if (this.#isRunInProgress) this.#isRunInProgress = await isLabChanging();
       if (!this.#isRunInProgress || this.#waitReason === 'copies')
         this.#waitReason = this.#ledger.isFull ? 'copies' : null;
       return null;
@@ -262,9 +265,9 @@ export class WritingSession {
     if (kind in runsThatEndTrial) return kind;
     // The ledger measures pauses, the periods in which no write succeeds. Discard an ongoing one, since its end would
     // not be seen.
-    if (this.#waitReason !== null) this.#ledger.pauses.interrupt();
+    if (this.#waitReason !== null) this.#ledger.pauses.discardOngoingPause();
     // Remove the rows of the safe writes, so that the snapshot does not contain them.
-    if (kind === 'take-snapshot') await this.#awaitBriefly(clientPool.clear());
+    if (kind === 'take-snapshot') await this.#awaitBriefly(clientPool.removeSafeWrites());
     await coordinator.acknowledge(lab);
     return null;
   }

@@ -11,16 +11,16 @@ export interface ViewCondition {
   readonly kind: 'view';
   readonly path: readonly PathSegment[];
   /** Null if the condition only tests whether the field exists. */
-  readonly compare: { readonly operator: ComparisonOperator; readonly value: string } | null;
+  readonly comparison: { readonly operator: ComparisonOperator; readonly value: string } | null;
   /** Whether the field must not exist. */
-  readonly not: boolean;
+  readonly isNegated: boolean;
 }
 
 /** One segment of a path: a key, or the name, ID or node of an item in a list. `*` stands for all items. */
 export interface PathSegment {
   readonly name: string;
   /** Filters that keep only the items with these values, e.g. `members[status=ONLINE]`. */
-  readonly where: readonly { readonly key: string; readonly value: string }[];
+  readonly filters: readonly { readonly key: string; readonly value: string }[];
 }
 
 export const comparisonOperators = ['!=', '<=', '>=', '=', '<', '>'] as const;
@@ -48,7 +48,7 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   if (afterPath.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
   const isBareNodeName = /^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1;
   if (isBareNodeName) return `A condition cannot begin with the name of a node alone. ${syntaxHint}`;
-  if (afterPath === '') return { kind: 'view', path, compare: null, not: notPrefix !== null };
+  if (afterPath === '') return { kind: 'view', path, comparison: null, isNegated: notPrefix !== null };
   // Also read operators that do not exist, such as `~` or `≠`, so that the error can name them.
   const operatorText = /^[!=<>~≠≤≥]+/.exec(afterPath)?.[0] ?? '';
   const normalisedOperator = operatorText === '==' ? '=' : operatorText;
@@ -75,7 +75,7 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   // For example, `1.000` can mean one or a thousand.
   if (needsNumber && hasThousandsSeparator(value))
     return `"${value}" can be read in two ways. Write ${value.replace('.', '')} or ${Number(value)}.`;
-  return { kind: 'view', path, compare: { operator, value }, not: false };
+  return { kind: 'view', path, comparison: { operator, value }, isNegated: false };
 }
 
 const syntaxHint = 'Write e.g. `nodes.node-1.state = stopped`, `not members.node-2`, or `node-1$ COMMAND`.';
@@ -115,7 +115,7 @@ function parsePath(text: string): { readonly path: readonly PathSegment[]; reado
       key,
       value: unquote(value),
     }));
-    path.push({ name: quoted ?? unquoted ?? '', where });
+    path.push({ name: quoted ?? unquoted ?? '', filters: where });
     endOffset = segmentPattern.lastIndex - dot.length;
     if (dot === '') break;
   }

@@ -24,7 +24,7 @@ const doneResult: CheckResult = { state: 'done', message: '' };
  * value does not respond.
  */
 export function evaluateViewCondition(condition: ViewCondition, view: LabView): CheckResult {
-  const { path, compare, not: isNegated } = condition;
+  const { path, comparison, isNegated } = condition;
   const unknownReason = view.observed
     ? findUnresponsiveSource(path[0]?.name ?? '', view)
     : 'The lab is not being observed.';
@@ -35,7 +35,7 @@ export function evaluateViewCondition(condition: ViewCondition, view: LabView): 
   if (lookup.kind === 'missing')
     return isNegated ? doneResult : { state: 'open', message: describeMissingItem(lookup, facts) };
   const isMet = (fieldValue: ViewValue) => {
-    if (compare !== null) return satisfiesComparison(fieldValue.value, compare.operator, compare.value);
+    if (comparison !== null) return satisfiesComparison(fieldValue.value, comparison.operator, comparison.value);
     return isNegated ? !exists(fieldValue) : exists(fieldValue);
   };
   const [firstUnmet, ...otherUnmet] = lookup.values.filter((fieldValue) => !isMet(fieldValue));
@@ -58,7 +58,7 @@ export function evaluateCommandResult(node: string, exitCode: number | null, out
 
 /** Whether a field counts as present. A list must have an item that passes the filters of the path. */
 const exists = ({ value, list }: ViewValue): boolean =>
-  list === undefined ? value !== null && value !== false : list.kept.length > 0;
+  list === undefined ? value !== null && value !== false : list.filteredItems.length > 0;
 
 /**
  * Evaluates a comparison. A field without a value only satisfies `= none`. It does not satisfy `!=`: for example,

@@ -8,9 +8,9 @@ export type ViewItem = Readonly<Record<string, unknown>>;
 /** The location in the view to which the path of a condition has led. */
 export interface ViewLocation {
   /** The path without the names of items, e.g. `databases.replicas.leads`. */
-  readonly field: string;
+  readonly fieldPath: string;
   /** The list items along the path, e.g. a database and one of its replicas. */
-  readonly owners: readonly ViewItem[];
+  readonly itemsOnPath: readonly ViewItem[];
 }
 
 /**
@@ -20,9 +20,9 @@ export interface ViewValue extends ViewLocation {
   readonly value: unknown;
   /** Set if the path ends at a list. */
   readonly list?: {
-    readonly all: readonly ViewItem[];
-    readonly kept: readonly ViewItem[];
-    readonly where: PathSegment['where'];
+    readonly allItems: readonly ViewItem[];
+    readonly filteredItems: readonly ViewItem[];
+    readonly where: PathSegment['filters'];
   };
   /**
    * Set if the path ends at a list item, so that the condition tests its existence. The item is the last of
@@ -35,8 +35,8 @@ export interface ViewValue extends ViewLocation {
 export interface MissingViewItem extends ViewLocation {
   readonly kind: 'missing';
   readonly name: string;
-  readonly all: readonly ViewItem[];
-  readonly where: PathSegment['where'];
+  readonly allItems: readonly ViewItem[];
+  readonly filters: PathSegment['filters'];
 }
 
 /** The result for a path whose source does not respond, so that only a stale value is known. */
@@ -58,7 +58,7 @@ export type ViewLookup =
  * (`where`) narrow the list that a segment names.
  */
 export function lookUpViewPath(view: LabFacts, path: readonly PathSegment[]): ViewLookup {
-  return followObject(view as unknown as ViewItem, path, { field: '', owners: [] });
+  return followObject(view as unknown as ViewItem, path, { fieldPath: '', itemsOnPath: [] });
 }
 
 /** Returns the names by which a path can refer to a list item. */
@@ -73,7 +73,7 @@ export const equalsIgnoringCase = (value: unknown, expected: string): boolean =>
   String(value).toLowerCase() === expected.toLowerCase();
 
 /** Whether an item passes the filters of a path. A field without a value matches `none`. */
-export const matchesFilters = (item: ViewItem, where: PathSegment['where']): boolean =>
+export const matchesFilters = (item: ViewItem, where: PathSegment['filters']): boolean =>
   where.every(({ key, value }) => equalsIgnoringCase(item[key] ?? 'none', value));
 
 /** The fields that stay valid while their item does not respond: its identity, and what the engine knows. */
@@ -87,24 +87,24 @@ function followObject(
   parent: ViewLocation,
 ): ViewLookup {
   if (segment === undefined) return singleValue({ ...parent, value: true, isItem: true });
-  const { name, where } = segment;
+  const { name, filters } = segment;
   const isQuorum = 'voters' in item;
   if (item['answers'] === false && !alwaysCurrentFields.includes(name))
     return { ...parent, kind: 'silent', asking: item['asking'] === true };
   // If the state of a quorum is unknown, its other fields are stale too.
   if (isQuorum && item['state'] === 'unknown' && name !== 'state') return { ...parent, kind: 'silent', asking: false };
-  const location = { ...parent, field: parent.field === '' ? name : `${parent.field}.${name}` };
+  const location = { ...parent, fieldPath: parent.fieldPath === '' ? name : `${parent.fieldPath}.${name}` };
   // Treat a missing list as empty, because the JSON omits some lists while they are empty.
-  const getDefault = () => (isListField(location.field) ? [] : undefined);
+  const getDefault = () => (isListField(location.fieldPath) ? [] : undefined);
   const child = Object.hasOwn(item, name) ? item[name] : getDefault();
-  if (Array.isArray(child)) return followList(child.map(asItem), where, restOfPath, location);
+  if (Array.isArray(child)) return followList(child.map(asItem), filters, restOfPath, location);
   if (typeof child === 'object' && child !== null)
     return restOfPath.length === 0
       ? singleValue({ ...location, value: true })
       : followObject(child as ViewItem, restOfPath, location);
   // A path through a missing field has no value: e.g. a primary has no `sync`, and so no `sync.lag`.
-  const field = [location.field, ...restOfPath.map((remaining) => remaining.name)].join('.');
-  return singleValue({ ...location, field, value: restOfPath.length === 0 ? (child ?? null) : null });
+  const field = [location.fieldPath, ...restOfPath.map((remaining) => remaining.name)].join('.');
+  return singleValue({ ...location, fieldPath: field, value: restOfPath.length === 0 ? (child ?? null) : null });
 }
 
 /**
@@ -113,7 +113,7 @@ function followObject(
  */
 function followList(
   allItems: readonly ViewItem[],
-  where: PathSegment['where'],
+  where: PathSegment['filters'],
   [segment, ...restOfPath]: readonly PathSegment[],
   location: ViewLocation,
 ): ViewLookup {
@@ -122,13 +122,13 @@ function followList(
     return singleValue({
       ...location,
       value: filteredItems.length,
-      list: { all: allItems, kept: filteredItems, where },
+      list: { allItems, filteredItems, where },
     });
   const namedItems =
     segment.name === '*' ? filteredItems : filteredItems.filter((item) => listItemNames(item).includes(segment.name));
-  if (namedItems.length === 0) return { ...location, kind: 'missing', name: segment.name, all: allItems, where };
+  if (namedItems.length === 0) return { ...location, kind: 'missing', name: segment.name, allItems, filters: where };
   const lookups = namedItems.map((item) =>
-    followObject(item, restOfPath, { ...location, owners: [...location.owners, item] }),
+    followObject(item, restOfPath, { ...location, itemsOnPath: [...location.itemsOnPath, item] }),
   );
   const failedLookup = lookups.find(({ kind }) => kind !== 'values');
   return (

@@ -139,7 +139,7 @@ function chooseNode({ value, list }: ViewValue, takenNodes: readonly (string | u
   if (list === undefined) return String(value);
   // Skip items that do not respond, because their fields are stale, unless the path filters by `answers`.
   const filtersByAnswers = list.where.some(({ key }) => key === 'answers');
-  const usableItems = list.kept.filter(({ answers }) => answers !== false || filtersByAnswers);
+  const usableItems = list.filteredItems.filter(({ answers }) => answers !== false || filtersByAnswers);
   return usableItems.map((item) => String(item['node'] ?? item['name'])).find((node) => !takenNodes.includes(node));
 }
 
@@ -147,7 +147,7 @@ function chooseNode({ value, list }: ViewValue, takenNodes: readonly (string | u
 function parsePlainPath(path: string): ViewCondition | null {
   const condition = parseCheckCondition(path);
   const isPath =
-    typeof condition !== 'string' && condition.kind === 'view' && condition.compare === null && !condition.not;
+    typeof condition !== 'string' && condition.kind === 'view' && condition.comparison === null && !condition.isNegated;
   return isPath ? condition : null;
 }
 

@@ -30,12 +30,13 @@ function survivesRestart(check: WalkthroughCheck): boolean {
   const condition = parseCheckCondition(check.condition);
   const isParseError = typeof condition === 'string';
   if (isParseError || condition.kind === 'command') return true;
-  const { path, compare, not: isNegated } = condition;
+  const { path, comparison, isNegated } = condition;
   // The field names in the condition's path into the lab view, including those in its filters.
-  const fieldNames = path.flatMap(({ name, where }) => [name, ...where.map(({ key }) => key)]);
+  const fieldNames = path.flatMap(({ name, filters }) => [name, ...filters.map(({ key }) => key)]);
   // A check for the absence of a warning survives, but not one for its presence.
   if (fieldNames[0] === 'warnings') return isNegated;
   if (fieldNames[0] !== 'databases') return true;
-  if (fieldNames.slice(-2).join('.') === 'quorum.state') return compare?.operator === '=' && compare.value === 'quorum';
+  if (fieldNames.slice(-2).join('.') === 'quorum.state')
+    return comparison?.operator === '=' && comparison.value === 'quorum';
   return !fieldNames.some((name) => ['leader', 'term', 'role'].includes(name));
 }

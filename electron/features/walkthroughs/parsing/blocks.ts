@@ -2,7 +2,7 @@ import type { List, Paragraph, PhrasingContent, RootContent, Table } from 'mdast
 import type { WalkthroughBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { hasCheckboxes, parseCheckboxList, warnOfMissingCheckbox } from './checkbox-lists.ts';
 import { parseCodeFence, parseInlineCommand } from './fence.ts';
-import { nestDetailsElements, type MarkdownContent, type DetailsElement } from './folds.ts';
+import { nestFolds, type MarkdownContent, type Fold } from './folds.ts';
 import { parseInlineContent, inlineToPlainText } from './inline.ts';
 import { looksLikeCommand } from './commands/prompts.ts';
 import type { ParseContext } from './parse-context.ts';
@@ -10,7 +10,7 @@ import { listStepChecks, listQuestionBlocks } from '../tasks.ts';
 
 /** Converts the Markdown inside a quote or a list item to walkthrough blocks. */
 function parseNestedBlocks(nodes: readonly RootContent[], context: ParseContext): readonly WalkthroughBlock[] {
-  return parseStepBlocks(nestDetailsElements(nodes, context.problems), context);
+  return parseStepBlocks(nestFolds(nodes, context.problems), context);
 }
 
 /**
@@ -92,7 +92,7 @@ function parseParagraph({ children, position }: Paragraph, context: ParseContext
 }
 
 /** Converts a `<details>` element to a hint, or to a solution if its summary says so. */
-function parseDetails({ summary, children, at }: DetailsElement, context: ParseContext): WalkthroughBlock {
+function parseDetails({ summary, children, at }: Fold, context: ParseContext): WalkthroughBlock {
   const title = inlineToPlainText(parseInlineContent(summary, context)).trim();
   const blocks = parseStepBlocks(children, context);
   const fix = 'Move it before or after the `<details>`.';

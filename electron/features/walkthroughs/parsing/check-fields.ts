@@ -21,7 +21,7 @@ const forbiddenRootKeys = ['repairs', 'followUps', 'recipe'];
  * of its items (`nb`). Returns a problem if the path names a field that does not exist, or a node, database or warning
  * that the lab cannot have. Otherwise returns null.
  */
-export function validateConditionPath({ path, compare }: ViewCondition, lab: ExpectedLab): PathProblem | null {
+export function validateConditionPath({ path, comparison }: ViewCondition, lab: ExpectedLab): PathProblem | null {
   const root = path[0]?.name ?? '';
   if (forbiddenRootKeys.includes(root))
     return [
@@ -32,7 +32,7 @@ export function validateConditionPath({ path, compare }: ViewCondition, lab: Exp
   let fields: ConditionFields | null = conditionFields;
   // If the previous segment named a list, that list's name. The current segment then names one of its items.
   let parentList: string | null = null;
-  for (const { name, where } of path) {
+  for (const { name, filters } of path) {
     // The schema of the field that this segment names, if any. For a list, `itemFields` is the schema of its items.
     const field: ConditionField | undefined =
       parentList === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
@@ -49,17 +49,17 @@ export function validateConditionPath({ path, compare }: ViewCondition, lab: Exp
       fields = itemFields ?? objectFields;
     }
     // Check the segment's filters, such as `[status=ONLINE]`, against the fields of the list's items.
-    if (itemFields === null && where.length > 0)
+    if (itemFields === null && filters.length > 0)
       return [
         `"${name}" is not a list, so it cannot have a filter.`,
         'Compare a field, e.g. `nodes.node-1.state = stopped`.',
       ];
-    for (const { key } of where)
+    for (const { key } of filters)
       if (!Object.hasOwn(itemFields ?? {}, key))
         return describeUnknownName(key, Object.keys(itemFields ?? {}), `"${name}" has no field`);
     parentList = itemFields === null ? null : name;
   }
-  if (compare !== null && parentList !== null && !/^\d+$/.test(compare.value))
+  if (comparison !== null && parentList !== null && !/^\d+$/.test(comparison.value))
     return [
       `"${parentList}" is a list, so it can only be compared with a number of items.`,
       `E.g. \`${parentList} = 3\`.`,

@@ -56,7 +56,7 @@ it('keeps checks and questions apart that only an empty line separates', () => {
 describe('conditions', () => {
   it.each(['== stopped', "= 'stopped'", '="stopped"'])('understand %s', (comparison) => {
     expect(parseCheckCondition(`nodes.node-1.state ${comparison}`)).toMatchObject({
-      compare: { operator: '=', value: 'stopped' },
+      comparison: { operator: '=', value: 'stopped' },
     });
   });
 

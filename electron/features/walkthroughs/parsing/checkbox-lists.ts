@@ -30,7 +30,7 @@ export function parseCheckboxList({ children }: List, context: ParseContext): re
   for (const item of children) {
     const position = item.position?.start;
     // Record the line, so that its checkbox is not reported later as overlooked.
-    context.boxes.add(position?.line ?? 0);
+    context.parsedCheckboxLines.add(position?.line ?? 0);
     if (typeof item.checked !== 'boolean') context.problems.add(position, 'This item has no `[ ]`, unlike the others.');
   }
   const items = children.filter(({ checked }) => typeof checked === 'boolean');
@@ -137,7 +137,7 @@ function readChoice(item: ListItem, context: ParseContext): QuestionChoice {
   const part = content[colonPartIndex];
   if (part?.type !== 'text') return { content, why: null, right: isRight };
   const colon = part.text.search(/:\s/);
-  const toInline = (text: string): readonly WalkthroughInline[] => (text === '' ? [] : [{ type: 'text', text: text }]);
+  const toInline = (text: string): readonly WalkthroughInline[] => (text === '' ? [] : [{ type: 'text', text }]);
   const explanation = capitalise([
     ...toInline(part.text.slice(colon + 1).trimStart()),
     ...content.slice(colonPartIndex + 1),
@@ -227,7 +227,7 @@ function validateCheckCondition(
   if (typeof condition === 'string') return reportError(condition);
   if (condition.kind === 'command') {
     reportUnknownNodeOrRole(condition.node, context, reportError);
-    for (const { why: problem } of findUntypableText(condition.command)) reportError(...problem);
+    for (const { problem } of findUntypableText(condition.command)) reportError(...problem);
     const { maskedText: withoutComments, missingSyntax: missingEnd } = scanShell(condition.command);
     if (withoutComments.trim() === '') reportWarning('This command is a comment, so the check is always done.');
     else if (missingEnd !== null) reportError(`This command lacks ${missingEnd}.`);

@@ -13,7 +13,7 @@ const emptyFenceInfo = { language: '', on: null, save: null, fails: false, volat
  * Whether an annotation in `{{…}}` runs its code, e.g. `exec` or `execute T1`. This is the syntax of the tutorial
  * platform Killercoda, which puts the annotation after inline code or after a closing fence.
  */
-export const isExecAction = (annotation: string | undefined): boolean => /^exec(?:ute)?\b/.test(annotation ?? '');
+export const isExecAnnotation = (annotation: string | undefined): boolean => /^exec(?:ute)?\b/.test(annotation ?? '');
 
 /**
  * Converts a Markdown code block of a walkthrough to commands, or to a sample that is only shown. The first case that
@@ -38,12 +38,18 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
     (...messageAndFix) => problems.add(start, ...messageAndFix),
     (...messageAndFix) => problems.warn(start, ...messageAndFix),
   );
-  // `isGuess` says that the block is only presumed to be a command, because nothing marks it as one.
-  const source: Omit<CommandSource, 'on'> = { ...info, text, at: start, firstLine: start.line + 1, isGuess: false };
+  // `usesDefaultNode` says that the block is only presumed to be a command, because nothing marks it as one.
+  const source: Omit<CommandSource, 'on'> = {
+    ...info,
+    text,
+    at: start,
+    firstLine: start.line + 1,
+    usesDefaultNode: false,
+  };
   if (info.on !== null) return parseCommandBlocks({ ...source, on: info.on }, context);
-  const annotation = markdown.actions.get(end.line);
+  const annotation = markdown.annotationsByLine.get(end.line);
   const hasCommandOption = info.save !== null || info.fails || info.volatile;
-  if (isExecAction(annotation) || hasCommandOption) return parseOnDefaultNode(source, context);
+  if (isExecAnnotation(annotation) || hasCommandOption) return parseOnDefaultNode(source, context);
   const { language } = info;
   const isCommandLanguage =
     isShellLanguage(language) ||
@@ -52,10 +58,10 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
   // Any other annotation, such as `copy`, means that the block is not to be run.
   if (annotation !== undefined || text.trim() === '') return sample;
   if (isCommandLanguage && defaultNode !== null && isFenced)
-    return parseOnDefaultNode({ ...source, isGuess: true }, context);
+    return parseOnDefaultNode({ ...source, usesDefaultNode: true }, context);
   // An indented block has no language, so its text decides whether it is a command.
   if (!isFenced && defaultNode !== null && looksLikeCommand(text, context))
-    return parseOnDefaultNode({ ...source, firstLine: start.line, isGuess: true }, context);
+    return parseOnDefaultNode({ ...source, firstLine: start.line, usesDefaultNode: true }, context);
   if (isCommandLanguage || (language === '' && looksLikeCommand(text, context))) {
     const defaultNodeHint =
       defaultNode === null && isCommandLanguage ? ', or add `node: node-1` to the front matter' : '';
@@ -75,8 +81,8 @@ export function parseInlineCommand(
   start: TextPosition = { line: 1, column: 1 },
   context: ParseContext,
 ): readonly WalkthroughBlock[] {
-  return isExecAction(annotation)
-    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at: start, firstLine: start.line, isGuess: false }, context)
+  return isExecAnnotation(annotation)
+    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at: start, firstLine: start.line, usesDefaultNode: false }, context)
     : [];
 }
 

@@ -74,7 +74,7 @@ interface Comparison {
  * ends. Also collects the comparisons: each filter in the path, such as `role=voter`, and the condition's own. All
  * fields of the path must exist.
  */
-function analysePath({ path, compare }: ViewCondition) {
+function analysePath({ path, comparison }: ViewCondition) {
   const comparisons: Comparison[] = [];
   let childFields = conditionFields;
   let parentName = '';
@@ -82,7 +82,7 @@ function analysePath({ path, compare }: ViewCondition) {
   let field: ConditionField | undefined;
   // An `item` is an object. `any` is a field without a schema, below which nothing can be checked.
   let endsAt: 'value' | 'list' | 'item' | 'any' = 'item';
-  for (const { name, where } of path) {
+  for (const { name, filters } of path) {
     // A segment after a list names one of its items.
     if (endsAt === 'list') endsAt = 'item';
     else if (endsAt !== 'any') {
@@ -96,7 +96,7 @@ function analysePath({ path, compare }: ViewCondition) {
       else endsAt = containerSchema.items ? 'list' : 'item';
       childFields = containerSchema?.items ?? containerSchema?.fields ?? {};
       parentName = name;
-      for (const filter of where)
+      for (const filter of filters)
         comparisons.push({
           key: `${name}.${filter.key}`,
           field: childFields[filter.key],
@@ -105,8 +105,8 @@ function analysePath({ path, compare }: ViewCondition) {
         });
     }
   }
-  if (compare !== null && endsAt === 'value') comparisons.push({ ...compare, key, field });
-  return { comparisons, endsAt, childFields: childFields, lastFieldKey: key };
+  if (comparison !== null && endsAt === 'value') comparisons.push({ ...comparison, key, field });
+  return { comparisons, endsAt, childFields, lastFieldKey: key };
 }
 
 const answersFieldProblem: ProblemText = [
@@ -119,7 +119,7 @@ const answersFieldProblem: ProblemText = [
  * a warning, because released versions of Quorate accept such files.
  */
 export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
-  if (condition.compare !== null) return null;
+  if (condition.comparison !== null) return null;
   const { endsAt, lastFieldKey: key } = analysePath(condition);
   const name = condition.path.at(-1)?.name ?? '';
   if (key === 'nodes.answers' && endsAt === 'item') return answersFieldProblem;
@@ -138,14 +138,14 @@ export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): Pr
  * compared with a value, and a value that its field cannot have.
  */
 export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
-  const { path, compare } = condition;
-  const { comparisons, endsAt, childFields: childFields, lastFieldKey: key } = analysePath(condition);
+  const { path, comparison: compare } = condition;
+  const { comparisons, endsAt, childFields, lastFieldKey: key } = analysePath(condition);
   const name = path.at(-1)?.name ?? '';
   const root = path[0]?.name ?? '';
   if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
     return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
   const texts = [
-    ...path.flatMap((segment) => [segment.name, ...segment.where.map(({ value }) => value)]),
+    ...path.flatMap((segment) => [segment.name, ...segment.filters.map(({ value }) => value)]),
     compare?.value ?? '',
   ];
   // `lab.nodes` also lists the walkthrough's variables for nodes, each with its `$`. They are defined under `find` in

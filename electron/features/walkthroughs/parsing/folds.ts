@@ -6,7 +6,7 @@ import type { ProblemCollector } from './problems.ts';
 import { maxNestingDepth, createTooDeepProblem } from './tidy-markdown.ts';
 
 /** A `<details>` element with its summary, and all content up to its end tag. Walkthroughs call it a fold. */
-export interface DetailsElement {
+export interface Fold {
   readonly type: 'fold';
   readonly summary: PhrasingContent[];
   readonly children: MarkdownContent[];
@@ -16,7 +16,7 @@ export interface DetailsElement {
 /** A Markdown block after HTML blocks have been converted, so that HTML only remains inside paragraphs. */
 export type MarkdownContent =
   | Exclude<RootContent, { type: 'html' }>
-  | DetailsElement
+  | Fold
   | { readonly type: 'pre'; readonly text: string };
 
 interface FoldTag {
@@ -28,12 +28,9 @@ interface FoldTag {
  * Nests the content of each `<details>` element inside that element. This is needed because the Markdown parser returns
  * HTML tags as siblings of their content.
  */
-export function nestDetailsElements(
-  nodes: readonly RootContent[],
-  problems: ProblemCollector,
-): readonly MarkdownContent[] {
+export function nestFolds(nodes: readonly RootContent[], problems: ProblemCollector): readonly MarkdownContent[] {
   const topLevel: MarkdownContent[] = [];
-  const openFolds: DetailsElement[] = [];
+  const openFolds: Fold[] = [];
   let isInSummary = false;
   for (const part of nodes.flatMap((node) => toContentAndFoldTags(node, problems))) {
     const innermostFold = openFolds.at(-1);
@@ -43,7 +40,7 @@ export function nestDetailsElements(
           problems.add(part.at, createTooDeepProblem(/* line, unused */ 0).message);
           return topLevel;
         }
-        const newFold: DetailsElement = { type: 'fold', summary: [], children: [], at: part.at };
+        const newFold: Fold = { type: 'fold', summary: [], children: [], at: part.at };
         (innermostFold?.children ?? topLevel).push(newFold);
         openFolds.push(newFold);
         break;

@@ -2,7 +2,13 @@ import { parseYamlNumber } from '../../../../shared/amounts/parse-amount.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';
 import { listShape, mapShape, transformShape, refineShape, type YamlShape } from '../../../lib/files/shape/shape.ts';
 import type { YamlTree } from '../../../lib/files/shape/tree.ts';
-import { amountShape, phraseShape, rawTextShape, booleanShape, wordShape } from '../../../lib/files/shape/values.ts';
+import {
+  amountShape,
+  sanitisedLineShape,
+  rawTextShape,
+  booleanShape,
+  wordShape,
+} from '../../../lib/files/shape/values.ts';
 import { labKeys, labSynonyms } from '../../../core/requests/lab-keys.ts';
 
 const isText = (tree: YamlTree) => tree.kind === 'leaf' && typeof tree.value === 'string';
@@ -15,10 +21,10 @@ const isMap = (tree: YamlTree) => tree.kind === 'map';
  * values are ignored here.
  */
 const summaryShape: YamlShape<string | null> = {
-  ...phraseShape(),
+  ...sanitisedLineShape(),
   read: (tree, location) => {
     const isVisibleText = tree.kind === 'leaf' && typeof tree.value !== 'boolean' && /[^\s\p{Cc}]/u.test(tree.text);
-    return isVisibleText ? phraseShape().read(tree, location) : null;
+    return isVisibleText ? sanitisedLineShape().read(tree, location) : null;
   },
 };
 
@@ -27,7 +33,7 @@ const engineTargetShape = refineShape(
   { ...rawTextShape, description: '`vm`', schema: { const: 'vm' } },
   /* placeholder */ '',
   (engineTarget, { path, findings }) => {
-    if (engineTarget !== 'vm' && findings.wasRead(path))
+    if (engineTarget !== 'vm' && findings.isValueValid(path))
       findings.reportUnreadable(path, findings.getValuePosition(path), [
         'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
       ]);
@@ -48,7 +54,7 @@ export const defaultNodeKeyPattern = /^(?:default[-_]?)?node$/i;
 export const frontMatterShape = section(
   'the front matter of a walkthrough',
   {
-    title: required(phraseShape(), 'Its name on Home.'),
+    title: required(sanitisedLineShape(), 'Its name on Home.'),
     minutes: required(amountShape({ unit: 'min', min: 0.01, max: 600, allowsFractions: true }), 'How long it takes.'),
     ...labKeys,
     on: optional(engineTargetShape, null, 'The lab needs virtual machines.'),
@@ -66,11 +72,11 @@ export const frontMatterShape = section(
       {},
       'Names for nodes that are looked up in the lab. With `leader: databases.nb.quorum.leader`, `$leader` can stand wherever a node can.',
     ),
-    learned: optional(listShape(phraseShape(), 'a list of sentences'), [], 'Shown at the end.'),
+    learned: optional(listShape(sanitisedLineShape(), 'a list of sentences'), [], 'Shown at the end.'),
   },
   {
-    synonyms: { ...labSynonyms, Memory: 'memoryMiB', RAM: 'memoryMiB' },
-    spellings: { node: defaultNodeKeyPattern },
+    suggestedKeys: { ...labSynonyms, Memory: 'memoryMiB', RAM: 'memoryMiB' },
+    acceptedSpellings: { node: defaultNodeKeyPattern },
     // An unknown key only counts as a misspelling of one of these keys if its value passes that key's test.
     typoValueTests: {
       title: isText,

@@ -27,8 +27,8 @@ export interface FrontMatter {
   readonly recipe: RecipeInfo;
   readonly defaultNode: string | null;
   /** The entries under the key `find`. Each maps a variable to the path of a node's name in the lab's view. */
-  readonly find: Readonly<Record<string, string>>;
-  readonly learned: readonly string[];
+  readonly nodeVariablePaths: Readonly<Record<string, string>>;
+  readonly learningOutcomes: readonly string[];
   /**
    * Returns the position of a value in the file, e.g. `findPosition('find', 'leader')` for the key `leader` under
    * `find`.
@@ -92,7 +92,7 @@ function buildFrontMatter(
   const nodes = [...listNumberedNodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
   const defaultNode = readDefaultNode(values.node, yamlFindings, { nodes, recipe });
   const findPosition = (...path: readonly string[]) => yamlFindings.getValuePosition(path);
-  const parsedVariablePaths = Object.entries(find).filter(([name]) => yamlFindings.wasRead(['find', name]));
+  const parsedVariablePaths = Object.entries(find).filter(([name]) => yamlFindings.isValueValid(['find', name]));
   return {
     title,
     minutes,
@@ -100,8 +100,8 @@ function buildFrontMatter(
     needs,
     recipe,
     defaultNode,
-    find: Object.fromEntries(parsedVariablePaths),
-    learned,
+    nodeVariablePaths: Object.fromEntries(parsedVariablePaths),
+    learningOutcomes: learned,
     findPosition,
   };
 }
@@ -112,10 +112,10 @@ function buildFrontMatter(
  */
 function readYaml(text: string, firstLine: number, problems: ProblemCollector): YamlText | null {
   const source = new YamlText(text, { firstLine });
-  if (source.faults.length === 0) return source;
-  for (const { at, message, fix } of source.faults) problems.add(at, message, fix);
+  if (source.syntaxErrors.length === 0) return source;
+  for (const { position, message, fix } of source.syntaxErrors) problems.add(position, message, fix);
   const withoutProse = new YamlText(text.replaceAll(/^(title|summary|description):.*/gm, '$1: text'), { firstLine });
-  return withoutProse.faults.length === 0 ? withoutProse : null;
+  return withoutProse.syntaxErrors.length === 0 ? withoutProse : null;
 }
 
 /**
@@ -142,7 +142,7 @@ function readDefaultNode(
 ): string | null {
   if (node === null) return null;
   // The key as the author spelt it, e.g. `defaultNode`, for the position of an error.
-  const key = yamlFindings.has(['node'])
+  const key = yamlFindings.hasKey(['node'])
     ? 'node'
     : (yamlFindings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
   const looksLikeNodeCount = /^\d+$/.test(node);
@@ -151,7 +151,7 @@ function readDefaultNode(
     : validateNodeName(node, lab);
   if (problem === null) return node;
   const offsetInValue = 0;
-  if (yamlFindings.wasRead(['node'])) yamlFindings.refuse([key], problem, offsetInValue);
+  if (yamlFindings.isValueValid(['node'])) yamlFindings.refuse([key], problem, offsetInValue);
   // Go on with a valid node, so that the commands cause no further errors.
   return 'node-1';
 }
@@ -165,7 +165,7 @@ function warnOfSkippedKeys(yamlFindings: ValidationFindings, recipe: RecipeInfo)
     const message = `"${key}" is not a key of ${frontMatterShape.description}. It has no effect here.`;
     if (recipe.parameters.some((parameter) => parameter.key === key))
       yamlFindings.warn([key], [message, 'To set it for the lab, move it below `settings`.']);
-    else if (!yamlFindings.has(['summary']) && didYouMean(key, ['summary']) !== null)
+    else if (!yamlFindings.hasKey(['summary']) && didYouMean(key, ['summary']) !== null)
       yamlFindings.warn([key], [message, 'Did you mean "summary"?']);
   }
 }

@@ -4,8 +4,8 @@ import type { ParsedMarkdown } from './markdown.ts';
 export interface HtmlTag {
   /** The element's name in lower case. */
   readonly name: string;
-  readonly closes: boolean;
-  attribute(name: string): string | null;
+  readonly isEndTag: boolean;
+  getAttribute(name: string): string | null;
 }
 
 /** The elements that count as HTML even if the file has no end tag for them. */
@@ -15,17 +15,17 @@ const elementsWithOptionalEndTag = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'detail
  * Parses an HTML tag. Returns null for a placeholder in angle brackets, such as `<name>`. A placeholder has no
  * attributes, and the file has no end tag for it.
  */
-export function parseHtmlTag(html: string, { closedTags }: Pick<ParsedMarkdown, 'closedTags'>): HtmlTag | null {
+export function parseHtmlTag(html: string, { endTagNames }: Pick<ParsedMarkdown, 'endTagNames'>): HtmlTag | null {
   const [, slash, tagName, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];
   const name = tagName?.toLowerCase();
   if (name === undefined) return null;
   const hasAttributeOrClosesItself = /[=/]/.test(attributes);
-  const isRealTag = closedTags.has(name) || elementsWithOptionalEndTag.includes(name) || hasAttributeOrClosesItself;
+  const isRealTag = endTagNames.has(name) || elementsWithOptionalEndTag.includes(name) || hasAttributeOrClosesItself;
   if (!isRealTag) return null;
   return {
     name,
-    closes: slash === '/',
-    attribute: (key) => {
+    isEndTag: slash === '/',
+    getAttribute: (key) => {
       // Matches `key="value"`, `key='value'` or `key=value`, with one group for each form.
       const match = new RegExp(`\\s${key}\\s*=\\s*(?:"([^"]*)"|'([^']*)'|([^\\s>]+))`, 'i').exec(attributes);
       return match === null ? null : (match[1] ?? match[2] ?? match[3] ?? '');

@@ -4,7 +4,7 @@ import { parseHtmlTag, type HtmlTag } from './html.ts';
 import { convertImage, convertLink } from './links.ts';
 import type { ParseContext } from './parse-context.ts';
 
-const asText = (text: string): readonly WalkthroughInline[] => [{ type: 'text', text: text }];
+const asText = (text: string): readonly WalkthroughInline[] => [{ type: 'text', text }];
 
 /**
  * Converts the inline Markdown of a paragraph, list item or table cell to a walkthrough's inline content. Simple HTML
@@ -27,13 +27,14 @@ export function parseInlineContent(
     const innermost = openElements.at(-1);
     const isAlreadyOpen = openElements.some((element) => element.tag.name === tag?.name);
     if (tag === null) appendContent(convertMarkdownNode(node, context));
-    else if (tag.name === 'img') appendContent(convertImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
+    else if (tag.name === 'img')
+      appendContent(convertImage(tag.getAttribute('src') ?? '', tag.getAttribute('alt') ?? ''));
     else if (!Object.hasOwn(inlineTypeByTag, tag.name)) {
       // This tag has no Markdown equivalent. It becomes a space, unless a space could split a word.
       const mayOccurWithinWord = /^(?:su[bp]|span|u|wbr)$/.test(tag.name);
       appendContent(mayOccurWithinWord ? [] : asText(' '));
-    } else if (!tag.closes && !isAlreadyOpen) openElements.push({ tag, content: [] });
-    else if (tag.closes && innermost?.tag.name === tag.name) {
+    } else if (!tag.isEndTag && !isAlreadyOpen) openElements.push({ tag, content: [] });
+    else if (tag.isEndTag && innermost?.tag.name === tag.name) {
       openElements.pop();
       appendContent(convertHtmlElement(innermost.tag, innermost.content, node, context));
     }
@@ -66,13 +67,13 @@ function convertHtmlElement(
 ): readonly WalkthroughInline[] {
   const type = inlineTypeByTag[tag.name] ?? 'emphasis';
   if (type === 'code') return [{ type, text: inlineToPlainText(content) }];
-  if (type === 'link') return convertLink(tag.attribute('href') ?? '', content, endTagNode.position?.start, context);
+  if (type === 'link') return convertLink(tag.getAttribute('href') ?? '', content, endTagNode.position?.start, context);
   return [{ type, content }];
 }
 
 /** Converts one inline Markdown node. HTML that is not a tag is shown as text, unless it is a comment. */
 function convertMarkdownNode(node: PhrasingContent, context: ParseContext): readonly WalkthroughInline[] {
-  const resolveReference = (name: string) => context.markdown.definitions.get(name) ?? '';
+  const resolveReference = (name: string) => context.markdown.linkDefinitions.get(name) ?? '';
   switch (node.type) {
     case 'text':
       return asText(node.value.replaceAll('\n', ' '));

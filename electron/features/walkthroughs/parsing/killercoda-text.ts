@@ -1,4 +1,4 @@
-import { isExecAction } from './fence.ts';
+import { isExecAnnotation } from './fence.ts';
 import { isShellLanguage } from './fence-info.ts';
 import { FenceTracker } from './tidy-markdown.ts';
 
@@ -32,11 +32,11 @@ export function convertKillercodaMarkdown(text: string): string {
     // command.
     const sampleLanguage = isShellLanguage(language) || language === '' ? 'text' : language;
     const commandLanguage = isShellLanguage(language) ? language : 'bash';
-    lines[index] = openingMarker + (isExecAction(action) ? `${commandLanguage} node-1` : sampleLanguage);
+    lines[index] = openingMarker + (isExecAnnotation(action) ? `${commandLanguage} node-1` : sampleLanguage);
     openingLineIndex = null;
   };
   for (const line of text.trim().split('\n')) {
-    const { is: lineKind, action } = fences.next(line);
+    const { fencePart: lineKind, action } = fences.classifyNextLine(line);
     if (lineKind === 'start') openingLineIndex = lines.length;
     if (lineKind === 'end') finishFence(action);
     const lineWithoutAction = action === undefined ? line : line.slice(0, line.indexOf('{{'));
@@ -61,7 +61,7 @@ function convertLine(line: string): string {
   const commands: string[] = [];
   const converted = line
     .replaceAll(inlineCodeWithAction, (_all, _backticks, code: string, action: string) => {
-      if (isExecAction(action.trim())) commands.push(code.trim());
+      if (isExecAnnotation(action.trim())) commands.push(code.trim());
       return `\`${code}\``;
     })
     .replace(majorHeading, '###')

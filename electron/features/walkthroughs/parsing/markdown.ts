@@ -18,11 +18,11 @@ export interface ParsedMarkdown {
    * The actions of the tutorial platform Killercoda that follow closing fences, e.g. `exec` for `{{exec}}`, by line
    * number.
    */
-  readonly actions: ReadonlyMap<number, string>;
+  readonly annotationsByLine: ReadonlyMap<number, string>;
   /** The addresses of reference links such as `[text][name]`, by name. */
-  readonly definitions: ReadonlyMap<string, string>;
+  readonly linkDefinitions: ReadonlyMap<string, string>;
   /** The names of the HTML elements that have an end tag somewhere in the file. */
-  readonly closedTags: ReadonlySet<string>;
+  readonly endTagNames: ReadonlySet<string>;
 }
 
 /**
@@ -53,7 +53,14 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
     if ('children' in node) for (const child of node.children.toReversed()) stack.push([child, depth + 1]);
   }
   const closedTags = new Set([...text.matchAll(/<\/([a-z]\w*)\s*>/gi)].map(([, name = '']) => name.toLowerCase()));
-  return { root, lines: text.split('\n'), nodes, actions: tidied.actions, definitions, closedTags };
+  return {
+    root,
+    lines: text.split('\n'),
+    nodes,
+    annotationsByLine: tidied.actions,
+    linkDefinitions: definitions,
+    endTagNames: closedTags,
+  };
 }
 
 /**

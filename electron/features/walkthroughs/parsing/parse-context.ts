@@ -17,12 +17,12 @@ export interface ParseContext {
   /** The node on which a code block runs if it names none. If null, such blocks are only displayed. */
   readonly defaultNode: string | null;
   /** The names under which earlier commands save their output. */
-  readonly saved: Set<string>;
-  readonly assigned: Set<string>;
+  readonly savedVariables: Set<string>;
+  readonly assignedShellVariables: Set<string>;
   /** The entries of `nodes` that earlier commands have removed. Checks can still refer to them. */
-  readonly removed: Set<string>;
+  readonly removedNodes: Set<string>;
   /** The numbers of the lines whose checkbox was parsed as a check or a choice. */
-  readonly boxes: Set<number>;
+  readonly parsedCheckboxLines: Set<number>;
   /** Switches to another lab, which a command deploys in place of this one. */
   replaceLab(recipe: RecipeInfo, nodeCount: number): void;
   /** All recipes. */

@@ -18,7 +18,7 @@ export class ProblemCollector {
   }
 
   /** The validation errors, in the order of the file. */
-  get all(): readonly ValidationProblem[] {
+  get errors(): readonly ValidationProblem[] {
     return sortAndLimit([...this.#errors.values()], 'mistake');
   }
 
@@ -67,7 +67,7 @@ export const formatProblemLine = (file: string, { line, column, message, fix }: 
 /**
  * Formats errors and warnings in the order of the file, e.g. `first-lab.md:12:1: warning: This fence is not closed.`
  */
-export function formatWalkthroughProblems(
+export function formatValidationProblems(
   file: string,
   errors: readonly ValidationProblem[],
   warnings: readonly ValidationProblem[] = [],

@@ -8,7 +8,7 @@ import type {
 import { normaliseLineEnds } from '../../../lib/files/decode-text.ts';
 import type { RequestContext } from '../../../core/requests/request.ts';
 import { parseStepBlocks } from './blocks.ts';
-import { nestDetailsElements, type MarkdownContent } from './folds.ts';
+import { nestFolds, type MarkdownContent } from './folds.ts';
 import { validateFindPath } from '../checks/found-nodes.ts';
 import { parseFrontMatter, type FrontMatter } from './front-matter.ts';
 import { parseInlineContent, inlineToPlainText } from './inline.ts';
@@ -52,7 +52,7 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
   const frontMatter = parseFrontMatter(firstNode?.type === 'yaml' ? firstNode : undefined, recipes, problems);
   const getContext = createContextFactory({ problems, markdown, recipes }, frontMatter);
   const contextOutsideSteps = getContext(/* stepId */ '');
-  for (const [name, path] of Object.entries(frontMatter?.find ?? {})) {
+  for (const [name, path] of Object.entries(frontMatter?.nodeVariablePaths ?? {})) {
     const problem = validateFindPath(path, contextOutsideSteps);
     if (problem !== null) problems.add(frontMatter?.findPosition('find', name), ...problem);
   }
@@ -66,7 +66,7 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
   const parseBlocks = (contents: readonly MarkdownContent[], stepId: string) =>
     parseStepBlocks(contents, getContext(stepId));
   const introId = allocateStepId(introTitle, takenStepIds);
-  const intro = parseBlocks(nestDetailsElements(sections.intro, problems), introId);
+  const intro = parseBlocks(nestFolds(sections.intro, problems), introId);
   // An introduction of a single paragraph is only the summary. A longer one becomes a step.
   const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
   const introStep = {
@@ -79,23 +79,23 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
     ...(isOnlySummary ? [] : [introStep]),
     ...stepsWithHeadings.map(({ content, ...step }) => ({
       ...step,
-      blocks: parseBlocks(nestDetailsElements(content, problems), step.id),
+      blocks: parseBlocks(nestFolds(content, problems), step.id),
     })),
   ];
   for (const step of steps) reportUnfulfillableChecks(step, problems);
   reportUnparsedLines(contextOutsideSteps);
   if (steps.length === 0) problems.add(undefined, 'There are no steps.', 'Each step begins with a line `## Title`.');
-  const { all: errors, warnings } = problems;
+  const { errors, warnings } = problems;
   if (frontMatter === null || errors.length > 0) return { walkthrough: null, problems: errors, warnings };
-  const { title, minutes, needs, find, learned } = frontMatter;
+  const { title, minutes, needs, nodeVariablePaths, learningOutcomes } = frontMatter;
   const walkthrough = {
     title,
     summary: frontMatter.summary ?? extractSummary(intro),
     minutes,
     needs,
     steps,
-    ...(Object.keys(find).length === 0 ? {} : { find }),
-    ...(learned.length === 0 ? {} : { learned }),
+    ...(Object.keys(nodeVariablePaths).length === 0 ? {} : { find: nodeVariablePaths }),
+    ...(learningOutcomes.length === 0 ? {} : { learned: learningOutcomes }),
   };
   return { walkthrough, problems: [], warnings };
 }
@@ -117,7 +117,7 @@ function createContextFactory(
   frontMatter: FrontMatter | null,
 ): (stepId: string) => ParseContext {
   let recipe = frontMatter?.recipe ?? null;
-  const nodeVariables = Object.keys(frontMatter?.find ?? {}).map((name) => `$${name}`);
+  const nodeVariables = Object.keys(frontMatter?.nodeVariablePaths ?? {}).map((name) => `$${name}`);
   const nodes = [...listNumberedNodeNames(frontMatter?.needs.nodes ?? 0), ...nodeVariables];
   const savedOutputNames = new Set<string>();
   const assignedShellVariables = new Set<string>();
@@ -128,10 +128,10 @@ function createContextFactory(
     return {
       ...shared,
       nodes,
-      saved: savedOutputNames,
-      assigned: assignedShellVariables,
-      removed: removedNodes,
-      boxes: parsedCheckboxLines,
+      savedVariables: savedOutputNames,
+      assignedShellVariables,
+      removedNodes,
+      parsedCheckboxLines,
       defaultNode: frontMatter?.defaultNode ?? null,
       get recipe() {
         return recipe;

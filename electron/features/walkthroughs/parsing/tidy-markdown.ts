@@ -45,21 +45,24 @@ export class FenceTracker {
    * Classifies the next line. If it closes a fence, also returns the Killercoda action after the marker, e.g. `exec`
    * for `{{exec}}`.
    */
-  next(line: string): { readonly is: 'text' | 'start' | 'content' | 'end'; readonly action?: string } {
+  classifyNextLine(line: string): {
+    readonly fencePart: 'text' | 'start' | 'content' | 'end';
+    readonly action?: string;
+  } {
     const [, marker, afterMarker = ''] = /^(`{3,}|~{3,})(.*)$/s.exec(line.replace(containerPrefix, '')) ?? [];
     if (this.#openingMarker === null) {
       // Further backticks on the line make it inline code instead of a fence.
-      if (marker === undefined || (marker.startsWith('`') && afterMarker.includes('`'))) return { is: 'text' };
+      if (marker === undefined || (marker.startsWith('`') && afterMarker.includes('`'))) return { fencePart: 'text' };
       this.#openingMarker = marker;
-      return { is: 'start' };
+      return { fencePart: 'start' };
     }
     // A closing fence is at least as long as the opening one, and is only followed by an optional `{{ACTION}}`.
     const closingMatch =
       marker?.startsWith(this.#openingMarker) === true ? /^(?:\{\{([^{}]*)\}\})?$/.exec(afterMarker.trim()) : null;
-    if (closingMatch === null) return { is: 'content' };
+    if (closingMatch === null) return { fencePart: 'content' };
     this.#openingMarker = null;
     const [, action] = closingMatch;
-    return { is: 'end', ...(action === undefined ? {} : { action: action.trim() }) };
+    return { fencePart: 'end', ...(action === undefined ? {} : { action: action.trim() }) };
   }
 }
 
@@ -83,7 +86,7 @@ export function tidyMarkdown(
   for (const [index, line] of lines.entries()) {
     const prefix = containerPrefix.exec(line)?.[0] ?? '';
     const lineNumber = index + 1;
-    const { is: fencePart, action } = fences.next(line);
+    const { fencePart, action } = fences.classifyNextLine(line);
     // The marker of each quote, list item and footnote ends in one of these characters.
     const nestingDepth = prefix.match(/[>*+.):-]/g)?.length ?? 0;
     // Lines in a fence have limits too, though higher ones, in case the parser does not recognise that fence.

@@ -24,7 +24,7 @@ const commandFencePattern =
  * raw text is scanned, so that such lines are found wherever they are. The syntax tree only tells which lines are in a
  * fence or can be ignored.
  */
-export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext): void {
+export function reportUnparsedLines({ markdown, parsedCheckboxLines, problems }: ParseContext): void {
   const { lines, nodes: syntaxNodes } = markdown;
   // By line number. Comments, the front matter, and fences with examples of Markdown are `ignored`. Lines in any other
   // fence are `fenced`.
@@ -42,7 +42,7 @@ export function reportUnparsedLines({ markdown, boxes, problems }: ParseContext)
   for (const [index, rawLine] of lines.entries()) {
     const position = { line: index + 1, column: 1 };
     const kind = lineKinds.get(position.line);
-    const wasCheckboxParsed = boxes.has(position.line);
+    const wasCheckboxParsed = parsedCheckboxLines.has(position.line);
     if (kind === 'ignored' || wasCheckboxParsed) continue;
     const line = stripHiddenHtml(rawLine);
     const hasCondition = [...line.matchAll(/`([^`]+)`/g)].some(([, code = '']) => looksLikeCondition(code));

@@ -16,7 +16,7 @@ const tokenCommandPattern = /\b(?:add|token|invite)\b/;
 /** A command of a draft. */
 /** The variable that stores the command's output for a later command, or null. */
 interface DraftCommand extends ShellHistoryEntry {
-  readonly save: string | null;
+  readonly outputVariable: string | null;
 }
 
 /**
@@ -79,9 +79,9 @@ function buildLabFrontMatter(request: LabRequest | null, recipe: RecipeInfo | nu
 }
 
 /** Formats a command as a code fence that names its node, or `quorate` for a command of Quorate itself. */
-function formatFence({ node, text, save }: DraftCommand): string {
+function formatFence({ node, text, outputVariable }: DraftCommand): string {
   const isQuorateCommand = node === null;
-  const saveAttribute = save === null ? '' : ` save=${save}`;
+  const saveAttribute = outputVariable === null ? '' : ` save=${outputVariable}`;
   const target = isQuorateCommand ? 'quorate' : `${node}${saveAttribute}`;
   const introduction = isQuorateCommand ? '' : `On **${node}**:\n\n`;
   // A fence has at least three backticks, and more than any run of backticks in the text.
@@ -100,7 +100,7 @@ function deriveTitle({ text }: ShellHistoryEntry): string {
  * `outputVariable` of the command that printed the token. A password becomes `$PASSWORD`.
  */
 function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftCommand[] {
-  const masked = commands.map((command): DraftCommand => ({ ...command, save: null }));
+  const masked = commands.map((command): DraftCommand => ({ ...command, outputVariable: null }));
   const variableByToken = new Map<string, string>();
   for (const [index, command] of masked.entries()) {
     const text = command.text.replaceAll(tokenPattern, (token) => {
@@ -111,10 +111,10 @@ function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftComm
       // Assume that the token comes from the latest earlier command that can print one.
       const producerIndex = masked.findLastIndex(
         (candidate, candidateIndex) =>
-          candidateIndex < index && candidate.save === null && tokenCommandPattern.test(candidate.text),
+          candidateIndex < index && candidate.outputVariable === null && tokenCommandPattern.test(candidate.text),
       );
       const producer = masked[producerIndex];
-      if (producer !== undefined) masked[producerIndex] = { ...producer, save: name };
+      if (producer !== undefined) masked[producerIndex] = { ...producer, outputVariable: name };
       return `$${name}`;
     });
     masked[index] = { ...(masked[index] ?? command), text: maskPasswords(text) };

@@ -10,7 +10,7 @@ import { findLabRecipe, type Catalogue } from '../../../core/recipes/catalogue.t
 
 export interface RecorderDeps {
   readonly client: Pick<BackendClient, 'subscribe'>;
-  readonly engine: Pick<Engine, 'list' | 'copyEndFrom'>;
+  readonly engine: Pick<Engine, 'list' | 'copyTailFrom'>;
   readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
 }
 
@@ -19,7 +19,7 @@ export interface RecorderDeps {
  * from them.
  */
 export class WalkthroughRecorder {
-  readonly since = Date.now();
+  readonly startedAt = Date.now();
   readonly #recording = new LabRecording();
   readonly #unsubscribe: () => void;
 
@@ -45,14 +45,14 @@ export class WalkthroughRecorder {
    * Returns everything recorded so far as the draft of a walkthrough. It can be called repeatedly.
    * @throws LabError 'engine/*' if the typed commands cannot be read from the nodes
    */
-  async draft(): Promise<string> {
+  async buildDraft(): Promise<string> {
     await this.#captureCurrentView();
     const { request } = this.#recording;
     const recipe = request === null ? null : (findLabRecipe(this.deps.recipes, request)?.info ?? null);
-    const durationMinutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
+    const durationMinutes = Math.max(1, Math.round((Date.now() - this.startedAt) / 60_000));
     return buildWalkthroughDraft(
       this.#recording,
-      await readCommandsTypedSince(this.deps.engine, this.lab, this.since),
+      await readCommandsTypedSince(this.deps.engine, this.lab, this.startedAt),
       recipe,
       durationMinutes,
     );

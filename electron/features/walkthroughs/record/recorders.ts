@@ -6,7 +6,7 @@ import { WalkthroughRecorder, type RecorderDeps } from './recorder.ts';
 /** The registry of the labs that are being recorded for the draft of a walkthrough. */
 export class WalkthroughRecorders {
   readonly #recorders = new Map<string, WalkthroughRecorder>();
-  readonly #watchers = new Set<{ readonly lab: string; readonly push: (startedAt: number | null) => void }>();
+  readonly #watchers = new Set<{ readonly lab: string; readonly onChange: (startedAt: number | null) => void }>();
 
   constructor(
     private readonly deps: RecorderDeps,
@@ -40,7 +40,7 @@ export class WalkthroughRecorders {
     const recorder = this.#recorders.get(lab);
     if (recorder === undefined)
       throw new LabError('input/unknown', `${lab} is not being recorded.`, { field: 'lab', fix: 'Start a recording.' });
-    const text = await recorder.draft();
+    const text = await recorder.buildDraft();
     const path = await this.files.storeDraft(lab, text);
     this.#closeRecorder(lab);
     return { text, path };
@@ -51,9 +51,9 @@ export class WalkthroughRecorders {
    * Returns a function that unsubscribes.
    */
   watch(lab: string, onChange: (startedAt: number | null) => void): () => void {
-    const watcher = { lab, push: onChange };
+    const watcher = { lab, onChange };
     this.#watchers.add(watcher);
-    onChange(this.#recorders.get(lab)?.since ?? null);
+    onChange(this.#recorders.get(lab)?.startedAt ?? null);
     return () => this.#watchers.delete(watcher);
   }
 
@@ -68,7 +68,7 @@ export class WalkthroughRecorders {
   }
 
   #notify(lab: string): void {
-    const startedAt = this.#recorders.get(lab)?.since ?? null;
-    for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.push(startedAt);
+    const startedAt = this.#recorders.get(lab)?.startedAt ?? null;
+    for (const watcher of this.#watchers) if (watcher.lab === lab) watcher.onChange(startedAt);
   }
 }

@@ -4,7 +4,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 /** A condition that is true in a view of the lab. */
 export interface TrueCondition {
   /** What a walkthrough's check tests, e.g. `nodes.node-1.state = running`. */
-  readonly condition: string;
+  readonly expression: string;
   /** The text for a check that the condition is true. */
   readonly description: string;
   /** The text for a check that the condition has become false, or null if such a check makes no sense. */
@@ -18,7 +18,7 @@ export interface TrueCondition {
 export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
   const conditions: TrueCondition[] = [];
   const add = (expression: string, description: string, negatedDescription: string | null = null) =>
-    conditions.push({ condition: expression, description, negatedDescription });
+    conditions.push({ expression, description, negatedDescription });
   for (const { name, state, cut } of view.nodes) {
     add(`nodes.${name}.state = ${state}`, `${name} is ${state}`);
     add(`nodes.${name}.cut = ${cut}`, `${name} is ${cut ? 'disconnected' : 'connected'}`);
@@ -53,7 +53,7 @@ export function listTrueConditions(view: LabView): ReadonlyMap<string, TrueCondi
     add(`entities.${quoteIfNeeded(name)}`, `The ${kind} ${name} exists`, `The ${kind} ${name} is gone`);
     if (state !== null) add(`entities.${quoteIfNeeded(name)}.state = ${state}`, `The ${kind} ${name} is ${state}`);
   }
-  return new Map(conditions.map((entry) => [entry.condition, entry]));
+  return new Map(conditions.map((entry) => [entry.expression, entry]));
 }
 
 const quorumStateTexts = {
@@ -76,19 +76,21 @@ export function proposeChecks(
   before: ReadonlyMap<string, TrueCondition>,
   after: ReadonlyMap<string, TrueCondition>,
 ): readonly string[] {
-  const becameTrue = [...after.values()].filter(({ condition }) => !before.has(condition));
+  const becameTrue = [...after.values()].filter(({ expression }) => !before.has(expression));
   const becameFalse = [...before.values()].filter(
-    ({ condition, negatedDescription }) => negatedDescription !== null && !after.has(condition),
+    ({ expression, negatedDescription }) => negatedDescription !== null && !after.has(expression),
   );
   // Drop the existence check of a new item if there is also a check of its state, which implies it.
   const mostSpecific = becameTrue.filter(
-    ({ condition }) =>
+    ({ expression }) =>
       !becameTrue.some(
-        (other) => other.condition.startsWith(`${condition}.`) || other.condition.startsWith(`${condition} `),
+        (other) => other.expression.startsWith(`${expression}.`) || other.expression.startsWith(`${expression} `),
       ),
   );
   return [
-    ...mostSpecific.map(({ description, condition }) => `- [ ] ${description} \`${condition}\``),
-    ...becameFalse.map(({ negatedDescription, condition }) => `- [ ] ${negatedDescription ?? ''} \`not ${condition}\``),
+    ...mostSpecific.map(({ description, expression }) => `- [ ] ${description} \`${expression}\``),
+    ...becameFalse.map(
+      ({ negatedDescription, expression }) => `- [ ] ${negatedDescription ?? ''} \`not ${expression}\``,
+    ),
   ].slice(0, maxChecks);
 }

@@ -23,7 +23,7 @@ export class QuestionAnswers {
   }
 
   /** Whether every right answer of a step was chosen. Wrong choices do not count against it. */
-  areRight({ blocks }: WalkthroughStep): boolean {
+  hasAllRightAnswers({ blocks }: WalkthroughStep): boolean {
     return listQuestionBlocks(blocks).every(({ id, choices }) =>
       choices.every(({ right }, index) => !right || this.#choicesByQuestion.get(id)?.includes(index) === true),
     );

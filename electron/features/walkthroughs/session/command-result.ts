@@ -4,14 +4,14 @@ import type { CommandEnd } from '../../terminals/shell-commands.ts';
 /** The result of running a command of a walkthrough. Secrets are masked. */
 export interface WalkthroughCommandResult {
   /** The command line. */
-  readonly line: string;
+  readonly commandLine: string;
   readonly succeeded: boolean;
   /** The exit code. Null for Quorate's own commands, and if the command did not exit by itself. */
   readonly exitCode: number | null;
   /** The command's stdout and stderr. */
   readonly output: string;
   /** Why the command did not succeed, as a sentence; empty if it did. */
-  readonly why: string;
+  readonly failureReason: string;
 }
 
 /** The exit code after Ctrl-C: 128 + SIGINT. */

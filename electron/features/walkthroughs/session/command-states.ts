@@ -30,7 +30,7 @@ export class CommandStates {
   }
 
   /** Marks a command as running until the returned function is called. */
-  begin({ id }: CommandBlock): () => void {
+  markRunning({ id }: CommandBlock): () => void {
     const addToExecutionCount = (delta: number) => {
       this.#executionCounts.set(id, (this.#executionCounts.get(id) ?? 0) + delta);
       this.onChange();
@@ -44,7 +44,7 @@ export class CommandStates {
    * @param isInTerminal whether a terminal already shows the output. The walkthrough pane then only shows it after a
    *   failure
    */
-  end(command: CommandBlock, result: WalkthroughCommandResult, isInTerminal: boolean): void {
+  recordResult(command: CommandBlock, result: WalkthroughCommandResult, isInTerminal: boolean): void {
     const isExpected = hasExpectedOutcome(command, result);
     const isDone = isExpected || this.isDone(command);
     const showsOutput = !isInTerminal || !isDone;
@@ -77,8 +77,8 @@ function describeExpectedFailure(
 
 const describeUnexpectedOutcome = (
   { fails: isMeantToFail }: CommandBlock,
-  { succeeded, why }: WalkthroughCommandResult,
-): string => (isMeantToFail && succeeded ? 'It was meant to fail, but it succeeded.' : why);
+  { succeeded, failureReason }: WalkthroughCommandResult,
+): string => (isMeantToFail && succeeded ? 'It was meant to fail, but it succeeded.' : failureReason);
 
 /** Describes an unexpected outcome of a command that an earlier execution has already completed. */
 function describeFailedRepeat({ fails: isMeantToFail, save: outputVariable }: CommandBlock): string {

@@ -29,7 +29,7 @@ export async function jumpToStep(
   await session.runOperation('jump', async (reportProgress) => {
     const { snapshots } = session;
     await snapshots.refresh();
-    const snapshotStep = steps.findLastIndex((_, index) => index <= targetStep && snapshots.has(index));
+    const snapshotStep = steps.findLastIndex((_, index) => index <= targetStep && snapshots.canRestore(index));
     // A step that deploys a new lab does not depend on earlier steps, so the replay can start there.
     const deployStep = steps.findLastIndex((step, index) => index < targetStep && listReplacementLabs(step).length > 0);
     const firstReplayedStep = Math.max(0, snapshotStep, deployStep);
@@ -51,11 +51,11 @@ export async function jumpToStep(
       await replayStep(index, session, client, signal, (line, runId) =>
         reportProgress(`Step ${index + 1}: ${line}`, runId),
       );
-    if (snapshotStep !== targetStep && snapshots.canSave(targetStep)) {
+    if (snapshotStep !== targetStep && snapshots.canTake(targetStep)) {
       reportProgress(`Saving the start of step ${targetStep + 1}`);
       await snapshots.take(targetStep, signal);
     }
-    session.show(targetStep);
+    session.showStep(targetStep);
   });
 }
 
@@ -73,8 +73,13 @@ async function replayStep(
   };
   await session.nodes.resolve(index, signal);
   for (const task of groupIntoTasks(session.walkthrough.steps[index]?.blocks ?? [])) {
-    const { failed, faults } = await playTask(task, { client, signal, shell: session.shell, run });
-    assertTaskCompleted(task, failed, faults);
+    const { failedCommands, checkViolations } = await playTask(task, {
+      client,
+      signal,
+      shell: session.shell,
+      runCommand: run,
+    });
+    assertTaskCompleted(task, failedCommands, checkViolations);
   }
 }
 
@@ -86,6 +91,6 @@ async function deployAgain(
   reportProgress: ReportSessionProgress,
 ): Promise<void> {
   await replaceLab(client, lab, walkthrough.needs, signal, reportProgress);
-  shell.replaceSaved(new Map());
+  shell.replaceSavedOutputs(new Map());
   await snapshots.take(0, signal);
 }

@@ -9,7 +9,7 @@ import { SecretMasker } from '../../../core/steps/secrets.ts';
 import type { IdleShell } from '../../terminals/lab-shells.ts';
 import { brokenPipeExitCode, type CommandEnd } from '../../terminals/shell-commands.ts';
 import { formatShellAssignments } from '../../terminals/shell-hooks.ts';
-import { unknownNode } from '../../../lib/unknown-errors.ts';
+import { createNoSuchNodeError } from '../../../lib/unknown-errors.ts';
 import { explainWalkthroughCommandFailure, type WalkthroughCommandResult } from './command-result.ts';
 import { isSecret } from '../../../lib/secrets/is-secret.ts';
 import { performWalkthroughAction, resolveActionRoles } from './perform-action.ts';
@@ -55,12 +55,12 @@ export class LabShell {
       readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
       readonly engine: Pick<Engine, 'exec' | 'list'>;
       /** If a check names a role such as `leader`, this receives a sentence that says which node has the role. */
-      readonly onRole?: (sentence: string) => void;
+      readonly onRoleResolved?: (sentence: string) => void;
     },
     private readonly onSaved: () => void = () => undefined,
   ) {}
 
-  readonly #reportRole = (sentence: string) => this.deps.onRole?.(sentence);
+  readonly #reportRole = (sentence: string) => this.deps.onRoleResolved?.(sentence);
 
   #saveOutput(name: string, output: string): void {
     const value = output.trim();
@@ -68,12 +68,12 @@ export class LabShell {
     if (isSecret(name, value)) this.#secrets.add(value);
   }
 
-  has(name: string): boolean {
+  hasSavedValue(name: string): boolean {
     return this.#savedValues.has(name);
   }
 
   /** Returns the text of a command with the saved values filled in, as Quorate types it. */
-  fill({ text }: Pick<CommandBlock, 'text'>): string {
+  substituteVariables({ text }: Pick<CommandBlock, 'text'>): string {
     return substituteVariables(text, this.variables);
   }
 
@@ -89,17 +89,17 @@ export class LabShell {
     return new Map([...this.#savedValues, ['lab', this.lab]]);
   }
 
-  mask(text: string): string {
+  maskSecrets(text: string): string {
     return this.#secrets.mask(text);
   }
 
   /** A copy of all saved values. It can contain secrets. */
-  get saved(): ReadonlyMap<string, string> {
+  get savedValues(): ReadonlyMap<string, string> {
     return new Map(this.#savedValues);
   }
 
   /** Replaces the saved values by earlier ones, after the lab was restored to that time. */
-  replaceSaved(saved: ReadonlyMap<string, string>): void {
+  replaceSavedOutputs(saved: ReadonlyMap<string, string>): void {
     this.#savedValues.clear();
     for (const [name, value] of saved) this.#saveOutput(name, value);
     this.onSaved();
@@ -115,12 +115,12 @@ export class LabShell {
     signal: AbortSignal,
     { terminal = null, onRun }: LabShellRunOptions = {},
   ): Promise<WalkthroughCommandResult> {
-    const line = this.fill(command);
+    const line = this.substituteVariables(command);
     if (command.node === null) return this.#runQuorateCommand(command, line, signal, onRun);
-    const options = { timeout: commandTimeoutMs, signal };
+    const options = { timeoutMs: commandTimeoutMs, signal };
     const asTimedOut = (result: WalkthroughCommandResult) => ({
       ...result,
-      why: `It was ended after ${commandTimeoutMs / 1000} s.`,
+      failureReason: `It was ended after ${commandTimeoutMs / 1000} s.`,
     });
     if (terminal !== null) {
       const end = await terminal.typist.type(line, options);
@@ -137,7 +137,7 @@ export class LabShell {
    * @param printedOutput the output to show, which can include stderr, unlike the saved output
    */
   recordEnd(command: CommandBlock, end: CommandEnd, printedOutput = end.output ?? ''): WalkthroughCommandResult {
-    const line = this.fill(command);
+    const line = this.substituteVariables(command);
     const why = explainWalkthroughCommandFailure(command, end);
     const succeeded = why === '';
     if (succeeded && command.save !== null && end.output !== null) {
@@ -145,14 +145,20 @@ export class LabShell {
       this.onSaved();
     }
     const { exitCode } = end;
-    return { line: this.mask(line), succeeded, exitCode, output: this.mask(printedOutput.trim()), why };
+    return {
+      commandLine: this.maskSecrets(line),
+      succeeded,
+      exitCode,
+      output: this.maskSecrets(printedOutput.trim()),
+      failureReason: why,
+    };
   }
 
   /**
    * Runs the command of a check, in a shell that exits at the first failing line.
    * @param nodeOrRole a node, or a role, which is resolved on each call
    */
-  async exec(nodeOrRole: string, line: string, options: ExecOptions): Promise<ExecResult> {
+  async execCheckCommand(nodeOrRole: string, line: string, options: ExecOptions): Promise<ExecResult> {
     const [nodeName = nodeOrRole] = await resolveNodesViaBackend(
       this.deps.client,
       { lab: this.lab, words: [nodeOrRole] },
@@ -210,20 +216,26 @@ export class LabShell {
         signal,
       );
       await performWalkthroughAction(this.deps.client, this.lab, action, signal, onRun);
-      return { line, succeeded: true, exitCode: null, output: messages.join('\n'), why: '' };
+      return { commandLine: line, succeeded: true, exitCode: null, output: messages.join('\n'), failureReason: '' };
     } catch (thrown) {
       const { code, message, fix = '' } = toWireError(thrown);
       if (code === 'cancelled' || code.startsWith('engine/')) throw thrown;
-      return { line, succeeded: false, exitCode: null, output: '', why: `${message} ${fix}`.trim() };
+      return {
+        commandLine: line,
+        succeeded: false,
+        exitCode: null,
+        output: '',
+        failureReason: `${message} ${fix}`.trim(),
+      };
     }
   }
 
   async #findNode(nodeName: string): Promise<FoundNode> {
-    const { nodes, missing: listingErrors } = await this.deps.engine.list(this.lab);
+    const { nodes, listingErrors } = await this.deps.engine.list(this.lab);
     const container = nodes.find(({ node }) => node === nodeName);
     if (container !== undefined) return container;
     // The node may be on an engine that could not be listed.
     if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
-    throw unknownNode(this.lab, nodeName, nodes);
+    throw createNoSuchNodeError(this.lab, nodeName, nodes);
   }
 }

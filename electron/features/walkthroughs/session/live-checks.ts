@@ -44,7 +44,7 @@ export class LiveChecks {
       readonly client: Pick<BackendClient, 'subscribe'>;
       readonly checks: readonly WalkthroughCheck[];
       /** Whether the user has confirmed the command of a condition, or it needs no confirmation. */
-      readonly mayRun: (condition: string) => boolean;
+      readonly isCommandAllowed: (condition: string) => boolean;
       readonly onChange: (views: Readonly<Record<string, CheckView>>) => void;
     },
   ) {
@@ -54,7 +54,8 @@ export class LiveChecks {
       // conditions.
       return typeof condition === 'string' ? [] : [{ check, condition }];
     });
-    const isAllowed = ({ check, condition }: ParsedCheck) => condition.kind === 'view' || deps.mayRun(check.condition);
+    const isAllowed = ({ check, condition }: ParsedCheck) =>
+      condition.kind === 'view' || deps.isCommandAllowed(check.condition);
     for (const parsedCheck of this.#checks) {
       const message = isAllowed(parsedCheck) ? '' : unconfirmedMessage;
       this.#checkViewById.set(parsedCheck.check.id, { state: 'unknown', message, since: Date.now() });
@@ -70,7 +71,7 @@ export class LiveChecks {
       if (parsedCheck.condition.kind === 'command' && isAllowed(parsedCheck)) this.#pollCommand(parsedCheck);
   }
 
-  get views(): Readonly<Record<string, CheckView>> {
+  get checkViews(): Readonly<Record<string, CheckView>> {
     return Object.fromEntries(this.#checkViewById);
   }
 
@@ -95,11 +96,11 @@ export class LiveChecks {
     const signal = this.#closeController.signal;
     const startedAt = performance.now();
     void shell
-      .exec(node, shell.fill({ text: command }), { timeout: commandTimeoutMs, signal })
+      .execCheckCommand(node, shell.substituteVariables({ text: command }), { timeoutMs: commandTimeoutMs, signal })
       .then(({ exitCode, stdout, stderr, timedOut }): CheckResult => {
         if (timedOut)
           return { state: 'unknown', message: `The command did not end within ${commandTimeoutMs / 1000} s.` };
-        return evaluateCommandResult(node, exitCode, shell.mask(`${stdout}\n${stderr}`));
+        return evaluateCommandResult(node, exitCode, shell.maskSecrets(`${stdout}\n${stderr}`));
       })
       .catch((thrown: unknown): CheckResult => ({ state: 'unknown', message: toWireError(thrown).message }))
       .then((result) => {
@@ -131,6 +132,6 @@ export class LiveChecks {
       this.#checkViewById.set(id, { state, message, since: stateEnteredAt });
       hasChanged = true;
     }
-    if (hasChanged && !this.#closeController.signal.aborted) this.deps.onChange(this.views);
+    if (hasChanged && !this.#closeController.signal.aborted) this.deps.onChange(this.checkViews);
   }
 }

@@ -22,7 +22,7 @@ type CheckViews = Readonly<Record<string, CheckView>>;
  * A check that misbehaved. `too-early`: it was already done before its commands ran. `open`: it was not done after they
  * ran.
  */
-export interface CheckFault {
+export interface CheckViolation {
   readonly kind: 'too-early' | 'open';
   readonly check: WalkthroughCheck;
   /** The check's state and message at that time. */
@@ -31,8 +31,8 @@ export interface CheckFault {
 
 /** The outcome of playing a task. */
 export interface TaskResult {
-  readonly failed: readonly { readonly command: CommandBlock; readonly result: WalkthroughCommandResult }[];
-  readonly faults: readonly CheckFault[];
+  readonly failedCommands: readonly { readonly command: CommandBlock; readonly result: WalkthroughCommandResult }[];
+  readonly checkViolations: readonly CheckViolation[];
 }
 
 /** What is needed to play a task. */
@@ -40,7 +40,7 @@ export interface TaskPlayer {
   readonly shell: LabShell;
   readonly client: Pick<BackendClient, 'subscribe'>;
   readonly signal: AbortSignal;
-  readonly run: (command: CommandBlock) => Promise<WalkthroughCommandResult>;
+  readonly runCommand: (command: CommandBlock) => Promise<WalkthroughCommandResult>;
 }
 
 /**
@@ -51,19 +51,19 @@ export async function playTask(task: WalkthroughTask, player: TaskPlayer): Promi
   const { shell, client, signal } = player;
   const watcher = watchChecks(task.checks, shell, client);
   try {
-    const viewsBefore = await watcher.until(areAllKnown, checkResultTimeoutMs, signal);
+    const viewsBefore = await watcher.waitUntil(areAllKnown, checkResultTimeoutMs, signal);
     const tooEarlyViolations = listViolations(task.checks, viewsBefore, 'too-early');
     const failedCommands: { command: CommandBlock; result: WalkthroughCommandResult }[] = [];
     for (const command of task.commands) {
-      const result = await player.run(command);
+      const result = await player.runCommand(command);
       if (!hasExpectedOutcome(command, result)) failedCommands.push({ command, result });
     }
     // After a failed command, the checks are unlikely to get done, so only wait briefly.
     const timeoutMs = failedCommands.length > 0 ? checkResultTimeoutMs : doneTimeoutMs;
-    const viewsAfter = await watcher.until(areAllDone, timeoutMs, signal);
+    const viewsAfter = await watcher.waitUntil(areAllDone, timeoutMs, signal);
     return {
-      failed: failedCommands,
-      faults: [...tooEarlyViolations, ...listViolations(task.checks, viewsAfter, 'open')],
+      failedCommands,
+      checkViolations: [...tooEarlyViolations, ...listViolations(task.checks, viewsAfter, 'open')],
     };
   } finally {
     watcher.close();
@@ -80,13 +80,13 @@ export async function findOpenChecks(
   endCondition: 'answered' | 'done',
   timeoutMs: number,
   { shell, client, signal }: Pick<TaskPlayer, 'shell' | 'client' | 'signal'>,
-): Promise<readonly CheckFault[]> {
+): Promise<readonly CheckViolation[]> {
   if (checks.length === 0) return [];
   const watcher = watchChecks(checks, shell, client);
   try {
     return listViolations(
       checks,
-      await watcher.until(endCondition === 'done' ? areAllDone : areAllKnown, timeoutMs, signal),
+      await watcher.waitUntil(endCondition === 'done' ? areAllDone : areAllKnown, timeoutMs, signal),
       'open',
     );
   } finally {
@@ -100,8 +100,8 @@ const areAllDone = (views: CheckViews) => Object.values(views).every(({ state })
 function listViolations(
   checks: readonly WalkthroughCheck[],
   views: CheckViews,
-  kind: CheckFault['kind'],
-): readonly CheckFault[] {
+  kind: CheckViolation['kind'],
+): readonly CheckViolation[] {
   return checks.flatMap((check) => {
     const view = views[check.id];
     if (view === undefined) return [];
@@ -115,7 +115,7 @@ function listViolations(
 function watchChecks(checks: readonly WalkthroughCheck[], shell: LabShell, client: Pick<BackendClient, 'subscribe'>) {
   let listener: (views: CheckViews) => void = () => undefined;
   const liveChecks = new LiveChecks({
-    mayRun: () => true,
+    isCommandAllowed: () => true,
     shell,
     client,
     checks,
@@ -126,14 +126,14 @@ function watchChecks(checks: readonly WalkthroughCheck[], shell: LabShell, clien
      * Resolves with the checks' states once they satisfy `isWanted`, or at the timeout.
      * @throws LabError 'cancelled'
      */
-    until: async (isWanted: (views: CheckViews) => boolean, timeoutMs: number, signal: AbortSignal) => {
+    waitUntil: async (isWanted: (views: CheckViews) => boolean, timeoutMs: number, signal: AbortSignal) => {
       const reached = deferred<CheckViews>();
       listener = (views) => {
         if (isWanted(views)) reached.resolve(views);
       };
-      listener(liveChecks.views);
+      listener(liveChecks.checkViews);
       try {
-        return (await withFallback(reached.promise, timeoutMs, null, { signal })) ?? liveChecks.views;
+        return (await withFallback(reached.promise, timeoutMs, null, { signal })) ?? liveChecks.checkViews;
       } finally {
         listener = () => undefined;
       }

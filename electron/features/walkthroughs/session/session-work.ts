@@ -57,13 +57,13 @@ export class SessionWork {
   }
 
   /** Shows the error of a background task that no caller awaits. */
-  fail(error: WireError): void {
+  showError(error: WireError): void {
     this.#failure = { error };
     this.onChange();
   }
 
   /** Clears the last error. @param kind if given, only an error from this kind of operation is cleared */
-  forgetError(kind?: WalkthroughWork['kind']): void {
+  clearError(kind?: WalkthroughWork['kind']): void {
     if (kind === undefined || this.#failure?.kind === kind) this.#failure = null;
   }
 }

@@ -26,7 +26,7 @@ export interface SessionStart {
    * The conditions that run a command, and that the learner has allowed to run. Null for a shipped walkthrough, whose
    * conditions need no approval.
    */
-  readonly confirmed: readonly string[] | null;
+  readonly approvedConditions: readonly string[] | null;
   /** The stored progress to resume, or null to start at the first step. */
   readonly progress: WalkthroughProgress | null;
 }
@@ -75,9 +75,11 @@ export class WalkthroughSession {
     const { reached: storedJumpTarget, step: storedStepId, at: storedStepIndex } = progress ?? {};
     this.#lastJumpTarget = storedJumpTarget ?? 0;
     this.#answers = new QuestionAnswers(progress?.answers);
-    const needsNoApproval = start.confirmed === null;
-    const mayRun = (condition: string) => needsNoApproval || start.confirmed.includes(condition);
-    this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheckChanged());
+    const needsNoApproval = start.approvedConditions === null;
+    const mayRun = (condition: string) => needsNoApproval || start.approvedConditions.includes(condition);
+    this.#checks = new StepChecks({ client, commands: this.commands, isCommandAllowed: mayRun }, () =>
+      this.#onCheckChanged(),
+    );
     this.#stepIndex = findStepIndex(walkthrough, storedStepId, storedStepIndex ?? 0);
   }
 
@@ -137,13 +139,15 @@ export class WalkthroughSession {
       at: this.#stepIndex,
       step,
       steps: walkthrough.steps.map((listedStep, index) => this.#getStepProgress(listedStep, index)),
-      firstNode: nextNodeCommand?.node ?? null,
+      nextCommandNode: nextNodeCommand?.node ?? null,
       checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
       answers: this.#answers.listForStep(step),
       complete: this.#isStepComplete(),
-      missed: walkthrough.steps.flatMap((listedStep, index) => (this.#isMissed(listedStep, index) ? [index] : [])),
-      waiting: this.nodes.hasUnresolvedVariables(this.#stepIndex),
+      missedStepIndices: walkthrough.steps.flatMap((listedStep, index) =>
+        this.#isMissed(listedStep, index) ? [index] : [],
+      ),
+      isResolvingNodes: this.nodes.hasUnresolvedVariables(this.#stepIndex),
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: findNextInCourse(name) } : null,
       work: this.#operations.current,
       error: this.#operations.error,
@@ -151,16 +155,16 @@ export class WalkthroughSession {
     };
   }
 
-  get isWorking(): boolean {
+  get isOperationRunning(): boolean {
     return this.#operations.current !== null;
   }
 
-  get isWatched(): boolean {
+  get isShownInApp(): boolean {
     return this.#watchers.size > 0;
   }
 
   /** Shows another step, without changing the lab. @throws LabError 'input/invalid' if there is no such step */
-  show(index: number): void {
+  showStep(index: number): void {
     if (this.walkthrough.steps[index] === undefined)
       throw new LabError('input/invalid', `There is no step ${index + 1}.`, { field: 'step' });
     this.#switchTo(index, { hasEnded: false });
@@ -176,12 +180,12 @@ export class WalkthroughSession {
     const leavesStep = hasEnded || index !== this.#stepIndex;
     if (leavesStep && this.#isStepComplete()) this.#doneStepIds.add(this.step.id);
     if (this.#operations.current?.kind === 'jump') {
-      this.#checks.forget();
+      this.#checks.forgetResults();
       this.#lastJumpTarget = index;
     }
     this.#stepIndex = index;
     this.#hasEnded = hasEnded;
-    this.#operations.forgetError();
+    this.#operations.clearError();
     this.#saveProgress();
     this.#startChecks();
     this.#notify();
@@ -228,7 +232,7 @@ export class WalkthroughSession {
    * Switches to the new version of the walkthrough after its file has changed.
    * @param walkthrough null if the file has validation errors. The session then keeps the old version.
    */
-  replace(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
+  replaceWalkthrough(walkthrough: Walkthrough | null, problems: readonly ValidationProblem[]): void {
     this.#problems = problems;
     if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.unresolvedWalkthrough)) {
       this.#stepIndex = findStepIndex(walkthrough, this.step.id, this.#stepIndex);
@@ -251,7 +255,7 @@ export class WalkthroughSession {
    */
   #startChecks(): void {
     this.#stopChecks();
-    if (!this.isWatched || this.#hasEnded) return;
+    if (!this.isShownInApp || this.#hasEnded) return;
     if (this.nodes.hasUnresolvedVariables(this.#stepIndex)) this.#startNodeLookup();
     else this.#checks.start(this.step);
   }
@@ -263,13 +267,13 @@ export class WalkthroughSession {
   #onCommandChanged(): void {
     const { current, states } = this.commands;
     if (this.#isStepComplete() && current.every((command) => states.isDone(command)))
-      this.#operations.forgetError('solve');
+      this.#operations.clearError('solve');
     this.#notify();
   }
 
   /** Handles a change of a check's state. A complete step is stored as done, and a failure to solve it is cleared. */
   #onCheckChanged(): void {
-    if (this.#isStepComplete()) this.#operations.forgetError('solve');
+    if (this.#isStepComplete()) this.#operations.clearError('solve');
     if (this.#isStepComplete() && !this.#doneStepIds.has(this.step.id)) {
       this.#doneStepIds.add(this.step.id);
       this.#saveProgress();
@@ -282,11 +286,11 @@ export class WalkthroughSession {
    * result, e.g. by electing another leader.
    */
   #startNodeLookup(): void {
-    if (this.isWorking) return;
+    if (this.isOperationRunning) return;
     this.#nodeLookup = new AbortController();
     const { signal } = this.#nodeLookup;
     this.waitUntilReady(signal).catch((thrown: unknown) => {
-      if (!signal.aborted) this.#operations.fail(toWireError(thrown));
+      if (!signal.aborted) this.#operations.showError(toWireError(thrown));
     });
   }
 
@@ -300,7 +304,7 @@ export class WalkthroughSession {
     // one without a majority.
     if (this.#operations.current?.kind === 'jump') return false;
     return (
-      this.#answers.areRight(this.step) &&
+      this.#answers.hasAllRightAnswers(this.step) &&
       !this.nodes.hasUnresolvedVariables(this.#stepIndex) &&
       this.#checks.areDone(this.step)
     );
@@ -320,7 +324,7 @@ export class WalkthroughSession {
     const isPast = index < this.#stepIndex || this.#hasEnded;
     const unfinishedState = isPast ? 'skipped' : 'todo';
     const state = this.#doneStepIds.has(id) ? 'done' : unfinishedState;
-    return { id, title, state, saved: this.snapshots.has(index) };
+    return { id, title, state, hasSnapshot: this.snapshots.canRestore(index) };
   }
 
   #saveProgress(): void {
@@ -333,10 +337,10 @@ export class WalkthroughSession {
       ...(this.#lastJumpTarget === 0 ? {} : { reached: this.#lastJumpTarget }),
       done: [...this.#doneStepIds],
       answers: this.#answers.all,
-      ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),
+      ...(this.start.approvedConditions === null ? {} : { confirmed: [...this.start.approvedConditions] }),
     };
     this.deps.saveProgress(progress).catch((thrown: unknown) => {
-      this.#operations.fail({
+      this.#operations.showError({
         code: 'internal',
         message: `Your progress could not be saved: ${toWireError(thrown).message}`,
       });

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { inlineToPlainText } from '../parsing/inline.ts';
-import { checkResultTimeoutMs, findOpenChecks, playTask, type CheckFault, type TaskResult } from './play-task.ts';
+import { checkResultTimeoutMs, findOpenChecks, playTask, type CheckViolation, type TaskResult } from './play-task.ts';
 import type { WalkthroughSession } from './session.ts';
 import { groupIntoTasks, type WalkthroughTask } from '../tasks.ts';
 import { listShellVariables } from '../variables.ts';
@@ -30,7 +30,7 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
       commands.assertValuesKnown(command);
       const { node } = command;
       const line = formatCommandProgress(session, command);
-      const needsTerminal = node !== null && session.isWatched;
+      const needsTerminal = node !== null && session.isShownInApp;
       // The terminal's `key` is null until an idle terminal is found.
       reportProgress(line, /* runId */ undefined, needsTerminal ? { node, key: null } : undefined);
       const terminal = needsTerminal ? await commands.waitForTerminal(node, signal) : null;
@@ -40,11 +40,11 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
       // A command can save its output in a variable. Fail at once if that variable is not set, because later commands
       // need it.
       const { save: outputVariable } = command;
-      const isOutputMissing = outputVariable !== null && !shell.has(outputVariable);
+      const isOutputMissing = outputVariable !== null && !shell.hasSavedValue(outputVariable);
       if (isOutputMissing) assertTaskCompleted({ checks: [] }, [{ command, result }]);
       return result;
     };
-    const player = { shell, client, signal, run: runCommand };
+    const player = { shell, client, signal, runCommand };
     reportProgress('Looking at the checks');
     await session.waitUntilReady(signal);
     for (const task of groupIntoTasks(session.step.blocks)) {
@@ -62,10 +62,7 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
         if (openChecks.length === 0) continue;
       } else if (haveAllCommandsRun) continue;
       const commandsToRun = haveAllCommandsRun ? task.commands : remainingCommands;
-      const { failed: failedCommands, faults: checkViolations } = await playTask(
-        { checks, commands: commandsToRun },
-        player,
-      );
+      const { failedCommands, checkViolations } = await playTask({ checks, commands: commandsToRun }, player);
       assertTaskCompleted(task, failedCommands, checkViolations);
     }
   });
@@ -95,18 +92,20 @@ export const formatCommandProgress = ({ shell }: WalkthroughSession, command: Co
  */
 export function assertTaskCompleted(
   { checks }: Pick<WalkthroughTask, 'checks'>,
-  failedCommands: TaskResult['failed'],
-  checkViolations: TaskResult['faults'] = [],
+  failedCommands: TaskResult['failedCommands'],
+  checkViolations: TaskResult['checkViolations'] = [],
 ): void {
   const openCheck = checkViolations.find(({ kind }) => kind === 'open');
   const isCompleted = openCheck === undefined && (checks.length > 0 || failedCommands.length === 0);
   if (isCompleted) return;
   const [firstFailure] = failedCommands;
   if (firstFailure === undefined) throw new LabError('step/timeout', describeOpenCheck(openCheck));
-  const { line, succeeded, output, why } = firstFailure.result;
+  const { commandLine, succeeded, output, failureReason } = firstFailure.result;
   const outcome = succeeded ? 'was meant to fail, but succeeded' : 'failed';
-  throw new LabError('command/failed', `\`${line.split('\n')[0] ?? ''}\` ${outcome}.`, { detail: output || why });
+  throw new LabError('command/failed', `\`${commandLine.split('\n')[0] ?? ''}\` ${outcome}.`, {
+    detail: output || failureReason,
+  });
 }
 
-const describeOpenCheck = (openCheck: CheckFault | undefined): string =>
+const describeOpenCheck = (openCheck: CheckViolation | undefined): string =>
   `The check "${inlineToPlainText(openCheck?.check.content ?? [])}" is not done. ${openCheck?.view.message ?? ''}`.trim();

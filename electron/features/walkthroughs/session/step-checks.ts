@@ -11,7 +11,7 @@ interface StepChecksDeps {
   readonly client: Pick<BackendClient, 'subscribe'>;
   readonly commands: Pick<StepCommands, 'shell' | 'states'>;
   /** Whether the user has allowed the command with which a check tests this condition. */
-  readonly mayRun: (condition: string) => boolean;
+  readonly isCommandAllowed: (condition: string) => boolean;
 }
 
 /**
@@ -42,13 +42,13 @@ export class StepChecks {
     this.stop();
     const checks = listStepChecks(step.blocks);
     if (checks.length === 0) return;
-    const { client, commands, mayRun } = this.deps;
+    const { client, commands, isCommandAllowed } = this.deps;
     const onChange = (views: CheckViews) => {
       this.#views = this.#withEarlierChecksDone(step, views);
       this.onChange();
     };
-    this.#liveChecks = new LiveChecks({ shell: commands.shell, client, checks, mayRun, onChange });
-    this.#views = this.#liveChecks.views;
+    this.#liveChecks = new LiveChecks({ shell: commands.shell, client, checks, isCommandAllowed, onChange });
+    this.#views = this.#liveChecks.checkViews;
   }
 
   stop(): void {
@@ -58,7 +58,7 @@ export class StepChecks {
   }
 
   /** Forgets which checks were done, because the lab has been restored to an earlier state. */
-  forget(): void {
+  forgetResults(): void {
     this.#lastDoneViewById.clear();
   }
 

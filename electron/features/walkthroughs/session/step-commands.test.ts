@@ -33,14 +33,14 @@ beforeEach(async () => {
   toy = await ToyLab.open();
   await writeFile(join(toy.folder, '10-toys.md'), text);
   ({ lab } = await toy.client.call('walkthrough.start', { name: 'toys' }));
-  await seen(({ work, steps }) => work === null && steps[0]?.saved === true);
+  await seen(({ work, steps }) => work === null && steps[0]?.hasSnapshot === true);
 });
 
 it('ticks a typed command and saves its output only if it succeeded, and keeps both after a failed second run', async () => {
   toy.type('node-1', 'token', { exitCode: 1, output: 'Error: no' });
   expect(await commands()).toMatchObject([
     { state: 'failed', note: 'It failed with exit code 1.', output: 'Error: no' },
-    { values: [{ name: 'token', shown: null, step: 0 }] },
+    { values: [{ name: 'token', maskedValue: null, step: 0 }] },
     {},
   ]);
   toy.type('node-1', 'token');
@@ -49,7 +49,7 @@ it('ticks a typed command and saves its output only if it succeeded, and keeps b
   toy.type('node-1', 'token', { exitCode: 1, output: 'Error: it exists\nFailed' });
   expect(await commands()).toMatchObject([
     { state: 'done', note: 'The last run failed. `$token` keeps its value from the earlier one.' },
-    { state: 'todo', line: 'join $token', values: [{ shown: '••••••' }] },
+    { state: 'todo', line: 'join $token', values: [{ maskedValue: '••••••' }] },
     {},
   ]);
   expect(toy.variables.get('token')).toBe(secret);
@@ -87,7 +87,7 @@ it('does only what is left, and shows the output that no terminal showed', async
   await toy.client.call('walkthrough.solve', { lab });
   expect(toy.typed).toEqual([`node-2: join ${secret}`, 'node-1: status']);
   await toy.client.call('walkthrough.jump', { lab, step: 0 });
-  expect(await commands()).toMatchObject([{ state: 'todo' }, { values: [{ shown: null }] }, {}]);
+  expect(await commands()).toMatchObject([{ state: 'todo' }, { values: [{ maskedValue: null }] }, {}]);
   expect(toy.variables.has('token')).toBe(false);
   await toy.client.call('walkthrough.solve', { lab });
   expect((await commands())[0]).toMatchObject({ state: 'done', output: '••••••' });
@@ -174,9 +174,9 @@ it('keeps the saved values when the walkthrough is continued from Home', async (
 
 it('names the skipped steps that the lab lacks, until a jump has played them', async () => {
   await show(1);
-  expect((await seen()).missed).toEqual([0]);
+  expect((await seen()).missedStepIndices).toEqual([0]);
   await toy.client.call('walkthrough.jump', { lab, step: 1 });
-  expect((await seen()).missed).toEqual([]);
+  expect((await seen()).missedStepIndices).toEqual([]);
 });
 
 it('drops the error of "Do it for me" once the learner has done the step', async () => {
@@ -204,5 +204,5 @@ it('ends with the steps that were done, and starts again in a new lab', async ()
   await toy.client.call('walkthrough.leave', { lab });
   ({ lab } = again);
   await seen(({ work }) => work === null);
-  expect((await toy.progress.all())['toys']?.lab).toBe(lab);
+  expect((await toy.progress.readAll())['toys']?.lab).toBe(lab);
 });

@@ -77,7 +77,7 @@ export class StepCommands {
 
   /** @throws LabError 'input/invalid' if the command uses a saved value that is not known yet */
   assertValuesKnown(command: CommandBlock): void {
-    const value = this.#listSavedValues(command).find(({ shown }) => shown === null);
+    const value = this.#listSavedValues(command).find(({ maskedValue }) => maskedValue === null);
     if (value === undefined) return;
     throw new LabError('input/invalid', `The value of $${value.name} is not known yet.`, {
       field: 'command',
@@ -103,18 +103,18 @@ export class StepCommands {
   ): Promise<WalkthroughCommandResult> {
     const { terminal = null } = options;
     const isInTerminal = terminal !== null;
-    const markStopped = this.states.begin(command);
+    const markStopped = this.states.markRunning(command);
     try {
       if (isInTerminal) await this.shareVariables();
       const result = await this.shell.run(command, signal, options);
-      this.states.end(command, result, isInTerminal);
+      this.states.recordResult(command, result, isInTerminal);
       return result;
     } catch (thrown) {
       const { code, message: why } = toWireError(thrown);
-      const result = { line: command.text, succeeded: false, exitCode: null, output: '', why };
+      const result = { commandLine: command.text, succeeded: false, exitCode: null, output: '', failureReason: why };
       // The command did not run, so this counts as a failure even if it is expected to fail.
       const commandExpectedToSucceed = { ...command, fails: false };
-      if (code !== 'cancelled') this.states.end(commandExpectedToSucceed, result, /* isInTerminal */ false);
+      if (code !== 'cancelled') this.states.recordResult(commandExpectedToSucceed, result, /* isInTerminal */ false);
       throw thrown;
     } finally {
       markStopped();
@@ -136,19 +136,19 @@ export class StepCommands {
   }
 
   #hasUnknownValues(command: CommandBlock): boolean {
-    return this.#listSavedValues(command).some(({ shown }) => shown === null);
+    return this.#listSavedValues(command).some(({ maskedValue }) => maskedValue === null);
   }
 
   /** Lists the saved values that a command uses, each with the latest step up to the current one that saves it. */
   #listSavedValues({ text }: CommandBlock): readonly SavedValue[] {
     const { steps, stepIndex } = this.getPosition();
-    const { saved } = this.shell;
+    const { savedValues } = this.shell;
     return [...listShellVariables(text)].flatMap((name) => {
       const savesValue = ({ blocks }: WalkthroughStep) => listCommandBlocks(blocks).some(({ save }) => save === name);
       const savingStepIndex = steps.map(savesValue).lastIndexOf(true, stepIndex);
       if (savingStepIndex === -1) return [];
-      const value = saved.get(name);
-      return [{ name, step: savingStepIndex, shown: value === undefined ? null : this.shell.mask(value) }];
+      const value = savedValues.get(name);
+      return [{ name, step: savingStepIndex, maskedValue: value === undefined ? null : this.shell.maskSecrets(value) }];
     });
   }
 }

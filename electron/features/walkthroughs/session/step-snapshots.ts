@@ -10,7 +10,7 @@ import { listShellVariables } from '../variables.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
 /** How long to wait for the walkthrough's checks. */
-const checkTimeoutsMs = { take: 2000, restore: 30_000 };
+const checkTimeoutsMs = { untilKnownAfterTake: 2000, untilDoneAfterRestore: 30_000 };
 
 /**
  * Takes and restores the snapshots of a lab at the start of its walkthrough's steps, so that the learner can jump to a
@@ -46,7 +46,7 @@ export class StepSnapshots {
    * Whether a snapshot can be taken at the start of this step. A snapshot does not preserve the effect of a `volatile`
    * command, so none is possible after such a command, until a deploy replaces the lab.
    */
-  canSave(stepIndex: number): boolean {
+  canTake(stepIndex: number): boolean {
     const earlierCommands = this.getWalkthrough()
       .steps.slice(0, stepIndex)
       .flatMap(({ blocks }) => listCommandBlocks(blocks));
@@ -60,9 +60,9 @@ export class StepSnapshots {
    * Whether the start of a step can be restored: its snapshot exists, and the saved outputs that it and later steps use
    * are known.
    */
-  has(stepIndex: number): boolean {
+  canRestore(stepIndex: number): boolean {
     const name = this.#getSnapshotName(stepIndex);
-    if (!this.#existingNames.has(name) || !this.canSave(stepIndex)) return false;
+    if (!this.#existingNames.has(name) || !this.canTake(stepIndex)) return false;
     const { steps } = this.getWalkthrough();
     const earlierCommands = steps.slice(0, stepIndex).flatMap(({ blocks }) => listCommandBlocks(blocks));
     const savedVariables = earlierCommands.flatMap(({ save }) => save ?? []);
@@ -90,7 +90,7 @@ export class StepSnapshots {
     // Evaluate the checks only after the snapshot. The step's last command may have made a condition false, and
     // observers need a moment to see that.
     const { all: precedingChecks } = listRestartSafeChecks(this.getWalkthrough().steps, stepIndex);
-    const openChecks = await findOpenChecks(precedingChecks, 'answered', checkTimeoutsMs.take, {
+    const openChecks = await findOpenChecks(precedingChecks, 'answered', checkTimeoutsMs.untilKnownAfterTake, {
       client,
       shell,
       signal,
@@ -98,7 +98,7 @@ export class StepSnapshots {
     const trueConditions = precedingChecks
       .filter((check) => !openChecks.some((openCheck) => openCheck.check === check))
       .map(({ condition }) => condition);
-    this.#savedOutputs.set(name, shell.saved);
+    this.#savedOutputs.set(name, shell.savedValues);
     this.#trueConditions.set(name, trueConditions);
     await this.refresh();
   }
@@ -110,11 +110,11 @@ export class StepSnapshots {
   async restore(stepIndex: number, signal: AbortSignal, onRunStarted: (runId: string) => void): Promise<void> {
     const { client, shell } = this.deps;
     const name = this.#getSnapshotName(stepIndex);
-    if (!this.has(stepIndex)) throw new LabError('internal', `There is no snapshot of step ${stepIndex + 1}.`);
+    if (!this.canRestore(stepIndex)) throw new LabError('internal', `There is no snapshot of step ${stepIndex + 1}.`);
     const { runId } = await client.call('snapshot.restore', { lab: shell.lab, name });
     onRunStarted(runId);
     await waitForRun(client, runId, signal);
-    shell.replaceSaved(this.#savedOutputs.get(name) ?? new Map());
+    shell.replaceSavedOutputs(this.#savedOutputs.get(name) ?? new Map());
   }
 
   /**
@@ -136,13 +136,17 @@ export class StepSnapshots {
       trueConditions === undefined
         ? lastTaskChecks
         : precedingChecks.filter(({ condition }) => trueConditions.includes(condition));
-    const [firstOpenCheck] = await findOpenChecks(checks, 'done', checkTimeoutsMs.restore, { client, shell, signal });
+    const [firstOpenCheck] = await findOpenChecks(checks, 'done', checkTimeoutsMs.untilDoneAfterRestore, {
+      client,
+      shell,
+      signal,
+    });
     if (firstOpenCheck === undefined) return;
     await client.call('snapshot.remove', { lab: shell.lab, name });
     await this.refresh();
     throw new LabError(
       'step/timeout',
-      `The start of step ${stepIndex + 1} was restored, but a check is still open after ${checkTimeoutsMs.restore / 1000} s: ${firstOpenCheck.view.message || firstOpenCheck.check.condition}`,
+      `The start of step ${stepIndex + 1} was restored, but a check is still open after ${checkTimeoutsMs.untilDoneAfterRestore / 1000} s: ${firstOpenCheck.view.message || firstOpenCheck.check.condition}`,
       { fix: 'Go to the step again. Quorate then runs the steps before it instead of using this snapshot.' },
     );
   }

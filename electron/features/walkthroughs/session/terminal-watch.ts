@@ -7,16 +7,16 @@ import type { LabShell } from './lab-shell.ts';
 
 /** A block of which only the first lines have been typed. All of them succeeded. */
 interface PartialBlock {
-  readonly lines: number;
-  readonly ends: readonly CommandEnd[];
+  readonly typedLineCount: number;
+  readonly results: readonly CommandEnd[];
 }
 
 /** A block that the typed text begins or continues. */
 interface Match extends PartialBlock {
-  readonly command: CommandBlock;
+  readonly block: CommandBlock;
   /** The key in `#partialBlocks`. */
   readonly key: string;
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 /**
@@ -41,20 +41,20 @@ export class TerminalWatch {
   onCommandStarted(typed: TypedCommand): ((end: CommandEnd) => void) | null {
     const matches = this.listBlocks().flatMap((block) => this.#match(block, typed) ?? []);
     if (matches.length === 0) return null;
-    const markStoppedCallbacks = matches.map(({ command }) => this.states.begin(command));
+    const markStoppedCallbacks = matches.map(({ block }) => this.states.markRunning(block));
     return (end) => {
       if (end.exitCode === 0)
-        for (const { key, lines, ends, isWhole } of matches) {
-          if (isWhole) this.#partialBlocks.delete(key);
-          else this.#partialBlocks.set(key, { lines, ends: [...ends, end] });
+        for (const { key, typedLineCount, results, isComplete } of matches) {
+          if (isComplete) this.#partialBlocks.delete(key);
+          else this.#partialBlocks.set(key, { typedLineCount, results: [...results, end] });
         }
       // A block has ended once its last line has run, or any of its lines has failed.
-      const endedMatches = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
+      const endedMatches = matches.filter(({ isComplete }) => isComplete || end.exitCode !== 0);
       const match = this.#chooseMatch(endedMatches, end);
       if (match !== undefined)
-        this.states.end(
-          match.command,
-          this.shell.recordEnd(match.command, combineCommandEnds([...match.ends, end], 0)),
+        this.states.recordResult(
+          match.block,
+          this.shell.recordEnd(match.block, combineCommandEnds([...match.results, end], 0)),
           /* isInTerminal */ true,
         );
       for (const markStopped of markStoppedCallbacks) markStopped();
@@ -73,23 +73,26 @@ export class TerminalWatch {
     // Ignore a leading `clear;` or `reset &&`.
     const typedLines = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
     // The learner can type the saved values, or the variables that stand for them.
-    const acceptedSpellings = [this.shell.fill(block), this.shell.formatForDisplay(block)].map(normaliseLines);
+    const acceptedSpellings = [this.shell.substituteVariables(block), this.shell.formatForDisplay(block)].map(
+      normaliseLines,
+    );
     const key = `${terminalId} ${block.id}`;
     // The typed text can continue a partly typed block, or begin the block anew.
     const partialBlock = this.#partialBlocks.get(key);
-    const blockStart: PartialBlock = { lines: 0, ends: [] };
+    const blockStart: PartialBlock = { typedLineCount: 0, results: [] };
     const startingPoints = partialBlock === undefined ? [blockStart] : [partialBlock, blockStart];
-    for (const { lines, ends } of startingPoints) {
+    for (const { typedLineCount, results } of startingPoints) {
       const matchingSpelling = acceptedSpellings.find(
-        (blockLines) => typedLines.length > 0 && typedLines.every((line, index) => line === blockLines[lines + index]),
+        (blockLines) =>
+          typedLines.length > 0 && typedLines.every((line, index) => line === blockLines[typedLineCount + index]),
       );
       if (matchingSpelling === undefined) continue;
       return {
-        command: block,
+        block,
         key,
-        ends,
-        lines: lines + typedLines.length,
-        isWhole: lines + typedLines.length === matchingSpelling.length,
+        results,
+        typedLineCount: typedLineCount + typedLines.length,
+        isComplete: typedLineCount + typedLines.length === matchingSpelling.length,
       };
     }
     return null;
@@ -101,9 +104,9 @@ export class TerminalWatch {
    */
   #chooseMatch(matches: readonly Match[], { exitCode }: CommandEnd): Match | undefined {
     const hasFailed = exitCode !== 0;
-    const expectingThisOutcome = matches.filter(({ command }) => command.fails === hasFailed);
+    const expectingThisOutcome = matches.filter(({ block }) => block.fails === hasFailed);
     const candidates = expectingThisOutcome.length > 0 ? expectingThisOutcome : matches;
-    return candidates.find(({ command }) => !this.states.isDone(command)) ?? candidates.at(-1);
+    return candidates.find(({ block }) => !this.states.isDone(block)) ?? candidates.at(-1);
   }
 }
 

@@ -29,7 +29,7 @@ export class WalkthroughFileStore {
   async storeDraft(lab: string, text: string): Promise<string> {
     for (let number = 1; ; number += 1) {
       const path = join(this.folder, `${lab}${number === 1 ? '' : `-${number}`}.md`);
-      if (await new StateFile(path).create(text)) return path;
+      if (await new StateFile(path).writeIfMissing(text)) return path;
     }
   }
 }

@@ -18,13 +18,13 @@ it('keeps the progress of each walkthrough for the next start', async () => {
   const { file, kept } = await open();
   await Promise.all([kept.save('first', progress), kept.save('second', { ...progress, lab: null })]);
   await kept.save('first', null);
-  expect(await new ProgressStore(file).all()).toEqual({ second: { ...progress, lab: null } });
+  expect(await new ProgressStore(file).readAll()).toEqual({ second: { ...progress, lab: null } });
 });
 
 it('reads what it is still writing', async () => {
   const { kept } = await open();
   const writing = kept.save('first', progress);
-  expect(await kept.all()).toEqual({ first: progress });
+  expect(await kept.readAll()).toEqual({ first: progress });
   await writing;
 });
 
@@ -53,7 +53,7 @@ it('does not change the file of a later version', async () => {
   await writeFile(file, '{"version":2}');
   await expect(kept.save('first', progress)).rejects.toThrow('later version');
   expect(await readFile(file, 'utf8')).toBe('{"version":2}');
-  expect(await kept.all()).toEqual({});
+  expect(await kept.readAll()).toEqual({});
 });
 
 it('loses no entry if two instances write at the same time', async () => {
@@ -61,7 +61,7 @@ it('loses no entry if two instances write at the same time', async () => {
   const other = new ProgressStore(file);
   const names = Array.from({ length: 40 }, (_, index) => `w${index}`);
   await Promise.all(names.map((name, index) => (index % 2 === 0 ? kept : other).save(name, progress)));
-  expect(Object.keys(await kept.all()).toSorted()).toEqual(names.toSorted());
+  expect(Object.keys(await kept.readAll()).toSorted()).toEqual(names.toSorted());
 });
 
 it.each([
@@ -81,7 +81,7 @@ it.each([
   const [aside = ''] = await listDamagedFiles(join(file, '..'));
   expect(await readFile(aside, 'utf8')).toBe(text);
   expect(said).toHaveBeenCalledWith(expect.stringContaining(aside));
-  expect(Object.keys(await kept.all())).toEqual(names);
+  expect(Object.keys(await kept.readAll())).toEqual(names);
 });
 
 it('reads a file that an editor has saved, and keeps the keys of a later version', async () => {

@@ -46,7 +46,7 @@ export class ProgressStore {
   }
 
   /** Returns the progress in all walkthroughs, after this instance's pending writes. */
-  async all(): Promise<AllProgress> {
+  async readAll(): Promise<AllProgress> {
     await this.#writeQueue;
     // An unreadable file counts as empty here. The next `save` reports the error.
     return parseFile(await this.#file.read().catch(() => null)).walkthroughs;
@@ -59,16 +59,16 @@ export class ProgressStore {
   save(name: string, progress: WalkthroughProgress | null): Promise<void> {
     const write = async () => {
       let walkthroughs: AllProgress = {};
-      await this.#file.change((text) => {
+      await this.#file.update((text) => {
         if (v.is(laterVersionSchema, tryParseJson(text ?? '')))
           throw new Error(`${this.#file.path} was written by a later version of Quorate, so it is not changed.`);
-        const { rest, isDamaged, walkthroughs: storedEntries } = parseFile(text);
+        const { wholeFile, isDamaged, walkthroughs: storedEntries } = parseFile(text);
         const { [name]: previousEntry, ...otherEntries } = storedEntries;
         walkthroughs =
           progress === null
             ? otherEntries
             : { ...detachLab(otherEntries, progress.lab), [name]: { ...pickUnknownKeys(previousEntry), ...progress } };
-        return { text: `${JSON.stringify({ ...rest, version: 1, walkthroughs }, null, 2)}\n`, isDamaged };
+        return { text: `${JSON.stringify({ ...wholeFile, version: 1, walkthroughs }, null, 2)}\n`, isDamaged };
       });
       for (const listener of this.#listeners) listener(walkthroughs);
     };
@@ -95,7 +95,7 @@ export class ProgressStore {
   }
 
   async #notify(): Promise<void> {
-    const allProgress = await this.all();
+    const allProgress = await this.readAll();
     for (const listener of this.#listeners) listener(allProgress);
   }
 }
@@ -103,18 +103,18 @@ export class ProgressStore {
 /** Parses the file and returns every valid entry, so that one damaged entry does not lose the others. */
 function parseFile(text: string | null): {
   readonly walkthroughs: AllProgress;
-  readonly rest: object;
+  readonly wholeFile: object;
   readonly isDamaged: boolean;
 } {
   const file = v.safeParse(fileSchema, tryParseJson(text ?? ''));
-  if (!file.success) return { walkthroughs: {}, rest: {}, isDamaged: text !== null };
+  if (!file.success) return { walkthroughs: {}, wholeFile: {}, isDamaged: text !== null };
   const entries = Object.entries(file.output.walkthroughs);
   const validEntries = entries.flatMap(([name, entry]) =>
     v.is(progressSchema, entry) ? [[name, entry] as const] : [],
   );
   return {
     walkthroughs: Object.fromEntries(validEntries),
-    rest: file.output,
+    wholeFile: file.output,
     isDamaged: validEntries.length < entries.length,
   };
 }

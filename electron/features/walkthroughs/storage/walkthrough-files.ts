@@ -28,7 +28,7 @@ export class WalkthroughFiles {
   ) {}
 
   /** Returns the names of the shipped walkthroughs, in the order in which they are shown. */
-  names(): Promise<readonly string[]> {
+  listShippedNames(): Promise<readonly string[]> {
     return listShippedWalkthroughs(this.shippedFolder);
   }
 
@@ -101,11 +101,11 @@ export class WalkthroughFiles {
  */
 export function listRunnableCommands({ steps }: Walkthrough): WalkthroughFile['commands'] {
   return steps.flatMap(({ blocks }) => [
-    ...listCommandBlocks(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, byItself: false })),
+    ...listCommandBlocks(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, runsAutomatically: false })),
     ...listStepChecks(blocks).flatMap((check) => {
       const condition = parseCheckCondition(check.condition);
       if (typeof condition === 'string' || condition.kind === 'view') return [];
-      return [{ on: condition.node, text: condition.command, byItself: true }];
+      return [{ on: condition.node, text: condition.command, runsAutomatically: true }];
     }),
   ]);
 }

@@ -17,14 +17,17 @@ export interface CheckedYaml<T> {
  */
 export function checkYaml<T>(yaml: YamlText, shape: YamlShape<T>): CheckedYaml<T> {
   const rootPath = [] as const;
-  const { tree, faults: treeErrors } = buildYamlTree(yaml);
+  const { tree, errors: treeErrors } = buildYamlTree(yaml);
   const findings = new ValidationFindings(yaml, tree);
-  for (const { at, message, fix } of [...yaml.faults, ...treeErrors])
-    findings.reportUnreadable(rootPath, at, [message, fix]);
+  for (const { position, message, fix } of [...yaml.syntaxErrors, ...treeErrors])
+    findings.reportUnreadable(rootPath, position, [message, fix]);
   if (findings.errors.length > 0) return { value: null, findings };
-  if (tree.kind === 'map') return { value: shape.read(tree, { path: rootPath, at: tree.at, findings }), findings };
+  if (tree.kind === 'map')
+    return { value: shape.read(tree, { path: rootPath, keyPosition: tree.at, findings }), findings };
   // The document is not a map, so tell the user which keys it needs.
-  const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { fallback }]) => fallback === undefined);
+  const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(
+    ([, { defaultValue }]) => defaultValue === undefined,
+  );
   findings.reportUnreadable(rootPath, tree.at, [
     `${shape.description.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,
     `It needs ${requiredKeys.map(([key]) => `\`${key}\``).join(', ')}.`,

@@ -45,13 +45,13 @@ export class ValidationFindings {
   }
 
   /** Whether a value is what the author wrote, and not a placeholder. */
-  wasRead(path: YamlPath): boolean {
+  isValueValid(path: YamlPath): boolean {
     return path.every((_, index) => !this.#unreadablePaths.has(path.slice(0, index + 1).join('\n')));
   }
 
   /** Whether a value and all values nested in it were read. */
   wasFullyRead(path: YamlPath): boolean {
-    return this.wasRead(path) && !this.#pathsContainingUnreadable.has(path.join('\n'));
+    return this.isValueValid(path) && !this.#pathsContainingUnreadable.has(path.join('\n'));
   }
 
   /**
@@ -59,15 +59,15 @@ export class ValidationFindings {
    * @param offset the offset of the cause in the value's text
    */
   refuse(path: YamlPath, finding: FindingText, offset?: number): void {
-    if (this.wasRead(path)) addOnce(this.#errors, path, this.getPosition(path, offset), finding);
+    if (this.isValueValid(path)) addOnce(this.#errors, path, this.getPosition(path, offset), finding);
   }
 
   warn(path: YamlPath, finding: FindingText, offset?: number): void {
-    if (this.wasRead(path)) addOnce(this.#warnings, path, this.getPosition(path, offset), finding);
+    if (this.isValueValid(path)) addOnce(this.#warnings, path, this.getPosition(path, offset), finding);
   }
 
   /** Whether the file has this key. */
-  has(path: YamlPath): boolean {
+  hasKey(path: YamlPath): boolean {
     return findNearestBranch(this.#tree, path).exists;
   }
 

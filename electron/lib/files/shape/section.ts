@@ -3,8 +3,8 @@ import { didYouMean } from '../../did-you-mean.ts';
 import {
   getChildLocation,
   isEmptyValue,
-  refuseForm,
-  refuseValue,
+  reportWrongType,
+  reportInvalidValue,
   type KeyDefinition,
   type SectionDefinition,
   type YamlShape,
@@ -19,7 +19,7 @@ export const required = <T>(shape: YamlShape<T>, help: string): KeyDefinition<T>
 export const optional = <T, const D>(shape: YamlShape<T>, value: D, help: string): KeyDefinition<T | D> => ({
   shape,
   help,
-  fallback: { value },
+  defaultValue: { value },
 });
 
 /**
@@ -35,9 +35,9 @@ interface SectionOptions {
    * Maps keys that users know from other formats to the right key, e.g. `command` to `run`. Such a key is refused, and
    * the error suggests the right one.
    */
-  readonly synonyms?: Readonly<Record<string, string>>;
+  readonly suggestedKeys?: Readonly<Record<string, string>>;
   /** For a key, a pattern of other spellings that are accepted. */
-  readonly spellings?: Readonly<Record<string, RegExp>>;
+  readonly acceptedSpellings?: Readonly<Record<string, RegExp>>;
   /**
    * Set this for a map that other programs read too. Its unknown keys are then skipped, unless they look like typos.
    *
@@ -59,12 +59,12 @@ export function section<K extends SectionDefinition['keys']>(
 ): YamlShape<SectionValues<K>> {
   const allowsForeignKeys = options.typoValueTests !== undefined;
   const keyEntries = Object.entries(keys);
-  const requiredKeys = keyEntries.flatMap(([key, { fallback }]) => (fallback === undefined ? [key] : []));
+  const requiredKeys = keyEntries.flatMap(([key, { defaultValue }]) => (defaultValue === undefined ? [key] : []));
   const buildObjectFromKeys = (getValue: (key: string, definition: KeyDefinition<unknown>) => unknown) =>
     Object.fromEntries(keyEntries.map(([key, definition]) => [key, getValue(key, definition)])) as SectionValues<K>;
   // Stands in for an invalid map, so that parsing can continue.
-  const placeholder = buildObjectFromKeys((_key, { shape, fallback }) =>
-    fallback === undefined ? shape.placeholder : fallback.value,
+  const placeholder = buildObjectFromKeys((_key, { shape, defaultValue }) =>
+    defaultValue === undefined ? shape.placeholder : defaultValue.value,
   );
   return {
     description: name,
@@ -82,17 +82,17 @@ export function section<K extends SectionDefinition['keys']>(
         const example = (requiredKeys.length > 0 ? requiredKeys : Object.keys(keys))
           .map((key) => `${key}: …`)
           .join(', ');
-        refuseForm(tree, location, 'keys with values', `Write \`{ ${example} }\`.`);
+        reportWrongType(tree, location, 'keys with values', `Write \`{ ${example} }\`.`);
         return placeholder;
       }
       const writtenKeyByIntended = refuseUnknownKeys(tree, location, { name, keys }, options);
-      return buildObjectFromKeys((key, { shape, help, fallback }) => {
+      return buildObjectFromKeys((key, { shape, help, defaultValue }) => {
         const entry = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
-        if (fallback !== undefined && (entry === undefined || isEmptyValue(entry.value))) return fallback.value;
+        if (defaultValue !== undefined && (entry === undefined || isEmptyValue(entry.value))) return defaultValue.value;
         if (entry !== undefined) return shape.read(entry.value, getChildLocation(location, key, entry.at));
-        refuseValue(
-          getChildLocation(location, key, location.at),
-          location.at,
+        reportInvalidValue(
+          getChildLocation(location, key, location.keyPosition),
+          location.keyPosition,
           'is missing',
           `Add it (${summariseHelp(help)}).`,
         );
@@ -110,7 +110,7 @@ export function pickWrittenValues<T extends object>(
   { path, findings }: Pick<ValueLocation, 'path' | 'findings'>,
 ): WrittenValues<T> {
   const isWritten = ([key, value]: readonly [string, unknown]) =>
-    value !== null && findings.has([...path, key]) && findings.wasRead([...path, key]);
+    value !== null && findings.hasKey([...path, key]) && findings.isValueValid([...path, key]);
   return Object.fromEntries(Object.entries(values).filter(isWritten)) as WrittenValues<T>;
 }
 
@@ -130,7 +130,7 @@ function refuseUnknownKeys(
   tree: YamlMapTree,
   { path, findings }: ValueLocation,
   { name, keys }: SectionDefinition,
-  { synonyms = {}, spellings = {}, typoValueTests }: SectionOptions,
+  { suggestedKeys = {}, acceptedSpellings = {}, typoValueTests }: SectionOptions,
 ): ReadonlyMap<string, string> {
   const allowsForeignKeys = typoValueTests !== undefined;
   const knownKeys = Object.keys(keys);
@@ -138,7 +138,7 @@ function refuseUnknownKeys(
   const writtenKeyByIntended = new Map<string, string>();
   for (const [key, { at, value }] of tree.entries) {
     if (knownKeys.includes(key) || isExtensionKey(key)) continue;
-    const keyWithThisSpelling = knownKeys.find((knownKey) => spellings[knownKey]?.test(key));
+    const keyWithThisSpelling = knownKeys.find((knownKey) => acceptedSpellings[knownKey]?.test(key));
     if (keyWithThisSpelling !== undefined) {
       if (!writtenKeyByIntended.has(keyWithThisSpelling)) writtenKeyByIntended.set(keyWithThisSpelling, key);
       continue;
@@ -146,10 +146,10 @@ function refuseUnknownKeys(
     const typoCandidates = allowsForeignKeys
       ? absentKeys.filter((knownKey) => typoValueTests[knownKey]?.(value))
       : absentKeys;
-    const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, typoCandidates);
+    const suggestion = Object.hasOwn(suggestedKeys, key) ? suggestedKeys[key] : didYouMean(key, typoCandidates);
     if (suggestion == null && allowsForeignKeys) continue;
     // In `{ title: a, b }`, YAML reads `b` as a key without a value.
-    const isTextAfterComma = tree.inBraces && isEmptyValue(value);
+    const isTextAfterComma = tree.isFlowStyle && isEmptyValue(value);
     const keyFix = suggestion == null ? `Its keys: ${knownKeys.join(', ')}.` : `Did you mean "${suggestion}"?`;
     const fix = isTextAfterComma
       ? 'Between braces, a comma ends a value. Put the text before it in quotes, together with this part.'

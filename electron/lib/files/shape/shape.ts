@@ -11,7 +11,7 @@ export type JsonSchemaFragment = Readonly<Record<string, unknown>>;
 export interface ValueLocation {
   readonly path: YamlPath;
   /** The position of the value's key. */
-  readonly at: TextPosition;
+  readonly keyPosition: TextPosition;
   readonly findings: ValidationFindings;
 }
 
@@ -43,7 +43,7 @@ export interface KeyDefinition<T> {
   /** The help text for authors, in Markdown. */
   readonly help: string;
   /** The default value. Absent if the key is required. */
-  readonly fallback?: { readonly value: T };
+  readonly defaultValue?: { readonly value: T };
 }
 
 /** Formats a value's path for messages, e.g. `` `join.2.run` ``. Items of lists are counted from 1. */
@@ -60,15 +60,25 @@ export function suggestKnownWord(word: string, knownWords: readonly string[], li
 }
 
 /** Reports that a value cannot be read. @param reason follows the value's name in the message, e.g. `is empty` */
-export function refuseValue({ path, findings }: ValueLocation, at: TextPosition, reason: string, fix?: string): void {
+export function reportInvalidValue(
+  { path, findings }: ValueLocation,
+  at: TextPosition,
+  reason: string,
+  fix?: string,
+): void {
   findings.reportUnreadable(path, at, [`${formatValuePath(path)} ${reason}.`, fix]);
 }
 
 /** Reports that a value has the wrong type, e.g. a list instead of a text. */
-export function refuseForm(tree: YamlTree, location: ValueLocation, expectedDescription: string, fix: string): void {
-  if (isEmptyValue(tree)) return refuseValue(location, location.at, 'has no value', fix);
+export function reportWrongType(
+  tree: YamlTree,
+  location: ValueLocation,
+  expectedDescription: string,
+  fix: string,
+): void {
+  if (isEmptyValue(tree)) return reportInvalidValue(location, location.keyPosition, 'has no value', fix);
   const actualDescription = tree.kind === 'leaf' ? `"${sanitiseInput(tree.text)}"` : `a ${tree.kind}`;
-  refuseValue(location, tree.at, `must be ${expectedDescription}, not ${actualDescription}`, fix);
+  reportInvalidValue(location, tree.at, `must be ${expectedDescription}, not ${actualDescription}`, fix);
 }
 
 /** Whether a key was written without a value. */
@@ -78,7 +88,7 @@ export const isEmptyValue = (tree: YamlTree): boolean => tree.kind === 'leaf' &&
 export const getChildLocation = (location: ValueLocation, key: string | number, at: TextPosition): ValueLocation => ({
   ...location,
   path: [...location.path, key],
-  at,
+  keyPosition: at,
 });
 
 /** The limits for the number of entries of a list or map. `min: 1` forbids an empty one. */
@@ -88,8 +98,9 @@ interface CountLimits {
 }
 
 function checkEntryCount(count: number, { min, max = Infinity }: CountLimits, location: ValueLocation): void {
-  if (count === 0 && min === 1) refuseValue(location, location.at, 'is empty', 'Add at least one entry.');
-  if (count > max) refuseValue(location, location.at, `has ${count} entries`, `Keep at most ${max}.`);
+  if (count === 0 && min === 1)
+    reportInvalidValue(location, location.keyPosition, 'is empty', 'Add at least one entry.');
+  if (count > max) reportInvalidValue(location, location.keyPosition, `has ${count} entries`, `Keep at most ${max}.`);
 }
 
 /** The shape of a list whose items all have one shape. */
@@ -105,7 +116,7 @@ export function listShape<T>(
     schema: { type: 'array', items: itemShape.schema, minItems: countLimits.min, maxItems: countLimits.max },
     read(tree, location) {
       if (tree.kind !== 'list') {
-        refuseForm(tree, location, description, 'Begin each entry with `- `, on a line of its own.');
+        reportWrongType(tree, location, description, 'Begin each entry with `- `, on a line of its own.');
         return [];
       }
       checkEntryCount(tree.items.length, countLimits, location);
@@ -136,7 +147,7 @@ export function mapShape<N extends string, T>(
     },
     read(tree, location) {
       if (tree.kind !== 'map') {
-        refuseForm(tree, location, description, 'Write each entry as `NAME: …`, without a `-` before it.');
+        reportWrongType(tree, location, description, 'Write each entry as `NAME: …`, without a `-` before it.');
         return [];
       }
       checkEntryCount(tree.entries.size, countLimits, location);
@@ -160,7 +171,10 @@ export function transformShape<T, U>(shape: YamlShape<T>, convert: (value: T) =>
 }
 
 /** The shape of a value that has two forms: a scalar, or a list or map. */
-export function shortOrLong<S, L>(scalarShape: YamlShape<S>, collectionShape: YamlShape<L>): YamlShape<S | L> {
+export function scalarOrCollectionShape<S, L>(
+  scalarShape: YamlShape<S>,
+  collectionShape: YamlShape<L>,
+): YamlShape<S | L> {
   return {
     ...collectionShape,
     description: `${scalarShape.description}, or ${collectionShape.description}`,

@@ -32,7 +32,7 @@ export interface YamlMapTree extends TreeNodeBase {
   readonly kind: 'map';
   readonly entries: ReadonlyMap<string, YamlBranch>;
   /** Whether the map is written between braces. */
-  readonly inBraces: boolean;
+  readonly isFlowStyle: boolean;
 }
 
 /** A YAML node whose aliases and merges (`<<`) are resolved, with the position of each value. */
@@ -49,10 +49,10 @@ export type YamlPath = readonly (string | number)[];
  * (`&name`), and a merge (`<<`) by the keys of the merged maps. The time is proportional to the length of the text,
  * because an alias shares the tree of its anchor.
  */
-export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readonly faults: readonly YamlFault[] } {
+export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readonly errors: readonly YamlFault[] } {
   const anchors = new Map<string, YamlTree>();
   const errors: YamlFault[] = [];
-  const addError = (at: TextPosition, message: string, fix: string) => errors.push({ at, message, fix });
+  const addError = (at: TextPosition, message: string, fix: string) => errors.push({ position: at, message, fix });
   const emptyLeaf = (at: TextPosition): YamlLeaf => ({
     kind: 'leaf',
     at,
@@ -129,10 +129,10 @@ export function buildYamlTree(yaml: YamlText): { readonly tree: YamlTree; readon
     }
     const entries = buildEntries(node);
     const size = sumSizes([...entries.values()].map(({ value }) => value)) + [...entries.keys()].join('').length;
-    return { kind: 'map', at, size, entries, inBraces: isMap(node) && node.flow === true };
+    return { kind: 'map', at, size, entries, isFlowStyle: isMap(node) && node.flow === true };
   }
 
-  return { tree: buildTree(yaml.map, yaml.getPosition(null)), faults: errors };
+  return { tree: buildTree(yaml.map, yaml.getPosition(null)), errors };
 }
 
 /** Returns the node at this path with the position of its key, or else its nearest existing ancestor. */

@@ -7,8 +7,8 @@ import { pickWrittenValues } from './section.ts';
 import {
   mapShape,
   refineShape,
-  refuseForm,
-  refuseValue,
+  reportWrongType,
+  reportInvalidValue,
   suggestKnownWord,
   type YamlShape,
   type ValueLocation,
@@ -34,7 +34,7 @@ export const findHiddenCharacter = (text: string): number => text.search(hiddenC
  */
 function requireLeaf(tree: YamlTree, location: ValueLocation, expected: string, fix: string): YamlLeaf | null {
   if (tree.kind === 'leaf' && tree.value !== null) return tree;
-  refuseForm(tree, location, expected, fix);
+  reportWrongType(tree, location, expected, fix);
   return null;
 }
 
@@ -66,7 +66,7 @@ function oneLineShape(
       const leaf = requireLeaf(tree, location, 'text', getFixForNonText(tree));
       if (leaf === null) return '';
       const normalised = normaliseWhitespace(leaf.text);
-      const refuse = (why: string, fix: string) => refuseValue(location, leaf.at, why, fix);
+      const refuse = (why: string, fix: string) => reportInvalidValue(location, leaf.at, why, fix);
       const firstHiddenCharacter = refusesHidden ? normalised[findHiddenCharacter(normalised)] : undefined;
       if (firstHiddenCharacter !== undefined)
         refuse(`has the invisible character ${formatCodePoint(firstHiddenCharacter)}`, 'Remove it.');
@@ -82,14 +82,14 @@ function oneLineShape(
  * The shape of one line of text for people, in a file that the user has to approve (a recipe), so invisible characters
  * are refused. The text may span several lines in YAML, which are joined.
  */
-export const lineShape = (maxLength: number): YamlShape<string> =>
+export const strictLineShape = (maxLength: number): YamlShape<string> =>
   oneLineShape(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), { refusesHidden: true });
 
 /**
  * The shape of one line of text in a file that needs no approval. Control characters become spaces, because the text is
  * printed on terminals.
  */
-export const phraseShape = (maxLength = Infinity): YamlShape<string> =>
+export const sanitisedLineShape = (maxLength = Infinity): YamlShape<string> =>
   oneLineShape(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), { refusesHidden: false });
 
 /** The shape of a non-empty script. `check-recipe-file.ts` checks its content. */
@@ -100,7 +100,7 @@ export const scriptShape: YamlShape<string> = {
   read(tree, location) {
     const fix = 'Write `|` after the colon, and the script in the indented lines below it.';
     const leaf = requireLeaf(tree, location, 'a script', fix);
-    if (leaf?.text.trim() === '') refuseValue(location, leaf.at, 'is empty', fix);
+    if (leaf?.text.trim() === '') reportInvalidValue(location, leaf.at, 'is empty', fix);
     return leaf?.text ?? '';
   },
 };
@@ -139,7 +139,7 @@ export function enumShape<const W extends string>(...words: readonly [W, ...W[]]
       const text = tree.kind === 'leaf' ? tree.text : '';
       const match = words.find((word) => word === text);
       if (match === undefined)
-        refuseForm(tree, location, `one of ${wordList}`, suggestKnownWord(text, words, 'Use one of these'));
+        reportWrongType(tree, location, `one of ${wordList}`, suggestKnownWord(text, words, 'Use one of these'));
       return match ?? words[0];
     },
   };
@@ -152,7 +152,7 @@ export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
   const numberType = limitsAndUnit.allowsFractions ? 'number' : 'integer';
   const limits = { minimum: min, maximum: max };
   // A number with a unit, such as `5s`. Some kinds of quantity also allow sums, such as `1m 30s`.
-  const pattern = `^(?:[0-9.]+ ?(?:${quantityKind?.pattern}) ?)${quantityKind?.hasSums ? '+' : ''}$`;
+  const pattern = `^(?:[0-9.]+ ?(?:${quantityKind?.pattern}) ?)${quantityKind?.allowsCompoundValues ? '+' : ''}$`;
   const isPlainCount = quantityKind === null;
   const schemaWithUnit = needsUnit ? { type: 'string', pattern } : { type: [numberType, 'string'], ...limits, pattern };
   return {
@@ -166,17 +166,17 @@ export function amountShape(limitsAndUnit: AmountSpec): YamlShape<number> {
       if (leaf === null) return min;
       const parsed = parseAmount(leaf.text, limitsAndUnit);
       if ('value' in parsed) return parsed.value;
-      refuseValue(location, leaf.at, parsed.reason, parsed.fix);
+      reportInvalidValue(location, leaf.at, parsed.reason, parsed.fix);
       return min;
     },
   };
 }
 
 /** The shape of a whole number. With a unit, it can also be written in other units, e.g. `2m` for 120 s. */
-export const integer = (min: number, max: number, unit = ''): YamlShape<number> => amountShape({ unit, min, max });
+export const integerShape = (min: number, max: number, unit = ''): YamlShape<number> => amountShape({ unit, min, max });
 
 /** The shape of a number, or of a word that does not begin with a digit. */
-export function numberOr<W extends string>(
+export function numberOrWordShape<W extends string>(
   numberShape: YamlShape<number>,
   alternativeShape: YamlShape<W>,
 ): YamlShape<number | W> {
@@ -196,7 +196,7 @@ export const booleanShape: YamlShape<boolean> = {
   schema: { type: 'boolean' },
   read(tree, location) {
     const value = tree.kind === 'leaf' ? parseBooleanWord(tree.text) : undefined;
-    if (value === undefined) refuseForm(tree, location, 'true or false', 'Write `true` or `false`.');
+    if (value === undefined) reportWrongType(tree, location, 'true or false', 'Write `true` or `false`.');
     return value ?? false;
   },
 };
@@ -205,7 +205,7 @@ export const booleanShape: YamlShape<boolean> = {
  * The shape of a setting's value. It preserves the value's spelling, since only the setting's definition says whether
  * the value is a text, a number or a boolean.
  */
-export const settingValue: YamlShape<Setting> = {
+export const settingValueShape: YamlShape<Setting> = {
   description: 'value',
   placeholder: '',
   schema: { type: ['string', 'number', 'boolean'] },
@@ -216,8 +216,8 @@ export const settingValue: YamlShape<Setting> = {
 };
 
 /** The shape of the settings of a lab or of an action. Invalid settings are left out. */
-export const settingValues: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
-  mapShape(rawTextShape, settingValue, 'values by name'),
+export const settingValuesShape: YamlShape<Readonly<Record<string, Setting>>> = refineShape(
+  mapShape(rawTextShape, settingValueShape, 'values by name'),
   /* placeholder */ {},
   (entries, location) => pickWrittenValues(Object.fromEntries(entries), location) as Record<string, Setting>,
 );

@@ -19,9 +19,9 @@ import { sortByConnectivity, createCutLinkError, findUnreachableQuorum } from '.
  */
 export const withUndoCommands = (
   undoCommands: readonly NodeCommand[],
-): Pick<StepOf<'commands'>, 'undo' | 'nothingToUndo'> => ({
+): Pick<StepOf<'commands'>, 'undo' | 'isUndoFailureHarmless'> => ({
   undo: undoCommands,
-  nothingToUndo: (output) => /not found/i.test(output),
+  isUndoFailureHarmless: (output) => /not found/i.test(output),
 });
 
 /**
@@ -53,7 +53,7 @@ export function findDqliteQuorum(view: LabView | null): Quorum | null {
  * Returns the running nodes whose API responds, the best connected first. If none responds, returns all running nodes.
  */
 function listResponsiveNodes(action: ActionRequest): readonly string[] {
-  const runningNodes = action.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
+  const runningNodes = action.resources.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const servingNodes = runningNodes.filter((node) => listNodesServingApi(action.view).includes(node));
   return sortByConnectivity(action.view, (servingNodes.length > 0 ? servingNodes : runningNodes).toSorted());
 }
@@ -100,7 +100,7 @@ export function requireDqliteLeader(action: ActionRequest, dialect: LxdDialect):
 /** Returns the sorted names of the cluster's members, or of the lab's nodes if the member list is unknown. */
 export function listLxdMemberNames(action: ActionRequest): readonly string[] {
   const members = action.view?.members.map(({ name }) => name) ?? [];
-  return (members.length > 0 ? members : action.found.nodes.map(({ node }) => node)).toSorted();
+  return (members.length > 0 ? members : action.resources.nodes.map(({ node }) => node)).toSorted();
 }
 
 /**

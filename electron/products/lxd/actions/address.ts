@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { waitReadyCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
@@ -31,7 +31,7 @@ export function restoreAddressAction(dialect: LxdDialect): RecipeAction {
       const updateStatement = `UPDATE config SET value = '${address.replaceAll("'", "''")}' WHERE key = 'cluster.https_address'`;
       return [
         commandsStep('set', `Set the address to ${address}`, [
-          [on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, updateStatement)],
+          [nodeCommand(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, updateStatement)],
         ]),
         commandsStep(
           'start',

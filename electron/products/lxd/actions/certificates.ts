@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { actionField, LabError } from '../../../../shared/errors.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
-import { commandsStep, on, procedureStep } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, procedureStep } from '../../../core/recipes/commands.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import type { NodeCommand, Operator, Step } from '../../../core/steps/step.ts';
@@ -21,7 +21,7 @@ import { findDqliteDatabase, findDqliteQuorum } from './action-helpers.ts';
  * local copy.
  */
 export function certificateActions(dialect: LxdDialect): readonly RecipeAction[] {
-  const { folder } = dialect;
+  const { dataFolder } = dialect;
   return [
     {
       info: {
@@ -46,14 +46,14 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
       plan: (request) => {
         const { node } = request;
         requireRunningMember(request, node);
-        const files = [`${folder}/server.crt`, `${folder}/server.key`];
+        const files = [`${dataFolder}/server.crt`, `${dataFolder}/server.key`];
         const waitForFilesScript = 'until [ -s "$0" ] && [ -s "$1" ]; do sleep 0.2; done';
         return [
           commandsStep('renew', `Let the daemon of ${node} create a certificate`, [
             [
-              ...files.map((file) => on(node, 'mv', file, `${file}.old`)),
+              ...files.map((file) => nodeCommand(node, 'mv', file, `${file}.old`)),
               ...killAndRestartDaemon(dialect, node),
-              on(node, 'timeout', '30', 'sh', '-c', waitForFilesScript, ...files),
+              nodeCommand(node, 'timeout', '30', 'sh', '-c', waitForFilesScript, ...files),
             ],
           ]),
           ...trustSteps(dialect, request),
@@ -72,10 +72,10 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
         const { node } = request;
         requireRunningMember(request, node);
         const sourceNode = chooseCertificateSource(request, node);
-        const paths = [`${folder}/cluster.crt`, `${folder}/cluster.key`];
+        const paths = [`${dataFolder}/cluster.crt`, `${dataFolder}/cluster.key`];
         return [
           commandsStep('keep', `Keep the files of ${node}`, [
-            paths.map((path) => on(node, 'cp', '-p', path, `${path}.old`)),
+            paths.map((path) => nodeCommand(node, 'cp', '-p', path, `${path}.old`)),
           ]),
           {
             kind: 'copy',
@@ -104,13 +104,13 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
  * Returns the running nodes that are members. Removed members are excluded, because trusting one would let it back into
  * the cluster.
  */
-function listRunningMembers({ found, view }: ActionRequest): readonly string[] {
+function listRunningMembers({ resources, view }: ActionRequest): readonly string[] {
   const isMember = (node: string) =>
     findDqliteDatabase(view)?.replicas.some(
       (replica) =>
         replica.node === node && replica.address !== null && replica.role !== 'removed' && replica.role !== 'leftover',
     ) === true;
-  return found.nodes.filter(({ node, state }) => state === 'running' && isMember(node)).map(({ node }) => node);
+  return resources.nodes.filter(({ node, state }) => state === 'running' && isMember(node)).map(({ node }) => node);
 }
 
 /**
@@ -146,9 +146,9 @@ function chooseCertificateSource(request: ActionRequest, node: string): string {
 interface MemberCertificate {
   readonly node: string;
   /** A row for the table `certificates`, as SQL. Its type is 2, which marks a member's certificate. */
-  readonly values: string;
+  readonly sqlRow: string;
   /** The body of `POST /1.0/certificates`. */
-  readonly body: string;
+  readonly apiRequestBody: string;
 }
 
 /**
@@ -172,9 +172,9 @@ function trustSteps(dialect: LxdDialect, request: ActionRequest): readonly Step[
     const certificates = await Promise.all(
       nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(request.view, node))),
     );
-    const insertStatement = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ values }) => values).join(', ')}`;
+    const insertStatement = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ sqlRow }) => sqlRow).join(', ')}`;
     for (const node of nodes)
-      await operator.run(on(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insertStatement));
+      await operator.run(nodeCommand(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insertStatement));
     const reachesGlobalDatabase = async (node: string) =>
       (await operator.attempt(withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')))).exitCode ===
       0;
@@ -193,9 +193,12 @@ function trustSteps(dialect: LxdDialect, request: ActionRequest): readonly Step[
     // Restart the daemons that cannot reach the cluster, or that use the wrong certificate. A starting daemon first
     // runs the SQL of its patch file on the global database, and then overwrites its local trust store with the global
     // one. So the rows must go into the patch file.
-    const patchFile = `${dialect.folder}/database/patch.global.sql`;
+    const patchFile = `${dialect.dataFolder}/database/patch.global.sql`;
     for (const node of nodesToRestart)
-      await operator.read({ ...on(node, 'tee', '-a', patchFile), stdin: [`${insertStatement};`] });
+      await operator.runWithLargeOutput({
+        ...nodeCommand(node, 'tee', '-a', patchFile),
+        stdin: [`${insertStatement};`],
+      });
     for (const command of nodesToRestart.flatMap((node) => killAndRestartDaemon(dialect, node)))
       await operator.run(command);
     const restartNote =
@@ -223,14 +226,14 @@ function trustSteps(dialect: LxdDialect, request: ActionRequest): readonly Step[
  */
 async function usesClusterCertificate(
   operator: Operator,
-  { folder }: LxdDialect,
+  { dataFolder }: LxdDialect,
   request: ActionRequest,
   node: string,
 ): Promise<boolean> {
   const address = findDqliteDatabase(request.view)?.replicas.find((replica) => replica.node === node)?.address;
-  const clientCertificateArgs = ['--cert', `${folder}/cluster.crt`, '--key', `${folder}/cluster.key`];
+  const clientCertificateArgs = ['--cert', `${dataFolder}/cluster.crt`, '--key', `${dataFolder}/cluster.key`];
   const { stdout } = await operator.attempt(
-    on(node, 'curl', '-sk', '-m', '10', ...clientCertificateArgs, `https://${address}/internal/database`),
+    nodeCommand(node, 'curl', '-sk', '-m', '10', ...clientCertificateArgs, `https://${address}/internal/database`),
   );
   return stdout.startsWith('426');
 }
@@ -238,21 +241,21 @@ async function usesClusterCertificate(
 /** Reads a node's server certificate and prepares it for the trust store. */
 async function readMemberCertificate(
   operator: Operator,
-  { folder }: LxdDialect,
+  { dataFolder }: LxdDialect,
   node: string,
   name: string,
 ): Promise<MemberCertificate> {
-  const text = await operator.read(on(node, 'cat', `${folder}/server.crt`));
+  const text = await operator.runWithLargeOutput(nodeCommand(node, 'cat', `${dataFolder}/server.crt`));
   const fingerprint = parseCertificate(text)?.fingerprint;
   if (fingerprint === undefined)
-    throw new LabError('command/failed', `${folder}/server.crt on ${node} is not a certificate.`);
+    throw new LabError('command/failed', `${dataFolder}/server.crt on ${node} is not a certificate.`);
   const certificate = new X509Certificate(text);
   // LXD's `sql` command splits its argument at every semicolon, even within quotes.
   const nameSqlLiteral = `'${name.replaceAll("'", "''").replaceAll(';', "' || char(59) || '")}'`;
   return {
     node,
-    values: `('${fingerprint}', 2, ${nameSqlLiteral}, '${certificate.toString()}')`,
-    body: JSON.stringify({ type: 'server', name, certificate: certificate.raw.toString('base64') }),
+    sqlRow: `('${fingerprint}', 2, ${nameSqlLiteral}, '${certificate.toString()}')`,
+    apiRequestBody: JSON.stringify({ type: 'server', name, certificate: certificate.raw.toString('base64') }),
   };
 }
 
@@ -260,8 +263,11 @@ async function readMemberCertificate(
  * Builds the command that makes a daemon reload its trust store, by imitating the notification that members send each
  * other about a new certificate. The notification changes nothing in the store.
  */
-const buildReloadTrustStoreCommand = ({ kind, socket }: LxdDialect, { node, body }: MemberCertificate): NodeCommand =>
-  on(
+const buildReloadTrustStoreCommand = (
+  { kind, socket }: LxdDialect,
+  { node, apiRequestBody }: MemberCertificate,
+): NodeCommand =>
+  nodeCommand(
     node,
     'curl',
     '-fsS',
@@ -270,14 +276,14 @@ const buildReloadTrustStoreCommand = ({ kind, socket }: LxdDialect, { node, body
     '-A',
     `${kind}-cluster-notifier`,
     '-d',
-    body,
+    apiRequestBody,
     `${kind}/1.0/certificates`,
   );
 
 /** Wraps a command in `timeout`. */
 const withTimeout = (seconds: number, { node, words }: NodeCommand): NodeCommand =>
-  on(node, 'timeout', String(seconds), ...words);
+  nodeCommand(node, 'timeout', String(seconds), ...words);
 
 /** Wraps a command so that it is retried for up to 30 s, because another transaction may hold the database's lock. */
 const withRetries = ({ node, words }: NodeCommand): NodeCommand =>
-  withTimeout(30, on(node, 'sh', '-c', 'until "$@"; do sleep 1; done', 'sh', ...words));
+  withTimeout(30, nodeCommand(node, 'sh', '-c', 'until "$@"; do sleep 1; done', 'sh', ...words));

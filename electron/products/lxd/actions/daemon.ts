@@ -1,7 +1,7 @@
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { waitReadyCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
 import { listNodesServingApi } from '../members.ts';
@@ -12,7 +12,7 @@ import { findDqliteDatabase } from './action-helpers.ts';
  * database roles to other members, which takes 0.5 s if there is a majority.
  */
 export const stopDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
-  on(node, 'sv', '-w', '30', 'down', dialect.service),
+  nodeCommand(node, 'sv', '-w', '30', 'down', dialect.service),
 ];
 
 /**
@@ -20,8 +20,8 @@ export const stopDaemon = (dialect: LxdDialect, node: string): readonly NodeComm
  * from restarting it.
  */
 export const killDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
-  on(node, 'sv', 'once', dialect.service),
-  on(node, 'pkill', '-KILL', '-x', dialect.daemon),
+  nodeCommand(node, 'sv', 'once', dialect.service),
+  nodeCommand(node, 'pkill', '-KILL', '-x', dialect.daemonProcessName),
 ];
 
 /** Builds the commands that kill the daemon, or stop it gracefully. */
@@ -30,7 +30,7 @@ export const stopOrKillDaemon = (dialect: LxdDialect, node: string, shouldKill: 
 
 /** Builds the command that starts a stopped or killed daemon. */
 export const startLxdDaemon = (dialect: LxdDialect, node: string): readonly NodeCommand[] => [
-  on(node, 'sv', '-w', '30', 'up', dialect.service),
+  nodeCommand(node, 'sv', '-w', '30', 'up', dialect.service),
 ];
 
 /**
@@ -38,8 +38,8 @@ export const startLxdDaemon = (dialect: LxdDialect, node: string): readonly Node
  * ignores SIGTERM.
  */
 export const killAndRestartDaemon = ({ service }: LxdDialect, node: string): readonly NodeCommand[] => [
-  on(node, 'sv', 'kill', service),
-  on(node, 'sv', '-w', '30', 'up', service),
+  nodeCommand(node, 'sv', 'kill', service),
+  nodeCommand(node, 'sv', '-w', '30', 'up', service),
 ];
 
 const isApiServing = (request: NodeActionRequest): boolean => listNodesServingApi(request.view).includes(request.node);
@@ -52,13 +52,13 @@ const isReplicaResponding = (request: NodeActionRequest): boolean =>
   findDqliteDatabase(request.view)?.replicas.some(({ node, answers }) => node === request.node && answers) === true;
 
 const isNodeRunning = (request: NodeActionRequest): boolean =>
-  request.found.nodes.some(({ node, state }) => node === request.node && state === 'running');
+  request.resources.nodes.some(({ node, state }) => node === request.node && state === 'running');
 
 /**
  * Returns the actions that stop and start the LXD or Incus daemon of a running node, as `systemctl` would on a real
  * host.
  */
-export function daemonActions(dialect: LxdDialect): readonly RecipeAction[] {
+export function buildDaemonActions(dialect: LxdDialect): readonly RecipeAction[] {
   const { title } = dialect;
   return [
     nodeAction({
@@ -107,7 +107,7 @@ export function daemonActions(dialect: LxdDialect): readonly RecipeAction[] {
             [
               [
                 ...startLxdDaemon(dialect, node),
-                on(node, 'sv', 'cont', dialect.service),
+                nodeCommand(node, 'sv', 'cont', dialect.service),
                 waitReadyCommand(dialect, node, 60),
               ],
             ],

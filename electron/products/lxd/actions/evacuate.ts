@@ -55,7 +55,7 @@ export function evacuateActions(dialect: LxdDialect): readonly RecipeAction[] {
               findMemberStatus(view, node) === targetStatus
                 ? null
                 : `${node} is ${findMemberStatus(view, node) ?? 'not listed'}`,
-            script: [lxdClientCommand(dialect, commandNode, 'cluster', 'list')],
+            exportedCommands: [lxdClientCommand(dialect, commandNode, 'cluster', 'list')],
           },
           commandsStep('list', 'List the members', [[lxdClientCommand(dialect, commandNode, 'cluster', 'list')]]),
         ];

@@ -2,7 +2,7 @@ import { requiringDatabase, type RecipeAction } from '../../../core/recipes/reci
 import type { LxdDialect } from '../dialect.ts';
 import { restoreAddressAction } from './address.ts';
 import { certificateActions } from './certificates.ts';
-import { daemonActions } from './daemon.ts';
+import { buildDaemonActions } from './daemon.ts';
 import { networkActions, poolActions } from './resources.ts';
 import { evacuateActions } from './evacuate.ts';
 import { instanceActions } from './instances.ts';
@@ -24,7 +24,7 @@ export const lxdActions = (dialect: LxdDialect): readonly RecipeAction[] => [
     ...evacuateActions(dialect),
     ...leaderActions(dialect),
   ]),
-  ...daemonActions(dialect),
+  ...buildDaemonActions(dialect),
   recoverLxdQuorumAction(dialect),
   ...certificateActions(dialect),
   restoreAddressAction(dialect),

@@ -4,7 +4,7 @@ import { findRole } from '../../../../shared/model/role-words.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { lxdClientCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
 import { getMemberName } from '../members.ts';
@@ -242,7 +242,7 @@ function planInstanceCreation(
 function buildImageImportCommand({ client: program }: LxdDialect, commandNode: string): NodeCommand {
   const { file, alias } = tinyImage;
   const script = `${program} image show ${alias} >/dev/null 2>&1 || ${program} image import -q ${file} --alias ${alias}`;
-  return on(commandNode, 'sh', '-c', script);
+  return nodeCommand(commandNode, 'sh', '-c', script);
 }
 
 /** @throws LabError 'input/invalid' if the lab was deployed without the privileges to run instances */

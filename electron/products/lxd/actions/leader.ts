@@ -3,7 +3,7 @@ import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { lxdClientCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
 import { requireDqliteLeader, chooseCommandNode, findDqliteQuorum, withUndoCommands } from './action-helpers.ts';
@@ -89,7 +89,7 @@ function buildCountFailuresCommand({ client: program }: LxdDialect, peer: string
     `failed=0; for call in {1..${probeCallCount}}; do ` +
     `timeout 2 ${program} query /1.0/cluster/members >/dev/null || failed=$((failed + 1)); sleep 0.1; done; ` +
     `echo "$failed of ${probeCallCount} calls failed."`;
-  return on(peer, 'bash', '-c', script);
+  return nodeCommand(peer, 'bash', '-c', script);
 }
 
 /**
@@ -101,7 +101,7 @@ function measureOutageStep({ client: program }: LxdDialect, peer: string): Step 
     `TIMEFORMAT='The API answered after %R s.'; ` +
     `time until said=$(timeout 2 ${program} query /1.0/cluster/members 2>&1); do last=\${said:-no answer within 2 s}; sleep 0.2; done; ` +
     `echo "The last one that failed: \${last:-none failed}"`;
-  return commandsStep('away', `Call the API of ${peer} until it answers`, [[on(peer, 'bash', '-c', script)]], {
+  return commandsStep('away', `Call the API of ${peer} until it answers`, [[nodeCommand(peer, 'bash', '-c', script)]], {
     timeout: outageTimeoutMs,
   });
 }
@@ -119,6 +119,6 @@ function newLeaderStep(dialect: LxdDialect, oldLeader: string, peer: string): St
       return leader === oldLeader ? `${leader} still leads` : null;
     },
     describeResult: (view) => `${findDqliteQuorum(view)?.leader} is the new leader`,
-    script: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
+    exportedCommands: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
   };
 }

@@ -92,7 +92,7 @@ function planLeftoverCreation(dialect: LxdDialect, request: NodeActionRequest): 
     ),
     commandsStep('kill', `Kill the daemon of ${node}`, [killDaemon(dialect, node)], {
       ...withUndoCommands(startLxdDaemon(dialect, node)),
-      undoAtOnce: true,
+      undoesWithoutAsking: true,
     }),
     commandsStep(
       'delete',
@@ -101,7 +101,7 @@ function planLeftoverCreation(dialect: LxdDialect, request: NodeActionRequest): 
       {
         isTemporaryRefusal: isDatabaseLocked,
         // The deletion cannot be rolled back. If `cluster show` still finds the member, the row was not deleted.
-        noWayBack: { hadNoEffect: lxdClientCommand(dialect, commandNode, 'cluster', 'show', memberName) },
+        irreversible: { noEffectCheck: lxdClientCommand(dialect, commandNode, 'cluster', 'show', memberName) },
       },
     ),
     {
@@ -112,7 +112,7 @@ function planLeftoverCreation(dialect: LxdDialect, request: NodeActionRequest): 
       timeout: 30_000,
       unmet: ({ members }) =>
         members.some(({ name }) => name === memberName) ? `${memberName} is still in the list` : null,
-      script: [lxdClientCommand(dialect, commandNode, 'cluster', 'list')],
+      exportedCommands: [lxdClientCommand(dialect, commandNode, 'cluster', 'list')],
     },
     // Only the leader still has the leftover in `raft_nodes`. The other members drop it with the next heartbeat, which
     // lists only members.
@@ -143,7 +143,7 @@ function planLeftoverRemoval(dialect: LxdDialect, request: ActionRequest): reado
       title: `Wait until ${address} is removed from Raft`,
       timeout: 60_000,
       unmet: (view) => (listRaftAddresses(view, leader).includes(address) ? `${leader} still lists ${address}` : null),
-      script: [lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)],
+      exportedCommands: [lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)],
     },
     commandsStep('after', 'Show the table of Raft servers, which is updated with the next heartbeat', [
       [lxdSqlCommand(dialect, leader, 'local', raftNodesQuery)],

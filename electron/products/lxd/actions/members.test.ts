@@ -31,8 +31,8 @@ describe('storage pools and networks', () => {
 
   it('report a failed undo, unless there was nothing to undo', () => {
     const [define] = planLxdAction('storage-pool') as readonly StepOf<'commands'>[];
-    expect(define?.nothingToUndo?.('Error: Storage pool not found')).toBe(true);
-    expect(define?.nothingToUndo?.('Error: peer node 172.28.31.13:8443 is down')).toBe(false);
+    expect(define?.isUndoFailureHarmless?.('Error: Storage pool not found')).toBe(true);
+    expect(define?.isUndoFailureHarmless?.('Error: peer node 172.28.31.13:8443 is down')).toBe(false);
   });
 });
 

@@ -4,15 +4,15 @@ import { getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { forceParameter } from '../../../core/recipes/losses.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { lxdAdminCommand, apiPort, lxdClientCommand, removeMember, waitReadyCommand } from '../commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { lxdAdminCommand, apiPort, lxdClientCommand, buildRemoveMemberCommand, waitReadyCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
-import { missingOnlineStatus } from '../health.ts';
+import { describeMissingOnlineStatus } from '../health.ts';
 import { withMembersNamedByNode, getMemberName } from '../members.ts';
 import { confirmedClusterCommand, findDqliteDatabase, findDqliteQuorum, withUndoCommands } from './action-helpers.ts';
 import { startLxdDaemon } from './daemon.ts';
 import { checkRecoveryLossesStep } from './recovery-losses.ts';
-import { recoveryInfo, refuseRecovery } from '../../../core/recipes/recover-quorum.ts';
+import { recoveryInfo, assertRecoveryApplies } from '../../../core/recipes/recover-quorum.ts';
 
 /**
  * Returns the action that recovers a cluster which has permanently lost a majority of its voters, as LXD's
@@ -48,8 +48,8 @@ export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
 function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
   const { node } = lab;
   // An interrupted recovery has passed its checks already, and may have removed some of the lost members.
-  const isResumed = lab.gaveUp !== undefined;
-  if (!isResumed) refuseRecovery(lab);
+  const isResumed = lab.abandonedNodes !== undefined;
+  if (!isResumed) assertRecoveryApplies(lab);
   const lostNodes = listLostNodes(lab, node);
   const removesContainers = lab.settings.containers === true && lostNodes.length > 0;
   const members = isResumed && lab.view !== null ? withMembersNamedByNode(lab.view).members : [];
@@ -66,12 +66,12 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
       `Stop the daemon of ${node}`,
       [
         [
-          on(node, 'sv', 'down', dialect.service),
-          on(node, 'sv', 'kill', dialect.service),
-          on(node, 'sv', '-w', '10', 'down', dialect.service),
+          nodeCommand(node, 'sv', 'down', dialect.service),
+          nodeCommand(node, 'sv', 'kill', dialect.service),
+          nodeCommand(node, 'sv', '-w', '10', 'down', dialect.service),
         ],
       ],
-      { ...withUndoCommands(startLxdDaemon(dialect, node)), undoAtOnce: true },
+      { ...withUndoCommands(startLxdDaemon(dialect, node)), undoesWithoutAsking: true },
     ),
     commandsStep('recover', `Make ${node} the only voter`, [
       [confirmedClusterCommand(dialect, node, 'recover-from-quorum-loss')],
@@ -83,7 +83,7 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
       `Start the daemon of ${node}`,
       [[...startLxdDaemon(dialect, node), waitReadyCommand(dialect, node, /* timeoutSeconds */ 200)]],
       // From this step on, the recovery cannot be rolled back.
-      { timeout: 210_000, noWayBack: {} },
+      { timeout: 210_000, irreversible: {} },
     ),
     commandsStep('list', 'List the members, which still include the lost ones', [
       [lxdClientCommand(dialect, node, 'cluster', 'list')],
@@ -92,7 +92,7 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
       .filter(needsRemoval)
       .map((lostNode) =>
         commandsStep(`remove:${lostNode}`, `Remove the lost member ${lostNode}`, [
-          [removeMember(dialect, node, getMemberName(lab.view, lostNode), /* force */ true)],
+          [buildRemoveMemberCommand(dialect, node, getMemberName(lab.view, lostNode), /* force */ true)],
         ]),
       ),
     {
@@ -106,10 +106,10 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
         if (stillPresent.length > 0)
           return `${stillPresent.join(', ')} still ${stillPresent.length === 1 ? 'counts' : 'count'}`;
         const leader = findDqliteQuorum(view)?.leader ?? null;
-        if (leader === node) return missingOnlineStatus(view, node);
+        if (leader === node) return describeMissingOnlineStatus(view, node);
         return leader === null ? 'no leader yet' : `${leader} leads`;
       },
-      script: [lxdClientCommand(dialect, node, 'cluster', 'list')],
+      exportedCommands: [lxdClientCommand(dialect, node, 'cluster', 'list')],
     },
     ...(removesContainers ? removeContainerSteps(lab, lostNodes) : []),
     commandsStep('after', 'List the members', [[lxdClientCommand(dialect, node, 'cluster', 'list')]]),
@@ -117,7 +117,7 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
 }
 
 function removeContainerSteps(lab: ActionRequest, lostNodes: readonly string[]): readonly Step[] {
-  const nodes = lostNodes.filter((lostNode) => lab.found.nodes.some(({ node }) => node === lostNode));
+  const nodes = lostNodes.filter((lostNode) => lab.resources.nodes.some(({ node }) => node === lostNode));
   if (nodes.length === 0) return [];
   return [
     {
@@ -138,7 +138,9 @@ function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets
   const servers =
     findDqliteDatabase(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lostNodes.filter((lostNode) => {
-    const addresses = Object.values(getNodeAddresses(lostNode, subnets).address).map((host) => `${host}:${apiPort}`);
+    const addresses = Object.values(getNodeAddresses(lostNode, subnets).addressByRole).map(
+      (host) => `${host}:${apiPort}`,
+    );
     const isRaftServer = servers.some(({ address }) => addresses.includes(address));
     return isRaftServer || withMembersNamedByNode(view).members.some(({ name }) => name === lostNode);
   });
@@ -149,16 +151,16 @@ function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets
  * recovery keeps the list of its first run.
  */
 function listLostNodes(lab: ActionRequest, survivor: string): readonly string[] {
-  const { found, view, gaveUp: lostNodesOfFirstRun } = lab;
+  const { resources, view, abandonedNodes: lostNodesOfFirstRun } = lab;
   if (lostNodesOfFirstRun !== undefined) return lostNodesOfFirstRun;
   const responsiveNodes = new Set(
     findDqliteDatabase(view)
       ?.replicas.filter(({ answers }) => answers)
       .map(({ node }) => node),
   );
-  const runningNodes = new Set(found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
+  const runningNodes = new Set(resources.nodes.filter(({ state }) => state === 'running').map(({ node }) => node));
   const members = view === null ? [] : withMembersNamedByNode(view).members;
-  const allNodes = new Set([...members.map(({ name }) => name), ...found.nodes.map(({ node }) => node)]);
+  const allNodes = new Set([...members.map(({ name }) => name), ...resources.nodes.map(({ node }) => node)]);
   return [...allNodes]
     .filter((node) => node !== survivor && !(runningNodes.has(node) && responsiveNodes.has(node)))
     .toSorted();

@@ -34,12 +34,12 @@ export function checkRecoveryLossesStep(
   const consent = getActionConsent('recover-quorum', actionRequest, settingsToRepeatWithForce);
   const database = findDqliteDatabase(actionRequest.view);
   if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
-  const labNodes = actionRequest.found.nodes.map((container) => container.node);
+  const labNodes = actionRequest.resources.nodes.map((container) => container.node);
   const otherNodes = new Set([...lostNodes, ...labNodes.filter((name) => name !== node)]);
   // The recovery discards the replica of every other node in favour of the survivor's, and removes the lost nodes.
   const changes = [
-    ...[...otherNodes].map((source): GuardedChange => ({ does: 'replace', database, source, survivor: node })),
-    ...lostNodes.map((lostNode): GuardedChange => ({ does: 'remove', node: lostNode })),
+    ...[...otherNodes].map((source): GuardedChange => ({ kind: 'replace', database, source, survivor: node })),
+    ...lostNodes.map((lostNode): GuardedChange => ({ kind: 'remove', node: lostNode })),
   ];
   return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
     const comparison = await compareReplicas(operator, dialect, actionRequest);
@@ -68,13 +68,13 @@ export function checkRecoveryLossesStep(
  */
 function createComparer(comparison: DqliteComparison | string, actionRequest: NodeActionRequest): ReplicaComparer {
   if (typeof comparison === 'string') return { findMissingWrites: () => Promise.resolve(comparison) };
-  const { nodesAhead, missingWrites, uncertainNodes, tables } = comparison;
+  const { nodesAhead, missingWritesDescription, unreadableNodesMaybeAhead, tables } = comparison;
   return {
     findMissingWrites: async (_operator, { source, survivor }) => {
-      if (uncertainNodes.includes(source))
-        return `The database of ${formatList(uncertainNodes)} cannot be read, and can have writes that ${survivor} lacks`;
-      if (missingWrites === null) return null;
-      return `${formatList(nodesAhead)} ${plural(nodesAhead.length, 'has', 'have')} acknowledged writes that ${survivor} lacks: ${missingWrites}`;
+      if (unreadableNodesMaybeAhead.includes(source))
+        return `The database of ${formatList(unreadableNodesMaybeAhead)} cannot be read, and can have writes that ${survivor} lacks`;
+      if (missingWritesDescription === null) return null;
+      return `${formatList(nodesAhead)} ${plural(nodesAhead.length, 'has', 'have')} acknowledged writes that ${survivor} lacks: ${missingWritesDescription}`;
     },
     findNodeLocalData: async (_operator, node) => {
       const localDataDescription = describeMemberLocalData(
@@ -95,16 +95,16 @@ function createComparer(comparison: DqliteComparison | string, actionRequest: No
  */
 async function compareReplicas(
   operator: Operator,
-  { folder }: LxdDialect,
+  { dataFolder }: LxdDialect,
   actionRequest: NodeActionRequest,
 ): Promise<DqliteComparison | string> {
   const replicas: DqliteReplica[] = [];
   const unreadableNodes: string[] = [];
-  for (const { node } of actionRequest.found.nodes) {
+  for (const { node } of actionRequest.resources.nodes) {
     try {
-      const log = readRaftLog((await operator.folder(node, `${folder}/database/global`)) ?? new Map());
+      const log = readRaftLog((await operator.readFolder(node, `${dataFolder}/database/global`)) ?? new Map());
       // Skip an empty log: its folder may have been erased, so it proves nothing about what its server had.
-      const hasEntries = log.last > 0;
+      const hasEntries = log.lastIndex > 0;
       if (hasEntries) replicas.push({ node, log });
     } catch (error) {
       if (!(error instanceof LabError || error instanceof RangeError)) throw error;
@@ -118,9 +118,9 @@ async function compareReplicas(
     const others = replicas.filter((replica) => replica !== survivor);
     return compareDqliteReplicas({
       survivor,
-      others,
-      unreadable: unreadableNodes,
-      findNode: (address) => findNodeByAddress(actionRequest, address),
+      otherReplicas: others,
+      unreadableNodes,
+      findNodeByAddress: (address) => findNodeByAddress(actionRequest, address),
     });
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -129,10 +129,10 @@ async function compareReplicas(
 }
 
 /** Finds the node with this Raft address, by what the replicas report or else by the labels of the containers. */
-function findNodeByAddress({ view, found }: NodeActionRequest, address: string): string | null {
+function findNodeByAddress({ view, resources }: NodeActionRequest, address: string): string | null {
   const reportingReplica = findDqliteDatabase(view)?.replicas.find((replica) => replica.address === address);
   if (reportingReplica !== undefined) return reportingReplica.node;
-  const labelledContainer = found.nodes.find((container) =>
+  const labelledContainer = resources.nodes.find((container) =>
     [...getLabelledAddresses(container).values()].includes(parseRaftHost(address)),
   );
   return labelledContainer?.node ?? null;

@@ -27,11 +27,11 @@ interface ResourceKind {
   readonly group: string;
   readonly subcommand: 'storage' | 'network';
   /** The ids of the other actions are derived from this one. */
-  readonly id: string;
+  readonly createActionId: string;
   /** A name that is not in use in a new lab. */
-  readonly name: string;
+  readonly defaultName: string;
   /** The action's parameters other than the name. */
-  readonly parameters: readonly Parameter[];
+  readonly extraParameters: readonly Parameter[];
   /**
    * Returns the arguments that give the resource's type, e.g. a pool's driver. They follow the name, both in the
    * definitions and in the final command.
@@ -42,18 +42,18 @@ interface ResourceKind {
    * Maps each parameter that can differ between members to LXD's config key. LXD only allows these keys in the
    * definitions.
    */
-  readonly memberConfig: Readonly<Record<string, string>>;
+  readonly memberConfigKeyByParameter: Readonly<Record<string, string>>;
   /** The `key=value` arguments that apply to all members. LXD only allows them in the final command. */
-  readonly config: readonly string[];
+  readonly clusterWideConfigArgs: readonly string[];
 }
 
 const poolKind: ResourceKind = {
   noun: 'storage pool',
   group: 'Storage',
   subcommand: 'storage',
-  id: 'storage-pool',
-  name: 'data',
-  parameters: [
+  createActionId: 'storage-pool',
+  defaultName: 'data',
+  extraParameters: [
     {
       key: 'driver',
       title: 'Driver',
@@ -69,17 +69,17 @@ const poolKind: ResourceKind = {
     declarePerMemberParameter('size', 'Only for btrfs.', '1GiB'),
   ],
   getTypeArgs: getPoolTypeArgs,
-  memberConfig: { source: 'source', size: 'size' },
-  config: [],
+  memberConfigKeyByParameter: { source: 'source', size: 'size' },
+  clusterWideConfigArgs: [],
 };
 
 const networkKind: ResourceKind = {
   noun: 'network',
   group: 'Networks',
   subcommand: 'network',
-  id: 'network',
-  name: 'my-network',
-  parameters: [
+  createActionId: 'network',
+  defaultName: 'my-network',
+  extraParameters: [
     declarePerMemberParameter(
       'externalInterfaces',
       'Interfaces of the node without an address, which become ports of the bridge.',
@@ -87,8 +87,8 @@ const networkKind: ResourceKind = {
     ),
   ],
   getTypeArgs: () => [],
-  memberConfig: { externalInterfaces: 'bridge.external_interfaces' },
-  config: ['ipv6.address=none'],
+  memberConfigKeyByParameter: { externalInterfaces: 'bridge.external_interfaces' },
+  clusterWideConfigArgs: ['ipv6.address=none'],
 };
 
 /** Declares a text parameter that can differ between members, see `readPerMemberSetting`. */
@@ -129,16 +129,16 @@ export const networkActions = (dialect: LxdDialect): readonly RecipeAction[] =>
  * delete one.
  */
 function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): readonly RecipeAction[] {
-  const { noun, group, id } = resource;
+  const { noun, group, createActionId } = resource;
   const nameParameters: readonly Parameter[] = [
-    { key: 'name', title: 'Name', help: '', type: 'text', default: resource.name, max: 63, required: true },
+    { key: 'name', title: 'Name', help: '', type: 'text', default: resource.defaultName, max: 63, required: true },
   ];
-  const sharedInfo = { group, on: 'lab' as const, parameters: [...nameParameters, ...resource.parameters] };
+  const sharedInfo = { group, on: 'lab' as const, parameters: [...nameParameters, ...resource.extraParameters] };
   return [
     {
       info: {
         ...sharedInfo,
-        id,
+        id: createActionId,
         title: `Create a ${noun}`,
         help: `Defines the ${noun} on every member, where it is pending, and then creates it on all of them.`,
       },
@@ -148,7 +148,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
     {
       info: {
         ...sharedInfo,
-        id: `${id}-too-early`,
+        id: `${createActionId}-too-early`,
         title: `Create a ${noun} in the wrong order`,
         help: `Tries to create the ${noun} before the last member has defined it, and shows the error. Then does it in the right order.`,
       },
@@ -159,7 +159,7 @@ function buildResourceActions(dialect: LxdDialect, resource: ResourceKind): read
       info: {
         ...sharedInfo,
         parameters: nameParameters,
-        id: `delete-${id}`,
+        id: `delete-${createActionId}`,
         title: `Delete a ${noun}`,
         help: `Deletes the ${noun} on all members, even if it is pending. This fails if it is in use.`,
         loses: `The ${noun} on every member.`,
@@ -207,7 +207,7 @@ function planCreation(
   const clientCommand = (...args: string[]): NodeCommand =>
     lxdClientCommand(dialect, commandNode, resource.subcommand, ...args);
   const typeArgs = resource.getTypeArgs(actionRequest);
-  const perMemberSettings = Object.entries(resource.memberConfig).map(
+  const perMemberSettings = Object.entries(resource.memberConfigKeyByParameter).map(
     ([parameterKey, configKey]) => [configKey, readPerMemberSetting(actionRequest, parameterKey)] as const,
   );
   const getMemberConfigArgs = (member: string) =>
@@ -217,7 +217,7 @@ function planCreation(
     });
   const buildDefineCommand = (member: string) =>
     clientCommand('create', '--target', member, name, ...typeArgs, ...getMemberConfigArgs(member));
-  const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.config);
+  const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.clusterWideConfigArgs);
   const existingResource = findLxdEntity(actionRequest, resource.noun, name);
   // A resource is pending if an earlier attempt has defined it on some members, and then failed.
   const isPending = existingResource?.pending === true;

@@ -5,7 +5,7 @@ import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { lxdClientCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
 import { withMembersNamedByNode, getMemberName } from '../members.ts';
@@ -104,7 +104,7 @@ function buildEditDomainCommands(
   return [
     { ...lxdClientCommand(dialect, commandNode, 'cluster', 'show', member), capture: captureOutputAs('member') },
     {
-      ...on(commandNode, 'sed', `s/^failure_domain: .*/failure_domain: "${domain}"/`),
+      ...nodeCommand(commandNode, 'sed', `s/^failure_domain: .*/failure_domain: "${domain}"/`),
       stdin: [{ captured: 'member' }],
       capture: captureOutputAs('edited'),
     },
@@ -168,8 +168,8 @@ function voteTakeoverStep(
   votersBefore: readonly string[],
   listCommand: NodeCommand,
 ): StepOf<'wait'> {
-  const { found, view } = actionRequest;
-  const otherRunningNodes = found.nodes
+  const { resources, view } = actionRequest;
+  const otherRunningNodes = resources.nodes
     .filter((container) => container.state === 'running' && container.node !== node)
     .map((container) => container.node);
   const nonVoters = otherRunningNodes.filter((other) => !votersBefore.includes(other));
@@ -203,7 +203,7 @@ function voteTakeoverStep(
         })
         .join('; ');
     },
-    script: [listCommand],
+    exportedCommands: [listCommand],
   };
 }
 

@@ -29,14 +29,14 @@ it('replaces the container by one of the next image and keeps the data', () => {
 });
 
 it('refuses a node with data in its container, and an upgraded one, except for a retry, which only waits', () => {
-  const found = { nodes: [{ node: 'node-1', labels: {} } as unknown as FoundNode], networks: [], missing: [] };
+  const found = { nodes: [{ node: 'node-1', labels: {} } as unknown as FoundNode], networks: [], listingErrors: [] };
   const request = { name: 'a', recipe: 'lxd', nodes: 1, memoryMiB: 256, settings: {} };
   const lab = { request, subnets: { mgmt: '10.0.0' }, image: 'i', nextImage: 'n', node: 'node-1', settings: {} };
-  expect(() => upgradeAction(lxdDialect).plan({ ...lab, found, view: null })).toThrow(
+  expect(() => upgradeAction(lxdDialect).plan({ ...lab, resources: found, view: null })).toThrow(
     'node-1 has its data in its container',
   );
   const kept = { node: 'node-1', labels: { 'io.quorate.volumes': '["a-node-1-data"]' } } as unknown as FoundNode;
-  const now = { found: { ...found, nodes: [kept] }, view: null };
+  const now = { resources: { ...found, nodes: [kept] }, view: null };
   expect(() => upgradeAction(lxdDialect).plan({ ...lab, ...now, upgradedNodes: ['node-1'] })).toThrow(
     'node-1 already has LXD 5.0.2+git.',
   );

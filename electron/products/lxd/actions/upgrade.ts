@@ -6,10 +6,10 @@ import { nodeSpec, nodesStep, getNodeAddresses } from '../../../core/recipes/lab
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import type { ProductVersions } from '../../../core/recipes/versions.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { lxdSqlCommand } from '../commands.ts';
 import type { LxdDialect } from '../dialect.ts';
-import { lxdNode } from '../nodes.ts';
+import { buildLxdNodeKind } from '../nodes.ts';
 import { listNodesServingApi } from '../members.ts';
 import { withUndoCommands } from './action-helpers.ts';
 import { startLxdDaemon, stopDaemon } from './daemon.ts';
@@ -36,9 +36,9 @@ export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
     // Labs start with the previous version, so the current one needs a second image.
     secondImage: { version: 'current', image: `${dialect.kind}-next` },
     help: `Replaces the container by one with the next version and keeps the data. The member then waits until all others are upgraded, and serves no requests until then. ${blockedStatusNote}.`,
-    listOutdatedNodes: ({ found, upgradedNodes = [] }) =>
-      found.nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node)),
-    steps: (actionRequest, outdatedNodes) => {
+    listOutdatedNodes: ({ resources, upgradedNodes = [] }) =>
+      resources.nodes.map(({ node }) => node).filter((node) => !upgradedNodes.includes(node)),
+    planSteps: (actionRequest, outdatedNodes) => {
       const isLastOutdated = outdatedNodes.every((node) => node === actionRequest.node);
       return [...planUpgrade(dialect, actionRequest), ...(isLastOutdated ? [allServingStep(actionRequest)] : [])];
     },
@@ -49,8 +49,8 @@ export function describeLxdVersions(dialect: LxdDialect): ProductVersions {
  * Returns the step that waits until every running member serves requests. It follows the upgrade of the last member,
  * which unblocks all others. Stopped members are ignored, because the user skipped them with `force`.
  */
-function allServingStep({ found, node }: NodeActionRequest): Step {
-  const runningNodes = found.nodes
+function allServingStep({ resources, node }: NodeActionRequest): Step {
+  const runningNodes = resources.nodes
     .filter((container) => container.state === 'running' || container.node === node)
     .map((container) => container.node);
   const unmet = (view: LabView) => {
@@ -65,7 +65,7 @@ function allServingStep({ found, node }: NodeActionRequest): Step {
     title: 'Wait until all members serve requests',
     timeout: 180_000,
     unmet,
-    script: [],
+    exportedCommands: [],
   };
 }
 
@@ -76,19 +76,19 @@ function allServingStep({ found, node }: NodeActionRequest): Step {
  */
 function planUpgrade(dialect: LxdDialect, actionRequest: NodeActionRequest): readonly Step[] {
   const { node } = actionRequest;
-  const { request, nextImage, found, view, subnets } = actionRequest;
+  const { request, nextImage, resources, view, subnets } = actionRequest;
   if (nextImage === undefined) throw new LabError('internal', `There is no next image of ${dialect.title}.`);
   assertHasDataVolume(actionRequest, node);
   const isUpgraded = actionRequest.upgradedNodes?.includes(node) === true;
   const isRetry = actionRequest.isRetry === true;
   if (!isRetry && actionRequest.settings.force !== true) assertOthersRespond(actionRequest, node);
-  const nodeKind = { ...lxdNode(request, nextImage), takesOver: true };
+  const nodeKind = { ...buildLxdNodeKind(request, nextImage), reusesVolumes: true };
   const addresses = getNodeAddresses(node, subnets);
-  const otherNodeCount = found.nodes.length - 1;
+  const otherNodeCount = resources.nodes.length - 1;
   const servingNodes = listNodesServingApi(view);
   // Query the versions on the node itself, unless its daemon is already down, e.g. after an interrupted upgrade.
   const queryNode = servingNodes.includes(node) ? node : servingNodes[0];
-  const isRunning = found.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'running');
+  const isRunning = resources.nodes.some((foundNode) => foundNode.node === node && foundNode.state === 'running');
   const startNextVersionSteps = [
     nodesStep(request, [addresses], nodeKind),
     commandsStep(
@@ -135,7 +135,7 @@ function planUpgrade(dialect: LxdDialect, actionRequest: NodeActionRequest): rea
       nodes: [node],
       keepVolumes: true,
       // A rollback creates the container again, with the old image.
-      recreateOnUndo: [nodeSpec(request, addresses, lxdNode(request, actionRequest.image))],
+      recreateOnUndo: [nodeSpec(request, addresses, buildLxdNodeKind(request, actionRequest.image))],
     },
     ...startNextVersionSteps,
   ];
@@ -146,9 +146,9 @@ function planUpgrade(dialect: LxdDialect, actionRequest: NodeActionRequest): rea
  * are already upgraded and waiting do not count.
  * @throws LabError 'input/invalid' with field `settings.force`
  */
-function assertOthersRespond({ found, view, upgradedNodes = [] }: ActionRequest, node: string): void {
+function assertOthersRespond({ resources, view, upgradedNodes = [] }: ActionRequest, node: string): void {
   if (view === null) return;
-  const unresponsiveNodes = found.nodes
+  const unresponsiveNodes = resources.nodes
     .map((foundNode) => foundNode.node)
     .filter((name) => name !== node && !upgradedNodes.includes(name) && !listNodesServingApi(view).includes(name));
   if (unresponsiveNodes.length === 0) return;
@@ -167,16 +167,16 @@ function assertOthersRespond({ found, view, upgradedNodes = [] }: ActionRequest,
  * Builds the command that waits until the daemon is ready, or is blocked until the others are upgraded. It prints
  * `ready` or `blockedLogLine`.
  */
-function readyOrBlockedWaitCommand({ admin, log }: LxdDialect, node: string): NodeCommand {
-  const script = `until ${admin.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${blockedLogLine}' ${log}; do sleep 0.2; done`;
-  return on(node, 'bash', '-c', script);
+function readyOrBlockedWaitCommand({ adminArgv, logFile }: LxdDialect, node: string): NodeCommand {
+  const script = `until ${adminArgv.join(' ')} waitready --timeout=1 2>/dev/null && echo ready || grep -m 1 '${blockedLogLine}' ${logFile}; do sleep 0.2; done`;
+  return nodeCommand(node, 'bash', '-c', script);
 }
 
 /**
  * Refuses to upgrade a node without a data volume. Labs from older versions of Quorate keep their data in the
  * container, which an upgrade deletes.
  */
-function assertHasDataVolume({ found: { nodes } }: ActionRequest, node: string): void {
+function assertHasDataVolume({ resources: { nodes } }: ActionRequest, node: string): void {
   const container = nodes.find((foundNode) => foundNode.node === node);
   if (container === undefined || container.labels[labelKeys.volumes] !== undefined) return;
   throw new LabError('input/invalid', `${node} has its data in its container, so an upgrade would delete it.`, {

@@ -24,19 +24,19 @@ function server(
 ): LxdServer {
   const labels = { 'io.quorate.addresses': JSON.stringify({ mgmt: `172.28.31.1${n}` }) };
   const attached = [{ network: 'mgmt' }];
-  const node = { node: `node-${n}`, state: 'running', labels, attached } as unknown as FoundNode;
+  const node = { node: `node-${n}`, state: 'running', labels, attachedNetworks: attached } as unknown as FoundNode;
   const dqlite = { leader: raft[0]?.address ?? null, hasStableLeader: true, servers: raft };
   const address = addressOf(n);
   const self = raft.find((one) => one.address === (more.address ?? address)) ?? null;
   const daemon = {
     answers: true,
-    databaseAnswers: true,
+    isDatabaseResponsive: true,
     lastAnswerAt: 1,
     address,
-    raft,
-    self,
-    dqlite,
-    metadata: null,
+    raftServers: raft,
+    ownRaftServer: self,
+    dqliteStatus: dqlite,
+    raftMetadata: null,
     ...more,
   };
   return { node, api: { source: '', observedAt: 1, answers: more.serves !== false }, daemon };
@@ -45,27 +45,27 @@ function server(
 function assessed(servers: readonly LxdServer[], more: Partial<AssessmentFacts> = {}) {
   const about = { id: 'dqlite', title: '', short: 'dqlite', ...dqliteReplication, electionTimer: null } as const;
   const facts = {
-    lab: 'a',
+    labName: 'a',
     config: clusterDefaults,
     product: 'LXD',
     databaseInfo: about,
     servers,
-    rows: rowsOf(three),
+    memberRows: rowsOf(three),
     members: null,
     evidence: buildLxdEvidence(),
-    folder: '/db',
+    dataFolder: '/db',
     now: 0,
   };
   const unreachable = new Set<string>();
-  const { reported, database } = assessCluster({
+  const { reportedDatabase, database } = assessCluster({
     ...facts,
     unreachableAddresses: unreachable,
     debouncer: new ProblemDebouncer(),
     ...more,
   });
   const { state, voters, answering, canLose, impaired } = getQuorum(database);
-  const follows = reported.replicas.map(({ leader }) => leader);
-  const kinds = reported.replicas.map(({ kind, role }) => `${kind} ${role ?? ''}`);
+  const follows = reportedDatabase.replicas.map(({ leader }) => leader);
+  const kinds = reportedDatabase.replicas.map(({ kind, role }) => `${kind} ${role ?? ''}`);
   return { state, voters, answering, canLose, impaired, follows, kinds, outage: database.outage };
 }
 
@@ -73,7 +73,7 @@ test('a member whose address was changed with `cluster edit` is found by the add
   const moved = '172.28.31.33:8443';
   const raft = raftOf(moved, addressOf(2), addressOf(3));
   const servers = [server(1, raft, { address: moved }), server(2, raft), server(3, raft)];
-  expect(assessed(servers, { rows: rowsOf(raft) })).toMatchObject({
+  expect(assessed(servers, { memberRows: rowsOf(raft) })).toMatchObject({
     state: 'quorum',
     voters: 3,
     answering: 3,
@@ -85,8 +85,8 @@ test('a member whose address was changed with `cluster edit` is found by the add
 
 test('a member that was removed while it was down is shown as removed, although it does not know', () => {
   const left = raftOf(addressOf(1), addressOf(2));
-  const servers = [server(1, left), server(2, left), server(3, three, { dqlite: null })];
-  expect(assessed(servers, { rows: rowsOf(left) })).toMatchObject({
+  const servers = [server(1, left), server(2, left), server(3, three, { dqliteStatus: null })];
+  expect(assessed(servers, { memberRows: rowsOf(left) })).toMatchObject({
     state: 'quorum',
     voters: 2,
     answering: 2,
@@ -98,14 +98,14 @@ test('a member that was removed while it was down is shown as removed, although 
 
 test('a server that counts in Raft but is not in the table of members is a leftover', () => {
   const servers = [server(1, three), server(2, three), server(3, three)];
-  expect(assessed(servers, { rows: rowsOf(three.slice(0, 2)) }).kinds[2]).toBe('voter leftover');
-  expect(assessed(servers, { rows: null }).kinds[2]).toBe('voter voter');
+  expect(assessed(servers, { memberRows: rowsOf(three.slice(0, 2)) }).kinds[2]).toBe('voter leftover');
+  expect(assessed(servers, { memberRows: null }).kinds[2]).toBe('voter voter');
 });
 
 test('the vote of a member that waits for the upgrade of others counts, although it serves no requests', () => {
   const servers = [server(1, three), server(2, three), server(3, three, { serves: false })];
   const rows = rowsOf(three).map((row, i) => ({ ...row, schema: i === 2 ? 77 : 73, api_extensions: 450 }));
-  expect(assessed(servers, { rows })).toMatchObject({
+  expect(assessed(servers, { memberRows: rows })).toMatchObject({
     state: 'quorum',
     voters: 3,
     answering: 3,
@@ -123,7 +123,7 @@ test('clients cannot write until one member serves requests, although the databa
 });
 
 test('a server whose dqlite hangs does not respond, although its API still does', () => {
-  const servers = [server(1, three), server(2, three), server(3, three, { databaseAnswers: false })];
+  const servers = [server(1, three), server(2, three), server(3, three, { isDatabaseResponsive: false })];
   expect(assessed(servers)).toMatchObject({
     answering: 2,
     canLose: 0,
@@ -132,8 +132,8 @@ test('a server whose dqlite hangs does not respond, although its API still does'
 });
 
 test('a disconnected node responds, although its dqlite server cannot be asked', () => {
-  const cut = server(3, three, { databaseAnswers: false, dqlite: null });
-  const servers = [server(1, three), server(2, three), { ...cut, node: { ...cut.node, attached: [] } }];
+  const cut = server(3, three, { isDatabaseResponsive: false, dqliteStatus: null });
+  const servers = [server(1, three), server(2, three), { ...cut, node: { ...cut.node, attachedNetworks: [] } }];
   expect(assessed(servers)).toMatchObject({
     answering: 2,
     kinds: [expect.anything(), expect.anything(), 'voter voter'],

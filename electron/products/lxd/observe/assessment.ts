@@ -11,7 +11,7 @@ import {
 } from './database-view.ts';
 import type { ClusterEvidence } from './evidence.ts';
 import type { MemberFault } from './member-faults.ts';
-import { findMemberImpairments, applyMemberFaults } from './impairments.ts';
+import { findMemberFaults, applyMemberFaults } from './impairments.ts';
 import type { ProblemDebouncer, HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { detectRollingUpgrade, type RollingUpgrade } from './rolling-upgrade.ts';
 import type { SqlResultRow } from './sql-results.ts';
@@ -19,7 +19,7 @@ import type { SqlResultRow } from './sql-results.ts';
 /** Everything that was observed about an LXD or Incus cluster, as the input of {@link assessCluster}. */
 export interface AssessmentFacts {
   /** Name of the lab. */
-  readonly lab: string;
+  readonly labName: string;
   readonly config: ClusterConfig;
   /** The product's name, e.g. `LXD`. */
   readonly product: string;
@@ -27,7 +27,7 @@ export interface AssessmentFacts {
   readonly databaseInfo: Omit<DatabaseView, 'replicas'>;
   readonly servers: readonly LxdServer[];
   /** The rows of the product's table of members (`nodes`), or null while they are unknown. */
-  readonly rows: readonly SqlResultRow[] | null;
+  readonly memberRows: readonly SqlResultRow[] | null;
   /** The member list from the product's API, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
@@ -35,7 +35,7 @@ export interface AssessmentFacts {
   /** The certificates, logs and other details of the members that can explain a fault. */
   readonly evidence: ClusterEvidence;
   /** The path of dqlite's data directory. */
-  readonly folder: string;
+  readonly dataFolder: string;
   /**
    * Debounces conditions that must persist before they are reported. It must be the same object in each call for a lab.
    */
@@ -46,7 +46,7 @@ export interface AssessmentFacts {
 /** The state of the dqlite database after the reports of all sources have been cross-checked. */
 export interface ClusterAssessment {
   /** The database as its servers, the leader and the table of members report it, before impairments are applied. */
-  readonly reported: DatabaseView;
+  readonly reportedDatabase: DatabaseView;
   /** The reason why a server that responds cannot vote, by node. */
   readonly impairments: ReadonlyMap<string, MemberFault>;
   /** The rolling upgrade in progress, or null if no member waits for an upgrade. */
@@ -61,8 +61,10 @@ export interface ClusterAssessment {
  */
 export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
   // The facts are complete once both the table of members and the leader's list of Raft servers are known.
-  const isComplete = facts.rows !== null && findLeaderServerList(facts.servers) !== null;
-  return facts.debouncer.round(facts.now, (hasPersisted) => crossCheck(facts, hasPersisted), { isComplete });
+  const isComplete = facts.memberRows !== null && findLeaderServerList(facts.servers) !== null;
+  return facts.debouncer.runRound(facts.now, (hasPersisted) => crossCheck(facts, hasPersisted), {
+    hasAllData: isComplete,
+  });
 }
 
 /**
@@ -71,39 +73,55 @@ export function assessCluster(facts: AssessmentFacts): ClusterAssessment {
  * @param hasPersisted the debouncer's test of whether a problem has existed long enough to be reported
  */
 function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): ClusterAssessment {
-  const { lab, config, product, databaseInfo, servers, rows, members, unreachableAddresses, evidence, folder } = facts;
-  const reported = buildDqliteDatabaseView({ servers, rows, hasPersisted, databaseInfo });
+  const {
+    labName,
+    config,
+    product,
+    databaseInfo,
+    servers,
+    memberRows,
+    members,
+    unreachableAddresses,
+    evidence,
+    dataFolder,
+  } = facts;
+  const reported = buildDqliteDatabaseView({ servers, memberRows, hasPersisted, databaseInfo });
   const findNodeByAddress = (address: string) => findLxdNodeByAddress(servers, address);
   const upgrade = detectRollingUpgrade({
-    notServing: servers
+    nonServingNodes: servers
       .filter(({ api, daemon }) => daemon?.answers === true && !api.answers)
       .map(({ node }) => node.node),
-    rows,
-    nodeAt: findNodeByAddress,
+    versionRows: memberRows,
+    findNodeByAddress,
   });
-  const impairments = findMemberImpairments({
-    lab,
-    offlineThreshold: Number(config['cluster.offline_threshold']),
+  const impairments = findMemberFaults({
+    labName,
+    offlineThresholdSeconds: Number(config['cluster.offline_threshold']),
     database: reported,
-    nodeAt: findNodeByAddress,
-    product,
+    findNodeByAddress,
+    productName: product,
     members,
     unreachableAddresses,
     // The nodes whose daemon responds, but knows no Raft server.
-    unclustered: servers
-      .filter(({ daemon }) => daemon?.answers === true && daemon.raft?.length === 0)
+    unclusteredNodes: servers
+      .filter(({ daemon }) => daemon?.answers === true && daemon.raftServers?.length === 0)
       .map(({ node }) => node.node),
     upgrade,
     evidence,
-    folder,
+    dqliteFolder: dataFolder,
     hasPersisted,
   });
   // A daemon whose `self` is null is not a Raft server, so its API does not serve the cluster.
-  const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.self !== null);
+  const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.ownRaftServer !== null);
   const database = applyMemberFaults(reported, impairments, isAnyMemberServing);
   const mayBeStarting = !isAnyMemberServing && upgrade === null;
   const outage = mayBeStarting ? findStartupOutage(product, servers, database) : null;
-  return { reported, impairments, upgrade, database: outage === null ? database : { ...database, outage } };
+  return {
+    reportedDatabase: reported,
+    impairments,
+    upgrade,
+    database: outage === null ? database : { ...database, outage },
+  };
 }
 
 /**

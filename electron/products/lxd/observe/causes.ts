@@ -5,20 +5,20 @@ import {
   findLoggedError,
   listNodesWithInvalidCertificate,
   listUntrustedNodes,
-  listNodesWithOtherCertificate,
+  listNodesWithDifferentClusterCertificate,
   type ClusterEvidence,
 } from './evidence.ts';
 
 /** What is needed to find the cause of an LXD error and to advise on it. */
 export interface LxdCauseFacts {
-  readonly lab: string;
+  readonly labName: string;
   /** The members' certificates and logs. */
   readonly evidence: ClusterEvidence;
   readonly leader: string | null;
 }
 
 /** Returns the advice for member certificates that are missing from the trust store. */
-export const trustAdvice = (lab: string): Advice =>
+export const buildTrustAdvice = (lab: string): Advice =>
   advise(
     lab,
     'Do not restart members, since only their open connections still work. Add the certificates again',
@@ -26,24 +26,24 @@ export const trustAdvice = (lab: string): Advice =>
   );
 
 /** Returns the advice for a node whose cluster certificate differs from that of the others. */
-export const clusterCertificateAdvice = (lab: string, node: string): Advice =>
+export const buildClusterCertificateAdvice = (lab: string, node: string): Advice =>
   advise(lab, `Give ${node} the certificate of the others`, actionRemedy('copy-certificate', node));
 
 /** Returns the advice for a node whose server certificate is outside its period of validity. */
-export const renewalAdvice = (lab: string, node: string): Advice =>
+export const buildCertificateRenewalAdvice = (lab: string, node: string): Advice =>
   advise(lab, `If the clock is right, give ${node} a new one`, actionRemedy('renew-certificate', node));
 
 /**
  * Returns the advice for a node that lacks an address. A restart only helps if the node was created with that address,
  * because each start assigns those addresses again.
  */
-export const addressAdvice = (lab: string, node: string, wasCreatedWithAddress: boolean): Advice =>
+export const buildMissingAddressAdvice = (lab: string, node: string, wasCreatedWithAddress: boolean): Advice =>
   wasCreatedWithAddress
     ? advise(lab, `Add the address again, or let ${node} start with it`, { do: 'restart', nodes: [node] })
     : { fix: `Add the address to ${node}, or correct the setting that names it.` };
 
 /** Returns the advice for a node to which packets are lost or delayed. */
-export const networkAdvice = (node: string): Advice => ({
+export const buildPacketLossAdvice = (node: string): Advice => ({
   fix: `Packets to ${node} are lost or late. Check routes, firewall rules and delays on the path.`,
 });
 
@@ -52,19 +52,21 @@ export const networkAdvice = (node: string): Advice => ({
  * error is recognised by its text (`pattern`), or by the `reason` that the observer gave it. It only leads to a repair
  * action if the other evidence confirms the cause.
  */
-export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, node: string): readonly KnownCause[] {
+export function listLxdKnownCauses({ labName, evidence, leader }: LxdCauseFacts, node: string): readonly KnownCause[] {
   const unauthorisedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
   const [expiredNode] = listNodesWithInvalidCertificate(evidence);
-  const [mismatchedNode] = listNodesWithOtherCertificate(evidence, leader);
+  const [mismatchedNode] = listNodesWithDifferentClusterCertificate(evidence, leader);
   /** Returns a list with one cause if the evidence supports it, and otherwise an empty list. */
   const causeIf = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
-  const adviseCopyingCertificate = () => clusterCertificateAdvice(lab, mismatchedNode ?? node);
+  const adviseCopyingCertificate = () => buildClusterCertificateAdvice(labName, mismatchedNode ?? node);
   return [
-    ...causeIf(expiredNode !== undefined, unauthorisedPattern, () => renewalAdvice(lab, expiredNode ?? node)),
+    ...causeIf(expiredNode !== undefined, unauthorisedPattern, () =>
+      buildCertificateRenewalAdvice(labName, expiredNode ?? node),
+    ),
     ...causeIf(
       listUntrustedNodes(evidence).length > 0 || hasDaemonUsingClusterCertificate(evidence),
       unauthorisedPattern,
-      () => trustAdvice(lab),
+      () => buildTrustAdvice(labName),
     ),
     {
       pattern: /certificate has expired or is not yet valid/,
@@ -74,11 +76,14 @@ export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, nod
     ...(mismatchedNode === undefined
       ? []
       : [{ reason: 'other-certificate' as const, advice: adviseCopyingCertificate }]),
-    { pattern: /version is behind/, advice: () => advise(lab, /* introduction */ '', actionRemedy('upgrade', node)) },
+    {
+      pattern: /version is behind/,
+      advice: () => advise(labName, /* introduction */ '', actionRemedy('upgrade', node)),
+    },
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
     // Only advise replacing the node if another member leads; otherwise its replica may be the last one.
     ...causeIf(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
-      advise(lab, `Its Raft log is damaged. Save its instances, then replace ${node}`, {
+      advise(labName, `Its Raft log is damaged. Save its instances, then replace ${node}`, {
         do: 'replace-member',
         node,
       }),
@@ -90,9 +95,9 @@ export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, nod
     {
       pattern:
         /dial tcp \S+ (?:connect: |i\/o timeout)|Client\.Timeout|^(?:Connection timed out|No route to host|Network is unreachable)$/,
-      advice: () => networkAdvice(node),
+      advice: () => buildPacketLossAdvice(node),
     },
-    { reason: 'no-response', advice: () => networkAdvice(node) },
+    { reason: 'no-response', advice: () => buildPacketLossAdvice(node) },
   ];
 }
 
@@ -101,9 +106,9 @@ export function listLxdKnownCauses({ lab, evidence, leader }: LxdCauseFacts, nod
  * back to that certificate if it starts while its trust store lists no member.
  */
 const hasDaemonUsingClusterCertificate = (evidence: ClusterEvidence): boolean =>
-  evidence.members.some(({ node, address, clusterCertificate }) => {
+  evidence.members.some(({ node, address, clusterCertificateFingerprint }) => {
     // A log line about a connection that presents this member's cluster certificate, but comes from another host.
     const isFallbackFromOtherHost = (text: string) =>
-      text.includes(`(${clusterCertificate}) from`) && !text.includes(`from ${parseRaftHost(address)}:`);
+      text.includes(`(${clusterCertificateFingerprint}) from`) && !text.includes(`from ${parseRaftHost(address)}:`);
     return findLoggedError(evidence, isFallbackFromOtherHost, node) !== null;
   });

@@ -56,9 +56,9 @@ async function sendFromNode(
     return content;
   };
   const [cert, key, clusterCert] = await Promise.all([
-    readRequiredFile(sources.certificate),
-    readRequiredFile(sources.key),
-    readRequiredFile(sources.clusterCertificate),
+    readRequiredFile(sources.serverCertificatePath),
+    readRequiredFile(sources.serverKeyPath),
+    readRequiredFile(sources.clusterCertificatePath),
   ]);
   const startedAt = performance.now();
   const socket = await connectTls(route, { cert, key, clusterCert });

@@ -4,7 +4,7 @@ import { buildLxdMemberView, readClusterMembers } from './cluster-members.ts';
 import { getDqliteRoleName } from './raft-node.ts';
 
 const observed = { source: 'test', observedAt: 1, answers: true };
-const own = { waitingNodes: [], nodeAt: () => null };
+const own = { waitingNodes: [], findNodeByAddress: () => null };
 const members = readClusterMembers(readRecordedLxdResponse('members-7nodes.txt'));
 const raft = [0, 0, 0, 1, 0, 0, 1].map((role, i) => ({
   id: String(i + 1),
@@ -13,7 +13,9 @@ const raft = [0, 0, 0, 1, 0, 0, 1].map((role, i) => ({
 }));
 
 test('shows members in the words of LXD, also running ones that it calls Offline', () => {
-  const views = members.map((member) => buildLxdMemberView(member, { observed, raft, rows: [], ...own }));
+  const views = members.map((member) =>
+    buildLxdMemberView(member, { observed, raftServers: raft, memberRows: [], ...own }),
+  );
   expect(views.map(({ name, role, status }) => `${name} ${role} ${status ?? ''}`)).toEqual([
     'node1 leader Offline',
     'node2 voter Online',
@@ -47,7 +49,7 @@ test('a member without a database role has the one that the servers report, or i
   const role = (roles: readonly string[], word = 'spare') =>
     buildLxdMemberView(
       { ...first, roles },
-      { observed, raft: [{ id: '9', address: first.address, role: word }], rows: [], ...own },
+      { observed, raftServers: [{ id: '9', address: first.address, role: word }], memberRows: [], ...own },
     ).role;
   expect([role([]), role(['event-hub']), role([], 'voter'), role(['database-voter'])]).toEqual([
     'spare',
@@ -55,17 +57,21 @@ test('a member without a database role has the one that the servers report, or i
     'voter',
     'voter',
   ]);
-  expect(buildLxdMemberView({ ...first, roles: [] }, { observed, raft: [], rows: [], ...own }).role).toBe('spare');
+  expect(buildLxdMemberView({ ...first, roles: [] }, { observed, raftServers: [], memberRows: [], ...own }).role).toBe(
+    'spare',
+  );
 });
 
 test('shows the versions that a rolling upgrade compares', () => {
   const [first] = members;
   if (first === undefined) throw new Error('members are recorded');
   const rows = [{ name: 'node1', schema: 60, api_extensions: 318 }];
-  expect(buildLxdMemberView(first, { observed, raft, rows, ...own }).facts?.slice(-2)).toEqual([
-    { label: 'Schema', value: '60' },
-    { label: 'API extensions', value: '318' },
-  ]);
+  expect(buildLxdMemberView(first, { observed, raftServers: raft, memberRows: rows, ...own }).facts?.slice(-2)).toEqual(
+    [
+      { label: 'Schema', value: '60' },
+      { label: 'API extensions', value: '318' },
+    ],
+  );
 });
 
 test('a daemon that is not clustered refuses with its own message', () => {
@@ -77,7 +83,13 @@ test('shows the node of a member with another name, and that an upgraded one wai
   const [first] = members;
   if (first === undefined) throw new Error('members are recorded');
   const view = (node: string | null, waiting: readonly string[] = []) =>
-    buildLxdMemberView(first, { observed, raft, rows: [], waitingNodes: waiting, nodeAt: () => node });
+    buildLxdMemberView(first, {
+      observed,
+      raftServers: raft,
+      memberRows: [],
+      waitingNodes: waiting,
+      findNodeByAddress: () => node,
+    });
   expect(view('node-1')).toMatchObject({ name: 'node1', node: 'node-1' });
   expect(view('node1')).not.toHaveProperty('node');
   expect(view('node-1', ['node-1']).message).toBe('Waits for the upgrade of the others');

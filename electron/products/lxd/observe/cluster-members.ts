@@ -60,9 +60,9 @@ export function readClusterMembers(metadata: unknown): readonly ClusterMember[] 
 export interface MemberSources {
   readonly observed: Observed;
   /** The servers in the Raft configuration, from the node whose report is trusted most. */
-  readonly raft: readonly RaftNode[];
+  readonly raftServers: readonly RaftNode[];
   /** The rows of LXD's SQL table `nodes`, which has one row for each member. */
-  readonly rows: readonly SqlResultRow[];
+  readonly memberRows: readonly SqlResultRow[];
   /**
    * The lab nodes that wait for the upgrade of other members. The member list reports them as Online, but they serve no
    * requests.
@@ -71,7 +71,7 @@ export interface MemberSources {
   /** The nodes that respond and are able to vote. If the list reports one as Offline, that status is out of date. */
   readonly healthyNodes?: readonly string[];
   /** Returns the lab node that has this address, or null. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }
 
 /**
@@ -79,10 +79,10 @@ export interface MemberSources {
  * The member list names none for a spare.
  */
 export function buildLxdMemberView(member: ClusterMember, sources: MemberSources): MemberView {
-  const { observed, raft, rows, waitingNodes, healthyNodes = [], nodeAt } = sources;
-  const node = nodeAt(member.address);
-  const raftServer = raft.find(({ address }) => address === member.address);
-  const row = rows.find((candidateRow) => getCellText(candidateRow, 'name') === member.name);
+  const { observed, raftServers, memberRows, waitingNodes, healthyNodes = [], findNodeByAddress } = sources;
+  const node = findNodeByAddress(member.address);
+  const raftServer = raftServers.find(({ address }) => address === member.address);
+  const row = memberRows.find((candidateRow) => getCellText(candidateRow, 'name') === member.name);
   const isWaitingForUpgrade = node !== null && waitingNodes.includes(node);
   const isStatusOutdated = member.status === 'Offline' && node !== null && healthyNodes.includes(node);
   const nodeHasOtherName = node !== null && node !== member.name;

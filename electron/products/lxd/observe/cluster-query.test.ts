@@ -8,10 +8,10 @@ it('asks a calm cluster less often, until there is an event or another answer', 
   const ask = vi.fn(async () => 'Online');
   const pace = { intervalMs: 1000, idleIntervalMs: 5000, timeoutMs: 1000, retryDelayMs: 1000 };
   const query = new ClusterQuery({
-    source: '',
+    sourceLabel: '',
     timing: pace,
     now: () => Date.now(),
-    nodes: () => [1],
+    listCandidates: () => [1],
     query: ask,
     onChange: () => {},
   });
@@ -34,10 +34,10 @@ function threeNodes(working: string[]) {
   onTestFinished(() => void vi.useRealTimers());
   const asked: string[] = [];
   const query = new ClusterQuery({
-    source: '',
+    sourceLabel: '',
     timing: { intervalMs: 1000, idleIntervalMs: 1000, timeoutMs: 1000, retryDelayMs: 1000 },
     now: () => Date.now(),
-    nodes: () => ['a', 'b', 'c'],
+    listCandidates: () => ['a', 'b', 'c'],
     query: async (node) => {
       asked.push(node);
       if (!working.includes(node)) throw new LabError('step/timeout', `${node} does not respond`);
@@ -53,12 +53,12 @@ it('asks all nodes in turn while none responds', async () => {
   const { query, asked } = threeNodes([]);
   await vi.advanceTimersByTimeAsync(5000);
   expect(asked.join('')).toBe('abcabc');
-  expect(query.failure).toEqual({ node: 'c', text: 'c does not respond' });
+  expect(query.lastFailure).toEqual({ node: 'c', text: 'c does not respond' });
 });
 
 it('goes straight to the node that responded last when the best one fails again', async () => {
   const { query, asked } = threeNodes(['c']);
   await vi.advanceTimersByTimeAsync(6000);
   expect(asked.join('')).toBe('abcacac');
-  expect([query.observed.answers, query.failure]).toEqual([true, null]);
+  expect([query.observed.answers, query.lastFailure]).toEqual([true, null]);
 });

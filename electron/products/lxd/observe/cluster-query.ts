@@ -22,11 +22,11 @@ export interface PollTiming {
 
 export interface ClusterQueryOptions<N, T> {
   /** The text that is shown as the source, e.g. `GET /1.0/cluster/members`. */
-  readonly source: string;
+  readonly sourceLabel: string;
   readonly timing: PollTiming;
   readonly now: () => Millis;
   /** Returns the nodes that can be queried, the best one first. */
-  readonly nodes: () => readonly N[];
+  readonly listCandidates: () => readonly N[];
   /** Runs the query on one node. @throws LabError if the node does not respond */
   readonly query: (node: N, timeout: number) => Promise<T>;
   readonly onChange: () => void;
@@ -60,18 +60,18 @@ export class ClusterQuery<N, T> {
   }
 
   /** The node whose query failed last, with its error. Null after a successful response. */
-  get failure(): { readonly node: N; readonly text: string } | null {
+  get lastFailure(): { readonly node: N; readonly text: string } | null {
     const node = this.#failedNodes.at(-1);
     return node === undefined || this.#error === null ? null : { node, text: this.#error };
   }
 
   get observed(): Observed {
-    return { source: this.options.source, observedAt: this.#observedAt, answers: this.#isResponding };
+    return { source: this.options.sourceLabel, observedAt: this.#observedAt, answers: this.#isResponding };
   }
 
   /** True once a query has succeeded or failed, or if there is no node to query. */
   get settled(): boolean {
-    return this.#hasOutcome || this.options.nodes().length === 0;
+    return this.#hasOutcome || this.options.listCandidates().length === 0;
   }
 
   /**
@@ -137,7 +137,7 @@ export class ClusterQuery<N, T> {
    * gives every node a turn, even if several hang.
    */
   #chooseNode(): N | undefined {
-    const candidates = this.options.nodes();
+    const candidates = this.options.listCandidates();
     if (this.#failedNodes.length === 0) return candidates[0];
     const nodesWithoutFailure = candidates.filter((one) => !this.#failedNodes.includes(one));
     return (
@@ -151,7 +151,7 @@ export class ClusterQuery<N, T> {
   #recordOutcome({ responds, hasValueChanged = false }: { responds: boolean; hasValueChanged?: boolean }): void {
     const hasReachabilityChanged = responds !== this.#isResponding || !this.#hasOutcome;
     this.#isResponding = responds;
-    this.#hasOutcome ||= this.options.nodes().length > 0;
+    this.#hasOutcome ||= this.options.listCandidates().length > 0;
     if ((hasValueChanged || hasReachabilityChanged) && !this.#isClosed) this.options.onChange();
   }
 }

@@ -17,7 +17,7 @@ let members: DaemonSource[];
 const member = (socket: string, leader: string | null) =>
   ({
     sockets: { stream: () => connect(join(folder, socket)), timeoutFactor: 1 },
-    dqlite: { leader },
+    dqliteStatus: { leader },
   }) as unknown as DaemonSource;
 
 /** A server in place of the daemon. It responds with an empty list. */
@@ -34,8 +34,8 @@ beforeEach(async () => {
   source = new ClusterSource({
     sources: lxdSources,
     now: Date.now,
-    members: () => members,
-    steadyMembers: () => [],
+    listResponsiveDaemons: () => members,
+    listSteadyDaemons: () => [],
     onChange: () => undefined,
   });
 });
@@ -54,7 +54,7 @@ it('asks once for an event that every member sends', async () => {
     source.handleEvent('cluster-member-added');
     await quiet(3);
   }
-  await expect.poll(() => source.members.value).not.toBeNull();
+  await expect.poll(() => source.memberListQuery.value).not.toBeNull();
   await quiet(150);
   expect(asked).toEqual(['/1.0/cluster/members?recursion=1']);
 });
@@ -65,13 +65,13 @@ it('does not ask for the members because of other events', async () => {
   expect(asked).toEqual([]);
   // Null means that some may have been missed.
   source.handleEvent(null);
-  await expect.poll(() => source.members.value).not.toBeNull();
+  await expect.poll(() => source.memberListQuery.value).not.toBeNull();
   expect(asked).toHaveLength(1);
 });
 
 it('does not ask a member that knows no leader while another knows one', async () => {
   members = [member('missing', null), member('sock', '10.0.0.2:8443')];
-  source.members.pollNow();
-  await expect.poll(() => source.members.settled).toBe(true);
-  expect([source.members.failure, source.members.value]).toEqual([null, []]);
+  source.memberListQuery.pollNow();
+  await expect.poll(() => source.memberListQuery.settled).toBe(true);
+  expect([source.memberListQuery.lastFailure, source.memberListQuery.value]).toEqual([null, []]);
 });

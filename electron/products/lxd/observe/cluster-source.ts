@@ -17,12 +17,12 @@ export interface ClusterSourceOptions {
   readonly sources: LxdSources;
   readonly now: () => Millis;
   /** Returns the daemons whose API responds, the best one first. */
-  readonly members: () => readonly DaemonSource[];
+  readonly listResponsiveDaemons: () => readonly DaemonSource[];
   /**
    * Returns the daemons that have opened the global database, and whose dqlite server is steady: it has reported the
    * same leader twice in a row.
    */
-  readonly steadyMembers: () => readonly DaemonSource[];
+  readonly listSteadyDaemons: () => readonly DaemonSource[];
   readonly onChange: () => void;
 }
 
@@ -32,7 +32,7 @@ export interface GlobalDatabaseContents {
   /**
    * The statuses of the instances, e.g. `{ 'default c1': 'Running' }`. Empty if the members did not respond in time.
    */
-  readonly statuses: Readonly<Record<string, string>>;
+  readonly instanceStatuses: Readonly<Record<string, string>>;
 }
 
 /**
@@ -40,7 +40,7 @@ export interface GlobalDatabaseContents {
  * the others work.
  */
 function preferDaemonsWithLeader(daemons: readonly DaemonSource[]): readonly DaemonSource[] {
-  const daemonsWithLeader = daemons.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
+  const daemonsWithLeader = daemons.filter(({ dqliteStatus }) => dqliteStatus !== null && dqliteStatus.leader !== null);
   return daemonsWithLeader.length > 0 ? daemonsWithLeader : daemons;
 }
 
@@ -50,35 +50,35 @@ function preferDaemonsWithLeader(daemons: readonly DaemonSource[]): readonly Dae
  * `cluster-member-added`, triggers an early poll.
  */
 export class ClusterSource {
-  readonly members: ClusterQuery<DaemonSource, readonly ClusterMember[]>;
-  readonly contents: ClusterQuery<DaemonSource, GlobalDatabaseContents>;
+  readonly memberListQuery: ClusterQuery<DaemonSource, readonly ClusterMember[]>;
+  readonly globalDatabaseQuery: ClusterQuery<DaemonSource, GlobalDatabaseContents>;
   #cancelScheduledPoll: (() => void) | null = null;
   #shouldPollMembers = false;
 
-  constructor({ sources, now, members, steadyMembers, onChange }: ClusterSourceOptions) {
+  constructor({ sources, now, listResponsiveDaemons, listSteadyDaemons, onChange }: ClusterSourceOptions) {
     const sendRequest = (daemon: DaemonSource, request: DaemonRequest) =>
-      requestDaemon(daemon.sockets, sources.socket, request);
-    this.members = new ClusterQuery({
+      requestDaemon(daemon.sockets, sources.socketPath, request);
+    this.memberListQuery = new ClusterQuery({
       now,
       onChange,
-      nodes: () => preferDaemonsWithLeader(members()),
-      source: `GET /1.0/cluster/members`,
+      listCandidates: () => preferDaemonsWithLeader(listResponsiveDaemons()),
+      sourceLabel: `GET /1.0/cluster/members`,
       timing: { intervalMs: 1000, idleIntervalMs: 4000, timeoutMs: 2000, retryDelayMs: 1000 },
       query: async (daemon, timeoutMs) =>
         readClusterMembers(await sendRequest(daemon, { path: '/1.0/cluster/members?recursion=1', timeoutMs })),
     });
     // Only query steady daemons. While LXD reconfigures a dqlite server, during a bootstrap or a join, an SQL query can
     // deadlock its daemon on `Gateway.lock` (lxd/cluster/gateway.go of LXD 5.0).
-    this.contents = new ClusterQuery({
+    this.globalDatabaseQuery = new ClusterQuery({
       now,
       onChange,
-      nodes: steadyMembers,
-      source: `${sources.admin} sql global`,
+      listCandidates: listSteadyDaemons,
+      sourceLabel: `${sources.adminCommand} sql global`,
       timing: { intervalMs: 2000, idleIntervalMs: 6000, timeoutMs: 3000, retryDelayMs: 2000 },
       query: async (daemon, timeoutMs) => {
         const response = await sendRequest(daemon, { path: '/internal/sql', body: globalQuery, timeoutMs });
         const rows = groupResultsByTable(parseSqlResults(response));
-        return { rows, statuses: rows.instances.length === 0 ? {} : await fetchStatuses(daemon, timeoutMs) };
+        return { rows, instanceStatuses: rows.instances.length === 0 ? {} : await fetchStatuses(daemon, timeoutMs) };
       },
     });
     // For this request, the queried member contacts all others, so a single hanging member can make the request time
@@ -86,7 +86,7 @@ export class ClusterSource {
     const fetchStatuses = async (
       daemon: DaemonSource,
       timeoutMs: number,
-    ): Promise<GlobalDatabaseContents['statuses']> => {
+    ): Promise<GlobalDatabaseContents['instanceStatuses']> => {
       try {
         return readInstanceStatuses(
           await sendRequest(daemon, { path: '/1.0/instances?recursion=1&all-projects=true', timeoutMs }),
@@ -110,15 +110,15 @@ export class ClusterSource {
     // cause seven polls.
     this.#cancelScheduledPoll ??= nodeTimers.after(eventDebounceMs, () => {
       this.#cancelScheduledPoll = null;
-      if (this.#shouldPollMembers) this.members.pollNow();
+      if (this.#shouldPollMembers) this.memberListQuery.pollNow();
       this.#shouldPollMembers = false;
-      this.contents.pollNow();
+      this.globalDatabaseQuery.pollNow();
     });
   }
 
   close(): void {
     this.#cancelScheduledPoll?.();
-    this.members.close();
-    this.contents.close();
+    this.memberListQuery.close();
+    this.globalDatabaseQuery.close();
   }
 }

@@ -15,7 +15,7 @@ it('reports that a daemon responds again after a pause of its node, although its
     response.end(JSON.stringify({ type: 'sync', metadata: { Results: [{ columns: ['id'], rows: null }] } })),
   );
   await new Promise<void>((resolve) => server.listen(join(folder, 'sock'), resolve));
-  const stream = (path: string) => connect(join(folder, path === lxdSources.socket ? 'sock' : 'no file'));
+  const stream = (path: string) => connect(join(folder, path === lxdSources.socketPath ? 'sock' : 'no file'));
   const reported: boolean[] = [];
   const source: DaemonSource = new DaemonSource({
     engine: {} as Engine,
@@ -24,7 +24,7 @@ it('reports that a daemon responds again after a pause of its node, although its
     now: Date.now,
     nodeId: 'id',
     node: 'node-1',
-    since: null,
+    nodeStartedAt: null,
     addresses: [],
     onEvent: () => undefined,
     onChange: () => reported.push(source.answers),
@@ -36,9 +36,9 @@ it('reports that a daemon responds again after a pause of its node, although its
     rmSync(folder, { recursive: true });
   });
   await expect.poll(() => reported).toEqual([true]);
-  source.freeze(true);
+  source.setPaused(true);
   expect(source.answers).toBe(false);
-  source.freeze(false);
+  source.setPaused(false);
   await expect.poll(() => reported).toEqual([true, true]);
 });
 
@@ -53,7 +53,7 @@ it('does not say that the API responds while the daemon waits for the upgrade of
     );
   });
   await new Promise<void>((resolve) => server.listen(join(folder, 'sock'), resolve));
-  const stream = (path: string) => connect(join(folder, path === lxdSources.socket ? 'sock' : 'no file'));
+  const stream = (path: string) => connect(join(folder, path === lxdSources.socketPath ? 'sock' : 'no file'));
   const source = new DaemonSource({
     engine: {} as Engine,
     sockets: { stream, timeoutFactor: 1 } as unknown as NodeSockets,
@@ -61,7 +61,7 @@ it('does not say that the API responds while the daemon waits for the upgrade of
     now: Date.now,
     nodeId: 'id',
     node: 'node-1',
-    since: null,
+    nodeStartedAt: null,
     addresses: [],
     onEvent: () => undefined,
     onChange: () => undefined,
@@ -73,8 +73,8 @@ it('does not say that the API responds while the daemon waits for the upgrade of
     rmSync(folder, { recursive: true });
   });
   await expect.poll(() => source.answers).toBe(true);
-  expect([source.serves, source.servedAt]).toEqual([false, null]);
+  expect([source.isServing, source.lastServedAt]).toEqual([false, null]);
   isReady = true;
-  await expect.poll(() => source.serves, { timeout: 10_000 }).toBe(true);
-  expect(source.servedAt).toBe(source.lastAnswerAt);
+  await expect.poll(() => source.isServing, { timeout: 10_000 }).toBe(true);
+  expect(source.lastServedAt).toBe(source.lastAnswerAt);
 });

@@ -31,12 +31,12 @@ const timingMs = {
   /** Without a dqlite server, this interval and `standaloneTimeout` detect a hang in less than 2 s. */
   standaloneInterval: 500,
   /** Generous, so that a busy engine is not mistaken for a daemon that hangs. */
-  nodeResponse: 10_000,
-  firstResponse: 4000,
-  response: 2000,
-  standaloneResponse: 1400,
-  file: 1000,
-  command: 5000,
+  nodeFirstResponseTimeout: 10_000,
+  daemonFirstResponseTimeout: 4000,
+  responseTimeout: 2000,
+  standaloneTimeout: 1400,
+  fileOrVersionTimeout: 1000,
+  commandTimeout: 5000,
 };
 /** The time after the start of a node during which its daemon may not listen yet. */
 const startupGraceMs = 5000;
@@ -54,7 +54,7 @@ export interface DaemonSourceOptions extends SourceOptions {
   /** The engine's ID of the node. */
   readonly nodeId: string;
   /** When the node started, or null if the engine does not report it. */
-  readonly since: Millis | null;
+  readonly nodeStartedAt: Millis | null;
   /** The node's addresses, which identify its own entry in the list of Raft servers. */
   readonly addresses: readonly string[];
   /** Called with the action of each lifecycle event, or with null if events may have been missed. */
@@ -104,20 +104,20 @@ export class DaemonSource extends PolledSource {
     const pollNow = () => void this.poll();
     this.#dqliteSource = new DqliteSource({
       sockets,
-      sources,
+      daemonPaths: sources,
       now,
       onChange: () => void this.#onDqliteChange(),
-      onTrouble: pollNow,
+      onPossibleStop: pollNow,
     });
     const onLifecycleEvent = (action: string | null) => {
       // A server that has just become a member sends an event. Poll at once, or it would look unclustered until the
       // next poll.
-      if (this.self === null) void this.poll();
+      if (this.ownRaftServer === null) void this.poll();
       onEvent(action);
     };
     this.#events = new LifecycleEvents({
       sockets,
-      socket: sources.socket,
+      socketPath: sources.socketPath,
       onEvent: onLifecycleEvent,
       onEnd: pollNow,
     });
@@ -125,7 +125,7 @@ export class DaemonSource extends PolledSource {
   }
 
   /** Whether nothing listens on the daemon's socket. */
-  get absent(): boolean {
+  get hasNoListener(): boolean {
     return this.#hasNoListener;
   }
 
@@ -133,7 +133,7 @@ export class DaemonSource extends PolledSource {
    * Whether the daemon serves API requests. While it starts, or waits for the upgrade of other members, only its
    * databases respond.
    */
-  get serves(): boolean {
+  get isServing(): boolean {
     return this.answers && this.#isReady;
   }
 
@@ -142,12 +142,12 @@ export class DaemonSource extends PolledSource {
    * upgrade. A daemon that has not opened the database yet logs a stack trace for each query (`internalSQLPost` of
    * Incus 6.0).
    */
-  get hasGlobalDatabase(): boolean {
-    return this.dqlite?.hasStableLeader === true && (this.serves || this.#waitsForUpgrade);
+  get canQueryGlobalDatabase(): boolean {
+    return this.dqliteStatus?.hasStableLeader === true && (this.isServing || this.#waitsForUpgrade);
   }
 
   /** When the daemon last served API requests, or null if it never did. */
-  get servedAt(): Millis | null {
+  get lastServedAt(): Millis | null {
     return this.#lastServedAt;
   }
 
@@ -155,7 +155,7 @@ export class DaemonSource extends PolledSource {
    * Whether the daemon and its dqlite server respond. The server is polled more often than the API, so this detects a
    * hang first.
    */
-  get databaseAnswers(): boolean {
+  get isDatabaseResponsive(): boolean {
     return this.answers && !this.#dqliteSource.isLate;
   }
 
@@ -182,24 +182,24 @@ export class DaemonSource extends PolledSource {
    * dqlite server is used if it includes this node, and otherwise the list in the local database. A spare needs that
    * fallback: its dqlite server receives no log, but LXD's heartbeats still update its local database.
    */
-  get raft(): readonly RaftNode[] | null {
+  get raftServers(): readonly RaftNode[] | null {
     const servers = this.#dqliteSource.status?.servers;
     if (servers?.some(({ address }) => this.#isOwnAddress(address)) === true) return servers;
-    return this.#localDatabase?.raft ?? null;
+    return this.#localDatabase?.raftServers ?? null;
   }
 
   /** The current status of the node's dqlite server, or null while it does not respond. */
-  get dqlite(): DqliteStatus | null {
+  get dqliteStatus(): DqliteStatus | null {
     return this.answers ? this.#dqliteStatus : null;
   }
 
-  get metadata(): RaftMetadata | null {
+  get raftMetadata(): RaftMetadata | null {
     return this.#raftMetadata;
   }
 
   /** The node's own entry in the list of Raft servers, or null if there is none. */
-  get self(): RaftNode | null {
-    return this.raft?.find(({ address }) => this.#isOwnAddress(address)) ?? null;
+  get ownRaftServer(): RaftNode | null {
+    return this.raftServers?.find(({ address }) => this.#isOwnAddress(address)) ?? null;
   }
 
   get sockets(): NodeSockets {
@@ -219,8 +219,8 @@ export class DaemonSource extends PolledSource {
 
   override close(): void {
     super.close();
-    this.#dqliteSource.follow(null);
-    this.#events.follow(false);
+    this.#dqliteSource.setPolledAddress(null);
+    this.#events.setFollowing(false);
   }
 
   protected async pollOnce(): Promise<void> {
@@ -228,12 +228,12 @@ export class DaemonSource extends PolledSource {
     // The initial poll reads files first, to wait until the node itself responds. That wait then does not count against
     // the daemon's timeout.
     const isInitialPoll = this.asking;
-    if (isInitialPoll) await this.#readMetadata(timingMs.nodeResponse);
+    if (isInitialPoll) await this.#readMetadata(timingMs.nodeFirstResponseTimeout);
     try {
-      const isStandalone = this.self === null;
-      const laterTimeoutMs = isStandalone ? timingMs.standaloneResponse : timingMs.response;
-      const timeoutMs = this.asking ? timingMs.firstResponse : laterTimeoutMs;
-      const response = await requestDaemon(sockets, sources.socket, {
+      const isStandalone = this.ownRaftServer === null;
+      const laterTimeoutMs = isStandalone ? timingMs.standaloneTimeout : timingMs.responseTimeout;
+      const timeoutMs = this.asking ? timingMs.daemonFirstResponseTimeout : laterTimeoutMs;
+      const response = await requestDaemon(sockets, sources.socketPath, {
         path: '/internal/sql',
         body: localDatabaseQuery,
         timeoutMs,
@@ -244,7 +244,7 @@ export class DaemonSource extends PolledSource {
       // Set `#isReady` only after the version request. Otherwise a view built during that request would see `isServing`
       // as true while `lastServedAt` is still null.
       this.#isReady ||= isReady;
-      const isUnreadyMember = !this.#isReady && this.self !== null;
+      const isUnreadyMember = !this.#isReady && this.ownRaftServer !== null;
       if (isUnreadyMember && !this.#waitsForUpgrade) {
         const logLines = (await readLastLogLines(sockets, this.node, sources.log)) ?? [];
         this.#waitsForUpgrade = isWaitingForUpgrade(logLines, now());
@@ -265,8 +265,8 @@ export class DaemonSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    if (this.self === null) return timingMs.standaloneInterval;
-    return this.serves && this.dqlite?.hasStableLeader === true ? timingMs.steadyInterval : timingMs.interval;
+    if (this.ownRaftServer === null) return timingMs.standaloneInterval;
+    return this.isServing && this.dqliteStatus?.hasStableLeader === true ? timingMs.steadyInterval : timingMs.interval;
   }
 
   #markResponsive(): void {
@@ -280,7 +280,10 @@ export class DaemonSource extends PolledSource {
   async #queryReady(): Promise<boolean> {
     const { sockets, sources } = this.options;
     try {
-      await requestDaemon(sockets, sources.socket, { path: '/internal/ready', timeoutMs: timingMs.response });
+      await requestDaemon(sockets, sources.socketPath, {
+        path: '/internal/ready',
+        timeoutMs: timingMs.responseTimeout,
+      });
       return true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -297,7 +300,9 @@ export class DaemonSource extends PolledSource {
     const isRequestDue = this.#versionAttempts % pollsPerVersionRequest === 0;
     this.#versionAttempts++;
     if (!isRequestDue) return null;
-    const server = await tryRead(requestDaemon(sockets, sources.socket, { path: '/1.0', timeoutMs: timingMs.file }));
+    const server = await tryRead(
+      requestDaemon(sockets, sources.socketPath, { path: '/1.0', timeoutMs: timingMs.fileOrVersionTimeout }),
+    );
     return v.is(serverInfoSchema, server) ? server.environment.server_version : null;
   }
 
@@ -312,16 +317,16 @@ export class DaemonSource extends PolledSource {
     this.#isReady = false;
     if (hasNoListener) this.#waitsForUpgrade = false;
     this.#reportIfChanged();
-    const { engine, nodeId, sources, since, now } = this.options;
-    if (this.#hasReadLocalDatabaseFile || !this.open) return;
-    const hasNodeJustStarted = now() - (since ?? 0) < startupGraceMs;
+    const { engine, nodeId, sources, nodeStartedAt, now } = this.options;
+    if (this.#hasReadLocalDatabaseFile || !this.isActive) return;
+    const hasNodeJustStarted = now() - (nodeStartedAt ?? 0) < startupGraceMs;
     if (hasNodeJustStarted) return;
     this.#hasReadLocalDatabaseFile = true;
     // The local database contains the Raft servers that the daemon knew. It is an SQLite file, so reading it takes a
     // command.
     try {
-      const { exitCode, stdout } = await engine.exec(nodeId, localDatabaseCommand(sources.localDatabase), {
-        timeout: timingMs.command,
+      const { exitCode, stdout } = await engine.exec(nodeId, localDatabaseCommand(sources.localDatabasePath), {
+        timeoutMs: timingMs.commandTimeout,
       });
       if (exitCode === 0) this.#localDatabase = parseLocalDatabaseOutput(stdout);
     } catch (execError) {
@@ -330,11 +335,11 @@ export class DaemonSource extends PolledSource {
   }
 
   /** Reads the term and the vote from the two metadata files of the dqlite server. */
-  async #readMetadata(timeoutMs: number = timingMs.file): Promise<void> {
+  async #readMetadata(timeoutMs: number = timingMs.fileOrVersionTimeout): Promise<void> {
     const { sockets, sources } = this.options;
     // If the files cannot be read, keep the last known values.
     const read = (name: string) =>
-      readNodeFile(sockets, `file:${sources.globalDatabase}/${name}`, timeoutMs).catch(() => null);
+      readNodeFile(sockets, `file:${sources.globalDatabaseFolder}/${name}`, timeoutMs).catch(() => null);
     const metadata = readRaftMetadata(await Promise.all(['metadata1', 'metadata2'].map(read)));
     if (metadata !== null) this.#raftMetadata = metadata;
   }
@@ -342,11 +347,11 @@ export class DaemonSource extends PolledSource {
   /** Starts or stops the dqlite connection and the event stream, according to the daemon's state. */
   #updateConnections(): void {
     const ownServer = this.answers
-      ? (this.#localDatabase?.raft.find(({ address }) => this.#isOwnAddress(address)) ?? null)
+      ? (this.#localDatabase?.raftServers.find(({ address }) => this.#isOwnAddress(address)) ?? null)
       : null;
     if (ownServer === null) this.#dqliteStatus = null;
-    this.#dqliteSource.follow(ownServer === null ? null : this.#toIpAddress(ownServer.address));
-    this.#events.follow(this.serves);
+    this.#dqliteSource.setPolledAddress(ownServer === null ? null : this.#toIpAddress(ownServer.address));
+    this.#events.setFollowing(this.isServing);
   }
 
   /**
@@ -374,7 +379,7 @@ export class DaemonSource extends PolledSource {
    */
   async #onDqliteChange(): Promise<void> {
     if (this.#dqliteSource.status === null) this.#dqliteStatus = null;
-    else if (this.open) await this.#readMetadata();
+    else if (this.isActive) await this.#readMetadata();
     this.#dqliteStatus = this.#dqliteSource.status;
     this.#reportIfChanged();
   }
@@ -382,9 +387,20 @@ export class DaemonSource extends PolledSource {
   /** Calls `onChange` if anything that this source exposes has changed since the last report. */
   #reportIfChanged(): void {
     if (this.closed) return;
-    const { answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled, raft, dqlite, metadata } = this;
-    const state = [answers, databaseAnswers, absent, serves, hasGlobalDatabase, settled];
-    if (this.hasResultChanged(state, this.#localDatabase, raft, dqlite, metadata)) this.options.onChange();
+    const {
+      answers,
+      isDatabaseResponsive,
+      hasNoListener,
+      isServing,
+      canQueryGlobalDatabase,
+      settled,
+      raftServers,
+      dqliteStatus,
+      raftMetadata,
+    } = this;
+    const state = [answers, isDatabaseResponsive, hasNoListener, isServing, canQueryGlobalDatabase, settled];
+    if (this.hasResultChanged(state, this.#localDatabase, raftServers, dqliteStatus, raftMetadata))
+      this.options.onChange();
   }
 }
 

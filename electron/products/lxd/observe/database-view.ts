@@ -21,7 +21,14 @@ const pendingJoinState = 1;
 /** What the daemon of a node reports about its dqlite server. */
 export type DaemonFacts = Pick<
   DaemonSource,
-  'answers' | 'databaseAnswers' | 'lastAnswerAt' | 'address' | 'raft' | 'self' | 'dqlite' | 'metadata'
+  | 'answers'
+  | 'isDatabaseResponsive'
+  | 'lastAnswerAt'
+  | 'address'
+  | 'raftServers'
+  | 'ownRaftServer'
+  | 'dqliteStatus'
+  | 'raftMetadata'
 >;
 
 /** A node of the lab and its daemon. */
@@ -36,7 +43,7 @@ export interface LxdServer {
 export interface DqliteDatabaseFacts {
   readonly servers: readonly LxdServer[];
   /** The rows of the table `nodes`, one for each member, or null while they are unknown. */
-  readonly rows: readonly SqlResultRow[] | null;
+  readonly memberRows: readonly SqlResultRow[] | null;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly hasPersisted: HasPersisted;
   readonly databaseInfo: Omit<DatabaseView, 'replicas'>;
@@ -56,8 +63,11 @@ export function findLxdNodeByAddress(servers: readonly LxdServer[], address: str
 const isCut = (node: FoundNode): boolean => listDetachedAddresses(node).length > 0;
 
 /** Whether this server is the leader according to its own dqlite, which notices when it loses the majority. */
-export function isDqliteLeader({ dqlite, self }: Pick<DaemonFacts, 'dqlite' | 'self'>): boolean {
-  return dqlite !== null && self !== null && dqlite.leader === self.address;
+export function isDqliteLeader({
+  dqliteStatus,
+  ownRaftServer,
+}: Pick<DaemonFacts, 'dqliteStatus' | 'ownRaftServer'>): boolean {
+  return dqliteStatus !== null && ownRaftServer !== null && dqliteStatus.leader === ownRaftServer.address;
 }
 
 /**
@@ -73,21 +83,21 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
     .filter(({ node, daemon }) => isDqliteLeader(daemon) && !isCut(node))
     .map(({ daemon }) => daemon);
   const [labLeader, ...otherLeaders] = connectedLeaders.toSorted(
-    (a, b) => (b.raft?.length ?? 0) - (a.raft?.length ?? 0),
+    (a, b) => (b.raftServers?.length ?? 0) - (a.raftServers?.length ?? 0),
   );
   if (labLeader === undefined) return [];
   const doesNotList = (server: DaemonFacts, other: DaemonFacts) =>
-    server.raft?.every(({ address }) => address !== other.self?.address) === true;
+    server.raftServers?.every(({ address }) => address !== other.ownRaftServer?.address) === true;
   const foreignLeaderAddresses = otherLeaders
     .filter((otherLeader) => doesNotList(otherLeader, labLeader) || doesNotList(labLeader, otherLeader))
-    .map(({ self }) => self?.address);
+    .map(({ ownRaftServer }) => ownRaftServer?.address);
   // A follower of the lab's cluster can still name a reinstalled node as its leader, so a follower only counts as
   // foreign if it does not list the lab's leader.
   return respondingServers
     .filter(
       ({ daemon }) =>
         daemon !== labLeader &&
-        foreignLeaderAddresses.includes(daemon.dqlite?.leader ?? '') &&
+        foreignLeaderAddresses.includes(daemon.dqliteStatus?.leader ?? '') &&
         (isDqliteLeader(daemon) || doesNotList(daemon, labLeader)),
     )
     .map(({ node }) => node.node);
@@ -101,7 +111,7 @@ export function findLeaderServerList(servers: readonly LxdServer[]): readonly Ra
     .filter(({ node }) => node.state === 'running' && !foreignNodes.includes(node.node))
     .toSorted((a, b) => listDetachedAddresses(a.node).length - listDetachedAddresses(b.node).length)
     .find(({ daemon }) => daemon !== null && isDqliteLeader(daemon));
-  return leader?.daemon?.raft ?? null;
+  return leader?.daemon?.raftServers ?? null;
 }
 
 /**
@@ -112,12 +122,12 @@ export function findLeaderServerList(servers: readonly LxdServer[]): readonly Ra
  */
 export function buildDqliteDatabaseView({
   servers,
-  rows,
+  memberRows,
   hasPersisted,
   databaseInfo,
 }: DqliteDatabaseFacts): DatabaseView {
   const leaderServerList = findLeaderServerList(servers);
-  const hasMemberRow = (address: string) => rows?.some((row) => getCellText(row, 'address') === address) === true;
+  const hasMemberRow = (address: string) => memberRows?.some((row) => getCellText(row, 'address') === address) === true;
   // A former member is a Raft server that has had no member row for a while. It is a 'leftover' if the leader still
   // lists it, and 'removed' if only the server itself does. The result is null for a member, and while unknown.
   const classifyFormerMember = (
@@ -126,7 +136,8 @@ export function buildDqliteDatabaseView({
     leaderEntry: RaftNode | null,
   ): FormerMember | null => {
     const server = leaderEntry ?? ownEntry;
-    if (leaderServerList === null || rows === null || server === null || hasMemberRow(server.address)) return null;
+    if (leaderServerList === null || memberRows === null || server === null || hasMemberRow(server.address))
+      return null;
     if (!hasPersisted(`${name} has no row`, missingRowGraceMs)) return null;
     return leaderEntry === null ? 'removed' : 'leftover';
   };
@@ -136,7 +147,7 @@ export function buildDqliteDatabaseView({
   const view: DatabaseView = {
     ...databaseInfo,
     replicas: servers.map(({ node, api, daemon }) => {
-      const ownEntry = daemon?.self ?? null;
+      const ownEntry = daemon?.ownRaftServer ?? null;
       // Prefer the leader's entry, because a server that was demoted while it was down may not know it yet.
       const leaderEntry =
         leaderServerList?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
@@ -145,21 +156,22 @@ export function buildDqliteDatabaseView({
       // The daemon's API can be down while its database responds, e.g. during its start, so the database's response
       // counts. On a cut node, the database cannot be polled, because its address is gone. There the daemon's response
       // counts.
-      const isResponsive = isCut(node) ? daemon?.answers : daemon?.databaseAnswers;
+      const isResponsive = isCut(node) ? daemon?.answers : daemon?.isDatabaseResponsive;
       return buildDqliteReplica({
         node: node.node,
         state: node.state,
-        detached: listDetachedAddresses(node),
+        detachedAddresses: listDetachedAddresses(node),
         answers: node.state === 'running' && isResponsive === true,
         asking: api.asking === true,
         lastAnswerAt: daemon?.lastAnswerAt ?? null,
-        raft: daemon?.raft ?? null,
-        self: isForeign ? ownEntry : (leaderEntry ?? ownEntry),
-        dqlite: daemon?.dqlite ?? null,
-        metadata: daemon?.metadata ?? null,
-        ...(formerMemberKind === null ? {} : { former: formerMemberKind }),
-        pending: rows?.some((row) => row['state'] === pendingJoinState && isRowOfNode(row, node.node)) === true,
-        nodeAt: (address) => findLxdNodeByAddress(servers, address),
+        raftServers: daemon?.raftServers ?? null,
+        ownRaftEntry: isForeign ? ownEntry : (leaderEntry ?? ownEntry),
+        dqliteStatus: daemon?.dqliteStatus ?? null,
+        electionState: daemon?.raftMetadata ?? null,
+        ...(formerMemberKind === null ? {} : { formerMemberKind }),
+        isJoinPending:
+          memberRows?.some((row) => row['state'] === pendingJoinState && isRowOfNode(row, node.node)) === true,
+        findNodeByAddress: (address) => findLxdNodeByAddress(servers, address),
       });
     }),
   };

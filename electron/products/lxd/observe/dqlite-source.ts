@@ -16,20 +16,20 @@ import type { LxdSources } from './sources.ts';
 import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 
 const timingMs = {
-  leader: 250,
-  servers: 1000,
+  leaderPollInterval: 250,
+  serversPollInterval: 1000,
   /** Long enough for a busy machine. */
-  first: 4000,
+  firstResponseTimeout: 4000,
   /**
-   * After this time, the server counts as unresponsive. With the poll interval and the grace, a hang is noticed within 2
-   * s.
+   * After this time, the server counts as unresponsive. With the poll interval and the grace, a hang is noticed within
+   * 2 s.
    */
-  late: 1400,
+  responseTimeout: 1400,
   /** An extra wait before a response counts as late: if this process was busy, the response may be waiting unread. */
-  grace: 50,
+  lateGrace: 50,
   /** After this time without a response, the connection is closed. */
-  broken: 5000,
-  retry: 1000,
+  disconnectTimeout: 5000,
+  reconnectDelay: 1000,
 };
 
 /** What the dqlite server of a node reports. */
@@ -44,12 +44,12 @@ export interface DqliteStatus {
 
 export interface DqliteSourceOptions {
   readonly sockets: NodeSockets;
-  readonly sources: LxdSources;
+  readonly daemonPaths: LxdSources;
   readonly now: () => Millis;
   /** Called when the status changes, or the server starts or stops responding. */
   readonly onChange: () => void;
   /** Called when the connection closes or a response is late, which may mean that the daemon has stopped. */
-  readonly onTrouble: () => void;
+  readonly onPossibleStop: () => void;
 }
 
 /**
@@ -99,7 +99,7 @@ export class DqliteSource {
    * Starts or stops polling.
    * @param address the node's own Raft address, e.g. `172.28.31.12:8443`, or null to stop
    */
-  follow(address: string | null): void {
+  setPolledAddress(address: string | null): void {
     if (address === this.#address) return;
     this.#address = address;
     this.#hasReported = false;
@@ -112,13 +112,15 @@ export class DqliteSource {
    * Connects over TLS with the node's server or cluster certificate, upgrades to dqlite's protocol, and starts to poll.
    */
   async #connect(address: string, credential: 'server' | 'cluster' = 'server'): Promise<void> {
-    const { sockets, sources } = this.options;
+    const { sockets, daemonPaths } = this.options;
     const attempt = ++this.#latestAttempt;
     const readNodeFile = (path: string) => buffer(sockets.stream(`file:${path}`));
     this.#startResponseTimeout();
     try {
       const paths =
-        credential === 'server' ? [sources.certificate, sources.key] : [sources.clusterCertificate, sources.clusterKey];
+        credential === 'server'
+          ? [daemonPaths.serverCertificatePath, daemonPaths.serverKeyPath]
+          : [daemonPaths.clusterCertificatePath, daemonPaths.clusterKeyPath];
       const [cert, key] = await Promise.all(paths.map(readNodeFile));
       if (attempt !== this.#latestAttempt) return;
       // The server's certificate is not verified: it contains no address, and the node only connects to itself.
@@ -166,7 +168,7 @@ export class DqliteSource {
   /** Requests the leader, and before it the list of servers if that is due. */
   #sendRequests(): void {
     const { now } = this.options;
-    const areServersDue = now() - this.#serversRequestedAt >= timingMs.servers;
+    const areServersDue = now() - this.#serversRequestedAt >= timingMs.serversPollInterval;
     if (areServersDue) this.#serversRequestedAt = now();
     this.#socket?.write(
       areServersDue ? Buffer.concat([dqliteServersRequest, dqliteLeaderRequest]) : dqliteLeaderRequest,
@@ -182,11 +184,11 @@ export class DqliteSource {
     this.#stopTimer();
     const { timeoutFactor } = this.options.sockets;
     if (!this.#hasReported) {
-      this.#stopTimer = nodeTimers.after(timingMs.first * timeoutFactor, () => this.#reconnectLater());
+      this.#stopTimer = nodeTimers.after(timingMs.firstResponseTimeout * timeoutFactor, () => this.#reconnectLater());
       return;
     }
-    this.#stopTimer = nodeTimers.after(timingMs.late * timeoutFactor, () => {
-      this.#stopTimer = nodeTimers.after(timingMs.grace, () => this.#handleLateResponse());
+    this.#stopTimer = nodeTimers.after(timingMs.responseTimeout * timeoutFactor, () => {
+      this.#stopTimer = nodeTimers.after(timingMs.lateGrace, () => this.#handleLateResponse());
     });
   }
 
@@ -195,11 +197,13 @@ export class DqliteSource {
    * new connection would add to its load.
    */
   #handleLateResponse(): void {
-    this.#stopTimer = nodeTimers.after(timingMs.broken - timingMs.late, () => this.#reconnectLater());
+    this.#stopTimer = nodeTimers.after(timingMs.disconnectTimeout - timingMs.responseTimeout, () =>
+      this.#reconnectLater(),
+    );
     const wasResponding = this.#status !== null;
     this.#isLate ||= wasResponding;
     this.#report(null);
-    if (wasResponding) this.options.onTrouble();
+    if (wasResponding) this.options.onPossibleStop();
   }
 
   /**
@@ -209,7 +213,7 @@ export class DqliteSource {
   #handleData(reader: DqliteReader, bytes: Uint8Array): void {
     let responses: readonly DqliteResponse[];
     try {
-      responses = reader.read(bytes);
+      responses = reader.feed(bytes);
     } catch {
       this.#reconnectLater();
       return;
@@ -229,7 +233,9 @@ export class DqliteSource {
         });
         this.#heldBackServers = null;
         this.#stopTimer();
-        this.#stopTimer = nodeTimers.after(getMsUntilAlignedTick(timingMs.leader), () => this.#sendRequests());
+        this.#stopTimer = nodeTimers.after(getMsUntilAlignedTick(timingMs.leaderPollInterval), () =>
+          this.#sendRequests(),
+        );
       }
     }
   }
@@ -257,8 +263,8 @@ export class DqliteSource {
     this.#report(null);
     const address = this.#address;
     if (address === null) return;
-    this.#stopTimer = nodeTimers.after(timingMs.retry, () => void this.#connect(address));
-    if (wasResponding) this.options.onTrouble();
+    this.#stopTimer = nodeTimers.after(timingMs.reconnectDelay, () => void this.#connect(address));
+    if (wasResponding) this.options.onPossibleStop();
   }
 
   #disconnect(): void {

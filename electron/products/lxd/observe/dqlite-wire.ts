@@ -34,7 +34,7 @@ export class DqliteReader {
    * Adds a chunk and returns the responses that are complete.
    * @throws RangeError if the body of a response is too short for its fields
    */
-  read(bytes: Uint8Array): readonly DqliteResponse[] {
+  feed(bytes: Uint8Array): readonly DqliteResponse[] {
     this.#undecodedBytes = Buffer.concat([this.#undecodedBytes, bytes]);
     const responses: DqliteResponse[] = [];
     const headerBytes = 8;

@@ -11,26 +11,26 @@ const server = (n: number) => ({ id: String(n), address: `10.77.8.1${n}:8443`, r
 describe('DqliteReader', () => {
   test('reads the leader, that there is none, and the servers', () => {
     const reader = new DqliteReader();
-    expect(reader.read(bytes('leader'))).toEqual([{ kind: 'leader', leader: '10.77.8.11:8443' }]);
-    expect(reader.read(bytes('no-leader'))).toEqual([{ kind: 'leader', leader: null }]);
-    expect(reader.read(bytes('servers'))).toEqual([{ kind: 'servers', servers: [1, 2, 3].map(server) }]);
+    expect(reader.feed(bytes('leader'))).toEqual([{ kind: 'leader', leader: '10.77.8.11:8443' }]);
+    expect(reader.feed(bytes('no-leader'))).toEqual([{ kind: 'leader', leader: null }]);
+    expect(reader.feed(bytes('servers'))).toEqual([{ kind: 'servers', servers: [1, 2, 3].map(server) }]);
   });
 
   test('reads responses that arrive in pieces or together, and ignores other messages', () => {
     const all = Buffer.concat(['servers', 'other', 'leader', 'no-leader'].map(bytes));
-    const whole = new DqliteReader().read(all).map(({ kind }) => kind);
+    const whole = new DqliteReader().feed(all).map(({ kind }) => kind);
     expect(whole).toEqual(['servers', 'leader', 'leader']);
     const reader = new DqliteReader();
-    expect([...all].flatMap((byte) => reader.read(Uint8Array.of(byte))).map(({ kind }) => kind)).toEqual(whole);
+    expect([...all].flatMap((byte) => reader.feed(Uint8Array.of(byte))).map(({ kind }) => kind)).toEqual(whole);
   });
 
   test('reads the message of a failure, and rejects one without an end', () => {
     const failure = Buffer.alloc(24);
     failure.writeUInt32LE(2, 0);
     failure.write('not ldr', 16);
-    expect(new DqliteReader().read(failure)).toEqual([{ kind: 'failure', message: 'not ldr' }]);
+    expect(new DqliteReader().feed(failure)).toEqual([{ kind: 'failure', message: 'not ldr' }]);
     failure.fill(0x61, 16);
-    expect(() => new DqliteReader().read(failure)).toThrow(RangeError);
+    expect(() => new DqliteReader().feed(failure)).toThrow(RangeError);
   });
 });
 

@@ -1,11 +1,11 @@
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
-import { globalTables, type GlobalTable } from './global-query.ts';
+import { globalStatementNames, type GlobalStatementName } from './global-query.ts';
 import { getCellText, type SqlResultRow } from './sql-results.ts';
 
 /** The contents of the global database, by table; see `global-query.ts`. */
-export type GlobalRows = Readonly<Record<GlobalTable, readonly SqlResultRow[]>>;
+export type GlobalRows = Readonly<Record<GlobalStatementName, readonly SqlResultRow[]>>;
 
 /**
  * LXD's names for the numeric codes in its tables (lxd/db of LXD 5.0: storage_pools.go, networks.go, instances.go,
@@ -20,7 +20,7 @@ const codeNames = {
 
 /** Assigns the query results, which are in the order of the statements, to their tables. */
 export function groupResultsByTable(results: readonly (readonly SqlResultRow[])[]): GlobalRows {
-  return Object.fromEntries(globalTables.map((table, index) => [table, results[index] ?? []])) as GlobalRows;
+  return Object.fromEntries(globalStatementNames.map((table, index) => [table, results[index] ?? []])) as GlobalRows;
 }
 
 /**

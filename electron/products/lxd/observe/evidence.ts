@@ -9,11 +9,11 @@ export interface MemberEvidence extends MemberFileFacts {
   /** The member's cluster address, e.g. `172.28.31.12:8443`. */
   readonly address: string;
   /** Whether the node was created with that address, and so gets it again at a restart. */
-  readonly isOwnAddress: boolean;
+  readonly isAddressPersistent: boolean;
   /** The member's setting `cluster.https_address` if it differs from `address`, otherwise null. */
-  readonly otherSetting: string | null;
+  readonly mismatchedAddressSetting: string | null;
   /** Whether the member's API responds. */
-  readonly serves: boolean;
+  readonly isServing: boolean;
   /**
    * The fingerprints of the member certificates in this member's local copy of the trust store, or null while unknown.
    */
@@ -35,7 +35,7 @@ export interface ClusterEvidence {
   /** The fingerprints of the member certificates in the cluster's trust store, or null while unknown. */
   readonly trustStore: readonly string[] | null;
   /** The product's own warnings, the newest first. */
-  readonly reports: readonly ProductWarning[];
+  readonly productWarnings: readonly ProductWarning[];
   readonly now: Millis;
 }
 
@@ -46,13 +46,13 @@ export interface ClusterEvidence {
 export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): readonly string[] {
   // A member that does not serve yet has an outdated copy. That copy only counts if the trust store cannot be read.
   const localTrustLists = members
-    .filter(({ serves }) => serves || trustStore === null)
+    .filter(({ isServing }) => isServing || trustStore === null)
     .map(({ trustedFingerprints }) => trustedFingerprints);
   const knownTrustLists = [trustStore, ...localTrustLists].filter((list) => list !== null);
   return members
     .filter(
-      ({ certificate }) =>
-        certificate !== null && knownTrustLists.some((list) => !list.includes(certificate.fingerprint)),
+      ({ serverCertificate }) =>
+        serverCertificate !== null && knownTrustLists.some((list) => !list.includes(serverCertificate.fingerprint)),
     )
     .map(({ node }) => node);
 }
@@ -61,11 +61,16 @@ export function listUntrustedNodes({ members, trustStore }: ClusterEvidence): re
  * Returns the nodes whose `cluster.crt` differs from the one that most members have. In a tie, the leader's certificate
  * counts as correct. In a tie without a leader, all tied certificates count as correct.
  */
-export function listNodesWithOtherCertificate({ members }: ClusterEvidence, leader: string | null): readonly string[] {
-  const withCertificate = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
+export function listNodesWithDifferentClusterCertificate(
+  { members }: ClusterEvidence,
+  leader: string | null,
+): readonly string[] {
+  const withCertificate = members.filter(({ clusterCertificateFingerprint }) => clusterCertificateFingerprint !== null);
   // A member's weight is the number of members with the same certificate, plus a half if the leader is among them.
-  const weights = withCertificate.map(({ clusterCertificate }) => {
-    const withSameCertificate = withCertificate.filter((other) => other.clusterCertificate === clusterCertificate);
+  const weights = withCertificate.map(({ clusterCertificateFingerprint }) => {
+    const withSameCertificate = withCertificate.filter(
+      (other) => other.clusterCertificateFingerprint === clusterCertificateFingerprint,
+    );
     const leaderTieBreak = withSameCertificate.some(({ node }) => node === leader) ? 0.5 : 0;
     return withSameCertificate.length + leaderTieBreak;
   });
@@ -77,8 +82,9 @@ export function listNodesWithOtherCertificate({ members }: ClusterEvidence, lead
 export const listNodesWithInvalidCertificate = ({ members, now }: ClusterEvidence): readonly string[] =>
   members
     .filter(
-      ({ certificate }) =>
-        certificate !== null && (now > certificate.validTo || now < certificate.validFrom - clockSkewToleranceMs),
+      ({ serverCertificate }) =>
+        serverCertificate !== null &&
+        (now > serverCertificate.validTo || now < serverCertificate.validFrom - clockSkewToleranceMs),
     )
     .map(({ node }) => node);
 
@@ -96,12 +102,12 @@ export function listNodesWithAcceptedCertificates(evidence: ClusterEvidence, lea
   const suspects = [
     ...listUntrustedNodes(evidence),
     ...listNodesWithInvalidCertificate(evidence),
-    ...listNodesWithOtherCertificate(evidence, leader),
+    ...listNodesWithDifferentClusterCertificate(evidence, leader),
   ];
   return evidence.members
     .filter(
-      ({ node, certificate, clusterCertificate }) =>
-        certificate !== null && clusterCertificate !== null && !suspects.includes(node),
+      ({ node, serverCertificate, clusterCertificateFingerprint }) =>
+        serverCertificate !== null && clusterCertificateFingerprint !== null && !suspects.includes(node),
     )
     .map(({ node }) => node);
 }
@@ -118,7 +124,7 @@ export function findLoggedError(
   const searchesAllMembers = nodes.length === 0;
   const [line] = members
     .filter(({ node }) => searchesAllMembers || nodes.includes(node))
-    .flatMap(({ errors }) => errors.find(({ text }) => matches(text)) ?? [])
+    .flatMap(({ loggedErrors }) => loggedErrors.find(({ text }) => matches(text)) ?? [])
     .toSorted((a, b) => b.at - a.at);
   return line === undefined ? null : quoteLogLine(line);
 }
@@ -128,7 +134,9 @@ export function findLoggedError(
  * member, a line about the member in the leader's log, and the newest error in the member's own log.
  */
 export function findErrorAboutMember(evidence: ClusterEvidence, node: string, leader: string | null): Quote | null {
-  const heartbeatWarning = evidence.reports.find((warning) => warning.failedNode === node && warning.node === leader);
+  const heartbeatWarning = evidence.productWarnings.find(
+    (warning) => warning.failedNode === node && warning.node === leader,
+  );
   if (heartbeatWarning !== undefined) return { node: heartbeatWarning.node, text: heartbeatWarning.text };
 
   const address = evidence.members.find((member) => member.node === node)?.address;

@@ -12,7 +12,7 @@ const warned = (...domains: readonly string[]) => {
   const members = domains.map(
     (failureDomain, i) => ({ failureDomain, address: `172.28.31.1${i + 1}:8443` }) as ClusterMember,
   );
-  return buildFailureDomainWarnings({ lab: 'a', database, members, nodeAt });
+  return buildFailureDomainWarnings({ lab: 'a', database, members, findNodeByAddress: nodeAt });
 };
 const three = 'With two failure domains, one of them always has the majority: use three.';
 

@@ -14,18 +14,25 @@ export interface FailureDomainFacts {
   /** The product's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Returns the name of the lab node that has this address, or null. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }
 
 /**
  * Returns a warning if one failure domain (a group of members that are likely to fail together, such as a rack) has so
  * many voters that losing it would lose the quorum. The fix says how to move a vote out of that domain.
  */
-export function buildFailureDomainWarnings({ lab, database, members, nodeAt }: FailureDomainFacts): readonly Warning[] {
+export function buildFailureDomainWarnings({
+  lab,
+  database,
+  members,
+  findNodeByAddress,
+}: FailureDomainFacts): readonly Warning[] {
   const quorum = getQuorum(database);
   const { voting: voters, state, leader } = quorum;
   const domainByNode = new Map(
-    (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || defaultDomain] as const),
+    (members ?? []).map(
+      ({ address, failureDomain }) => [findNodeByAddress(address), failureDomain || defaultDomain] as const,
+    ),
   );
   const domainNames = [...new Set(domainByNode.values())].toSorted();
   if (state !== 'quorum' || domainNames.length < 2) return [];

@@ -24,10 +24,10 @@ const statements = {
     "SELECT reporter.address AS reporter, subject.address AS subject, last_message AS message FROM warnings JOIN nodes AS reporter ON reporter.id = warnings.node_id LEFT JOIN nodes AS subject ON subject.id = warnings.entity_id WHERE warnings.status != 3 AND (last_message LIKE 'leaderTime:%' OR last_message LIKE '%heartbeat request%') ORDER BY last_seen_date DESC",
 } as const;
 
-export type GlobalTable = keyof typeof statements;
+export type GlobalStatementName = keyof typeof statements;
 
 /** The body of `POST /internal/sql` with all statements. */
 export const globalQuery = { database: 'global', query: Object.values(statements).join('; ') };
 
 /** The names of the statements, in the order of their results. */
-export const globalTables: readonly GlobalTable[] = Object.keys(statements) as GlobalTable[];
+export const globalStatementNames: readonly GlobalStatementName[] = Object.keys(statements) as GlobalStatementName[];

@@ -6,7 +6,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { computeVerdict } from '../../../../shared/verdict/verdict.ts';
 import { readClusterMembers, type ClusterMember } from './cluster-members.ts';
 import {
-  findMemberImpairments,
+  findMemberFaults,
   parseSecondsSinceHeartbeat,
   applyMemberFaults,
   type ImpairmentFacts,
@@ -30,19 +30,19 @@ const lost = (seconds: number) => ({
 function look(more: Partial<ImpairmentFacts>, serves = true) {
   const database = more.database ?? dqlite(['up', 'up', 'up']);
   const facts = {
-    lab: 'a',
-    product: 'LXD',
-    offlineThreshold: 20,
+    labName: 'a',
+    productName: 'LXD',
+    offlineThresholdSeconds: 20,
     members: null,
-    unclustered: [],
+    unclusteredNodes: [],
     upgrade: null,
     evidence: buildLxdEvidence(),
-    folder: '/db',
+    dqliteFolder: '/db',
     hasPersisted: () => true,
-    nodeAt,
+    findNodeByAddress: nodeAt,
     unreachableAddresses: new Set<string>(),
   };
-  const impairments = findMemberImpairments({ ...facts, database, ...more });
+  const impairments = findMemberFaults({ ...facts, database, ...more });
   const assessed = applyMemberFaults(database, impairments, serves);
   const { state, answering, canLose } = getQuorum(assessed);
   const lab = { state: 'complete' as const, nodes: nodes.map((name) => ({ name, state: 'running' as const })) };
@@ -58,7 +58,7 @@ describe('a member whose daemon knows no cluster', () => {
     ['Offline', members(online, lost(30), online)],
     ['nothing', null],
   ])('has lost its data and its vote, while LXD says %s', (_status, listed) => {
-    const { impairments, ...rest } = look({ members: listed, unclustered });
+    const { impairments, ...rest } = look({ members: listed, unclusteredNodes: unclustered });
     expect(rest).toMatchObject({ canLose: 0, detail: 'LXD on node-2 has lost its data, and knows no cluster' });
     expect(impairments.get('node-2')?.remedies).toEqual([{ do: 'replace-member', node: 'node-2' }]);
   });
@@ -66,12 +66,17 @@ describe('a member whose daemon knows no cluster', () => {
   test('has no vote as a leftover either', () => {
     const { replicas, ...rest } = dqlite(['up', 'up', 'up']);
     const left = replicas.map((one) => (one.node === 'node-2' ? { ...one, role: 'leftover' } : one));
-    expect(look({ database: { ...rest, replicas: left }, members: members(online), unclustered }).canLose).toBe(0);
+    expect(
+      look({ database: { ...rest, replicas: left }, members: members(online), unclusteredNodes: unclustered }).canLose,
+    ).toBe(0);
   });
 
   test('may be joining, if it is not listed yet or has only just been listed', () => {
-    expect(look({ members: members(online), unclustered }).canLose).toBe(1);
-    expect(look({ members: members(online, online, online), unclustered, hasPersisted: () => false }).canLose).toBe(1);
+    expect(look({ members: members(online), unclusteredNodes: unclustered }).canLose).toBe(1);
+    expect(
+      look({ members: members(online, online, online), unclusteredNodes: unclustered, hasPersisted: () => false })
+        .canLose,
+    ).toBe(1);
   });
 });
 
@@ -108,23 +113,23 @@ test('a voter that knows no leader, although there is one, does not count; right
   expect(look({ database })).toMatchObject({ canLose: 0, detail: 'node-3 receives nothing from the leader, node-1' });
   const lasting = new ProblemDebouncer();
   const round = (now: number, has: typeof database) =>
-    lasting.round(now, (lasts) => look({ database: has, hasPersisted: lasts }).canLose);
+    lasting.runRound(now, (lasts) => look({ database: has, hasPersisted: lasts }).canLose);
   expect([round(0, { ...rest, replicas: [...replicas] }), round(100, database), round(2100, database)]).toEqual([
     1, 1, 0,
   ]);
 });
 
 describe('a disk', () => {
-  const folder = { names: ['metadata1'], freeBytes: 2 ** 30, freeInodes: 1000, refusal: null };
-  const full = { disk: findDqliteDiskProblem({ ...folder, freeBytes: 2 ** 21 }) };
-  const filling = { disk: findDqliteDiskProblem({ ...folder, names: ['open-7'], freeBytes: 0 }) };
+  const folder = { names: ['metadata1'], freeBytes: 2 ** 30, freeInodes: 1000, unwritableReason: null };
+  const full = { diskProblem: findDqliteDiskProblem({ ...folder, freeBytes: 2 ** 21 }) };
+  const filling = { diskProblem: findDqliteDiskProblem({ ...folder, names: ['open-7'], freeBytes: 0 }) };
 
   test.each([
     [{ freeBytes: 2 ** 23 - 1 }, 'its disk is full (less than 8 MiB free)'],
     [{ freeInodes: 0 }, 'its disk has no free inodes'],
-    [{ refusal: 'Read-only file system' }, 'its database folder is not writable (Read-only file system)'],
+    [{ unwritableReason: 'Read-only file system' }, 'its database folder is not writable (Read-only file system)'],
   ])('with %o costs a vote', (more, why) => {
-    const evidence = buildLxdEvidence({ 3: { disk: findDqliteDiskProblem({ ...folder, ...more }) } });
+    const evidence = buildLxdEvidence({ 3: { diskProblem: findDqliteDiskProblem({ ...folder, ...more }) } });
     expect(look({ evidence })).toMatchObject({ state: 'quorum', canLose: 0, detail: `node-3 cannot write: ${why}` });
   });
 
@@ -149,7 +154,7 @@ describe('a disk', () => {
 
 describe('a cause', () => {
   const offline = members(online, lost(24), online);
-  const heartbeat = (text: string) => ({ reports: [{ node: 'node-1', failedNode: 'node-2', text }] });
+  const heartbeat = (text: string) => ({ productWarnings: [{ node: 'node-1', failedNode: 'node-2', text }] });
   const remediesOf = (more: Partial<ImpairmentFacts>, node: string) => look(more).impairments.get(node)?.remedies;
   const trust = [{ do: 'action', action: 'trust-members' }];
 
@@ -175,7 +180,7 @@ describe('a cause', () => {
 
   test('is not the old copy of the store on a member that is starting', () => {
     expect(
-      look({ evidence: buildLxdEvidence({ 2: { serves: false, trustedFingerprints: ['f1', 'f2'] } }) }).impairments
+      look({ evidence: buildLxdEvidence({ 2: { isServing: false, trustedFingerprints: ['f1', 'f2'] } }) }).impairments
         .size,
     ).toBe(0);
   });
@@ -196,14 +201,16 @@ describe('a cause', () => {
   });
 
   test('is the cluster certificate that fewer members have, also on the leader', () => {
-    const evidence = buildLxdEvidence({ 1: { clusterCertificate: 'other' } });
+    const evidence = buildLxdEvidence({ 1: { clusterCertificateFingerprint: 'other' } });
     expect([...look({ evidence }).impairments.keys()]).toEqual(['node-1']);
     expect(remediesOf({ evidence }, 'node-1')).toEqual([{ do: 'action', action: 'copy-certificate', node: 'node-1' }]);
   });
 
   test('is a missing address, which a restart only brings back if the node was created with it', () => {
     const gone = (isOwnAddress: boolean) => ({
-      evidence: buildLxdEvidence({ 2: { addressError: 'Cannot assign requested address', isOwnAddress } }),
+      evidence: buildLxdEvidence({
+        2: { addressError: 'Cannot assign requested address', isAddressPersistent: isOwnAddress },
+      }),
     });
     expect(remediesOf(gone(true), 'node-2')).toEqual([{ do: 'restart', nodes: ['node-2'] }]);
     expect(remediesOf(gone(false), 'node-2')).toBeUndefined();
@@ -215,7 +222,10 @@ describe('a cause', () => {
       'level=error msg="Failed to start the daemon" err="raft_start(): io: load closed segment"',
     );
     const after = (...errors: (typeof line)[]) =>
-      look({ database: dqlite(['up', 'up', 'silent']), evidence: buildLxdEvidence({ 3: { serves: false, errors } }) });
+      look({
+        database: dqlite(['up', 'up', 'silent']),
+        evidence: buildLxdEvidence({ 3: { isServing: false, loggedErrors: errors } }),
+      });
     expect(after(line).impairments.size).toBe(0);
     expect(after(line, line).impairments.get('node-3')).toMatchObject({
       cause: 'damaged',
@@ -239,18 +249,18 @@ describe('an upgrade', () => {
     );
   const upgraded = (...numbers: readonly number[]) =>
     detectRollingUpgrade({
-      notServing: numbers.map((n) => `node-${n}`),
-      rows: nodes.map((name, i) => ({
+      nonServingNodes: numbers.map((n) => `node-${n}`),
+      versionRows: nodes.map((name, i) => ({
         name,
         address: `10.90.1.1${i + 1}:8443`,
         api_extensions: 0,
         schema: numbers.includes(i + 1) ? 77 : 73,
       })),
-      nodeAt,
+      findNodeByAddress: nodeAt,
     });
 
   test('costs no vote while its first member waits, and says for which nodes', () => {
-    const one = look({ product: 'Incus', members: blocked(1), upgrade: upgraded(3) });
+    const one = look({ productName: 'Incus', members: blocked(1), upgrade: upgraded(3) });
     expect(blocked(1).map(({ status }) => status)).toEqual(['Blocked', 'Blocked', 'Online']);
     expect(one).toMatchObject({ state: 'quorum', answering: 3, canLose: 1 });
     expect(one.impairments.get('node-3')?.message).toBe('node-3 waits for the upgrade of node-1 and node-2');
@@ -278,7 +288,7 @@ describe('an upgrade', () => {
   });
 
   test('is reported in the words of the product if the upgraded member is not running', () => {
-    const { impairments } = look({ product: 'Incus', members: blocked(1) });
+    const { impairments } = look({ productName: 'Incus', members: blocked(1) });
     expect(impairments.get('node-2')).toEqual({
       cause: 'blocked',
       message: 'Incus calls node-2 Blocked: needs updating to newer version',

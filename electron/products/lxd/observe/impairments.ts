@@ -5,18 +5,18 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import type { ClusterMember } from './cluster-members.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
-import { listLxdKnownCauses, networkAdvice } from './causes.ts';
+import { listLxdKnownCauses, buildPacketLossAdvice } from './causes.ts';
 import { findErrorAboutMember, type ClusterEvidence } from './evidence.ts';
 import { diagnoseMember, type MemberFault } from './member-faults.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 
-/** The observations from which {@link findMemberImpairments} decides which votes count. */
+/** The observations from which {@link findMemberFaults} decides which votes count. */
 export interface ImpairmentFacts {
-  readonly lab: string;
+  readonly labName: string;
   /** The product's name, e.g. `LXD`. */
-  readonly product: string;
+  readonly productName: string;
   /** How long without a heartbeat until the product reports a member as Offline. */
-  readonly offlineThreshold: number;
+  readonly offlineThresholdSeconds: number;
   /** The database as its servers report it. */
   readonly database: DatabaseView;
   /** The product's own member list, or null while it is unknown. */
@@ -24,15 +24,15 @@ export interface ImpairmentFacts {
   /** Addresses of members that the leader cannot reach. */
   readonly unreachableAddresses: ReadonlySet<string>;
   /** The nodes whose daemon reports that it is not clustered. */
-  readonly unclustered: readonly string[];
+  readonly unclusteredNodes: readonly string[];
   readonly upgrade: RollingUpgrade | null;
   readonly evidence: ClusterEvidence;
   /** The path of dqlite's data directory. */
-  readonly folder: string;
+  readonly dqliteFolder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly hasPersisted: HasPersisted;
   /** Returns the lab node that has this address, or null. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }
 
 /**
@@ -52,10 +52,10 @@ const newMemberGraceMs = 2000;
  * is an `Impairment` together with its effect on the member's vote, if that is known. {@link applyMemberFaults} acts on
  * the effect.
  */
-export function findMemberImpairments(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
-  const { database, members, nodeAt } = facts;
+export function findMemberFaults(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
+  const { database, members, findNodeByAddress } = facts;
   const { leader } = getQuorum(database);
-  const findMember = (node: string | null) => members?.find(({ address }) => nodeAt(address) === node);
+  const findMember = (node: string | null) => members?.find(({ address }) => findNodeByAddress(address) === node);
   // If the list reports the leader itself as Offline, the leader has not recorded any heartbeats yet. All statuses then
   // predate its election.
   const isListCurrent = findMember(leader)?.status !== 'Offline';
@@ -130,17 +130,17 @@ function detectLostData(
   { node, kind, role }: Replica,
   member?: ClusterMember,
 ): MemberFault | null {
-  const { lab, product, members, unclustered, hasPersisted } = facts;
+  const { labName, productName, members, unclusteredNodes, hasPersisted } = facts;
   // A leftover is a Raft server that is no longer a member, so it is not expected in the member list.
   const isNotListedYet = members !== null && member === undefined && role !== 'leftover';
   const isJoining = kind === 'joining' || isNotListedYet;
-  if (isJoining || !unclustered.includes(node)) return null;
+  if (isJoining || !unclusteredNodes.includes(node)) return null;
   if (!hasPersisted(`${node} knows no cluster`, newMemberGraceMs)) return null;
   return {
     cause: 'damaged',
     effect: 'now',
-    message: `${product} on ${node} has lost its data, and knows no cluster`,
-    ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
+    message: `${productName} on ${node} has lost its data, and knows no cluster`,
+    ...advise(labName, `Replace ${node}`, { do: 'replace-member', node }),
   };
 }
 
@@ -149,7 +149,7 @@ function detectLostData(
  * member is affected too, because it waits for the others and serves no requests.
  */
 function detectUpgradeWait(
-  { lab, upgrade }: ImpairmentFacts,
+  { labName, upgrade }: ImpairmentFacts,
   node: string,
   isOutdatedWithSymptom: boolean,
 ): Impairment | null {
@@ -157,8 +157,8 @@ function detectUpgradeWait(
   const [nextToUpgrade] = upgrade.outdatedNodes;
   return {
     cause: 'blocked',
-    message: upgrade.sentence,
-    ...advise(lab, /* introduction */ '', actionRemedy('upgrade', nextToUpgrade)),
+    message: upgrade.progressSentence,
+    ...advise(labName, /* introduction */ '', actionRemedy('upgrade', nextToUpgrade)),
     waitsFor: `the upgrade of ${formatList(upgrade.outdatedNodes)}`,
   };
 }
@@ -170,19 +170,19 @@ function detectBadStatus(
   { status, message }: ClusterMember,
   leader: string | null,
 ): Impairment | null {
-  const { lab, product, offlineThreshold } = facts;
+  const { labName, productName, offlineThresholdSeconds } = facts;
   if (status === 'Blocked')
     return {
       cause: 'blocked',
-      message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
-      ...advise(lab, /* introduction */ '', actionRemedy('upgrade', node)),
+      message: `${productName} calls ${node} Blocked: ${message.toLowerCase()}`,
+      ...advise(labName, /* introduction */ '', actionRemedy('upgrade', node)),
     };
   if (status !== 'Offline') return null;
   const secondsSinceHeartbeat = parseSecondsSinceHeartbeat(message) ?? Infinity;
-  if (secondsSinceHeartbeat < offlineThreshold + heartbeatGraceSeconds) return null;
+  if (secondsSinceHeartbeat < offlineThresholdSeconds + heartbeatGraceSeconds) return null;
   return {
     cause: 'offline',
-    message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,
+    message: `${productName} calls ${node} Offline: the leader gets no heartbeat from it`,
     ...adviseOnMember(facts, node, leader),
   };
 }
@@ -199,7 +199,7 @@ function detectUnreachableVoter(
   return {
     cause: 'unreachable',
     message: `${node} does not respond to the leader, ${leader}`,
-    ...networkAdvice(node),
+    ...buildPacketLossAdvice(node),
     ...(quote === null ? {} : { quote }),
   };
 }
@@ -219,8 +219,8 @@ function detectLeaderlessVoter(
   };
 }
 
-const adviseOnMember = ({ lab, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
-  explainError(findErrorAboutMember(evidence, node, leader), listLxdKnownCauses({ lab, evidence, leader }, node));
+const adviseOnMember = ({ labName, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
+  explainError(findErrorAboutMember(evidence, node, leader), listLxdKnownCauses({ labName, evidence, leader }, node));
 
 /**
  * Parses the seconds from LXD's status message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000

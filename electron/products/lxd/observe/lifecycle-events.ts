@@ -8,7 +8,7 @@ const reconnectDelayMs = 2000;
 export interface LifecycleOptions {
   readonly sockets: NodeSockets;
   /** The path of the daemon's Unix socket. */
-  readonly socket: string;
+  readonly socketPath: string;
   /**
    * Called with the action of each event, e.g. `instance-created`, and with null when the stream opens, because events
    * may have been missed until then.
@@ -29,7 +29,7 @@ export class LifecycleEvents {
 
   constructor(private readonly options: LifecycleOptions) {}
 
-  follow(shouldFollow: boolean): void {
+  setFollowing(shouldFollow: boolean): void {
     if (shouldFollow === this.#isFollowing) return;
     this.#isFollowing = shouldFollow;
     this.#cancelReconnect();
@@ -38,7 +38,7 @@ export class LifecycleEvents {
   }
 
   #open(): void {
-    const { sockets, socket: socketPath, onEvent } = this.options;
+    const { sockets, socketPath, onEvent } = this.options;
     const webSocket = new WebSocket('ws://unix/1.0/events?type=lifecycle&all-projects=true', {
       createConnection: () => sockets.stream(socketPath) as never,
       handshakeTimeout: connectTimeoutMs,

@@ -11,9 +11,9 @@ test('reads the servers and the own address from a response and from a file', ()
     { columns: ['id', 'address', 'role'], rows: raft.map(({ id, address }, role) => [Number(id), address, role]) },
     { columns: ['value'], rows: [['172.28.31.32:8443']] },
   ];
-  expect(readLocalFacts({ Results: results })).toEqual({ raft, address: '172.28.31.32:8443' });
+  expect(readLocalFacts({ Results: results })).toEqual({ raftServers: raft, address: '172.28.31.32:8443' });
   expect(parseLocalDatabaseOutput('1|172.28.31.11:8443|0\n2|172.28.31.32:8443|1\n172.28.31.32:8443\n')).toEqual({
-    raft,
+    raftServers: raft,
     address: '172.28.31.32:8443',
   });
 });
@@ -23,6 +23,6 @@ test('finds neither if the server is not clustered', () => {
     { columns: ['id', 'address', 'role'], rows: [[1, '', 0]] },
     { columns: ['value'], rows: null },
   ];
-  expect(readLocalFacts({ Results: none })).toEqual({ raft: [], address: null });
-  expect(parseLocalDatabaseOutput('1||0\n')).toEqual({ raft: [], address: null });
+  expect(readLocalFacts({ Results: none })).toEqual({ raftServers: [], address: null });
+  expect(parseLocalDatabaseOutput('1||0\n')).toEqual({ raftServers: [], address: null });
 });

@@ -4,7 +4,7 @@ import { parseSqlResults, getCellText } from './sql-results.ts';
 /** The contents of a node's local SQLite database, which LXD can read without the other members. */
 export interface LocalDatabaseFacts {
   /** The Raft servers as the node knows them; empty if it is not clustered. */
-  readonly raft: readonly RaftNode[];
+  readonly raftServers: readonly RaftNode[];
   /** The address at which other members reach the node, e.g. `172.28.31.12:8443`; null if it is not clustered. */
   readonly address: string | null;
   /** The setting `core.https_address`, e.g. `[::]:8443`. Missing if it is not set, or the daemon is not running. */
@@ -36,7 +36,7 @@ export function readLocalFacts(responseMetadata: unknown): LocalDatabaseFacts {
   const [configRow] = configRows;
   const { clients: clientAddress, trusts: fingerprintList } = configRow ?? {};
   return {
-    raft: readRaftNodes(serverRows),
+    raftServers: readRaftNodes(serverRows),
     address: configRow === undefined ? null : getCellText(configRow, 'value'),
     ...(typeof clientAddress === 'string' ? { clientAddress } : {}),
     ...(typeof fingerprintList === 'string'
@@ -60,5 +60,5 @@ export const localDatabaseCommand = (file: string): readonly string[] => [
  */
 export function parseLocalDatabaseOutput(output: string): LocalDatabaseFacts {
   const ownAddress = output.split('\n').find((line) => line !== '' && !line.includes('|'));
-  return { raft: parseRaftNodeLines(output), address: ownAddress ?? null };
+  return { raftServers: parseRaftNodeLines(output), address: ownAddress ?? null };
 }

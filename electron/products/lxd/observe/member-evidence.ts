@@ -24,55 +24,60 @@ export class EvidenceSource implements ObserverPart {
   ) {
     this.#files = lab.openSources(
       (options) =>
-        new MemberFiles({ ...options, sources, address: () => daemons.get(options.node)?.self?.address ?? null }),
+        new MemberFiles({
+          ...options,
+          sources,
+          getClusterAddress: () => daemons.get(options.node)?.ownRaftServer?.address ?? null,
+        }),
     );
   }
 
   get settled(): boolean {
-    return this.lab.nodes.running.every((node) => this.#files.get(node)?.isReading !== true);
+    return this.lab.nodes.runningNames.every((node) => this.#files.get(node)?.isAwaitingLog !== true);
   }
 
   /**
    * Called by the observer after each change. Rereads the files of the nodes that have just become serving members,
    * because a node gets its `cluster.crt` when it joins.
    */
-  react(): void {
-    const members = this.lab.nodes.running.filter(
-      (node) => this.daemons.get(node)?.serves === true && this.#isMember(node),
+  reactToChange(): void {
+    const members = this.lab.nodes.runningNames.filter(
+      (node) => this.daemons.get(node)?.isServing === true && this.#isMember(node),
     );
     for (const node of members) if (!this.#servingMembers.includes(node)) this.#files.get(node)?.refresh();
     this.#servingMembers = members;
   }
 
   /** Sets whether the lab has a problem. The logs are only read while it has one. */
-  setTroubled(isTroubled: boolean): void {
-    for (const node of this.lab.nodes.running) this.#files.get(node)?.setTroubled(isTroubled && this.#isMember(node));
+  setLabHasProblem(isTroubled: boolean): void {
+    for (const node of this.lab.nodes.runningNames)
+      this.#files.get(node)?.setTroubled(isTroubled && this.#isMember(node));
   }
 
   /**
    * Returns the current evidence. Members whose join is still pending are left out.
    * @param rows the contents of the global database, or null while they are unknown
    */
-  current(rows: GlobalRows | null, findNodeByAddress: (address: string) => string | null): ClusterEvidence {
+  getCurrentEvidence(rows: GlobalRows | null, findNodeByAddress: (address: string) => string | null): ClusterEvidence {
     // While the rows are unknown, no member is left out.
     const pendingJoinState = 1;
     const joinedAddresses = rows?.nodes
       .filter((row) => row['state'] !== pendingJoinState)
       .map((row) => getCellText(row, 'address'));
     return {
-      members: this.lab.nodes.running
+      members: this.lab.nodes.runningNames
         .flatMap((node) => this.#buildMemberEvidence(node) ?? [])
         .filter(({ address }) => joinedAddresses === undefined || joinedAddresses.includes(address)),
       trustStore: rows?.certificates.map((row) => getCellText(row, 'fingerprint')) ?? null,
       // The product's own warnings, of two kinds: the reporter has seen clock skew, or its heartbeat to the subject has
       // failed. Warnings about nodes outside the lab are dropped.
-      reports: (rows?.warnings ?? []).flatMap((row) => {
+      productWarnings: (rows?.warnings ?? []).flatMap((row) => {
         const node = findNodeByAddress(getCellText(row, 'reporter'));
         const text = getCellText(row, 'message');
         const isClockSkew = text.startsWith('leaderTime:');
         const failedNode = isClockSkew ? null : findNodeByAddress(getCellText(row, 'subject'));
         const isSubjectUnknown = failedNode === null && !isClockSkew;
-        return node === null || isSubjectUnknown ? [] : [{ node, failedNode: failedNode, text }];
+        return node === null || isSubjectUnknown ? [] : [{ node, failedNode, text }];
       }),
       now: this.lab.now(),
     };
@@ -91,7 +96,8 @@ export class EvidenceSource implements ObserverPart {
     const daemon = this.daemons.get(node);
     const nodeAddresses = this.lab.nodes.listAddresses(node);
     const ownServer =
-      daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(parseRaftHost(address)));
+      daemon?.ownRaftServer ??
+      daemon?.raftServers?.find(({ address }) => nodeAddresses.includes(parseRaftHost(address)));
     return ownServer?.address ?? null;
   }
 
@@ -108,10 +114,10 @@ export class EvidenceSource implements ObserverPart {
       ...(listDetachedAddresses(container).length > 0 ? { addressError: null } : {}),
       node,
       address,
-      isOwnAddress: this.lab.nodes.listAddresses(node).includes(parseRaftHost(address)),
+      isAddressPersistent: this.lab.nodes.listAddresses(node).includes(parseRaftHost(address)),
       // A daemon that does not find itself among the Raft servers has an edited address setting.
-      otherSetting: daemon.self === null ? daemon.address : null,
-      serves: daemon.serves,
+      mismatchedAddressSetting: daemon.ownRaftServer === null ? daemon.address : null,
+      isServing: daemon.isServing,
       trustedFingerprints: daemon.trustedFingerprints,
     };
   }

@@ -4,18 +4,18 @@ import { actionRemedy, advise } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { explainError, quoteLogLine } from '../../../core/recipes/causes.ts';
 import {
-  addressAdvice,
-  clusterCertificateAdvice,
+  buildMissingAddressAdvice,
+  buildClusterCertificateAdvice,
   listLxdKnownCauses,
-  renewalAdvice,
-  trustAdvice,
+  buildCertificateRenewalAdvice,
+  buildTrustAdvice,
   type LxdCauseFacts,
 } from './causes.ts';
 import {
   findLoggedError,
   listNodesWithInvalidCertificate,
   listUntrustedNodes,
-  listNodesWithOtherCertificate,
+  listNodesWithDifferentClusterCertificate,
   type MemberEvidence,
 } from './evidence.ts';
 import { findCrashLoopError } from './log-errors.ts';
@@ -38,8 +38,8 @@ export interface MemberFault extends Impairment {
 }
 
 export interface MemberFaultFacts extends LxdCauseFacts {
-  readonly product: string;
-  readonly folder: string;
+  readonly productName: string;
+  readonly dqliteFolder: string;
   /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly hasPersisted: HasPersisted;
 }
@@ -62,8 +62,11 @@ export function diagnoseMember(facts: MemberFaultFacts, member: MemberEvidence):
 }
 
 /** Detects a disk on which dqlite cannot create files. dqlite keeps writing until its open files are full. */
-function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
-  if (disk === null) return null;
+function detectDiskFault(
+  { evidence, dqliteFolder }: MemberFaultFacts,
+  { node, diskProblem }: MemberEvidence,
+): MemberFault | null {
+  if (diskProblem === null) return null;
   const quote = findLoggedError(
     evidence,
     (text) => /no space|not enough space|disk is full|read-only|not writable/i.test(text),
@@ -71,41 +74,41 @@ function detectDiskFault({ evidence, folder }: MemberFaultFacts, { node, disk }:
   );
   return {
     cause: 'cannot-write',
-    effect: disk.isStopped ? 'now' : 'later',
-    message: `${node} ${disk.isStopped ? 'cannot write' : 'will soon be unable to write'}: ${disk.why}`,
-    fix: `${disk.help} ${folder} on ${node}.`,
+    effect: diskProblem.haveWritesStopped ? 'now' : 'later',
+    message: `${node} ${diskProblem.haveWritesStopped ? 'cannot write' : 'will soon be unable to write'}: ${diskProblem.why}`,
+    fix: `${diskProblem.fixPrefix} ${dqliteFolder} on ${node}.`,
     ...(quote === null ? {} : { quote }),
   };
 }
 
 /** Detects a member whose cluster address is on none of its node's network interfaces. */
 function detectMissingAddress(
-  { lab }: MemberFaultFacts,
-  { node, address, addressError, isOwnAddress }: MemberEvidence,
+  { labName }: MemberFaultFacts,
+  { node, address, addressError, isAddressPersistent }: MemberEvidence,
 ): MemberFault | null {
   if (addressError === null) return null;
   return {
     cause: 'unreachable',
     effect: 'now',
     message: `${node} does not have its cluster address, ${address}`,
-    ...addressAdvice(lab, node, isOwnAddress),
+    ...buildMissingAddressAdvice(labName, node, isAddressPersistent),
     quote: { node, text: addressError },
   };
 }
 
 /** Detects a member whose setting `cluster.https_address` differs from the address under which the cluster knows it. */
 function detectChangedAddress(
-  { lab, evidence }: MemberFaultFacts,
-  { node, address, otherSetting }: MemberEvidence,
+  { labName, evidence }: MemberFaultFacts,
+  { node, address, mismatchedAddressSetting }: MemberEvidence,
 ): MemberFault | null {
-  if (otherSetting === null) return null;
+  if (mismatchedAddressSetting === null) return null;
   const matchesAnyError = () => true;
   const quote = findLoggedError(evidence, matchesAnyError, node);
   return {
     cause: 'unreachable',
     effect: 'now',
-    message: `${node} has the setting cluster.https_address=${otherSetting}, but is known as ${address}`,
-    ...advise(lab, 'Set it back', actionRemedy('restore-address', node)),
+    message: `${node} has the setting cluster.https_address=${mismatchedAddressSetting}, but is known as ${address}`,
+    ...advise(labName, 'Set it back', actionRemedy('restore-address', node)),
     ...(quote === null ? {} : { quote }),
   };
 }
@@ -114,15 +117,18 @@ function detectChangedAddress(
  * Detects, in this order: a server certificate outside its period of validity, a cluster certificate that differs from
  * that of the other members, and a server certificate that the cluster does not trust.
  */
-function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
-  const { lab, evidence, leader, hasPersisted } = facts;
+function detectCertificateFault(
+  facts: MemberFaultFacts,
+  { node, serverCertificate }: MemberEvidence,
+): MemberFault | null {
+  const { labName, evidence, leader, hasPersisted } = facts;
   const buildFault = (message: string, logPattern: RegExp) => {
     const quote = findLoggedError(evidence, (text) => logPattern.test(text));
     return { cause: 'blocked', effect: 'later', message, ...(quote === null ? {} : { quote }) } as const;
   };
   const refusedPattern = /Invalid client certificate|403 Forbidden/;
-  if (certificate !== null && listNodesWithInvalidCertificate(evidence).includes(node)) {
-    const [firstValidDay, lastValidDay] = [certificate.validFrom, certificate.validTo].map((at) =>
+  if (serverCertificate !== null && listNodesWithInvalidCertificate(evidence).includes(node)) {
+    const [firstValidDay, lastValidDay] = [serverCertificate.validFrom, serverCertificate.validTo].map((at) =>
       new Date(at).toISOString().slice(0, 10),
     );
     return {
@@ -130,35 +136,38 @@ function detectCertificateFault(facts: MemberFaultFacts, { node, certificate }: 
         `The certificate of ${node} is only valid from ${firstValidDay} to ${lastValidDay}`,
         refusedPattern,
       ),
-      ...renewalAdvice(lab, node),
+      ...buildCertificateRenewalAdvice(labName, node),
     };
   }
   if (
-    listNodesWithOtherCertificate(evidence, leader).includes(node) &&
+    listNodesWithDifferentClusterCertificate(evidence, leader).includes(node) &&
     hasPersisted(`${node} has another certificate`, certificatePropagationMs)
   )
     return {
       ...buildFault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
-      ...clusterCertificateAdvice(lab, node),
+      ...buildClusterCertificateAdvice(labName, node),
     };
   const untrustedNodes = listUntrustedNodes(evidence).filter((untrustedNode) =>
     hasPersisted(`${untrustedNode} is not trusted`, certificatePropagationMs),
   );
   if (!untrustedNodes.includes(node)) return null;
   const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${formatList(untrustedNodes)}`;
-  return { ...buildFault(message, refusedPattern), ...trustAdvice(lab) };
+  return { ...buildFault(message, refusedPattern), ...buildTrustAdvice(labName) };
 }
 
 /**
  * Detects a daemon that keeps failing to start. An outdated version counts as `blocked`, any other error as `damaged`.
  */
-function detectCrashLoop(facts: MemberFaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
-  const crashError = serves ? null : findCrashLoopError(errors, facts.evidence.now);
+function detectCrashLoop(
+  facts: MemberFaultFacts,
+  { node, loggedErrors, isServing }: MemberEvidence,
+): MemberFault | null {
+  const crashError = isServing ? null : findCrashLoopError(loggedErrors, facts.evidence.now);
   if (crashError === null) return null;
   return {
     cause: crashError.text.includes('version is behind') ? 'blocked' : 'damaged',
     effect: 'now',
-    message: `${facts.product} does not start on ${node}`,
+    message: `${facts.productName} does not start on ${node}`,
     ...explainError(quoteLogLine(crashError), listLxdKnownCauses(facts, node)),
   };
 }

@@ -32,23 +32,23 @@ interface DiskProblem {
   /** The reason, e.g. `its disk has no free inodes`. */
   readonly why: string;
   /** The start of the fix, to which the folder is appended, e.g. `Delete files on the disk with`. */
-  readonly help: string;
+  readonly fixPrefix: string;
   /**
    * Whether dqlite has stopped writing, because it has no open segment left. Otherwise it continues until its open
    * segments are full, or until its daemon restarts.
    */
-  readonly isStopped: boolean;
+  readonly haveWritesStopped: boolean;
 }
 
 /** What the files of a node show about its member. The daemon's API reports none of it. */
 export interface MemberFileFacts {
   /** The server certificate, with which the member authenticates to the others. Null if there is none. */
-  readonly certificate: CertificateSummary | null;
+  readonly serverCertificate: CertificateSummary | null;
   /** The fingerprint of the cluster certificate, which the member presents to others. Null if there is none. */
-  readonly clusterCertificate: string | null;
-  readonly disk: DiskProblem | null;
+  readonly clusterCertificateFingerprint: string | null;
+  readonly diskProblem: DiskProblem | null;
   /** The recent errors in the daemon's log, the newest first. Only read while the lab is troubled. */
-  readonly errors: readonly LogLine[];
+  readonly loggedErrors: readonly LogLine[];
   /** The kernel's error if the node does not have its cluster address. Only tested while the lab is troubled. */
   readonly addressError: string | null;
 }
@@ -56,7 +56,7 @@ export interface MemberFileFacts {
 export interface MemberFilesOptions extends SourceOptions {
   readonly sources: LxdSources;
   /** Returns the member's cluster address, or null while it is unknown. */
-  readonly address: () => string | null;
+  readonly getClusterAddress: () => string | null;
 }
 
 /**
@@ -83,12 +83,12 @@ export class MemberFiles extends PolledSource {
 
   /** The latest facts, or null while they are unknown. */
   get facts(): MemberFileFacts | null {
-    return this.open ? this.#facts : null;
+    return this.isActive ? this.#facts : null;
   }
 
   /** Whether the log is needed but has not been read yet. */
-  get isReading(): boolean {
-    return this.#isTroubled && !this.#factsIncludeLog && this.open;
+  get isAwaitingLog(): boolean {
+    return this.#isTroubled && !this.#factsIncludeLog && this.isActive;
   }
 
   setTroubled(isTroubled: boolean): void {
@@ -110,17 +110,17 @@ export class MemberFiles extends PolledSource {
     this.#needsRepoll = false;
     try {
       const [certificate, clusterCertificate, folder, logLines, addressError] = await Promise.all([
-        this.#loadCertificate(sources.certificate),
-        this.#loadCertificate(sources.clusterCertificate),
+        this.#loadCertificate(sources.serverCertificatePath),
+        this.#loadCertificate(sources.clusterCertificatePath),
         this.#readDatabaseFolder(),
         wasTroubledAtStart ? readLastLogLines(sockets, node, sources.log) : null,
         wasTroubledAtStart ? this.#findAddressError() : null,
       ]);
       this.#facts = {
-        certificate,
-        clusterCertificate: clusterCertificate?.fingerprint ?? null,
-        disk: folder === null ? null : findDqliteDiskProblem(folder),
-        errors: selectRecentErrors(logLines ?? [], now()),
+        serverCertificate: certificate,
+        clusterCertificateFingerprint: clusterCertificate?.fingerprint ?? null,
+        diskProblem: folder === null ? null : findDqliteDiskProblem(folder),
+        loggedErrors: selectRecentErrors(logLines ?? [], now()),
         addressError,
       };
     } catch (error) {
@@ -132,17 +132,17 @@ export class MemberFiles extends PolledSource {
   }
 
   protected afterPoll(): void {
-    if (this.hasResultChanged(this.#facts, this.isReading)) this.options.onChange();
+    if (this.hasResultChanged(this.#facts, this.isAwaitingLog)) this.options.onChange();
   }
 
   protected getPollIntervalMs(): number {
-    if (this.isReading || this.#needsRepoll) return 0;
+    if (this.isAwaitingLog || this.#needsRepoll) return 0;
     return this.#isTroubled ? troubledPollIntervalMs : pollIntervalMs;
   }
 
   #readDatabaseFolder(): Promise<NodeFolder | null> {
     const { sockets, sources } = this.options;
-    return readNodeFolder(sockets, sources.globalDatabase, readTimeoutMs * sockets.timeoutFactor);
+    return readNodeFolder(sockets, sources.globalDatabaseFolder, readTimeoutMs * sockets.timeoutFactor);
   }
 
   /** Reads a certificate, and parses it if its text has changed. Returns null if the file is missing or invalid. */
@@ -160,7 +160,7 @@ export class MemberFiles extends PolledSource {
    */
   async #findAddressError(): Promise<string | null> {
     // Extracts `172.28.31.12` from `172.28.31.12:8443`. A host name is not tested.
-    const host = /^[\d.]+(?=:)/.exec(this.options.address() ?? '')?.[0];
+    const host = /^[\d.]+(?=:)/.exec(this.options.getClusterAddress() ?? '')?.[0];
     if (host === undefined) return null;
     try {
       await readNodeFile(this.options.sockets, `tcp:${host}:1`, readTimeoutMs);
@@ -189,14 +189,23 @@ export function findDqliteDiskProblem({
   names: fileNames,
   freeBytes,
   freeInodes,
-  refusal,
+  unwritableReason,
 }: NodeFolder): DiskProblem | null {
   const hasOpenSegment = fileNames.some((name) => name.startsWith('open-'));
   const isStopped = !hasOpenSegment;
-  if (refusal !== null)
-    return { why: `its database folder is not writable (${refusal})`, help: 'Allow writes to', isStopped };
-  if (freeInodes === 0) return { why: 'its disk has no free inodes', help: 'Delete files on the disk with', isStopped };
+  if (unwritableReason !== null)
+    return {
+      why: `its database folder is not writable (${unwritableReason})`,
+      fixPrefix: 'Allow writes to',
+      haveWritesStopped: isStopped,
+    };
+  if (freeInodes === 0)
+    return {
+      why: 'its disk has no free inodes',
+      fixPrefix: 'Delete files on the disk with',
+      haveWritesStopped: isStopped,
+    };
   if (freeBytes >= segmentBytes) return null;
   const why = 'its disk is full (less than 8 MiB free)';
-  return { why, help: 'Free at least 32 MiB on the disk with', isStopped };
+  return { why, fixPrefix: 'Free at least 32 MiB on the disk with', haveWritesStopped: isStopped };
 }

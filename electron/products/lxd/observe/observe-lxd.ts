@@ -71,42 +71,44 @@ class LxdWatch implements ProductWatch {
 
   constructor(
     private readonly lab: ObservedLab,
-    private readonly sources: LxdSources,
+    private readonly productLayout: LxdSources,
   ) {
     const { engine, now, reportChange: onChange } = lab;
-    this.#cluster = lab.add(
+    this.#cluster = lab.addPart(
       new ClusterSource({
-        sources,
+        sources: productLayout,
         now,
-        members: () => this.#listResponsiveMembers().filter(({ serves }) => serves),
-        steadyMembers: () => this.#listResponsiveMembers().filter(({ hasGlobalDatabase }) => hasGlobalDatabase),
+        listResponsiveDaemons: () => this.#listResponsiveMembers().filter(({ isServing }) => isServing),
+        listSteadyDaemons: () =>
+          this.#listResponsiveMembers().filter(({ canQueryGlobalDatabase }) => canQueryGlobalDatabase),
         onChange,
       }),
     );
-    this.#unreachablePeers = lab.add(new UnreachablePeers(onChange, () => lab.links.slowestMs));
+    this.#unreachablePeers = lab.addPart(new UnreachablePeers(onChange, () => lab.links.worstDelayMs));
     this.#stuckMembers = new StuckMembers({
       now,
-      query: ({ sockets }, timeoutMs) => requestDaemon(sockets, sources.socket, { path: '/1.0/projects', timeoutMs }),
+      query: ({ sockets }, timeoutMs) =>
+        requestDaemon(sockets, productLayout.socketPath, { path: '/1.0/projects', timeoutMs }),
       onChange,
     });
     this.#debouncers = {
-      votes: lab.add(new ProblemDebouncer(onChange)),
-      leftovers: lab.add(new ProblemDebouncer(onChange)),
+      votes: lab.addPart(new ProblemDebouncer(onChange)),
+      leftovers: lab.addPart(new ProblemDebouncer(onChange)),
     };
     this.#daemons = lab.openSources(
-      (options, { id, name, since }) =>
+      (options, { id, name, startedAt }) =>
         new DaemonSource({
           ...options,
           engine,
-          sources,
+          sources: productLayout,
           nodeId: id,
-          since,
+          nodeStartedAt: startedAt,
           addresses: lab.nodes.listAddresses(name),
           onEvent: (action) => this.#cluster.handleEvent(action),
         }),
     );
-    this.#evidence = lab.add(new EvidenceSource(lab, sources, this.#daemons));
-    this.#applyProbes = createMemberProbe(lab, sources, this.#daemons);
+    this.#evidence = lab.addPart(new EvidenceSource(lab, productLayout, this.#daemons));
+    this.#applyProbes = createMemberProbe(lab, productLayout, this.#daemons);
   }
 
   get settled(): boolean {
@@ -114,10 +116,10 @@ class LxdWatch implements ProductWatch {
       // A member that has only just reported a leader is about to be queried for the global database. So wait until it
       // has reported the same leader twice in a row.
       this.#listResponsiveMembers().every(
-        ({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.hasStableLeader,
+        ({ dqliteStatus }) => dqliteStatus === null || dqliteStatus.leader === null || dqliteStatus.hasStableLeader,
       ) &&
-      this.#cluster.members.settled &&
-      this.#cluster.contents.settled
+      this.#cluster.memberListQuery.settled &&
+      this.#cluster.globalDatabaseQuery.settled
     );
   }
 
@@ -126,90 +128,97 @@ class LxdWatch implements ProductWatch {
   }
 
   close(): void {
-    this.#stuckMembers.follow([]);
+    this.#stuckMembers.setPolledMembers([]);
   }
 
   /**
    * Tells the sources what to poll, given the current leader and faults, and polls the cluster if its members changed.
    */
-  react(): void {
-    const { reported, impairments } = this.#assess(this.#listServers());
-    const { leader } = getQuorum(reported);
-    this.#evidence.setTroubled(impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reported));
+  reactToChange(): void {
+    const { reportedDatabase, impairments } = this.#assess(this.#listServers());
+    const { leader } = getQuorum(reportedDatabase);
+    this.#evidence.setLabHasProblem(
+      impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reportedDatabase),
+    );
     this.#leaderlessTimer.record(leader !== null, this.lab.now());
-    this.#unreachablePeers.watch(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
+    this.#unreachablePeers.setLeaderSockets(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
     const membersWithStableLeader = this.#listResponsiveMembers().filter(
-      ({ serves, dqlite }) => serves && dqlite?.hasStableLeader === true,
+      ({ isServing, dqliteStatus }) => isServing && dqliteStatus?.hasStableLeader === true,
     );
     // While a node hangs, test whether the API of the other members is stuck too.
     const mayApisBeStuck = leader !== null && this.#listHangingNodes().length > 0;
-    this.#stuckMembers.follow(mayApisBeStuck ? membersWithStableLeader : []);
+    this.#stuckMembers.setPolledMembers(mayApisBeStuck ? membersWithStableLeader : []);
     const memberKeys = this.#listResponsiveMembers().map(
-      ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
+      ({ node, isServing, canQueryGlobalDatabase }) =>
+        `${node}${isServing ? '' : '-'}${canQueryGlobalDatabase ? '' : '?'}`,
     );
     const pollKey = [leader ?? '', ...memberKeys].join(' ');
     if (pollKey !== this.#lastPollKey) {
       this.#lastPollKey = pollKey;
-      this.#cluster.members.pollNow();
-      this.#cluster.contents.pollNow();
+      this.#cluster.memberListQuery.pollNow();
+      this.#cluster.globalDatabaseQuery.pollNow();
     }
   }
 
   /** Builds the observations of the lab. */
-  current(hasPersisted: HasPersisted): Observations {
+  getObservations(hasPersisted: HasPersisted): Observations {
     const servers = this.#listServers();
-    const { reported, impairments, upgrade, database } = this.#assess(servers);
+    const { reportedDatabase, impairments, upgrade, database } = this.#assess(servers);
     const evidence = this.#collectEvidence(servers);
-    const probeResult = this.#applyProbes(database, evidence, getQuorum(reported).leader);
-    const { members, contents } = this.#cluster;
-    const tables = contents.value?.rows ?? null;
+    const probeResult = this.#applyProbes(database, evidence, getQuorum(reportedDatabase).leader);
+    const { memberListQuery, globalDatabaseQuery } = this.#cluster;
+    const tables = globalDatabaseQuery.value?.rows ?? null;
     const findNode = (address: string) => findLxdNodeByAddress(servers, address);
     const apiStatusByNode = new Map(servers.map(({ node, api }) => [node.node, api] as const));
     const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
     const formsCluster = this.lab.request.settings['form'] !== false;
     const leaderServerList = findLeaderServerList(servers);
     const memberSources = {
-      observed: members.observed,
-      raft: leaderServerList ?? this.#listResponsiveMembers()[0]?.raft ?? [],
-      rows: tables?.nodes ?? [],
+      observed: memberListQuery.observed,
+      raftServers: leaderServerList ?? this.#listResponsiveMembers()[0]?.raftServers ?? [],
+      memberRows: tables?.nodes ?? [],
       waitingNodes: upgrade?.waitingNodes ?? [],
-      healthyNodes: reported.replicas
+      healthyNodes: reportedDatabase.replicas
         .filter(({ node, cut }) => servingNodes.includes(node) && cut !== true && !impairments.has(node))
         .map(({ node }) => node),
-      nodeAt: findNode,
+      findNodeByAddress: findNode,
     };
     const entities: EntitiesView | null =
       tables === null
         ? null
         : {
-            ...contents.observed,
+            ...globalDatabaseQuery.observed,
             entities: mapEntitiesToNodes(
-              buildLxdEntities(tables, contents.value?.statuses ?? {}, this.sources.client),
+              buildLxdEntities(
+                tables,
+                globalDatabaseQuery.value?.instanceStatuses ?? {},
+                this.productLayout.clientCommand,
+              ),
               tables.nodes,
               findNode,
             ),
           };
-    const { failure } = members;
-    const stuckErrors = this.#stuckMembers.nodes.map((daemon) => ({
+    const { lastFailure } = memberListQuery;
+    const stuckErrors = this.#stuckMembers.failingMembers.map((daemon) => ({
       node: daemon.node,
       text: this.#stuckMembers.getLastError(daemon) ?? '',
     }));
     const warnings = buildLxdWarnings(
       {
         lab: this.lab.request.name,
-        sources: this.sources,
-        database: reported,
+        sources: this.productLayout,
+        database: reportedDatabase,
         impairments,
         upgrade,
         leftovers: this.#findLeftovers(leaderServerList),
-        rows: this.#getMemberRows(),
-        members: members.observed.answers ? (members.value ?? []) : null,
-        nodeAt: findNode,
-        stuck: { errors: stuckErrors, hanging: this.#listHangingNodes() },
-        apiError: failure === null ? null : { node: failure.node.node, text: failure.text },
+        memberRows: this.#getMemberRows(),
+        members: memberListQuery.observed.answers ? (memberListQuery.value ?? []) : null,
+        findNodeByAddress: findNode,
+        stuckApis: { errors: stuckErrors, hangingNodes: this.#listHangingNodes() },
+        apiError: lastFailure === null ? null : { node: lastFailure.node.node, text: lastFailure.text },
         evidence,
         // These nodes get a warning if they are not members. In a lab that is not formed, none should.
-        running: formsCluster ? servingNodes : [],
+        respondingNodes: formsCluster ? servingNodes : [],
       },
       hasPersisted,
     );
@@ -222,11 +231,11 @@ class LxdWatch implements ProductWatch {
     return {
       ...(tables === null ? {} : { config: readClusterConfig(tables.config) }),
       databases: [probeResult.database],
-      members: (members.value ?? []).map((member) => buildLxdMemberView(member, memberSources)),
+      members: (memberListQuery.value ?? []).map((member) => buildLxdMemberView(member, memberSources)),
       entities,
-      services: new Map(servingNodes.map((node) => [node, [this.sources.service]])),
+      services: new Map(servingNodes.map((node) => [node, [this.productLayout.serviceName]])),
       versions: new Map(
-        servingNodes.map((node) => [node, { [this.sources.service]: this.#daemons.get(node)?.version }]),
+        servingNodes.map((node) => [node, { [this.productLayout.serviceName]: this.#daemons.get(node)?.version }]),
       ),
       answers: apiStatusByNode,
       warnings: [...warnings, ...probeResult.warnings.filter(({ node }) => !hasApiWarning(node))],
@@ -242,10 +251,10 @@ class LxdWatch implements ProductWatch {
     const foreignNodes = listForeignLxdNodes(this.#listServers());
     const daemonsWithPenalty = this.lab.nodes.all.flatMap((node) => {
       const daemon = this.#findResponsiveDaemon(node);
-      if (daemon === null || daemon.self === null || foreignNodes.includes(node.node)) return [];
+      if (daemon === null || daemon.ownRaftServer === null || foreignNodes.includes(node.node)) return [];
       const isCut = listDetachedAddresses(node).length > 0;
       // Each penalty outweighs all that follow it.
-      const penalty = (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1);
+      const penalty = (daemon.isServing ? 0 : 4) + (isCut ? 2 : 0) + (isDqliteLeader(daemon) ? 0 : 1);
       return [{ daemon, penalty }];
     });
     return daemonsWithPenalty.toSorted((a, b) => a.penalty - b.penalty).map(({ daemon }) => daemon);
@@ -258,7 +267,8 @@ class LxdWatch implements ProductWatch {
     const isHanging = ({ node, state }: FoundNode) => {
       const daemon = this.#daemons.get(node);
       return (
-        state === 'paused' || (state === 'running' && daemon?.answers === false && !daemon.absent && !daemon.asking)
+        state === 'paused' ||
+        (state === 'running' && daemon?.answers === false && !daemon.hasNoListener && !daemon.asking)
       );
     };
     return this.lab.nodes.all.filter(isHanging).map(({ node }) => node);
@@ -275,11 +285,11 @@ class LxdWatch implements ProductWatch {
     const daemon = this.#daemons.get(node.node);
     // The dqlite server is polled more often than the API, so it reveals a hang first. On a disconnected node it cannot
     // be polled, so its silence means nothing there.
-    const doesDatabaseHang = daemon?.databaseAnswers === false && listDetachedAddresses(node).length === 0;
-    return toObserved(this.sources.service, {
-      lastAnswerAt: daemon?.servedAt ?? null,
-      answers: this.#findResponsiveDaemon(node)?.serves === true && !doesDatabaseHang,
-      asking: this.#daemons.asking(node.node),
+    const doesDatabaseHang = daemon?.isDatabaseResponsive === false && listDetachedAddresses(node).length === 0;
+    return toObserved(this.productLayout.serviceName, {
+      lastAnswerAt: daemon?.lastServedAt ?? null,
+      answers: this.#findResponsiveDaemon(node)?.isServing === true && !doesDatabaseHang,
+      asking: this.#daemons.isAwaitingFirstResponse(node.node),
     });
   }
 
@@ -292,13 +302,13 @@ class LxdWatch implements ProductWatch {
 
   /** Returns the rows of LXD's table of members (`nodes`), or null while they are unknown. */
   #getMemberRows(): readonly SqlResultRow[] | null {
-    const { value, observed } = this.#cluster.contents;
+    const { value, observed } = this.#cluster.globalDatabaseQuery;
     return observed.answers ? (value?.rows.nodes ?? null) : null;
   }
 
   #collectEvidence(servers: readonly LxdServer[]): ClusterEvidence {
-    const { value, observed } = this.#cluster.contents;
-    const evidence = this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
+    const { value, observed } = this.#cluster.globalDatabaseQuery;
+    const evidence = this.#evidence.getCurrentEvidence(observed.answers ? (value?.rows ?? null) : null, (address) =>
       findLxdNodeByAddress(servers, address),
     );
     // Leave out members of a foreign cluster, whose certificates are irrelevant to this one.
@@ -314,15 +324,15 @@ class LxdWatch implements ProductWatch {
     const { state, asking } = getQuorum(reported);
     const isDown = (node: string) => {
       const daemon = this.#daemons.get(node);
-      return daemon !== undefined && !daemon.asking && !(daemon.serves && daemon.databaseAnswers);
+      return daemon !== undefined && !daemon.asking && !(daemon.isServing && daemon.isDatabaseResponsive);
     };
     // LXD records its own warnings in the global database.
     const isClockSkewWarning = (row: SqlResultRow) => row['subject'] === null;
     return (
       (state === 'lost' && !asking) ||
-      this.#cluster.members.failure !== null ||
-      (this.#cluster.contents.value?.rows.warnings ?? []).some(isClockSkewWarning) ||
-      this.lab.nodes.running.some(isDown)
+      this.#cluster.memberListQuery.lastFailure !== null ||
+      (this.#cluster.globalDatabaseQuery.value?.rows.warnings ?? []).some(isClockSkewWarning) ||
+      this.lab.nodes.runningNames.some(isDown)
     );
   }
 
@@ -330,11 +340,11 @@ class LxdWatch implements ProductWatch {
   #findLeftovers(raftServers: readonly RaftNode[] | null): readonly RaftNode[] {
     const memberRows = this.#getMemberRows();
     const areInputsKnown = raftServers !== null && memberRows !== null;
-    return this.#debouncers.leftovers.round(
+    return this.#debouncers.leftovers.runRound(
       this.lab.now(),
       (hasPersisted) => findLeftovers(raftServers, memberRows, hasPersisted),
       {
-        isComplete: areInputsKnown,
+        hasAllData: areInputsKnown,
       },
     );
   }
@@ -344,25 +354,25 @@ class LxdWatch implements ProductWatch {
    * any rolling upgrade.
    */
   #assess(servers: readonly LxdServer[]): ClusterAssessment {
-    const { members } = this.#cluster;
+    const { memberListQuery } = this.#cluster;
     const since = this.#leaderlessTimer.since;
     return assessCluster({
-      lab: this.lab.request.name,
-      config: readClusterConfig(this.#cluster.contents.value?.rows.config ?? []),
-      product: this.sources.product,
+      labName: this.lab.request.name,
+      config: readClusterConfig(this.#cluster.globalDatabaseQuery.value?.rows.config ?? []),
+      product: this.productLayout.productName,
       databaseInfo: {
-        ...this.sources.database,
+        ...this.productLayout.database,
         ...dqliteReplication,
         ports: lxdPorts,
         electionTimer: null,
         ...(since === null ? {} : { leaderlessSince: since }),
       },
       servers,
-      rows: this.#getMemberRows(),
-      members: members.observed.answers ? members.value : null,
+      memberRows: this.#getMemberRows(),
+      members: memberListQuery.observed.answers ? memberListQuery.value : null,
       unreachableAddresses: this.#unreachablePeers.peers,
       evidence: this.#collectEvidence(servers),
-      folder: this.sources.globalDatabase,
+      dataFolder: this.productLayout.globalDatabaseFolder,
       debouncer: this.#debouncers.votes,
       now: this.lab.now(),
     });

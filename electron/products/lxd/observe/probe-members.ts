@@ -32,18 +32,18 @@ export function createMemberProbe(
   // The returned function updates these two with each observation, and the probes read them in the background.
   let nodesWithAcceptedCertificates: readonly string[] = [];
   let listKnownFailureCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
-  const isServing = (node: string) => daemons.get(node)?.serves === true;
+  const isServing = (node: string) => daemons.get(node)?.isServing === true;
   const addClientResults = probeClients(lab, {
     getAddress: ({ node, address }) =>
       isServing(node) && address !== null ? getClientUrl(daemons.get(node)?.clientAddress ?? null, address) : null,
     attempt: (attempt) => tryLxdWrite(attempt, sources),
-    explain: ({ node, quote, error }) => explainError(quote, listKnownFailureCauses(node), error.reason),
+    explainFailure: ({ node, quote, error }) => explainError(quote, listKnownFailureCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const addPeerResults = probePeers(lab, {
     code: 'member/no-link',
     isCheap: false,
-    includes: (node) => nodesWithAcceptedCertificates.includes(node) && isServing(node),
+    includesNode: (node) => nodesWithAcceptedCertificates.includes(node) && isServing(node),
     findBlockage: async ({ address }, sockets) => {
       try {
         await tryToReachDaemon(
@@ -60,7 +60,7 @@ export function createMemberProbe(
   });
   return (database, evidence, leader) => {
     nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
-    listKnownFailureCauses = (node) => listLxdKnownCauses({ lab: lab.request.name, evidence, leader }, node);
+    listKnownFailureCauses = (node) => listLxdKnownCauses({ labName: lab.request.name, evidence, leader }, node);
     const withClientResults = addClientResults(database);
     const { databases, warnings } = addPeerResults({
       databases: [withClientResults.database],

@@ -9,16 +9,16 @@ const raft = [1, 2, 3, 4].map((n) => ({
 const facts = (n: number, more: Partial<DqliteReplicaFacts> = {}): DqliteReplicaFacts => ({
   node: `node-${n}`,
   state: 'running',
-  detached: [],
+  detachedAddresses: [],
   answers: true,
   asking: false,
   lastAnswerAt: 7,
-  raft,
-  self: raft[n - 1] ?? null,
-  dqlite: { leader: '172.28.31.11:8443', hasStableLeader: true, servers: raft },
-  metadata: { term: 3, vote: '1' },
-  pending: false,
-  nodeAt: (address) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`,
+  raftServers: raft,
+  ownRaftEntry: raft[n - 1] ?? null,
+  dqliteStatus: { leader: '172.28.31.11:8443', hasStableLeader: true, servers: raft },
+  electionState: { term: 3, vote: '1' },
+  isJoinPending: false,
+  findNodeByAddress: (address) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`,
   ...more,
 });
 
@@ -41,22 +41,30 @@ test('combines what a node, its dqlite server and its files report', () => {
   expect(buildDqliteReplica(facts(2))).toMatchObject({ kind: 'voter', role: 'voter', leads: false, leader: 'node-1' });
   expect(buildDqliteReplica(facts(4))).toMatchObject({ kind: 'standby', role: 'stand-by', votes: false });
   const spare = { ...raft[3]!, role: 'spare' };
-  expect(buildDqliteReplica(facts(4, { self: spare }))).toMatchObject({ kind: 'spare', role: 'spare', votes: false });
+  expect(buildDqliteReplica(facts(4, { ownRaftEntry: spare }))).toMatchObject({
+    kind: 'spare',
+    role: 'spare',
+    votes: false,
+  });
 });
 
 test('a dqlite server that does not respond or knows no leader reports none', () => {
-  expect(buildDqliteReplica(facts(1, { dqlite: null }))).toMatchObject({
+  expect(buildDqliteReplica(facts(1, { dqliteStatus: null }))).toMatchObject({
     kind: 'voter',
     role: 'voter',
     leads: null,
     leader: null,
   });
   const none = { leader: null, hasStableLeader: false, servers: raft };
-  expect(buildDqliteReplica(facts(1, { dqlite: none }))).toMatchObject({ kind: 'voter', leads: false, leader: null });
+  expect(buildDqliteReplica(facts(1, { dqliteStatus: none }))).toMatchObject({
+    kind: 'voter',
+    leads: false,
+    leader: null,
+  });
 });
 
 test('a node that does not respond keeps its role, and its kind says why it does not', () => {
-  const silent = { answers: false, dqlite: null };
+  const silent = { answers: false, dqliteStatus: null };
   const kind = (state: DqliteReplicaFacts['state']) => buildDqliteReplica(facts(2, { ...silent, state })).kind;
   expect((['paused', 'stopped', 'gone', 'running', 'unreachable'] as const).map(kind)).toEqual([
     'frozen',
@@ -74,7 +82,7 @@ test('a node that does not respond keeps its role, and its kind says why it does
 });
 
 test('a node outside of a cluster has no copy, and one that is joining is shown as such', () => {
-  const alone = { raft: [], self: null, dqlite: null };
+  const alone = { raftServers: [], ownRaftEntry: null, dqliteStatus: null };
   expect(buildDqliteReplica(facts(3, alone))).toMatchObject({
     kind: 'none',
     role: null,
@@ -82,11 +90,11 @@ test('a node outside of a cluster has no copy, and one that is joining is shown 
     term: null,
     serverId: null,
   });
-  expect(buildDqliteReplica(facts(3, { ...alone, pending: true })).kind).toBe('joining');
-  expect(buildDqliteReplica(facts(3, { ...alone, raft: null }))).toMatchObject({ kind: 'unknown', votes: null });
+  expect(buildDqliteReplica(facts(3, { ...alone, isJoinPending: true })).kind).toBe('joining');
+  expect(buildDqliteReplica(facts(3, { ...alone, raftServers: null }))).toMatchObject({ kind: 'unknown', votes: null });
 });
 
 test('a node is disconnected if it lacks the network of its Raft address', () => {
-  expect(buildDqliteReplica(facts(2, { detached: ['172.28.31.12'] })).cut).toBe(true);
-  expect(buildDqliteReplica(facts(2, { detached: ['172.28.32.12'] })).cut).toBeUndefined();
+  expect(buildDqliteReplica(facts(2, { detachedAddresses: ['172.28.31.12'] })).cut).toBe(true);
+  expect(buildDqliteReplica(facts(2, { detachedAddresses: ['172.28.32.12'] })).cut).toBeUndefined();
 });

@@ -24,24 +24,24 @@ export interface DqliteReplicaFacts {
   /** The node's state according to the engine. */
   readonly state: NodeState;
   /** The node's addresses on networks from which the engine has disconnected it. */
-  readonly detached: readonly string[];
+  readonly detachedAddresses: readonly string[];
   /** Whether the replica responds. */
   readonly answers: boolean;
   /** Whether the initial poll is still pending. */
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The node's own list of Raft servers. Empty if it is not clustered, and null while that is unknown. */
-  readonly raft: readonly RaftNode[] | null;
+  readonly raftServers: readonly RaftNode[] | null;
   /** The node's entry in the leader's list of servers, or in its own list if the leader has none for it. */
-  readonly self: RaftNode | null;
-  readonly dqlite: DqliteStatus | null;
-  readonly metadata: RaftMetadata | null;
+  readonly ownRaftEntry: RaftNode | null;
+  readonly dqliteStatus: DqliteStatus | null;
+  readonly electionState: RaftMetadata | null;
   /** Only set if the node is a former member. */
-  readonly former?: FormerMember;
+  readonly formerMemberKind?: FormerMember;
   /** Whether LXD already lists the node as a member, although its join is not complete. */
-  readonly pending: boolean;
+  readonly isJoinPending: boolean;
   /** Returns the lab node that has this Raft address, or null. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }
 
 /**
@@ -49,25 +49,26 @@ export interface DqliteReplicaFacts {
  * facts, and its `kind` shows the node's state.
  */
 export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
-  const { node, answers, raft, self, dqlite, metadata, detached, former } = facts;
-  const leads = dqlite === null || self === null ? null : dqlite.leader === self.address;
-  const isMembershipUnknown = self === null && raft === null;
-  const isVoter = self?.role === 'voter' && former !== 'removed';
+  const { node, answers, raftServers, ownRaftEntry, dqliteStatus, electionState, detachedAddresses, formerMemberKind } =
+    facts;
+  const leads = dqliteStatus === null || ownRaftEntry === null ? null : dqliteStatus.leader === ownRaftEntry.address;
+  const isMembershipUnknown = ownRaftEntry === null && raftServers === null;
+  const isVoter = ownRaftEntry?.role === 'voter' && formerMemberKind !== 'removed';
   const votes = isMembershipUnknown ? null : isVoter;
-  const servers = (raft ?? []).map((server) => ({ ...server, node: facts.nodeAt(server.address) }));
-  const isCut = self !== null && detached.includes(parseRaftHost(self.address));
+  const servers = (raftServers ?? []).map((server) => ({ ...server, node: facts.findNodeByAddress(server.address) }));
+  const isCut = ownRaftEntry !== null && detachedAddresses.includes(parseRaftHost(ownRaftEntry.address));
   return createReplica({
     node,
     kind: classifyReplica(facts, leads === true),
-    role: former ?? (leads === true ? 'leader' : (self?.role ?? null)),
-    status: former === undefined ? null : formerMemberStatuses[former],
+    role: formerMemberKind ?? (leads === true ? 'leader' : (ownRaftEntry?.role ?? null)),
+    status: formerMemberKind === undefined ? null : formerMemberStatuses[formerMemberKind],
     leads,
     votes,
-    term: self === null ? null : (metadata?.term ?? null),
-    leader: dqlite === null || dqlite.leader === null ? null : facts.nodeAt(dqlite.leader),
-    vote: servers.find(({ id }) => id === metadata?.vote)?.node ?? null,
-    serverId: self?.id ?? null,
-    address: self?.address ?? null,
+    term: ownRaftEntry === null ? null : (electionState?.term ?? null),
+    leader: dqliteStatus === null || dqliteStatus.leader === null ? null : facts.findNodeByAddress(dqliteStatus.leader),
+    vote: servers.find(({ id }) => id === electionState?.vote)?.node ?? null,
+    serverId: ownRaftEntry?.id ?? null,
+    address: ownRaftEntry?.address ?? null,
     servers,
     source: 'dqlite, and raft_nodes of the local database',
     observedAt: facts.lastAnswerAt,
@@ -82,18 +83,18 @@ export function buildDqliteReplica(facts: DqliteReplicaFacts): Replica {
  * has no replica in the cluster), and then the Raft role.
  */
 function classifyReplica(
-  { state, answers, raft, self, pending, former }: DqliteReplicaFacts,
+  { state, answers, raftServers, ownRaftEntry, isJoinPending, formerMemberKind }: DqliteReplicaFacts,
   leads: boolean,
 ): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';
-  if (former === 'removed') return 'none';
-  if (self === null) {
-    if (pending) return 'joining';
-    return raft === null ? 'unknown' : 'none';
+  if (formerMemberKind === 'removed') return 'none';
+  if (ownRaftEntry === null) {
+    if (isJoinPending) return 'joining';
+    return raftServers === null ? 'unknown' : 'none';
   }
   if (leads) return 'leader';
-  if (self.role === 'voter') return 'voter';
-  return self.role === 'stand-by' ? 'standby' : 'spare';
+  if (ownRaftEntry.role === 'voter') return 'voter';
+  return ownRaftEntry.role === 'stand-by' ? 'standby' : 'spare';
 }

@@ -10,23 +10,30 @@ const rowsOf = (...upgraded: readonly number[]) =>
   }));
 const nodeAt = (address: string) => `node-${/\.1(\d):/.exec(address)?.[1]}`;
 const sentence = (notServing: readonly string[], ...upgraded: readonly number[]) =>
-  detectRollingUpgrade({ notServing, rows: rowsOf(...upgraded), nodeAt })?.sentence;
+  detectRollingUpgrade({ nonServingNodes: notServing, versionRows: rowsOf(...upgraded), findNodeByAddress: nodeAt })
+    ?.progressSentence;
 
 test('finds out from the versions of the members which ones wait for which others', () => {
-  expect(detectRollingUpgrade({ notServing: ['node-3'], rows: rowsOf(3), nodeAt })).toEqual({
+  expect(
+    detectRollingUpgrade({ nonServingNodes: ['node-3'], versionRows: rowsOf(3), findNodeByAddress: nodeAt }),
+  ).toEqual({
     waitingNodes: ['node-3'],
     outdatedNodes: ['node-1', 'node-2'],
-    sentence: 'node-3 waits for the upgrade of node-1 and node-2',
+    progressSentence: 'node-3 waits for the upgrade of node-1 and node-2',
   });
   expect(sentence(['node-1', 'node-2'], 1, 2)).toBe('node-1 and node-2 wait for the upgrade of node-3');
   // API extensions alone differ between the versions of LXD.
   const rows = rowsOf(1, 2, 3).map((row, i) => (i === 0 ? { ...row, api_extensions: 318 } : row));
-  expect(detectRollingUpgrade({ notServing: ['node-2'], rows, nodeAt })?.outdatedNodes).toEqual(['node-1']);
+  expect(
+    detectRollingUpgrade({ nonServingNodes: ['node-2'], versionRows: rows, findNodeByAddress: nodeAt })?.outdatedNodes,
+  ).toEqual(['node-1']);
 });
 
 test('a daemon that serves no requests for another reason does not wait for an upgrade', () => {
   expect(sentence(['node-1'])).toBeUndefined();
   expect(sentence(['node-1'], 3)).toBeUndefined();
   expect(sentence([], 3)).toBeUndefined();
-  expect(detectRollingUpgrade({ notServing: ['node-1'], rows: null, nodeAt })).toBeNull();
+  expect(
+    detectRollingUpgrade({ nonServingNodes: ['node-1'], versionRows: null, findNodeByAddress: nodeAt }),
+  ).toBeNull();
 });

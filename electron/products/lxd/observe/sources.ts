@@ -9,35 +9,35 @@ import { getLxdLogFile } from '../logs.ts';
 export interface LxdSources {
   readonly database: Pick<DatabaseView, 'id' | 'title' | 'short'>;
   /** E.g. `LXD`. */
-  readonly product: string;
+  readonly productName: string;
   /** Name of the daemon's service, e.g. `lxd`. It is shown on a node whose daemon responds. */
-  readonly service: string;
+  readonly serviceName: string;
   /** E.g. `lxd` or `incus admin`. */
-  readonly admin: string;
+  readonly adminCommand: string;
   /** E.g. `lxc`. */
-  readonly client: string;
+  readonly clientCommand: string;
   /** The daemon's Unix socket. */
-  readonly socket: string;
+  readonly socketPath: string;
   /** The node's local SQLite database. */
-  readonly localDatabase: string;
+  readonly localDatabasePath: string;
   /** dqlite's data directory, which holds the global database. */
-  readonly globalDatabase: string;
+  readonly globalDatabaseFolder: string;
   /** The certificate with which the member authenticates to other members. */
-  readonly certificate: string;
-  readonly key: string;
+  readonly serverCertificatePath: string;
+  readonly serverKeyPath: string;
   /** The certificate that all members present to their clients and to each other. */
-  readonly clusterCertificate: string;
-  readonly clusterKey: string;
+  readonly clusterCertificatePath: string;
+  readonly clusterKeyPath: string;
   readonly log: LogFile;
 }
 
 /** LXD 5.0 of Debian 12. */
 export const lxdSources: LxdSources = {
   database: { id: 'dqlite', title: 'LXD database', short: 'dqlite' },
-  product: 'LXD',
-  service: 'lxd',
-  admin: 'lxd',
-  client: 'lxc',
+  productName: 'LXD',
+  serviceName: 'lxd',
+  adminCommand: 'lxd',
+  clientCommand: 'lxc',
   log: getLxdLogFile('lxd'),
   ...getDataPaths('/var/lib/lxd'),
 };
@@ -45,22 +45,22 @@ export const lxdSources: LxdSources = {
 /** Incus 6 of Debian 13. */
 export const incusSources: LxdSources = {
   database: { id: 'dqlite', title: 'Incus database', short: 'dqlite' },
-  product: 'Incus',
-  service: 'incus',
-  admin: 'incus admin',
-  client: 'incus',
+  productName: 'Incus',
+  serviceName: 'incus',
+  adminCommand: 'incus admin',
+  clientCommand: 'incus',
   log: getLxdLogFile('incus'),
   ...getDataPaths('/var/lib/incus'),
 };
 
 function getDataPaths(folder: string) {
   return {
-    socket: `${folder}/unix.socket`,
-    localDatabase: `${folder}/database/local.db`,
-    globalDatabase: `${folder}/database/global`,
-    certificate: `${folder}/server.crt`,
-    key: `${folder}/server.key`,
-    clusterCertificate: `${folder}/cluster.crt`,
-    clusterKey: `${folder}/cluster.key`,
+    socketPath: `${folder}/unix.socket`,
+    localDatabasePath: `${folder}/database/local.db`,
+    globalDatabaseFolder: `${folder}/database/global`,
+    serverCertificatePath: `${folder}/server.crt`,
+    serverKeyPath: `${folder}/server.key`,
+    clusterCertificatePath: `${folder}/cluster.crt`,
+    clusterKeyPath: `${folder}/cluster.key`,
   };
 }

@@ -6,10 +6,10 @@ it('names a member only after its request has failed, and only while it is follo
   const ask = (node: string) =>
     node === 'node-2' ? Promise.reject(new LabError('source/silent', 'No response.')) : Promise.resolve([]);
   const stuck = new StuckMembers({ now: () => 1, query: ask, onChange: () => undefined });
-  stuck.follow(['node-2', 'node-3']);
-  expect([stuck.nodes, stuck.isInitialPollPending]).toEqual([[], true]);
+  stuck.setPolledMembers(['node-2', 'node-3']);
+  expect([stuck.failingMembers, stuck.isInitialPollPending]).toEqual([[], true]);
   await vi.waitUntil(() => !stuck.isInitialPollPending);
-  expect(stuck.nodes).toEqual(['node-2']);
-  stuck.follow([]);
-  expect(stuck.nodes).toEqual([]);
+  expect(stuck.failingMembers).toEqual(['node-2']);
+  stuck.setPolledMembers([]);
+  expect(stuck.failingMembers).toEqual([]);
 });

@@ -21,7 +21,7 @@ export class StuckMembers<Member> {
   constructor(private readonly options: StuckMembersOptions<Member>) {}
 
   /** The members whose last request failed. */
-  get nodes(): readonly Member[] {
+  get failingMembers(): readonly Member[] {
     return [...this.#queries]
       .filter(([, { settled, observed }]) => settled && !observed.answers)
       .map(([member]) => member);
@@ -29,7 +29,7 @@ export class StuckMembers<Member> {
 
   /** Returns the error of the last request to this member, or null if it succeeded. */
   getLastError(member: Member): string | null {
-    return this.#queries.get(member)?.failure?.text ?? null;
+    return this.#queries.get(member)?.lastFailure?.text ?? null;
   }
 
   get isInitialPollPending(): boolean {
@@ -37,14 +37,14 @@ export class StuckMembers<Member> {
   }
 
   /** Sets the members to poll, and stops polling all others. */
-  follow(members: readonly Member[]): void {
+  setPolledMembers(members: readonly Member[]): void {
     for (const [member, query] of this.#queries) {
       if (members.includes(member)) continue;
       query.close();
       this.#queries.delete(member);
     }
     for (const member of members.filter((candidate) => !this.#queries.has(candidate))) {
-      const query = new ClusterQuery({ ...this.options, source: 'API', timing, nodes: () => [member] });
+      const query = new ClusterQuery({ ...this.options, sourceLabel: 'API', timing, listCandidates: () => [member] });
       this.#queries.set(member, query);
       query.pollNow();
     }

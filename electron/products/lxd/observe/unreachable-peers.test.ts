@@ -7,16 +7,16 @@ test('reads the connections of a node from /proc/net/tcp', () => {
    1: 0B1F1CAC:A3C4 0D1F1CAC:20FB 02 00000001:00000000 01:00000063 00000000     0        0 513 2 0000000000000000 100 0 0 10 -1
 `;
   expect(parseTcpConnections(text)).toEqual([
-    { local: '0B1F1CAC:A3C2', peer: '172.28.31.12:8443', established: true, retransmissions: 3 },
-    { local: '0B1F1CAC:A3C4', peer: '172.28.31.13:8443', established: false, retransmissions: 0 },
+    { localAddress: '0B1F1CAC:A3C2', peer: '172.28.31.12:8443', isEstablished: true, retransmissions: 3 },
+    { localAddress: '0B1F1CAC:A3C4', peer: '172.28.31.13:8443', isEstablished: false, retransmissions: 0 },
   ]);
 });
 
 describe('a peer', () => {
   const connection = (local: string, retransmissions: number, established = true): TcpConnection => ({
-    local,
+    localAddress: local,
     peer: 'node-2',
-    established,
+    isEstablished: established,
     retransmissions,
   });
 

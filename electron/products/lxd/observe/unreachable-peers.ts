@@ -6,7 +6,7 @@ import { nodeTimers, getMsUntilAlignedTick } from '../../../lib/node-timers.ts';
  * The timing of the polls. The leader of dqlite sends to each member every 500 ms, so with {@link retransmissionLimits}
  * a broken connection is detected in less than 2 s.
  */
-const timingMs = { interval: 500, shortInterval: 200, timeout: 1000 };
+const timingMs = { interval: 500, intervalAfterRetransmission: 200, timeout: 1000 };
 
 /**
  * The number of consecutive TCP retransmissions after which a peer counts as unreachable: about 0.8 s on an established
@@ -24,10 +24,10 @@ const countExtraRetransmissions = (linkDelayMs: number): number =>
 /** A TCP connection that a node has opened. */
 export interface TcpConnection {
   /** The local address and port in hexadecimal. Together with `peer`, they identify the connection. */
-  readonly local: string;
+  readonly localAddress: string;
   /** The remote address, e.g. `172.28.31.12:8443`. */
   readonly peer: string;
-  readonly established: boolean;
+  readonly isEstablished: boolean;
   /** How often the oldest unacknowledged segment was retransmitted. */
   readonly retransmissions: number;
 }
@@ -44,7 +44,14 @@ export function parseTcpConnections(text: string): readonly TcpConnection[] {
     if (address === undefined || port === undefined) return [];
     const bytes = address.match(/../g)?.toReversed() ?? [];
     const peer = `${bytes.map((byte) => Number.parseInt(byte, 16)).join('.')}:${Number.parseInt(port, 16)}`;
-    return [{ local, peer, established: state === '01', retransmissions: Number.parseInt(retransmissions, 16) }];
+    return [
+      {
+        localAddress: local,
+        peer,
+        isEstablished: state === '01',
+        retransmissions: Number.parseInt(retransmissions, 16),
+      },
+    ];
   });
 }
 
@@ -73,11 +80,11 @@ export class PeerReachability {
     // By peer: the number of the latest poll in which one of its connections started to work, and to fail. 0 means
     // never.
     const latestChanges = new Map<string, { workingSince: number; failingSince: number }>();
-    for (const { local, peer, established, retransmissions: retransmitCount } of connections) {
-      const baseLimit = established ? retransmissionLimits.established : retransmissionLimits.connecting;
+    for (const { localAddress, peer, isEstablished, retransmissions: retransmitCount } of connections) {
+      const baseLimit = isEstablished ? retransmissionLimits.established : retransmissionLimits.connecting;
       const fails = retransmitCount >= baseLimit + countExtraRetransmissions(linkDelayMs);
-      const works = established && retransmitCount === 0;
-      const key = `${local} ${peer}`;
+      const works = isEstablished && retransmitCount === 0;
+      const key = `${localAddress} ${peer}`;
       const previous = this.#connectionStates.get(key);
       const sincePoll = previous?.works === works ? previous.sincePoll : this.#pollNumber;
       // An undecided connection keeps its previous state.
@@ -126,7 +133,7 @@ export class UnreachablePeers {
   }
 
   /** Switches to another leader. @param sockets the sockets of the leader's node, or null while there is no leader */
-  watch(sockets: NodeSockets | null): void {
+  setLeaderSockets(sockets: NodeSockets | null): void {
     if (sockets === this.#sockets) return;
     this.#cancelPoll();
     this.#sockets = sockets;
@@ -136,7 +143,7 @@ export class UnreachablePeers {
   }
 
   close(): void {
-    this.watch(null);
+    this.setLeaderSockets(null);
   }
 
   /** Reads the TCP connections of the leader's node, schedules the next poll, and reports if `peers` has changed. */
@@ -157,9 +164,9 @@ export class UnreachablePeers {
     if (hasLeaderChanged) return;
     this.#cancelPoll();
     // After a first retransmission, poll sooner, because the second one makes the peer unreachable.
-    const hasRetransmission = connections?.some((one) => one.established && one.retransmissions === 1) === true;
+    const hasRetransmission = connections?.some((one) => one.isEstablished && one.retransmissions === 1) === true;
     this.#cancelPoll = nodeTimers.after(
-      hasRetransmission ? timingMs.shortInterval : getMsUntilAlignedTick(timingMs.interval),
+      hasRetransmission ? timingMs.intervalAfterRetransmission : getMsUntilAlignedTick(timingMs.interval),
       () => void this.#poll(sockets),
     );
     if (connections === null) return;

@@ -20,20 +20,20 @@ const facts = (more: Partial<LxdWarningFacts>): LxdWarningFacts => ({
   leftovers: [],
   apiError: null,
   evidence: buildLxdEvidence(),
-  rows,
+  memberRows: rows,
   members,
-  nodeAt: (address) => {
+  findNodeByAddress: (address) => {
     const number = /\.1(\d):8443$/.exec(address)?.[1];
     return number === undefined ? null : `node-${number}`;
   },
-  running: names,
+  respondingNodes: names,
   ...more,
 });
 /** Returns the warnings of one lab at a time. */
 const make =
   (lasting = new ProblemDebouncer()) =>
   (now: number, more: Partial<LxdWarningFacts> = {}) =>
-    lasting.round(now, (lasts) => buildLxdWarnings(facts(more), lasts));
+    lasting.runRound(now, (lasts) => buildLxdWarnings(facts(more), lasts));
 /** The warnings after a condition has lasted this long. */
 const after = (ms: number, more: Partial<LxdWarningFacts>) => {
   const warnings = make();
@@ -48,7 +48,7 @@ describe('the warnings of LXD', () => {
 
   test('name a lost majority, how to bring back each voter, and how to recover without them', () => {
     const lost = dqlite(['gone', 'paused', 'up'], false);
-    expect(make()(0, { database: lost, members: null, rows: null })).toEqual([
+    expect(make()(0, { database: lost, members: null, memberRows: null })).toEqual([
       {
         code: 'database/no-quorum',
         message:
@@ -72,26 +72,26 @@ describe('the warnings of LXD', () => {
     };
     expect(make()(0, { leftovers: [left] })).toEqual([warning]);
     const lasting = new ProblemDebouncer();
-    const at = (now: number) => lasting.round(now, (lasts) => findLeftovers([...raft, left], rows, lasts));
+    const at = (now: number) => lasting.runRound(now, (lasts) => findLeftovers([...raft, left], rows, lasts));
     // While a member is removed, this is normal.
     expect([at(1000), at(5999), at(6000)]).toEqual([[], [], [left]]);
   });
 
   test('name the row of a join that hangs, but not of one in progress', () => {
     const pending = [...rows, { name: 'node-4', address: '172.28.31.14:8443', state: 1 }];
-    expect(after(14_999, { rows: pending })).toEqual([]);
-    expect(after(15_000, { rows: pending })).toMatchObject([{ code: 'member/pending', node: 'node-4' }]);
+    expect(after(14_999, { memberRows: pending })).toEqual([]);
+    expect(after(15_000, { memberRows: pending })).toMatchObject([{ code: 'member/pending', node: 'node-4' }]);
   });
 
   test('name a running node that is not a member, unless the members are unknown', () => {
-    expect(after(5000, { running: [...names, 'node-4'] })).toMatchObject([
+    expect(after(5000, { respondingNodes: [...names, 'node-4'] })).toMatchObject([
       {
         code: 'node/not-a-member',
         node: 'node-4',
         message: 'node-4 is running, but is not a member of the LXD cluster.',
       },
     ]);
-    const unlisted = after(5000, { running: [...names, 'node-4'], members: null });
+    const unlisted = after(5000, { respondingNodes: [...names, 'node-4'], members: null });
     expect(unlisted.map(({ code }) => code)).toEqual(['database/api-silent']);
   });
 
@@ -104,18 +104,22 @@ describe('the warnings of LXD', () => {
 
   test('quote what a member reports about its clock', () => {
     const text = 'leaderTime: 2026-12-26 10:00:00 +0000 UTC, localTime: 2026-12-26 10:07:00 +0000 UTC';
-    const evidence = buildLxdEvidence({}, { reports: [{ node: 'node-2', failedNode: null, text }] });
+    const evidence = buildLxdEvidence({}, { productWarnings: [{ node: 'node-2', failedNode: null, text }] });
     expect(make()(0, { evidence })).toMatchObject([{ code: 'member/clock', node: 'node-2', quote: { text } }]);
   });
 
   test('advise no restart for voters whose daemon does not respond', () => {
-    const [{ fix } = {}] = make()(0, { database: dqlite(['silent', 'gone', 'up'], false), members: null, rows: null });
+    const [{ fix } = {}] = make()(0, {
+      database: dqlite(['silent', 'gone', 'up'], false),
+      members: null,
+      memberRows: null,
+    });
     expect(fix).toMatch(/^Start the daemon of node-1 · Start node-2\./);
   });
 
   test('count the time again after an interruption', () => {
     const warnings = make();
-    const strange = { running: [...names, 'node-4'] };
+    const strange = { respondingNodes: [...names, 'node-4'] };
     warnings(0, strange);
     warnings(3000);
     warnings(4000, strange);

@@ -8,7 +8,7 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import {
   disagreementWarnings,
-  foreignWarnings,
+  listForeignClusterWarnings,
   listImpairmentWarnings,
   joinAdvice,
   describeMissingVoterRepairs,
@@ -28,7 +28,7 @@ import { getCellText, type SqlResultRow } from './sql-results.ts';
  * How long each condition must persist before it causes a warning. Members join and leave in several steps, and a join
  * takes 1 to 3 s (up to 10 s on a busy machine).
  */
-const debounceMs = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
+const debounceMs = { leftoverServer: 5000, pendingJoin: 15_000, nonMember: 5000, unresponsiveApi: 3000 };
 
 export interface LxdWarningFacts {
   /** The name of the lab, for the commands in the advice. */
@@ -43,15 +43,15 @@ export interface LxdWarningFacts {
   /** The Raft servers that are not members, see {@link findLeftovers}. */
   readonly leftovers: readonly RaftNode[];
   /** The rows of LXD's database table `nodes`, one for each member, or null while they are unknown. */
-  readonly rows: readonly SqlResultRow[] | null;
+  readonly memberRows: readonly SqlResultRow[] | null;
   /** LXD's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Returns the lab node that has this address, or null. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
   /** Nodes whose daemon responds. */
-  readonly running: readonly string[];
+  readonly respondingNodes: readonly string[];
   /** The errors of members whose API is stuck, and the unresponsive nodes that they may be waiting for. */
-  readonly stuck?: { readonly errors: readonly Quote[]; readonly hanging: readonly string[] };
+  readonly stuckApis?: { readonly errors: readonly Quote[]; readonly hangingNodes: readonly string[] };
   /** The error of the last request for the member list, or null if it succeeded. */
   readonly apiError: Quote | null;
   readonly evidence: ClusterEvidence;
@@ -65,7 +65,7 @@ export interface LxdWarningFacts {
 export function buildLxdWarnings(facts: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   return [
     ...lostQuorumWarnings(facts),
-    ...foreignWarnings(facts.lab, facts.database),
+    ...listForeignClusterWarnings(facts.lab, facts.database),
     ...impairmentWarnings(facts),
     ...buildFailureDomainWarnings(facts),
     ...disagreementWarnings(facts.database, hasPersisted),
@@ -89,11 +89,11 @@ function apiUnresponsiveWarnings(facts: LxdWarningFacts, hasPersisted: HasPersis
   const doesAnyApiRespond = members !== null;
   const isUpgrading = upgrade !== null;
   if (leader === null || doesAnyApiRespond || isUpgrading) return [];
-  if (!hasPersisted('silent', debounceMs.silent)) return [];
+  if (!hasPersisted('silent', debounceMs.unresponsiveApi)) return [];
   return [
     {
       code: 'database/api-silent',
-      message: `${sources.product}'s API does not respond, although ${leader} leads the database.`,
+      message: `${sources.productName}'s API does not respond, although ${leader} leads the database.`,
       ...adviseOnUnresponsiveApi(facts, leader),
       database: database.id,
     },
@@ -110,7 +110,7 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarni
     ({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true),
   );
   if (!hasVanishedMember)
-    return explainError(quote, listLxdKnownCauses({ lab, evidence, leader }, quote?.node ?? leader));
+    return explainError(quote, listLxdKnownCauses({ labName: lab, evidence, leader }, quote?.node ?? leader));
   return {
     fix: 'Wait: after the machine of a leader vanished, this took up to 40 s.',
     ...(quote === null ? {} : { quote }),
@@ -123,11 +123,11 @@ function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: LxdWarni
  */
 function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning[] {
   // Members report failed heartbeats and clock skew. Only a failed heartbeat has a `failedNode`.
-  return evidence.reports
+  return evidence.productWarnings
     .filter(({ node, failedNode }) => failedNode === null && evidence.members.some((member) => member.node === node))
     .map(({ node, text }) => ({
       code: 'member/clock',
-      message: `The clock of ${node} differs from the leader's. ${sources.product} can then report working members as Offline.`,
+      message: `The clock of ${node} differs from the leader's. ${sources.productName} can then report working members as Offline.`,
       fix: 'Set the clock that is wrong. The next heartbeat ends this warning.',
       quote: findLoggedError(evidence, (line) => line.includes('Time skew detected'), node) ?? { node, text },
       node,
@@ -136,22 +136,22 @@ function clockWarnings({ evidence, sources }: LxdWarningFacts): readonly Warning
 
 /** Warns of each running node that is not in the member list. */
 function nonMemberWarnings(
-  { lab, members, running, sources, database, nodeAt }: LxdWarningFacts,
+  { lab, members, respondingNodes, sources, database, findNodeByAddress }: LxdWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (members === null) return [];
   const explainedNodes = new Set([
-    ...members.map(({ address }) => nodeAt(address)),
+    ...members.map(({ address }) => findNodeByAddress(address)),
     // These have their own warnings. A foreign node belongs to another cluster.
     ...database.replicas
       .filter(({ role, foreign }) => role === 'removed' || role === 'leftover' || foreign === true)
       .map(({ node }) => node),
   ]);
-  return running
-    .filter((node) => !explainedNodes.has(node) && hasPersisted(`member ${node}`, debounceMs.member))
+  return respondingNodes
+    .filter((node) => !explainedNodes.has(node) && hasPersisted(`member ${node}`, debounceMs.nonMember))
     .map((node) => ({
       code: 'node/not-a-member',
-      message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
+      message: `${node} is running, but is not a member of the ${sources.productName} cluster.`,
       ...joinAdvice(lab, node),
       node,
     }));
@@ -170,13 +170,14 @@ export function findLeftovers(
   if (raftServers === null || rows === null) return [];
   const memberAddresses = rows.map((row) => getCellText(row, 'address'));
   return raftServers.filter(
-    ({ address }) => !memberAddresses.includes(address) && hasPersisted(`leftover ${address}`, debounceMs.leftover),
+    ({ address }) =>
+      !memberAddresses.includes(address) && hasPersisted(`leftover ${address}`, debounceMs.leftoverServer),
   );
 }
 
-function leftoverWarnings({ lab, leftovers, nodeAt, database }: LxdWarningFacts): readonly Warning[] {
+function leftoverWarnings({ lab, leftovers, findNodeByAddress, database }: LxdWarningFacts): readonly Warning[] {
   return leftovers.map(({ address, role }) => {
-    const node = nodeAt(address);
+    const node = findNodeByAddress(address);
     return {
       code: 'database/leftover',
       message: `${node === null ? address : `${node} (${address})`} is a leftover: a ${role} of the database, but not a member.`,
@@ -191,15 +192,15 @@ function leftoverWarnings({ lab, leftovers, nodeAt, database }: LxdWarningFacts)
  * Warns of joins that have not finished. A join begins with a pending row in the table `nodes`, which no member list
  * shows.
  */
-function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+function pendingJoinWarnings({ memberRows, sources }: LxdWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const pendingState = 1;
-  return (rows ?? [])
+  return (memberRows ?? [])
     .filter((row) => row['state'] === pendingState)
     .map((row) => getCellText(row, 'name'))
-    .filter((name) => hasPersisted(`pending ${name}`, debounceMs.pending))
+    .filter((name) => hasPersisted(`pending ${name}`, debounceMs.pendingJoin))
     .map((name) => ({
       code: 'member/pending',
-      message: `${name} has not finished joining. ${sources.product} keeps a row for it that no list shows and no command removes.`,
+      message: `${name} has not finished joining. ${sources.productName} keeps a row for it that no list shows and no command removes.`,
       fix: `Create ${name} again and let it join with a new token. It then takes over the row.`,
       node: name,
     }));
@@ -209,12 +210,12 @@ function pendingJoinWarnings({ rows, sources }: LxdWarningFacts, hasPersisted: H
  * Warns of each member whose API hangs. If no member responds at all, `apiUnresponsiveWarnings` gives one warning for
  * all instead.
  */
-function stuckApiWarnings({ stuck, members, sources }: LxdWarningFacts): readonly Warning[] {
-  if (stuck === undefined || members === null) return [];
-  return stuck.errors.map((quote) => ({
+function stuckApiWarnings({ stuckApis, members, sources }: LxdWarningFacts): readonly Warning[] {
+  if (stuckApis === undefined || members === null) return [];
+  return stuckApis.errors.map((quote) => ({
     code: 'node/api-silent',
-    message: `${sources.product}'s API hangs on ${quote.node}, although the database has a leader.`,
-    fix: `It may still wait for ${formatList(stuck.hanging)}. Use another member, or resume or kill ${formatList(stuck.hanging)}.`,
+    message: `${sources.productName}'s API hangs on ${quote.node}, although the database has a leader.`,
+    fix: `It may still wait for ${formatList(stuckApis.hangingNodes)}. Use another member, or resume or kill ${formatList(stuckApis.hangingNodes)}.`,
     node: quote.node,
     // A warning is left out while its node is cut from its `peers`. The empty list stands for the leader.
     peers: [],
@@ -228,7 +229,7 @@ const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'rem
  * Warns of impaired members: those that respond, but cannot vote. Duplicates are removed, because all members in a
  * rolling upgrade have the same message.
  */
-function impairmentWarnings({ database, impairments: impairments }: LxdWarningFacts): readonly Warning[] {
+function impairmentWarnings({ database, impairments }: LxdWarningFacts): readonly Warning[] {
   const warnings = listImpairmentWarnings(applyMemberFaults(database, impairments, /* isAnyMemberServing */ false));
   return warnings.filter(
     ({ message }, index) => warnings.findIndex((warning) => warning.message === message) === index,
@@ -239,20 +240,14 @@ function impairmentWarnings({ database, impairments: impairments }: LxdWarningFa
 function removedMemberWarnings({ lab, sources, database }: LxdWarningFacts): readonly Warning[] {
   return database.replicas.filter(wasRemoved).map(({ node }) => ({
     code: 'node/removed',
-    message: `${node} was removed from the ${sources.product} cluster and still has its old database.`,
+    message: `${node} was removed from the ${sources.productName} cluster and still has its old database.`,
     ...joinAdvice(lab, node),
     node,
   }));
 }
 
 /** Warns of a lost quorum. The fix says how to bring back each missing voter, and how to recover without them. */
-function lostQuorumWarnings({
-  lab,
-  database,
-  sources,
-  impairments: impairments,
-  evidence,
-}: LxdWarningFacts): readonly Warning[] {
+function lostQuorumWarnings({ lab, database, sources, impairments, evidence }: LxdWarningFacts): readonly Warning[] {
   const quorum = getQuorum(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
@@ -262,11 +257,13 @@ function lostQuorumWarnings({
   const recoveryAdvice =
     survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
   const recoveryText =
-    recoveryAdvice === null ? '' : `${recoveryAdvice.fix} runs \`${sources.admin} cluster recover-from-quorum-loss\`.`;
+    recoveryAdvice === null
+      ? ''
+      : `${recoveryAdvice.fix} runs \`${sources.adminCommand} cluster recover-from-quorum-loss\`.`;
   return [
     {
       code: 'database/no-quorum',
-      message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.product}'s API hangs until then; instances keep running.`,
+      message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.productName}'s API hangs until then; instances keep running.`,
       ...recoveryAdvice,
       fix: [voterRepairs, recoveryText].filter((part) => part !== '').join('. '),
       ...(quote === null ? {} : { quote }),

@@ -16,7 +16,7 @@ const files = (await readTarFolder(gunzipSync(archive))) ?? expect.fail('no fold
 const whole = readRaftLog(files);
 const upTo = (last: number): RaftLog => ({
   ...whole,
-  last,
+  lastIndex: last,
   entries: new Map([...whole.entries].filter(([index]) => index <= last)),
 });
 const rowsAt = (index: number, table: string) => [
@@ -30,19 +30,19 @@ const [a, b] = [indexOf('a'), indexOf('b')];
 
 /** Compares the copy of node-3 with those of node-1 and node-2. */
 function compare(survivor: RaftLog, ...others: readonly (RaftLog | 'gone' | 'unreadable')[]) {
-  const { nodesAhead, missingWrites, uncertainNodes } = compareDqliteReplicas({
+  const { nodesAhead, missingWritesDescription, unreadableNodesMaybeAhead } = compareDqliteReplicas({
     survivor: { node: 'node-3', log: survivor },
-    others: others.flatMap((log, at) => (typeof log === 'string' ? [] : [{ node: `node-${at + 1}`, log }])),
-    unreadable: others.flatMap((log, at) => (log === 'unreadable' ? [`node-${at + 1}`] : [])),
-    findNode: (address) => `node-${address.at(-6)}`,
+    otherReplicas: others.flatMap((log, at) => (typeof log === 'string' ? [] : [{ node: `node-${at + 1}`, log }])),
+    unreadableNodes: others.flatMap((log, at) => (log === 'unreadable' ? [`node-${at + 1}`] : [])),
+    findNodeByAddress: (address) => `node-${address.at(-6)}`,
   });
-  return { ahead: nodesAhead, lacks: missingWrites, uncertain: uncertainNodes };
+  return { ahead: nodesAhead, lacks: missingWritesDescription, uncertain: unreadableNodesMaybeAhead };
 }
 const nothing = { ahead: [], lacks: null, uncertain: [] };
 
 test('reads the voters and the rows from a snapshot and the log after it', () => {
-  expect(listVotersAtIndex(whole, whole.last)).toEqual([11, 12, 13].map((host) => `172.28.3.${host}:8443`));
-  expect(rowsAt(whole.last, 'profiles_config')).toMatchObject([
+  expect(listVotersAtIndex(whole, whole.lastIndex)).toEqual([11, 12, 13].map((host) => `172.28.3.${host}:8443`));
+  expect(rowsAt(whole.lastIndex, 'profiles_config')).toMatchObject([
     { key: 'user.long', value: Array.from({ length: 3000 }, (_, at) => at + 1).join() },
   ]);
 });
@@ -56,7 +56,7 @@ test('names the acknowledged rows that the survivor lacks, and who has them', ()
 });
 
 test('heartbeats are no loss', () => {
-  expect(whole.last).toBeGreaterThan(b);
+  expect(whole.lastIndex).toBeGreaterThan(b);
   expect(compare(upTo(b), whole, whole)).toEqual(nothing);
 });
 

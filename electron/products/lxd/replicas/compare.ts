@@ -13,11 +13,11 @@ export interface DqliteReplica {
 export interface DqliteReplicaSet {
   /** The replica that the recovery keeps. */
   readonly survivor: DqliteReplica;
-  readonly others: readonly DqliteReplica[];
+  readonly otherReplicas: readonly DqliteReplica[];
   /** The nodes that may have a replica, but whose files cannot be read. */
-  readonly unreadable: readonly string[];
+  readonly unreadableNodes: readonly string[];
   /** Returns the lab node with this Raft address, or null if there is none. */
-  readonly findNode: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }
 
 /** What a quorum recovery on the survivor would lose. */
@@ -25,12 +25,12 @@ export interface DqliteComparison {
   /** The nodes that have acknowledged writes that the survivor lacks. */
   readonly nodesAhead: readonly string[];
   /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
-  readonly missingWrites: string | null;
+  readonly missingWritesDescription: string | null;
   /**
    * The unreadable voters that may have acknowledged writes which no other node has. Empty unless the voters whose
    * replicas were not read form a majority, since only a majority can acknowledge a write.
    */
-  readonly uncertainNodes: readonly string[];
+  readonly unreadableNodesMaybeAhead: readonly string[];
   /** The contents of the database after the last acknowledged write. */
   readonly tables: SqliteTables;
 }
@@ -45,32 +45,33 @@ export interface DqliteComparison {
  * @throws RangeError if a replica has an unknown format
  */
 export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteComparison {
-  const { survivor, others, unreadable, findNode } = replicaSet;
-  const getLastTerm = (replica: DqliteReplica) => findEntryTerm(replica.log, replica.log.last) ?? 0;
+  const { survivor, otherReplicas, unreadableNodes, findNodeByAddress } = replicaSet;
+  const getLastTerm = (replica: DqliteReplica) => findEntryTerm(replica.log, replica.log.lastIndex) ?? 0;
   // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
-  const [mostUpToDate = survivor] = [survivor, ...others].toSorted(
-    (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.last - a.log.last,
+  const [mostUpToDate = survivor] = [survivor, ...otherReplicas].toSorted(
+    (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.lastIndex - a.log.lastIndex,
   );
   const referenceLog = mostUpToDate.log;
   const lastAcknowledgedIndex = findLastAcknowledgedIndex(referenceLog, replicaSet);
   const tables = readSqliteTables(replayRaftLog(referenceLog, lastAcknowledgedIndex));
-  let lastCommonIndex = Math.min(lastAcknowledgedIndex, survivor.log.last);
+  let lastCommonIndex = Math.min(lastAcknowledgedIndex, survivor.log.lastIndex);
   while (lastCommonIndex > 0 && !haveSameLogPrefix(survivor.log, referenceLog, lastCommonIndex)) lastCommonIndex--;
   const missingWrites =
     lastCommonIndex === lastAcknowledgedIndex
       ? null
       : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, lastCommonIndex)));
-  const voterAddresses = listVotersAtIndex(referenceLog, referenceLog.last);
-  const wasReplicaRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
+  const voterAddresses = listVotersAtIndex(referenceLog, referenceLog.lastIndex);
+  const wasReplicaRead = (address: string) =>
+    [survivor, ...otherReplicas].some(({ node }) => node === findNodeByAddress(address));
   const unreadVoterAddresses = voterAddresses.filter((address) => !wasReplicaRead(address));
   const areUnreadVotersMajority = unreadVoterAddresses.length * 2 > voterAddresses.length;
   const hasAllAcknowledgedWrites = ({ log }: DqliteReplica) =>
     haveSameLogPrefix(log, referenceLog, lastAcknowledgedIndex);
-  const isUnreadVoter = (node: string) => unreadVoterAddresses.map(findNode).includes(node);
+  const isUnreadVoter = (node: string) => unreadVoterAddresses.map(findNodeByAddress).includes(node);
   return {
-    nodesAhead: missingWrites === null ? [] : others.filter(hasAllAcknowledgedWrites).map(({ node }) => node),
-    missingWrites,
-    uncertainNodes: areUnreadVotersMajority ? unreadable.filter(isUnreadVoter) : [],
+    nodesAhead: missingWrites === null ? [] : otherReplicas.filter(hasAllAcknowledgedWrites).map(({ node }) => node),
+    missingWritesDescription: missingWrites,
+    unreadableNodesMaybeAhead: areUnreadVotersMajority ? unreadableNodes.filter(isUnreadVoter) : [],
     tables,
   };
 }
@@ -79,12 +80,15 @@ export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteCompa
  * Returns the index of the last entry of `log` that may have been acknowledged, i.e. that a majority of the voters has.
  * A voter whose replica was not read is assumed to have had the entry.
  */
-function findLastAcknowledgedIndex(log: RaftLog, { survivor, others, findNode }: DqliteReplicaSet): number {
+function findLastAcknowledgedIndex(
+  log: RaftLog,
+  { survivor, otherReplicas, findNodeByAddress }: DqliteReplicaSet,
+): number {
   const snapshotIndex = log.snapshot?.index ?? 0;
-  for (let index = log.last; index > snapshotIndex; index--) {
+  for (let index = log.lastIndex; index > snapshotIndex; index--) {
     const voterAddresses = listVotersAtIndex(log, index);
     const votersWithEntry = voterAddresses.filter((address) => {
-      const replica = [survivor, ...others].find(({ node }) => node === findNode(address));
+      const replica = [survivor, ...otherReplicas].find(({ node }) => node === findNodeByAddress(address));
       return replica === undefined || haveSameLogPrefix(replica.log, log, index);
     });
     if (votersWithEntry.length * 2 > voterAddresses.length) return index;

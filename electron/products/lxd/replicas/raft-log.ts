@@ -11,7 +11,7 @@ export interface RaftSnapshot {
   readonly term: number;
   readonly index: number;
   /** The Raft configuration, encoded as in a configuration entry. */
-  readonly servers: Buffer;
+  readonly configuration: Buffer;
   readonly data: Buffer;
 }
 
@@ -21,7 +21,7 @@ export interface RaftLog {
   /** The log entries by their index. */
   readonly entries: ReadonlyMap<number, RaftLogEntry>;
   /** The index of the last entry, or 0 if there is none. */
-  readonly last: number;
+  readonly lastIndex: number;
 }
 
 /**
@@ -47,7 +47,9 @@ export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
   const snapshot = newestSnapshot && {
     term: newestSnapshot.term,
     index: newestSnapshot.index,
-    servers: toBuffer(files.get(`${newestSnapshot.name}.meta`) ?? new Uint8Array()).subarray(snapshotMetaHeaderBytes),
+    configuration: toBuffer(files.get(`${newestSnapshot.name}.meta`) ?? new Uint8Array()).subarray(
+      snapshotMetaHeaderBytes,
+    ),
     data: newestSnapshot.data,
   };
 
@@ -67,7 +69,7 @@ export function readRaftLog(files: ReadonlyMap<string, Uint8Array>): RaftLog {
       lastReadIndex++;
       entries.set(lastReadIndex, entry);
     }
-  return { snapshot: snapshot ?? null, entries, last: Math.max(lastReadIndex, snapshot?.index ?? 0) };
+  return { snapshot: snapshot ?? null, entries, lastIndex: Math.max(lastReadIndex, snapshot?.index ?? 0) };
 }
 
 /**
@@ -82,7 +84,7 @@ export const findEntryTerm = ({ entries, snapshot }: RaftLog, index: number): nu
  * compacted entry counts as a match, because snapshots only contain committed entries.
  */
 export function haveSameLogPrefix(a: RaftLog, b: RaftLog, index: number): boolean {
-  if (index > a.last || index > b.last) return false;
+  if (index > a.lastIndex || index > b.lastIndex) return false;
   const [termA, termB] = [findEntryTerm(a, index), findEntryTerm(b, index)];
   const isCompacted = termA === undefined || termB === undefined;
   return isCompacted || termA === termB;
@@ -97,7 +99,7 @@ export function listVotersAtIndex({ entries, snapshot }: RaftLog, index: number)
     const entry = entries.get(entryIndex);
     if (entry?.type === configurationEntryType) return readVoters(entry.data);
   }
-  return snapshot === null ? [] : readVoters(snapshot.servers);
+  return snapshot === null ? [] : readVoters(snapshot.configuration);
 }
 
 /**

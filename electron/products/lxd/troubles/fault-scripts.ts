@@ -5,8 +5,8 @@ import type { LxdDialect } from '../dialect.ts';
  * reproduce faults of real deployments. The `LxdDialect` has the commands and paths in which the two products differ.
  * The daemon runs under runit, which restarts it if it is killed. `sv` is runit's control command.
  */
-export function buildLxdFaultScripts({ client, admin, service, folder, localDatabase }: LxdDialect) {
-  const globalFolder = `${folder}/database/global`;
+export function buildLxdFaultScripts({ client, adminArgv, service, dataFolder, localDatabase }: LxdDialect) {
+  const globalFolder = `${dataFolder}/database/global`;
   const start = `sv -w 30 start ${service}`;
   // Starts a daemon that may exit at once. `start` would fail unless it happened to see the daemon running.
   const tryToStart = `sv up ${service}`;
@@ -18,57 +18,57 @@ export function buildLxdFaultScripts({ client, admin, service, folder, localData
   // Leaves 2 MiB free, which is less than a segment of dqlite's log needs.
   const writeFillerFile = '{ cat /dev/zero >/dev/shm/fill; truncate -s -2M /dev/shm/fill; }';
   const generateKeyPair = (name: string) =>
-    `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:secp384r1 -nodes -days 30 -subj /CN=other -keyout ${folder}/${name}.key -out ${folder}/${name}.crt`;
-  const ownFingerprint = `$(openssl x509 -in ${folder}/server.crt -outform der | sha256sum | cut -c1-64)`;
-  const waitUntilReady = `${admin.join(' ')} waitready --timeout=45`;
+    `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:secp384r1 -nodes -days 30 -subj /CN=other -keyout ${dataFolder}/${name}.key -out ${dataFolder}/${name}.crt`;
+  const ownFingerprint = `$(openssl x509 -in ${dataFolder}/server.crt -outform der | sha256sum | cut -c1-64)`;
+  const waitUntilReady = `${adminArgv.join(' ')} waitready --timeout=45`;
   return {
     stop,
     start,
     crash,
-    ready: waitUntilReady,
+    waitUntilReady,
     /**
      * Moves the database to `/dev/shm`, which has 64 MiB in a node, and fills that file system. The daemon then cannot
      * create an open segment, the file to which dqlite appends its log.
      */
-    fullDisk: `${moveDatabaseTo('/dev/shm')} && ${writeFillerFile} && ${start}`,
+    fillDisk: `${moveDatabaseTo('/dev/shm')} && ${writeFillerFile} && ${start}`,
     /** Like `fillDisk`, but fills the disk only after the daemon has allocated its open segments. */
-    fillingDisk: `${moveDatabaseTo('/dev/shm')} && ${start} && ${waitUntilReady} && timeout 30 sh -c 'until [ -e ${globalFolder}/open-3 ]; do sleep 0.3; done' && ${writeFillerFile}`,
+    fillDiskAfterStart: `${moveDatabaseTo('/dev/shm')} && ${start} && ${waitUntilReady} && timeout 30 sh -c 'until [ -e ${globalFolder}/open-3 ]; do sleep 0.3; done' && ${writeFillerFile}`,
     freeDisk: 'rm /dev/shm/fill',
     /**
      * The next four scripts work with mounts, so they need a lab with `instances=true`. This one moves the database to
      * a file system with 64 inodes, and creates files until that fails.
      */
-    noInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveDatabaseTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
+    exhaustInodes: `mount -t tmpfs -o nr_inodes=64 small /mnt && ${moveDatabaseTo('/mnt')} && ! touch $(seq -f /mnt/fill-%g 64) && ${tryToStart}`,
     freeInodes: 'rm /mnt/fill-*',
-    readOnly: `${stop} && mount -o bind,ro ${globalFolder}/ ${globalFolder}/ && ${tryToStart}`,
-    writable: `umount ${globalFolder}/`,
+    makeReadOnly: `${stop} && mount -o bind,ro ${globalFolder}/ ${globalFolder}/ && ${tryToStart}`,
+    makeWritable: `umount ${globalFolder}/`,
     /**
      * Removes the member's own certificate from the trust store. The command may then fail to notify the other members,
      * which is ignored.
      */
-    untrusted: `{ timeout 20 ${client} config trust remove ${ownFingerprint} || :; }`,
+    distrustOwnCertificate: `{ timeout 20 ${client} config trust remove ${ownFingerprint} || :; }`,
     // Errors are ignored: once a member is distrusted, a removal is stored but cannot be announced to the other
     // members.
-    allUntrusted: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one || :; done`,
+    emptyTrustStore: `for one in $(${client} config trust list -f json | jq -r '.[].fingerprint'); do timeout 20 ${client} config trust remove $one || :; done`,
     // The next three scripts replace a certificate and kill the daemon, which loads the new certificate when it
     // restarts.
-    otherServerCertificate: `${generateKeyPair('server')} && ${crash}`,
-    expiredServerCertificate: `cd ${folder} && openssl x509 -in server.crt -signkey server.key -days 0 -out expired.crt && mv expired.crt server.crt && ${crash}`,
-    otherClusterCertificate: `${generateKeyPair('cluster')} && ${crash}`,
+    replaceServerCertificate: `${generateKeyPair('server')} && ${crash}`,
+    expireServerCertificate: `cd ${dataFolder} && openssl x509 -in server.crt -signkey server.key -days 0 -out expired.crt && mv expired.crt server.crt && ${crash}`,
+    replaceClusterCertificate: `${generateKeyPair('cluster')} && ${crash}`,
     // The next two scripts change the last byte of the node's address (`$QUORATE_MGMT`) to 99.
-    otherAddress: 'ip address del $QUORATE_MGMT/24 dev eth0 && ip address add ${QUORATE_MGMT%.*}.99/24 dev eth0',
-    otherAddressSetting: `sqlite3 -cmd '.timeout 5000' ${localDatabase} "UPDATE config SET value = '\${QUORATE_MGMT%.*}.99:8443' WHERE key = 'cluster.https_address'" && ${crash}`,
+    changeAddress: 'ip address del $QUORATE_MGMT/24 dev eth0 && ip address add ${QUORATE_MGMT%.*}.99/24 dev eth0',
+    changeAddressSetting: `sqlite3 -cmd '.timeout 5000' ${localDatabase} "UPDATE config SET value = '\${QUORATE_MGMT%.*}.99:8443' WHERE key = 'cluster.https_address'" && ${crash}`,
     /** Moves the clients to a port of their own and blocks it, so that the members still reach each other on 8443. */
-    clientPortBlocked: `${client} config set core.https_address :9443 && iptables -A INPUT -p tcp --dport 9443 -j REJECT`,
-    clusterPortBlocked: 'iptables -A INPUT -i eth0 -p tcp --dport 8443 -j DROP',
+    blockClientPort: `${client} config set core.https_address :9443 && iptables -A INPUT -p tcp --dport 9443 -j REJECT`,
+    blockClusterPort: 'iptables -A INPUT -i eth0 -p tcp --dport 8443 -j DROP',
     /**
      * Lowers the schema version of the members that match the SQL condition, so that a daemon which starts waits for
      * their upgrade. The script retries, because the `sql` command fails if another transaction is open.
      */
-    outdated: (memberCondition: string) =>
-      `for try in 1 2 3 4 5; do timeout 20 ${admin.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE ${memberCondition}" && exit; sleep 1; done; exit 1`,
+    lowerSchemaVersion: (memberCondition: string) =>
+      `for try in 1 2 3 4 5; do timeout 20 ${adminArgv.join(' ')} sql global "UPDATE nodes SET schema = schema - 1 WHERE ${memberCondition}" && exit; sleep 1; done; exit 1`,
     openPorts: 'iptables -F INPUT',
     /** Truncates the closed segments of the Raft log, whose names begin with a zero. */
-    damaged: `${stop} && for file in ${globalFolder}/0*; do truncate -s 100 $file; done && ${tryToStart}`,
+    damageRaftLog: `${stop} && for file in ${globalFolder}/0*; do truncate -s 100 $file; done && ${tryToStart}`,
   } as const;
 }

@@ -36,7 +36,7 @@ export const lxdLinkTroubles = ({ client }: LxdDialect): readonly Trouble[] => [
       { on: 'followers', run: `until timeout 8 ${client} profile create "ready-$RANDOM"; do sleep 1; done` },
     ],
     headline: 'Cannot lose another node',
-    claims: [{ text: 'the members are listed', holds: ({ members }) => members[0]?.answers === true }],
+    claims: [{ text: 'the members are listed', isSatisfied: ({ members }) => members[0]?.answers === true }],
     stableMs: 24_000,
     sequel: [{ on: 'leader', do: 'evacuate', refused: 'keep it from a quorum' }],
   }),

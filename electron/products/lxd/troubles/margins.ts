@@ -17,10 +17,13 @@ import { buildLxdFaultScripts } from './fault-scripts.ts';
  */
 export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
-  const killDaemonScript = `pkill -KILL -x ${dialect.daemon}`;
+  const killDaemonScript = `pkill -KILL -x ${dialect.daemonProcessName}`;
   // Makes the members that match the SQL condition look as if they ran an older version. When any other member
   // restarts, it waits for their upgrade.
-  const markOutdatedStep = (sqlCondition: string): FaultStep => ({ on: 'leader', run: scripts.outdated(sqlCondition) });
+  const markOutdatedStep = (sqlCondition: string): FaultStep => ({
+    on: 'leader',
+    run: scripts.lowerSchemaVersion(sqlCondition),
+  });
   const needsLeaderAndOther = dependsOnNodes('leader', 'other');
   return [
     marginTrouble({
@@ -58,7 +61,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
     marginTrouble({
       name: 'all-disks-full',
       title: 'The disks of all members are full',
-      stage: (['follower', 'other', 'leader'] as const).map((on) => ({ on, run: scripts.fullDisk })),
+      stage: (['follower', 'other', 'leader'] as const).map((on) => ({ on, run: scripts.fillDisk })),
       margin: expectsOutage,
       warning: 'replica/cannot-write',
       allowedWarnings: ['replica/damaged'],
@@ -66,14 +69,14 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
     marginTrouble({
       name: 'follower-untrusted',
       title: 'A follower is no longer trusted, and has restarted',
-      stage: [{ on: 'follower', run: `${scripts.untrusted} && ${scripts.crash}` }],
+      stage: [{ on: 'follower', run: `${scripts.distrustOwnCertificate} && ${scripts.crash}` }],
       margin: needsLeaderAndOther,
       warning: 'replica/blocked',
     }),
     marginTrouble({
       name: 'leader-port-blocked',
       title: "The leader's port for clients is blocked",
-      stage: [{ on: 'leader', run: scripts.clientPortBlocked }],
+      stage: [{ on: 'leader', run: scripts.blockClientPort }],
       margin: survivesAnyNode,
       warning: 'client/unreachable',
     }),

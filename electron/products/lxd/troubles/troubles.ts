@@ -21,13 +21,17 @@ import { advisesWithoutButton } from '../../../core/recipes/troubles/claims.ts';
  * - `challenge` offers the trouble as an exercise, with a `report` of the symptom and a hint where to `look`.
  */
 export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
-  const { service, daemon } = dialect;
+  const { service, daemonProcessName } = dialect;
   return {
     client: buildClientScripts(dialect),
     settings: { offlineThreshold: 11 },
     troubles: [
       ...nodeTroubles(raftRoleNames),
-      ...serviceTroubles({ name: 'daemon', stop: `sv -w 30 stop ${service}`, freeze: `pkill -STOP -x ${daemon}` }),
+      ...serviceTroubles({
+        name: 'daemon',
+        stopScript: `sv -w 30 stop ${service}`,
+        freezeScript: `pkill -STOP -x ${daemonProcessName}`,
+      }),
       ...memberTroubles(dialect),
       ...certificateTroubles(dialect),
       ...networkTroubles(dialect),
@@ -43,12 +47,12 @@ export function buildLxdTroubles(dialect: LxdDialect): RecipeTroubles {
  * the number of the write (`$n`). `list` prints both for each write. No command reads a member's own replica, so `has`
  * searches the member's Raft log, which contains the name verbatim.
  */
-const buildClientScripts = ({ client, folder }: LxdDialect): ClientScripts => ({
+const buildClientScripts = ({ client, dataFolder }: LxdDialect): ClientScripts => ({
   database: 'dqlite',
   // In seconds. It is long, because a daemon keeps its connection to a vanished leader for up to 40 s.
   failover: 60,
   write: `timeout ${clientTimeoutExpression(8)} ${client} profile create "q.$drill.$n.row"`,
-  has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
+  has: `grep -RqaF "q.$drill.$n.row" ${dataFolder}/database/global/`,
   list: `timeout ${clientTimeoutExpression(8)} ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
 });
 
@@ -83,14 +87,14 @@ function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
       ...followerTrouble(
         'disk-full',
         'The disk of a follower is full',
-        scripts.fullDisk,
+        scripts.fillDisk,
         diskFullWarning,
         scripts.freeDisk,
       ),
       expect: 0,
     },
     {
-      ...followerTrouble('log-damaged', 'The Raft log of a follower is damaged', scripts.damaged, {
+      ...followerTrouble('log-damaged', 'The Raft log of a follower is damaged', scripts.damageRaftLog, {
         code: 'replica/damaged',
         texts: ['Raft log is damaged'],
         quote: 'raft_start',
@@ -126,22 +130,22 @@ function memberTroubles(dialect: LxdDialect): readonly Trouble[] {
 
 /** Returns the troubles that mount file systems, which needs a lab with the setting `instances`. */
 function mountTroubles(dialect: LxdDialect): readonly Trouble[] {
-  const { readOnly, writable, noInodes, freeInodes } = buildLxdFaultScripts(dialect);
+  const { makeReadOnly, makeWritable, exhaustInodes, freeInodes } = buildLxdFaultScripts(dialect);
   return [
     {
       ...followerTrouble(
         'folder-read-only',
         'The database folder of a follower is read-only',
-        readOnly,
+        makeReadOnly,
         anyWarning,
-        writable,
+        makeWritable,
       ),
       claims: [advisesWithoutButton('follower', 'Read-only file system', 'Allow writes')],
     },
     followerTrouble(
       'no-inodes',
       'The disk of a follower has no free inodes',
-      noInodes,
+      exhaustInodes,
       { texts: ['no free inodes', 'Delete files'] },
       freeInodes,
     ),
@@ -157,32 +161,32 @@ function certificateTroubles(dialect: LxdDialect): readonly Trouble[] {
     certificateTrouble(
       'new-certificate',
       'A member has a new server certificate',
-      scripts.otherServerCertificate,
+      scripts.replaceServerCertificate,
       'does not trust',
     ),
     certificateTrouble(
       'certificate-expired',
       'The certificate of a member has expired',
-      scripts.expiredServerCertificate,
+      scripts.expireServerCertificate,
       'is only valid from',
     ),
     certificateTrouble(
       'other-cluster-certificate',
       'A member has another cluster certificate',
-      scripts.otherClusterCertificate,
+      scripts.replaceClusterCertificate,
       'another cluster certificate',
     ),
     {
       name: 'trust-emptied',
       title: "The members' certificates were removed from the trust store",
-      stage: [{ on: 'leader', run: scripts.allUntrusted }],
+      stage: [{ on: 'leader', run: scripts.emptyTrustStore }],
       says: { about: 'all', texts: ['does not trust the certificates of'] },
     },
     {
       name: 'trust-emptied-restarted',
       title: 'All daemons have restarted with an empty trust store',
       stage: [
-        { on: 'leader', run: scripts.allUntrusted },
+        { on: 'leader', run: scripts.emptyTrustStore },
         { on: 'all', run: scripts.crash },
       ],
       says: { texts: ['does not trust'] },
@@ -201,19 +205,24 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
       ...followerTrouble(
         'client-port-blocked',
         "A follower's port for clients is blocked",
-        `${scripts.clientPortBlocked} && ${scripts.crash}`,
+        `${scripts.blockClientPort} && ${scripts.crash}`,
         anyWarning,
         scripts.openPorts,
       ),
       claims: [advisesWithoutButton('follower', 'cannot reach', 'firewall')],
     },
-    followerTrouble('other-address', 'A member has another address', scripts.otherAddress, {
+    followerTrouble('other-address', 'A member has another address', scripts.changeAddress, {
       texts: ['does not have its cluster address'],
     }),
     {
-      ...followerTrouble('address-setting', 'The address setting of a member was edited', scripts.otherAddressSetting, {
-        texts: ['has the setting cluster.https_address'],
-      }),
+      ...followerTrouble(
+        'address-setting',
+        'The address setting of a member was edited',
+        scripts.changeAddressSetting,
+        {
+          texts: ['has the setting cluster.https_address'],
+        },
+      ),
       challenge: {
         level: 'medium',
         report: 'One member has not come back since its daemon was restarted.',
@@ -235,7 +244,7 @@ function networkTroubles(dialect: LxdDialect): readonly Trouble[] {
       ...followerTrouble(
         'port-blocked',
         "A member's cluster port is blocked",
-        scripts.clusterPortBlocked,
+        scripts.blockClusterPort,
         { texts: ['firewall'] },
         scripts.openPorts,
       ),

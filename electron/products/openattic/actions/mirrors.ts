@@ -2,8 +2,8 @@ import { actionField, LabError } from '../../../../shared/errors.ts';
 import { usesVirtualMachines } from '../../../../shared/model/request.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { getPostgresHost } from '../../postgres/server-state.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { getNodeHostAddress } from '../../postgres/server-state.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { storageMenuGroup, sizeParameter, objectNameParameter, readObjectName } from './parameters.ts';
@@ -92,7 +92,7 @@ export const createMirrorAction: RecipeAction = {
       '  meta-disk internal;',
       ...sides.map(
         ({ node, pool }) =>
-          `  floating ${getPostgresHost(actionRequest, node)}:${basePort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
+          `  floating ${getNodeHostAddress(actionRequest, node)}:${basePort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
       ),
       '}',
     ].join('\n');
@@ -103,7 +103,7 @@ export const createMirrorAction: RecipeAction = {
           `Create a volume on ${node}`,
           [
             [
-              on(
+              nodeCommand(
                 node,
                 'oaconfig',
                 'volumes',
@@ -121,14 +121,14 @@ export const createMirrorAction: RecipeAction = {
         'up',
         'Start DRBD on both hosts',
         sides.map(({ node }) => [
-          { ...on(node, 'tee', getResourceFile(mirror)), stdin: [resourceConfig] },
-          on(node, 'drbdadm', 'create-md', '--force', mirror),
-          on(node, 'drbdadm', 'up', mirror),
+          { ...nodeCommand(node, 'tee', getResourceFile(mirror)), stdin: [resourceConfig] },
+          nodeCommand(node, 'drbdadm', 'create-md', '--force', mirror),
+          nodeCommand(node, 'drbdadm', 'up', mirror),
         ]),
         { undo: sides.flatMap(({ node }) => takeDownCommands(mirror, node)) },
       ),
       commandsStep('primary', `Make ${primarySide.node} the primary`, [
-        [on(primarySide.node, 'drbdadm', 'primary', '--force', mirror)],
+        [nodeCommand(primarySide.node, 'drbdadm', 'primary', '--force', mirror)],
       ]),
       {
         kind: 'wait',
@@ -142,7 +142,7 @@ export const createMirrorAction: RecipeAction = {
             mirrorEntity?.state === 'Connected' && mirrorEntity.on.every(({ state }) => state?.endsWith('UpToDate'));
           return isInSync ? null : `${mirror}: ${mirrorEntity?.state ?? 'no status yet'}`;
         },
-        script: [on(secondarySide.node, 'drbdsetup', 'wait-sync', String(minor))],
+        exportedCommands: [nodeCommand(secondarySide.node, 'drbdsetup', 'wait-sync', String(minor))],
       },
     ];
   },
@@ -183,12 +183,12 @@ export const deleteMirrorAction: RecipeAction = {
 
 /** Builds the commands that stop DRBD for a mirror on one host, and delete its configuration. */
 const takeDownCommands = (mirror: string, node: string) => [
-  on(node, 'drbdadm', 'down', mirror),
-  on(node, 'rm', getResourceFile(mirror)),
+  nodeCommand(node, 'drbdadm', 'down', mirror),
+  nodeCommand(node, 'rm', getResourceFile(mirror)),
 ];
 
 const deleteVolumeCommand = (mirror: string, node: string) =>
-  on(node, 'oaconfig', 'volumes', 'delete', getBackingVolume(mirror, node));
+  nodeCommand(node, 'oaconfig', 'volumes', 'delete', getBackingVolume(mirror, node));
 
 /**
  * Returns the pool that a setting names, and its node.

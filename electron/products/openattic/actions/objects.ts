@@ -1,4 +1,4 @@
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import { getOpenatticHostName } from '../hosts.ts';
@@ -44,7 +44,9 @@ export const createPoolAction = nodeAction({
       String(actionRequest.settings['megs']),
       getOpenatticHostName(owner),
     ];
-    return [commandsStep('create', `Create a pool on ${owner}`, [[on(actionRequest.node, 'oaconfig', ...args)]])];
+    return [
+      commandsStep('create', `Create a pool on ${owner}`, [[nodeCommand(actionRequest.node, 'oaconfig', ...args)]]),
+    ];
   },
 });
 
@@ -73,7 +75,7 @@ export const createVolumeAction = nodeAction({
       String(actionRequest.settings['megs']),
       readObjectName(actionRequest, 'pool'),
     ];
-    return [commandsStep('create', 'Create a volume', [[on(actionRequest.node, 'oaconfig', ...args)]])];
+    return [commandsStep('create', 'Create a volume', [[nodeCommand(actionRequest.node, 'oaconfig', ...args)]])];
   },
 });
 
@@ -105,7 +107,7 @@ export const deleteStorageObjectAction = nodeAction({
     const args = [String(actionRequest.settings['kind']), 'delete', readObjectName(actionRequest)];
     return [
       commandsStep('delete', `Delete ${readObjectName(actionRequest)}`, [
-        [on(actionRequest.node, 'oaconfig', ...args)],
+        [nodeCommand(actionRequest.node, 'oaconfig', ...args)],
       ]),
     ];
   },

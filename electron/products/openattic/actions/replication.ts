@@ -3,18 +3,18 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import {
-  allowClients,
-  ensurePasswordFiles,
-  createRoles,
+  allowClientsCommand,
+  ensurePasswordFilesCommands,
+  createRolesCommand,
   retainWalCommand,
-  capturePasswords,
-  reloadServer,
+  capturePasswordsCommands,
+  reloadPostgresCommand,
 } from '../../postgres/commands.ts';
 import { createStandbysStep, capturePasswordsStep } from '../../postgres/deploy.ts';
 import { requireRunningActionNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
 import { requirePrimaryToFollow, rejoinAction } from '../../postgres/actions/rejoin.ts';
-import { missingStandby, replicationStatusCommand } from '../../postgres/health-step.ts';
+import { describeStandbyProblem, replicationStatusCommand } from '../../postgres/health-step.ts';
 import { requirePostgresDatabase, requirePrimaryNode } from '../../postgres/server-state.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
@@ -62,8 +62,8 @@ export const addStandbyAction = nodeAction({
         title: `Wait until ${node} replicates`,
         node,
         timeout: 60_000,
-        unmet: (view: LabView) => missingStandby(requirePostgresDatabase({ view }), node),
-        script: [replicationStatusCommand(primary)],
+        unmet: (view: LabView) => describeStandbyProblem(requirePostgresDatabase({ view }), node),
+        exportedCommands: [replicationStatusCommand(primary)],
       },
     ];
   },
@@ -76,12 +76,12 @@ export const addStandbyAction = nodeAction({
 const preparePrimaryStep = (primary: string): Step =>
   commandsStep('prepare', `Prepare ${primary} for standbys`, [
     [
-      ...ensurePasswordFiles(primary, openatticDatabaseName),
-      ...capturePasswords(primary),
-      createRoles(primary, null),
-      allowClients(primary, openatticDatabaseName),
+      ...ensurePasswordFilesCommands(primary, openatticDatabaseName),
+      ...capturePasswordsCommands(primary),
+      createRolesCommand(primary, null),
+      allowClientsCommand(primary, openatticDatabaseName),
       retainWalCommand(primary),
-      reloadServer(primary),
+      reloadPostgresCommand(primary),
     ],
   ]);
 
@@ -146,7 +146,7 @@ export const usePrimaryAction: RecipeAction = {
  * that side can still have its direct link to the primary cut. It is pointed too, but not waited for.
  */
 function pointRunningHostsSteps(actionRequest: ActionRequest, primary: string): readonly Step[] {
-  const runningNodes = actionRequest.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
+  const runningNodes = actionRequest.resources.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const nodesBeyondPartition = listNodesBeyondCut(actionRequest.view, primary);
   const hosts = runningNodes.filter(
     (node) => listRegisteredHosts(actionRequest.view).includes(node) && !nodesBeyondPartition.includes(node),

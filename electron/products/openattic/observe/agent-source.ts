@@ -50,8 +50,8 @@ export type AgentStatus = v.InferOutput<typeof statusSchema>;
 /** Polls the management agent of an openATTIC host for its status. */
 export const agentPoll: NodePoll<AgentStatus> = {
   intervalMs: timingMs.interval,
-  probe: async ({ node, sockets }) => {
-    const text = await querySocket(sockets, { node, socket, line: 'status', timeout: timingMs.timeout });
+  query: async ({ node, sockets }) => {
+    const text = await querySocket(sockets, { node, socketPath: socket, line: 'status', timeoutMs: timingMs.timeout });
     const result = v.safeParse(v.pipe(v.string(), v.parseJson(), statusSchema), text);
     if (!result.success) throw new LabError('source/unreadable', `${node}: ${socket}: ${result.issues[0].message}`);
     return result.output;

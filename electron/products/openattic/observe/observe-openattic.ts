@@ -1,8 +1,8 @@
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { ObservedLab, ProductWatch } from '../../../core/observers/observed-lab.ts';
 import { pollNodes } from '../../../core/observers/poll-nodes.ts';
-import { watchPostgres, type PostgresSubject } from '../../postgres/observe/observe-postgres.ts';
-import { openatticDatabaseName, databaseIni } from '../commands.ts';
+import { watchPostgres, type PostgresDatabaseIdentity } from '../../postgres/observe/observe-postgres.ts';
+import { openatticDatabaseName, databaseIniFile } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';
 import { buildHostWarnings } from './host-warnings.ts';
 import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFacts } from './inventory.ts';
@@ -13,21 +13,21 @@ import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
  * node for the cluster's members (which openATTIC calls hosts), the storage objects and the DRBD mirrors. A nested
  * watch observes the database.
  */
-export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresSubject): ProductWatch {
+export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatabaseIdentity): ProductWatch {
   const getAgents = pollNodes(lab, agentPoll);
   const observePostgres = lab.nestWatch((innerLab) =>
     watchPostgres(innerLab, databaseIdentity, {
       name: openatticDatabaseName,
-      passwordFile: databaseIni,
+      passwordFile: databaseIniFile,
       // Extracts `secret` from the line `password = secret`.
       findPassword: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
-      printPassword: `sed -n 's/^password *= *//p' ${databaseIni}`,
+      printPasswordCommand: `sed -n 's/^password *= *//p' ${databaseIniFile}`,
       canRunOn: (node) => getAgents().some(({ name, report }) => name === node && report?.isSetUp === true),
-      useLoopback: true,
+      usesLoopback: true,
     }),
   );
   return {
-    current: (hasPersisted) => {
+    getObservations: (hasPersisted) => {
       const databaseObservations = observePostgres();
       const agents = getAgents().map(({ name, answers, report, lastAnswerAt }): AgentFacts => ({
         node: name,
@@ -35,7 +35,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresSubje
         status: report,
         lastAnswerAt,
       }));
-      const members = buildHostMembers(agents, (address) => lab.nodes.findByAddress(address));
+      const members = buildHostMembers(agents, (address) => lab.nodes.findNameByAddress(address));
       const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
       const storage = buildStorageEntities(agents, findNodeByHostName);
       const hasBeenPolled = (node: string) =>
@@ -57,7 +57,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresSubje
         ...databaseObservations,
         members,
         possibleMembers: listPossibleHosts(agents),
-        clients: members.map(({ name }) => name),
+        nodesWithoutServer: members.map(({ name }) => name),
         entities: { ...storage, entities: [...storage.entities, ...buildMirrorEntities(agents)] },
         services: new Map(agents.map((agent) => [agent.node, listServices(agent)])),
         warnings: [...hostWarnings, ...databaseObservations.warnings, ...buildMirrorWarnings(agents)],

@@ -9,7 +9,7 @@ import {
   subnets,
   type SampleActiveBackupLab,
 } from '../../../../test/fakes/products/active-backup-lab.ts';
-import { parseOvsdbBackup } from '../ovsdb-replica-comparer.ts';
+import { parseOvsdbDump } from '../ovsdb-replica-comparer.ts';
 
 const drillOf = (present: SampleActiveBackupLab, target: string, fault: 'kill' | 'process') => {
   const nodes = ['node-1', 'node-2', 'node-3'];
@@ -24,20 +24,22 @@ it('never promotes a backup that excludes tables', () => {
     one.node === 'node-2' && one.sync ? { ...one, sync: { ...one.sync, exclude: ['OVN_Northbound:Meter'] } } : one,
   );
   const [first] = lines(
-    activeBackupCanary.promote?.(drillOf(buildActiveBackupLab({ ...base, replicas }, base), 'node-1', 'kill')),
+    activeBackupCanary.buildPromoteCommands?.(
+      drillOf(buildActiveBackupLab({ ...base, replicas }, base), 'node-1', 'kill'),
+    ),
   );
   expect(first).toBe(`node-3: ${ovnCtlPath} promote_ovnnb`);
 });
 
 it('promotes the first backup that is in sync; the lost node becomes its backup when it is back', () => {
   const drill = drillOf(buildLabFromSyncConditions(['active', 'backup', 'backup']), 'node-1', 'kill');
-  const commands = activeBackupCanary.promote?.(drill) ?? [];
+  const commands = activeBackupCanary.buildPromoteCommands?.(drill) ?? [];
   const promoted = lines(commands);
   expect(promoted.slice(0, 2)).toEqual([`node-2: ${ovnCtlPath} promote_ovnnb`, `node-2: ${ovnCtlPath} promote_ovnsb`]);
   expect(promoted.some((line) => line.startsWith('node-1'))).toBe(false);
   expect(promoted.find((line) => line.includes('start_northd'))).toContain('tcp:172.28.31.12:6641');
   expect(promoted.some((line) => line.startsWith('node-3'))).toBe(true);
-  const rejoined = lines(activeBackupCanary.rejoin?.(drill, commands));
+  const rejoined = lines(activeBackupCanary.buildRejoinCommands?.(drill, commands));
   expect(rejoined[0]).toContain('wait-for /var/run/ovn/ovnnb_db.ctl');
   expect(rejoined).toContain(`node-1: ${ovnCtlPath} --db-sb-sync-from-addr=172.28.31.12 demote_ovnsb`);
   expect(rejoined.every((line) => line.startsWith('node-1'))).toBe(true);
@@ -46,7 +48,7 @@ it('promotes the first backup that is in sync; the lost node becomes its backup 
 it('runs no commands on nodes that are not available, because they would fail', () => {
   for (const condition of ['dead', 'silent'] as const) {
     const all = lines(
-      activeBackupCanary.promote?.(
+      activeBackupCanary.buildPromoteCommands?.(
         drillOf(buildLabFromSyncConditions(['active', 'backup', condition]), 'node-1', 'kill'),
       ),
     );
@@ -57,8 +59,8 @@ it('runs no commands on nodes that are not available, because they would fail', 
 
 it('makes the lost node a backup only for databases that were promoted, if the promotion was interrupted', () => {
   const drill = drillOf(buildLabFromSyncConditions(['active', 'backup', 'backup']), 'node-1', 'kill');
-  const commands = activeBackupCanary.promote?.(drill) ?? [];
-  const rejoined = (typed: number) => lines(activeBackupCanary.rejoin?.(drill, commands.slice(0, typed)));
+  const commands = activeBackupCanary.buildPromoteCommands?.(drill) ?? [];
+  const rejoined = (typed: number) => lines(activeBackupCanary.buildRejoinCommands?.(drill, commands.slice(0, typed)));
   expect(rejoined(0)).toEqual([]);
   const half = rejoined(1);
   expect(half[0]).toBe('node-1: wait-for /var/run/ovn/ovnnb_db.ctl /var/run/ovn/ovn-northd.pid');
@@ -80,27 +82,31 @@ it('makes the lost node a backup only for databases that were promoted, if the p
 it('promotes only the Northbound if only its server was killed, and nothing if a backup was lost', () => {
   const lab = buildLabFromSyncConditions(['active', 'backup', 'backup']);
   const drill = drillOf(lab, 'node-1', 'process');
-  const promoted = lines(activeBackupCanary.promote?.(drill));
+  const promoted = lines(activeBackupCanary.buildPromoteCommands?.(drill));
   expect(promoted.filter((line) => line.includes('promote_'))).toEqual([`node-2: ${ovnCtlPath} promote_ovnnb`]);
   expect(promoted.find((line) => line.includes('start_northd'))).toContain('--ovn-northd-sb-db=tcp:172.28.31.11:6642');
   // Its saved options make it start as a backup.
-  const kept = activeBackupCanary.promote?.(drill).find(({ node, stdin }) => node === 'node-1' && stdin);
+  const kept = activeBackupCanary.buildPromoteCommands?.(drill).find(({ node, stdin }) => node === 'node-1' && stdin);
   expect(kept?.stdin?.join('')).toContain('--db-nb-sync-from-addr=172.28.31.12 ');
   expect(kept?.stdin?.join('')).not.toContain('--db-sb-sync-from-addr');
   expect(
-    lines(activeBackupCanary.startServer === undefined ? [] : [activeBackupCanary.startServer('node-1')])[0],
+    lines(
+      activeBackupCanary.buildStartServerCommand === undefined
+        ? []
+        : [activeBackupCanary.buildStartServerCommand('node-1')],
+    )[0],
   ).toContain('start_ovsdb');
-  const commands = activeBackupCanary.promote?.(drill) ?? [];
-  expect(activeBackupCanary.rejoin?.(drill, commands)).toEqual([]);
+  const commands = activeBackupCanary.buildPromoteCommands?.(drill) ?? [];
+  expect(activeBackupCanary.buildRejoinCommands?.(drill, commands)).toEqual([]);
   // Its options were not saved yet, so its server started as active.
-  expect(lines(activeBackupCanary.rejoin?.(drill, commands.slice(0, 1)))).toContain(
+  expect(lines(activeBackupCanary.buildRejoinCommands?.(drill, commands.slice(0, 1)))).toContain(
     `node-1: ${ovnCtlPath} --db-nb-sync-from-addr=172.28.31.12 demote_ovnnb`,
   );
-  expect(activeBackupCanary.promote?.(drillOf(lab, 'node-3', 'kill'))).toEqual([]);
-  expect(activeBackupCanary.rejoin?.(drillOf(lab, 'node-3', 'kill'), [])).toEqual([]);
+  expect(activeBackupCanary.buildPromoteCommands?.(drillOf(lab, 'node-3', 'kill'))).toEqual([]);
+  expect(activeBackupCanary.buildRejoinCommands?.(drillOf(lab, 'node-3', 'kill'), [])).toEqual([]);
 });
 
-const digest = (tables: object) => computeNorthboundDigest(parseOvsdbBackup(`{}\n${JSON.stringify(tables)}\n`));
+const digest = (tables: object) => computeNorthboundDigest(parseOvsdbDump(`{}\n${JSON.stringify(tables)}\n`));
 const port = (columns: object) => ({ Logical_Switch_Port: { p1: { name: 'vm1', ...columns } } });
 const dns = (key: string) => ({ DNS: { d1: { external_ids: ['map', [[key, 'e1.1']]] } } });
 

@@ -3,7 +3,7 @@ import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Operator } from '../../../core/steps/step.ts';
 import type { CanarySpec, DrillRequest } from '../../../core/recipes/recipe.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { createNorthboundClient } from '../client/test-client.ts';
 import { ovnDrillWorkloads } from '../client/workloads.ts';
 import type { OvsdbRowDigests } from '../observe/sync/rows.ts';
@@ -11,24 +11,24 @@ import { readOvsdbRows, excludeTestRows } from '../ovsdb-replica-comparer.ts';
 import {
   getControlSocket,
   activeBackupDatabases,
-  northdPid,
-  startWithSavedOptions,
-  startNorthd,
-  stopNorthd,
+  northdPidFile,
+  startWithSavedOptionsCommand,
+  startNorthdCommand,
+  stopNorthdCommand,
   type OvnDatabase,
   type ActiveBackupNode,
 } from './commands.ts';
-import { getActiveBackupNode } from './actions/guards.ts';
+import { getNodeWithAddresses } from './actions/guards.ts';
 import {
   predictActiveNodes,
   buildFollowCommands,
-  saveRoles,
+  buildSaveRolesCommand,
   buildPromoteCommand,
   buildRepointCommands,
   getCurrentSources,
 } from './actions/change.ts';
 import { listActiveNodes, isNodeReachable } from './server-state.ts';
-import { holdWrites } from './actions/keep-rows.ts';
+import { buildHoldCommands } from './actions/keep-rows.ts';
 
 /** The columns in which northd reports the state of the Southbound (ovn-nb(5)). They change without any client. */
 const statusColumns: Readonly<Record<string, readonly string[]>> = {
@@ -53,26 +53,26 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',
-  client: (from) => createNorthboundClient(from, null),
+  createClient: (from) => createNorthboundClient(from, null),
   workloads: ovnDrillWorkloads,
-  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
-  startServer: startWithSavedOptions,
-  byHand: {
+  buildKillServerCommand: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
+  buildStartServerCommand: startWithSavedOptionsCommand,
+  manualFailover: {
     promoteActionId: 'promote',
     // A node that is still active has split the database. The action `mend` repairs that by keeping the survivor's
     // rows. A backup only has to change its source, the server from which it replicates.
     chooseFollowAction: (node, survivor, isActive) =>
       isActive ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
-    replaceCopies: ['mend', 'demote'],
-    digest: readDigest,
-    holdWrites: (node) => holdWrites({ node, database: activeBackupDatabases[0] }),
+    replicaOverwritingActionIds: ['mend', 'demote'],
+    digester: readDigest,
+    buildWriteBlockCommands: (node) => buildHoldCommands({ node, database: activeBackupDatabases[0] }),
   },
   chooseCandidate: (drill) => planPromotion(drill)?.successor ?? null,
-  promote: (drill) => {
+  buildPromoteCommands: (drill) => {
     const promotion = planPromotion(drill);
     return promotion === null ? [] : buildPromotionCommands(drill, promotion);
   },
-  rejoin: (drill, executed) => {
+  buildRejoinCommands: (drill, executed) => {
     const promotion = planPromotion(drill);
     return promotion === null ? [] : buildRejoinCommands(drill, promotion, executed);
   },
@@ -104,7 +104,7 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
 
 /** Predicts the lab's state after the promotion, from which the promotion and rejoin commands are built. */
 function predictStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
-  const successorServer = getActiveBackupNode(drill, successor);
+  const successorServer = getNodeWithAddresses(drill, successor);
   const activeNodes = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
   // northd moves to the successor if the Northbound is active there.
   const movesNorthd = activeNodes?.nb.node === successor;
@@ -113,7 +113,7 @@ function predictStateAfterPromotion(drill: DrillRequest, { successor, promotedDa
   const buildSaveRoles = (node: string, source: ActiveBackupNode | null) => {
     const isSuccessor = source === null;
     const newSources = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
-    return saveRoles(
+    return buildSaveRolesCommand(
       node,
       { ...getCurrentSources(drill, drill.view, node), ...newSources },
       isSuccessor ? serversForMovedNorthd : null,
@@ -138,7 +138,7 @@ function buildPromotionCommands(
   });
   // Skip nodes that are unreachable, since commands cannot run on them.
   const otherBackups = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
-  const stopOldNorthd = isOnlyServerKilled ? [stopNorthd(lostNode)] : [];
+  const stopOldNorthd = isOnlyServerKilled ? [stopNorthdCommand(lostNode)] : [];
   return [
     ...promotedDatabases.map((database) => buildPromoteCommand(successor, database)),
     ...otherBackups.flatMap((node) =>
@@ -146,7 +146,7 @@ function buildPromotionCommands(
     ),
     ...(serversForMovedNorthd === null
       ? []
-      : [...stopOldNorthd, startNorthd(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)]),
+      : [...stopOldNorthd, startNorthdCommand(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)]),
     buildSaveRoles(successor, null),
     ...otherBackups.map((node) => buildSaveRoles(node, successorServer)),
     // If the lost node still runs, the role for its server's next start can be saved at once.
@@ -178,9 +178,9 @@ function buildRejoinCommands(
   if (alreadyPromoted.length === 0 || (isOnlyServerKilled && isDone(buildSaveRoles(lostNode, successorServer))))
     return [];
   const movesNorthd = serversForMovedNorthd !== null;
-  const northdPidFiles = movesNorthd ? [northdPid] : [];
+  const northdPidFiles = movesNorthd ? [northdPidFile] : [];
   const successorCommands = [
-    ...(movesNorthd ? [startNorthd(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)] : []),
+    ...(movesNorthd ? [startNorthdCommand(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)] : []),
     buildSaveRoles(successor, null),
   ];
   return [
@@ -188,8 +188,8 @@ function buildRejoinCommands(
     // be stopped, wait for that too, because only a running northd can be stopped.
     ...(isOnlyServerKilled
       ? []
-      : [on(lostNode, 'wait-for', ...alreadyPromoted.map(getControlSocket), ...northdPidFiles)]),
-    ...(movesNorthd ? [stopNorthd(lostNode)] : []),
+      : [nodeCommand(lostNode, 'wait-for', ...alreadyPromoted.map(getControlSocket), ...northdPidFiles)]),
+    ...(movesNorthd ? [stopNorthdCommand(lostNode)] : []),
     ...alreadyPromoted.flatMap((database) => buildFollowCommands(drill.view, lostNode, database, successorServer)),
     buildSaveRoles(lostNode, successorServer),
     ...successorCommands.filter((command) => !isDone(command)),
@@ -209,11 +209,11 @@ function listCompleteBackups(view: LabView, { id }: OvnDatabase): readonly strin
 
 /**
  * Returns a hash of what clients other than the test client have written to the Northbound.
- * @param rows the result of `parseOvsdbBackup`
+ * @param rows the result of `parseOvsdbDump`
  */
 export function computeNorthboundDigest(rows: OvsdbRowDigests): string {
-  const lines = [...excludeTestRows(rows)].map(([uuid, { table, digest }]) => {
-    const columns = JSON.parse(digest) as readonly (readonly [string, unknown])[];
+  const lines = [...excludeTestRows(rows)].map(([uuid, { table, hash }]) => {
+    const columns = JSON.parse(hash) as readonly (readonly [string, unknown])[];
     const clientColumns = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
     return `${uuid} ${JSON.stringify(clientColumns)}`;
   });

@@ -1,6 +1,6 @@
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
 
 /** The only network of an active-backup lab, which clients, servers and replication share. */
@@ -26,18 +26,18 @@ export const activeBackupDatabases: readonly [OvnDatabase, OvnDatabase] = [
 /** The path of OVN's start script `ovn-ctl` in Debian. */
 export const ovnCtl = '/usr/share/ovn/scripts/ovn-ctl';
 
-export const northdPid = '/var/run/ovn/ovn-northd.pid';
+export const northdPidFile = '/var/run/ovn/ovn-northd.pid';
 
 /** Returns the path of the control socket of a database's server, for `ovn-appctl -t`. */
 export const getControlSocket = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
 
 /** Formats the OVSDB remote of a database on a server, e.g. `tcp:172.28.31.12:6641`. */
-export const formatOvsdbRemote = ({ port }: OvnDatabase, { address }: ActiveBackupNode) =>
-  `tcp:${address.mgmt}:${port}`;
+export const formatOvsdbRemote = ({ port }: OvnDatabase, { addressByRole }: ActiveBackupNode) =>
+  `tcp:${addressByRole.mgmt}:${port}`;
 
 /** Builds an `ovn-appctl` command for one database server, e.g. `ovsdb-server/sync-status`. */
 export const ovsdbServerCommand = (node: string, database: OvnDatabase, subcommand: string, ...args: string[]) =>
-  on(node, 'ovn-appctl', '-t', getControlSocket(database), `ovsdb-server/${subcommand}`, ...args);
+  nodeCommand(node, 'ovn-appctl', '-t', getControlSocket(database), `ovsdb-server/${subcommand}`, ...args);
 
 /** The options of `ovn-ctl` that make the servers listen on every address with plain TCP, as in OVN's documentation. */
 export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db-${id}-create-insecure-remote=yes`);
@@ -52,7 +52,7 @@ export type ReplicationSources = Readonly<Record<'nb' | 'sb', ActiveBackupNode |
 export function serverOptions(sources: ReplicationSources): readonly string[] {
   const replicationOptions = activeBackupDatabases.flatMap(({ id }) => {
     const source = sources[id];
-    return source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
+    return source === null ? [] : [`--db-${id}-sync-from-addr=${source.addressByRole.mgmt}`];
   });
   return [...replicationOptions, ...insecureRemoteOptions];
 }
@@ -80,40 +80,40 @@ export const databaseFile = ({ id }: { readonly id: string }) => `/var/lib/ovn/o
  * Builds a command that saves a copy of a stopped server's database file. A server that starts as a backup discards its
  * own rows.
  */
-export const backUpDatabaseFile = (node: string, database: OvnDatabase) =>
-  on(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
+export const backUpDatabaseFileCommand = (node: string, database: OvnDatabase) =>
+  nodeCommand(node, 'cp', '--backup=numbered', databaseFile(database), `/var/lib/ovn/ovn${database.id}_db.backup`);
 
 /** Builds a command that saves the options for the node's next start, in the file that Debian's units read. */
-export function saveOptions(node: string, options: readonly string[]): NodeCommand {
-  return { ...on(node, 'tee', ovnCentralOptionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
+export function saveOptionsCommand(node: string, options: readonly string[]): NodeCommand {
+  return { ...nodeCommand(node, 'tee', ovnCentralOptionsFile), stdin: [`OVN_CTL_OPTS="${options.join(' ')}"`] };
 }
 
 /** Builds a command that starts both database servers of a node in the roles that `sources` gives them. */
-export const startServers = (node: string, sources: ReplicationSources) =>
-  on(node, ovnCtl, ...serverOptions(sources), 'start_ovsdb');
+export const startServersCommand = (node: string, sources: ReplicationSources) =>
+  nodeCommand(node, ovnCtl, ...serverOptions(sources), 'start_ovsdb');
 
 /**
  * Builds a command that starts a node's stopped servers with the options saved in its options file. As in Debian's
  * units, the shell splits the options.
  */
-export const startWithSavedOptions = (node: string) =>
-  on(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
+export const startWithSavedOptionsCommand = (node: string) =>
+  nodeCommand(node, 'sh', '-c', `. /etc/default/ovn-central && ${ovnCtl} $OVN_CTL_OPTS start_ovsdb`);
 
-export const startNorthd = (node: string, activeNbNode: ActiveBackupNode, activeSbNode: ActiveBackupNode) =>
-  on(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(activeNbNode, activeSbNode), 'start_northd');
+export const startNorthdCommand = (node: string, activeNbNode: ActiveBackupNode, activeSbNode: ActiveBackupNode) =>
+  nodeCommand(node, ovnCtl, '--ovn-manage-ovsdb=no', ...northdOptions(activeNbNode, activeSbNode), 'start_northd');
 
-export const stopNorthd = (node: string) => on(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
+export const stopNorthdCommand = (node: string) => nodeCommand(node, ovnCtl, '--ovn-manage-ovsdb=no', 'stop_northd');
 
 /**
  * Builds a command that waits until a node's entry point (`central` in its image) has started all its services and only
  * sleeps.
  */
-export const awaitStart = (node: string) =>
-  on(node, 'sh', '-c', 'until pgrep -fx "sleep infinity" >/dev/null; do sleep 0.1; done');
+export const awaitNodeStartCommand = (node: string) =>
+  nodeCommand(node, 'sh', '-c', 'until pgrep -fx "sleep infinity" >/dev/null; do sleep 0.1; done');
 
 /**
  * Builds a command that creates the logical switch ls0 with a port for each node, unless they exist, and waits until
  * northd has processed them.
  */
-export const createDemoSwitch = (node: string, labNodes: readonly ActiveBackupNode[]): NodeCommand =>
-  on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...buildDemoSwitchArgs(labNodes));
+export const createDemoSwitchCommand = (node: string, labNodes: readonly ActiveBackupNode[]): NodeCommand =>
+  nodeCommand(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...buildDemoSwitchArgs(labNodes));

@@ -8,18 +8,18 @@ import {
   type NodeKind,
 } from '../../../core/recipes/lab-objects.ts';
 import type { LabContext, CurrentLabState } from '../../../core/recipes/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import {
   activeBackupDatabases,
-  backUpDatabaseFile,
-  saveOptions,
-  createDemoSwitch,
+  backUpDatabaseFileCommand,
+  saveOptionsCommand,
+  createDemoSwitchCommand,
   activeBackupNetworks,
   northdOptions,
   serverOptions,
-  startNorthd,
-  startServers,
+  startNorthdCommand,
+  startServersCommand,
   type OvnDatabase,
   type ActiveBackupNode,
   type ReplicationSources,
@@ -32,7 +32,7 @@ export const activeBackupNodeKind = (image: string): NodeKind => ({
   image,
   networks: activeBackupNetworks,
   needs: [],
-  pids: 256,
+  maxProcesses: 256,
 });
 
 /** The active node of each database. */
@@ -46,7 +46,7 @@ export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode
  */
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const labNodes = placesOf(listNodesToDeploy(request, lab.found), subnets);
+  const labNodes = placesOf(listNodesToDeploy(request, lab.resources), subnets);
   const activeNodes = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, activeNodes.nb);
@@ -69,7 +69,7 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
       `Start the servers with ${activeNodes.nb.node} as the active one`,
       [...startChains, ...northdOnlyChains],
       {
-        asNodesStart: true,
+        runsAsEachNodeStarts: true,
       },
     ),
     activeBackupHealthStep(labNodes),
@@ -87,9 +87,9 @@ export function buildServerStartChain(
   const sources = getSources(labNode, activeNodes);
   const awaitSourceCommands = activeBackupDatabases.flatMap(({ id, port }) => {
     const source = sources[id];
-    return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
+    return source === null ? [] : [nodeCommand(labNode.node, 'await-server', source.addressByRole.mgmt, String(port))];
   });
-  const startCommand = startServers(labNode.node, sources);
+  const startCommand = startServersCommand(labNode.node, sources);
   const hasNoBackupServer = awaitSourceCommands.length === 0;
   // A backup waits for its source, because after connecting too early it would take a second to retry. If both servers
   // are backups, only the last one's source is awaited.
@@ -113,7 +113,7 @@ function saveFilesOfStoppedServers(
         activeNodes[database.id] !== labNode &&
         findReplica(findOvnDatabaseView(view, database), labNode.node)?.kind === 'stopped',
     )
-    .map((database) => backUpDatabaseFile(labNode.node, database));
+    .map((database) => backUpDatabaseFileCommand(labNode.node, database));
 }
 
 /** Whether both servers of the node are active. */
@@ -133,7 +133,7 @@ function getSources(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase
  */
 export function saveNodeOptions(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): NodeCommand {
   const optionsForNorthd = labNode.node === activeNodes.nb.node ? northdOptions(activeNodes.nb, activeNodes.sb) : [];
-  return saveOptions(labNode.node, [...serverOptions(getSources(labNode, activeNodes)), ...optionsForNorthd]);
+  return saveOptionsCommand(labNode.node, [...serverOptions(getSources(labNode, activeNodes)), ...optionsForNorthd]);
 }
 
 /**
@@ -146,8 +146,8 @@ function buildNorthdChain(
 ): readonly NodeCommand[] {
   const { node } = activeNodes.nb;
   return [
-    startNorthd(node, activeNodes.nb, activeNodes.sb),
-    ...(createsDemo ? [createDemoSwitch(node, labNodes)] : []),
+    startNorthdCommand(node, activeNodes.nb, activeNodes.sb),
+    ...(createsDemo ? [createDemoSwitchCommand(node, labNodes)] : []),
   ];
 }
 
@@ -198,8 +198,8 @@ function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: Curr
  * Whether the servers of a node must still be started.
  * @throws LabError 'source/silent' if a server may be running but does not respond, because it must not be set up again
  */
-function needsServerStart({ node }: ActiveBackupNode, { found, view }: CurrentLabState): boolean {
-  const hasEverRun = found.nodes.some((foundNode) => foundNode.node === node && foundNode.state !== 'created');
+function needsServerStart({ node }: ActiveBackupNode, { resources, view }: CurrentLabState): boolean {
+  const hasEverRun = resources.nodes.some((foundNode) => foundNode.node === node && foundNode.state !== 'created');
   if (!hasEverRun || view === null) return true;
   return activeBackupDatabases.some((database) => {
     const replica = findReplica(findOvnDatabaseView(view, database), node);

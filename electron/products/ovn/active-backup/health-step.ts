@@ -2,7 +2,11 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { NodeCommand, StepOf } from '../../../core/steps/step.ts';
-import { checkActiveWithFollowers, checkFollowing, findReplica } from '../../../core/recipes/manual-promotion.ts';
+import {
+  describeMissingActiveOrFollowers,
+  describeWhyNotFollowing,
+  findReplica,
+} from '../../../core/recipes/manual-promotion.ts';
 import { getActiveBackupRoleNames } from './server-state.ts';
 import { ovsdbServerCommand, activeBackupDatabases, type ActiveBackupNode } from './commands.ts';
 
@@ -13,7 +17,7 @@ import { ovsdbServerCommand, activeBackupDatabases, type ActiveBackupNode } from
 export function describeMissingSyncRoles(view: LabView, databaseId: string, nodes: readonly string[]): string | null {
   const database = view.databases.find((one) => one.id === databaseId);
   if (database === undefined) return `${databaseId} is not observed yet`;
-  return checkActiveWithFollowers(database, nodes, getActiveBackupRoleNames(database), (node) =>
+  return describeMissingActiveOrFollowers(database, nodes, getActiveBackupRoleNames(database), (node) =>
     describeUnsyncedBackup(database, node),
   );
 }
@@ -24,7 +28,8 @@ export function describeUnsyncedBackup(database: DatabaseView, node: string): st
   const missingRowCount = findReplica(database, node)?.sync?.behind;
   const awaitsComparison = missingRowCount === null;
   return (
-    checkFollowing(database, node) ?? (awaitsComparison ? 'its rows have not been compared with the source yet' : null)
+    describeWhyNotFollowing(database, node) ??
+    (awaitsComparison ? 'its rows have not been compared with the source yet' : null)
   );
 }
 
@@ -50,7 +55,7 @@ export function activeBackupHealthStep(labNodes: readonly ActiveBackupNode[]): S
       describeMissingSyncRoles(view, 'nb', nodes) ??
       describeMissingSyncRoles(view, 'sb', nodes) ??
       describeMissingNorthd(view),
-    script: nodes.flatMap(syncStatusCommands),
+    exportedCommands: nodes.flatMap(syncStatusCommands),
   };
 }
 

@@ -12,7 +12,7 @@ import { activeBackupActions } from './actions/index.ts';
 import { planActiveBackupAddNode, planActiveBackupRemoveNode } from './resize.ts';
 import { listDatabasesStartingActive } from './server-state.ts';
 import { centralLogs } from '../logs.ts';
-import { ovsdbSync, syncPorts } from '../traits.ts';
+import { ovsdbSync, getActiveBackupPorts } from '../traits.ts';
 import { syncWarnings } from '../warning-codes.ts';
 import { ovnPorts } from '../traffic/ports.ts';
 import { ovnConnection } from '../connections.ts';
@@ -25,14 +25,14 @@ const northbound = {
   title: 'OVN Northbound',
   short: 'OVN NB',
   ...ovsdbSync,
-  ports: syncPorts(6641),
+  ports: getActiveBackupPorts(6641),
 } as const;
 const southbound = {
   id: 'sb',
   title: 'OVN Southbound',
   short: 'OVN SB',
   ...ovsdbSync,
-  ports: syncPorts(6642),
+  ports: getActiveBackupPorts(6642),
 } as const;
 
 const info: Omit<RecipeInfo, 'actions'> = {
@@ -77,7 +77,7 @@ const sources: OvnSources = {
       ...northbound,
       name: 'OVN_Northbound',
       socket: `${runFolder}/ovnnb_db.sock`,
-      ctl: `${runFolder}/ovnnb_db.ctl`,
+      controlSocket: `${runFolder}/ovnnb_db.ctl`,
       file: `${dataFolder}/ovnnb_db.db`,
       log: '/var/log/ovn/ovsdb-server-nb.log',
     },
@@ -85,16 +85,16 @@ const sources: OvnSources = {
       ...southbound,
       name: 'OVN_Southbound',
       socket: `${runFolder}/ovnsb_db.sock`,
-      ctl: `${runFolder}/ovnsb_db.ctl`,
+      controlSocket: `${runFolder}/ovnsb_db.ctl`,
       file: `${dataFolder}/ovnsb_db.db`,
       log: '/var/log/ovn/ovsdb-server-sb.log',
     },
   ],
   chassis: null,
   // The databases replicate by `--sync-from`. The object is empty because there is no failover manager to name.
-  sync: {},
-  clients: { getTls: () => null, listenerSource: 'by option' },
-  northd: { run: runFolder, log: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
+  activeBackup: {},
+  clients: { getTlsFiles: () => null, listenerSource: 'by option' },
+  northd: { runFolder, logPath: '/var/log/ovn/ovn-northd.log', startedBy: 'user' },
 };
 
 /**
@@ -105,12 +105,12 @@ export const ovnActiveBackup = defineRecipe({
   info,
   image: 'ovn-active-backup',
   logs: centralLogs,
-  ports: () => ovnPorts(),
+  listKnownPorts: () => ovnPorts(),
   networks: () => activeBackupNetworks,
-  deploy: planActiveBackupDeploy,
-  startsActive: listDatabasesStartingActive,
-  addMember: planActiveBackupAddNode,
-  removeMember: planActiveBackupRemoveNode,
+  planDeploy: planActiveBackupDeploy,
+  listDatabasesStartingAsPrimary: listDatabasesStartingActive,
+  planAddMember: planActiveBackupAddNode,
+  planRemoveMember: planActiveBackupRemoveNode,
   actions: activeBackupActions,
   troubles: activeBackupTroubles,
   canary: activeBackupCanary,

@@ -47,7 +47,9 @@ const insecure = '--db-nb-create-insecure-remote=yes --db-sb-create-insecure-rem
 
 describe('deploy', () => {
   it('starts one active server and its backups with ovn-ctl', () => {
-    const lines = typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', found: emptyListing, view: null }));
+    const lines = typed(
+      ovnActiveBackup.planDeploy({ request, subnets, image: 'tag', resources: emptyListing, view: null }),
+    );
     expect(lines[0]).toBe(`node-1: ${ovnCtlPath} ${insecure} start_ovsdb`);
     expect(lines.filter((line) => line.startsWith('node-2'))).toEqual([
       expect.stringContaining('tee /etc/default/ovn-central'),
@@ -63,7 +65,7 @@ describe('deploy', () => {
     const base = activeBackup(['backup', 'active', 'backup'], 2);
     const fresh = base.replicas.map((one, i) => (i === 2 ? { ...one, kind: 'none' as const } : one));
     const lines = typed(
-      ovnActiveBackup.deploy({
+      ovnActiveBackup.planDeploy({
         request,
         subnets,
         image: 'tag',
@@ -77,7 +79,7 @@ describe('deploy', () => {
 
   it('starts the stopped server that the backups follow as the active one, and keeps the file of any other', () => {
     const deploy = (present: SampleActiveBackupLab) =>
-      typed(ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present }));
+      typed(ovnActiveBackup.planDeploy({ request, subnets, image: 'tag', ...present }));
     expect(deploy(buildLabFromSyncConditions(['backup', 'stopped', 'backup'], 2))[0]).toBe(
       `node-2: ${ovnCtlPath} ${insecure} start_ovsdb`,
     );
@@ -91,7 +93,7 @@ describe('deploy', () => {
 
   it('refuses to finish a split lab, and one with a server that does not respond', () => {
     const deploy = (present: SampleActiveBackupLab) => () =>
-      ovnActiveBackup.deploy({ request, subnets, image: 'tag', ...present });
+      ovnActiveBackup.planDeploy({ request, subnets, image: 'tag', ...present });
     expect(refusal(deploy(buildLabFromSyncConditions(['active', 'active', 'backup'])))).toMatchObject({
       code: 'input/invalid',
     });
@@ -106,7 +108,7 @@ describe('deploy', () => {
 describe('resize', () => {
   it('adds a backup of the active server', () => {
     const lines = typed(
-      ovnActiveBackup.addMember({
+      ovnActiveBackup.planAddMember({
         request,
         subnets,
         image: 'tag',
@@ -119,7 +121,7 @@ describe('resize', () => {
 
   it('removes a backup, or an old active node after another was promoted, but never the only active node', () => {
     const remove = (present: SampleActiveBackupLab, node: string) => () =>
-      ovnActiveBackup.removeMember({ request, subnets, ...present, node, force: true, image: '' });
+      ovnActiveBackup.planRemoveMember({ request, subnets, ...present, node, force: true, image: '' });
     expect(remove(buildLabFromSyncConditions(['active', 'backup']), 'node-2')().map(({ kind }) => kind)).toEqual([
       'procedure',
       'remove-nodes',

@@ -12,7 +12,7 @@ import { databaseFile, ovnCentralOptionsFile } from './commands.ts';
  */
 export const activeBackupReplicaComparer: ReplicaComparer = {
   ...ovsdbReplicaComparer,
-  scope: 'servers',
+  comparableReplicas: 'servers',
   hasNoUniqueWrites: async (operator, database, replica, primary) => {
     const { node, answers, leads } = replica;
     const hasActiveServer = primary !== undefined;

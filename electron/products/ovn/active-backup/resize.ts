@@ -6,7 +6,7 @@ import { nodesStep } from '../../../core/recipes/lab-objects.ts';
 import type { LabSubnets } from '../../../engines/subnets.ts';
 import type { LabContext } from '../../../core/recipes/lab.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
 import { getRemovalConsent } from '../../../core/recipes/losses.ts';
 import { activeBackupDatabases } from './commands.ts';
 import { buildServerStartChain, activeBackupNodeKind, type ActiveNodeByDatabase } from './deploy.ts';
@@ -68,11 +68,11 @@ export function planActiveBackupRemoveNode(lab: Removal): readonly Step[] {
 
 /** Returns the guard steps that check that another node has every write of the node to remove. */
 function planWriteLossGuard(lab: Removal, view: LabView): readonly Step[] {
-  const { node, found } = lab;
-  const hasNeverRun = found.nodes.some((one) => one.node === node && one.state === 'created');
+  const { node, resources } = lab;
+  const hasNeverRun = resources.nodes.some((one) => one.node === node && one.state === 'created');
   if (hasNeverRun) return [];
-  const changes = view.databases.map((database) => ({ does: 'erase', database, node }) as const);
-  return guardSteps('compare', {
+  const changes = view.databases.map((database) => ({ kind: 'erase', database, node }) as const);
+  return buildGuardSteps('compare', {
     changes,
     comparer: activeBackupReplicaComparer,
     consent: getRemovalConsent(lab),

@@ -41,7 +41,7 @@ export const getActiveBackupRoleNames = ({ short: databaseName }: { readonly sho
   active: `active server of ${databaseName}`,
   activePlural: `active for ${databaseName}`,
   follower: 'backup',
-  endSplit: 'Repair the split first.',
+  splitRepairAdvice: 'Repair the split first.',
 });
 
 /**
@@ -56,7 +56,7 @@ export const getActiveNode = (view: LabView, database: OvnDatabase): string =>
  * only starts its servers if it has saved options. A server starts as active unless those options give it an address to
  * sync from.
  */
-export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = async (readFile) => {
+export const listDatabasesStartingActive: NonNullable<Recipe['listDatabasesStartingAsPrimary']> = async (readFile) => {
   // The last assignment wins, e.g. `OVN_CTL_OPTS="--db-nb-sync-from-addr=172.28.31.11"`.
   const assignmentPattern = /^OVN_CTL_OPTS=["']?([^"']*)/gm;
   const fileText = (await readFile(ovnCentralOptionsFile)) ?? '';
@@ -66,7 +66,7 @@ export const listDatabasesStartingActive: NonNullable<Recipe['startsActive']> = 
 };
 
 /** Lists the names of the lab's running nodes, sorted. */
-export function listRunningNodeNames({ found: resources }: CurrentLabState): readonly string[] {
+export function listRunningNodeNames({ resources }: CurrentLabState): readonly string[] {
   return resources.nodes
     .filter(({ state }) => state === 'running')
     .map(({ node }) => node)

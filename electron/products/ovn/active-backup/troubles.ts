@@ -1,4 +1,4 @@
-import { freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
+import { freeSmallDiskScript, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
 import type { RecipeTroubles, ExpectedWarning, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { activeBackupClient } from '../troubles/client.ts';
 import { pausedNorthdChallenge } from '../troubles/daemons.ts';
@@ -111,7 +111,7 @@ const diskFullTrouble = (role: 'leader' | 'follower'): Trouble => ({
   says: { about: role, code: 'replica/cannot-write', texts: ['disk full', 'Free'] },
   expect: role === 'leader' ? 'no-writes' : 'followers',
   // The manual repair.
-  mend: [{ on: role, run: freeSmallDisk }],
+  mend: [{ on: role, run: freeSmallDiskScript }],
 });
 
 const backupTroubles: readonly Trouble[] = [
@@ -158,8 +158,8 @@ export const activeBackupTroubles: RecipeTroubles = {
     ...nodeTroubles({ leader: 'active server' }),
     ...serviceTroubles({
       name: 'backup',
-      stop: activeBackupLayout.stopCommand,
-      freeze: signalNorthboundScript(activeBackupLayout, 'STOP'),
+      stopScript: activeBackupLayout.stopCommand,
+      freezeScript: signalNorthboundScript(activeBackupLayout, 'STOP'),
     }),
     ...activeTroubles,
     diskFullTrouble('follower'),

@@ -7,9 +7,9 @@ const serverOf = (listens: NonNullable<OvsdbClients['listenerSource']>): FailedS
   lab: 'a',
   node: 'node-1',
   address: 'ssl:172.28.31.11:6642',
-  database: { ...southbound, name: 'OVN_Southbound', socket: '/sb.sock', ctl: '/sb.ctl' },
+  database: { ...southbound, name: 'OVN_Southbound', socket: '/sb.sock', controlSocket: '/sb.ctl' },
   clients: {
-    getTls: () => null,
+    getTlsFiles: () => null,
     listenerSource: listens,
     getRenewalRemedy: (node, owner) => ({ do: 'type', node, command: `renew ${owner}` }),
   },

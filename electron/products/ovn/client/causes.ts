@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice, type Remedy } from '../../../../shared/verdict/remedy.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';
@@ -13,14 +13,14 @@ import type { TlsFiles } from './test-client.ts';
  */
 export interface OvsdbClients {
   /** Returns the paths of the TLS files of a client on this node, or null for plain TCP. */
-  getTls(node: string): TlsFiles | null;
+  getTlsFiles(node: string): TlsFiles | null;
   /**
    * Returns the path of a server's certificate. Omitted if servers use the same certificate as the clients on their
    * node.
    */
-  serverCertificate?(database: 'nb' | 'sb'): string;
+  getServerCertificatePath?(database: 'nb' | 'sb'): string;
   /** Set if the clients on a node use the addresses in `external_ids:ovn-nb` of its Open vSwitch. */
-  readonly usesOvnNb?: true;
+  readonly readsRemotesFromOvs?: true;
   /**
    * Whether the servers get their listen address from a command-line option or from the table `Connection`. Omitted if
    * a cluster manager decides it.
@@ -96,7 +96,7 @@ export function suggestListenerRepair(
   if (error.includes('read only mode')) {
     // A backup in an active-backup lab gives the same error. So without Raft, the row is only the cause if it is marked
     // read-only.
-    const usesRaft = hasVotes(database);
+    const usesRaft = hasElections(database);
     const isRowTheCause =
       usesConnectionTable && connectionOnPort !== undefined && (connectionOnPort.readOnly || usesRaft);
     if (!isRowTheCause) return null;

@@ -34,7 +34,7 @@ export function connectOvsdb(
   const transact = async (...operations: readonly Json[]) =>
     rows.parseTransactResults(await session.call('transact', [northboundSchemaName, ...operations], timeouts.request));
   return {
-    mark: async (series) => void (await transact(rows.insertSeriesMarker(series))),
+    registerSeries: async (series) => void (await transact(rows.insertSeriesMarker(series))),
     write: async (series, writeNumber) => {
       try {
         await transact(...rows.insertCanaryRow(series, writeNumber));
@@ -44,11 +44,11 @@ export function connectOvsdb(
         throw error;
       }
     },
-    read: async (series, writeNumber) => {
+    hasWrite: async (series, writeNumber) => {
       const [selectResult] = await transact(rows.selectCanaryRow(series, writeNumber));
       return rows.getSelectedRows(selectResult).length > 0;
     },
-    list: async () => {
+    readAllRows: async () => {
       const [selectResult] = await transact(rows.selectCanaryTable());
       return groupBySeries(rows.parseCanaryRecords(selectResult));
     },
@@ -75,7 +75,7 @@ async function monitorRole(
   try {
     await session.call('set_db_change_aware', [true], greetingTimeoutMs);
     // `follow` returns the initial tables, and calls `reportRole` for each later change.
-    const initialTables = await new OvsdbMonitors(session).follow(
+    const initialTables = await new OvsdbMonitors(session).monitor(
       '_Server',
       serverRowRequest(northboundSchemaName),
       reportRole,

@@ -33,7 +33,7 @@ export async function readListeners(
   };
   try {
     const [remotesResponse, selectResponse] = await Promise.all([
-      request(database.ctl, 'ovsdb-server/list-remotes', []),
+      request(database.controlSocket, 'ovsdb-server/list-remotes', []),
       request(database.socket, 'transact', [database.name, { op: 'select', table: 'Connection', where: [] }]),
     ]);
     const rows: readonly OvsdbRow[] = getSelectedRows(parseTransactResults(selectResponse)[0]);

@@ -20,7 +20,7 @@ export interface PeerRequest {
   readonly method: string;
   readonly params: Json;
   /** Connecting may take half of this time. */
-  readonly timeout: number;
+  readonly timeoutMs: number;
 }
 
 /**
@@ -29,7 +29,7 @@ export interface PeerRequest {
  * @throws LabError 'source/unreadable' if the server or the handshake refuses, 'source/silent' if there is no response
  */
 export async function requestFromPeer(request: PeerRequest): Promise<Json> {
-  const { sockets, address, tls, method, params, timeout: timeoutMs } = request;
+  const { sockets, address, tls, method, params, timeoutMs } = request;
   const secureContext =
     tls !== null && address.startsWith('ssl:') ? await loadSecureContext(sockets, tls, timeoutMs) : null;
   // Half of the timeout, in seconds.
@@ -122,7 +122,7 @@ async function loadSecureContext(sockets: NodeSockets, tls: TlsFiles, timeoutMs:
     if (contents === null) throw new LabError('source/unreadable', `${path}: No such file or directory`);
     return contents;
   };
-  const [cert, key, ca] = await Promise.all([read(tls.certificate), read(tls.key), read(tls.authority)]);
+  const [cert, key, ca] = await Promise.all([read(tls.certificate), read(tls.key), read(tls.caCertificate)]);
   const digest = createHash('sha256').update(cert).update(key).update(ca).digest('hex');
   const cached = secureContextCache.get(sockets);
   if (cached?.digest === digest) return cached.context;

@@ -53,8 +53,8 @@ async function serve(result: unknown, certificate?: string) {
 }
 
 function attempt(address: string, more: Partial<OvsdbAttempt> = {}) {
-  const tls = { certificate: path('ours'), key: path('ours.key'), authority: path('ours') };
-  const target = { node: 'node-1', from: 'node-2', acceptsWrites: true, address, sockets, timeout: 4000 };
+  const tls = { certificate: path('ours'), key: path('ours.key'), caCertificate: path('ours') };
+  const target = { node: 'node-1', clientNode: 'node-2', acceptsWrites: true, address, sockets, timeout: 4000 };
   return attemptOvsdb(target, { database: 'nb', tls, isBackup: false, ...more });
 }
 
@@ -92,7 +92,7 @@ test("fails if the server's certificate is foreign, or the client's does not fit
     code: 'source/unreadable',
     message: 'certificate verify failed: DEPTH_ZERO_SELF_SIGNED_CERT',
   });
-  const tls = { certificate: path('ours'), key: path('foreign.key'), authority: path('foreign') };
+  const tls = { certificate: path('ours'), key: path('foreign.key'), caCertificate: path('foreign') };
   await expect(attempt(address, { tls })).rejects.toThrow(`${path('ours')}: key values mismatch`);
 });
 

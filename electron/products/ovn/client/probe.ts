@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -85,7 +85,7 @@ export function getOvsdbClientAddress(
   node: string,
 ): string | null {
   const host = findNodeAddress(nodes.findByName(node), 'mgmt');
-  return host === null ? null : `${clients.getTls(node) === null ? 'tcp' : 'ssl'}:${host}:${defaultPorts[id]}`;
+  return host === null ? null : `${clients.getTlsFiles(node) === null ? 'tcp' : 'ssl'}:${host}:${defaultPorts[id]}`;
 }
 
 /**
@@ -126,8 +126,8 @@ export function createOvsdbProbe(
    */
   const readFingerprint = async ({ node, address, acceptsWrites }: ClientTarget) => {
     const { id: nodeId = '', since: startedAt } = lab.nodes.findByName(node) ?? {};
-    const sockets = lab.sockets(nodeId);
-    const certificatePath = clients.serverCertificate?.(id) ?? clients.getTls(node)?.certificate ?? '';
+    const sockets = lab.getSockets(nodeId);
+    const certificatePath = clients.getServerCertificatePath?.(id) ?? clients.getTlsFiles(node)?.certificate ?? '';
     const settings = acceptsWrites
       ? null
       : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificatePath)]);
@@ -138,24 +138,37 @@ export function createOvsdbProbe(
     getAddress: ({ node }) => getAddress(node),
     getConfiguredAddress: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
     // Each node's client has its own certificate. It needs a separate test only if the servers use other certificates.
-    hasOwnLogin: clients.serverCertificate !== undefined,
+    hasLoginPerClient: clients.getServerCertificatePath !== undefined,
     // The probe of the Northbound already tests these client certificates.
-    sharesLogins: id === 'sb',
+    areLoginsTestedElsewhere: id === 'sb',
     attempt: async (attempt) => {
-      const { node: serverNode, address, from, acceptsWrites, loginOf: certificateOwner, sockets } = attempt;
+      const {
+        node: serverNode,
+        address,
+        clientNode,
+        acceptsWrites,
+        loginOwnerNode: certificateOwner,
+        sockets,
+      } = attempt;
       try {
-        const isRaftDatabase = hasVotes(database);
+        const isRaftDatabase = hasElections(database);
         const isBackup = !acceptsWrites && !isRaftDatabase;
-        const runAttempt = () => attemptOvsdb(attempt, { database: id, tls: clients.getTls(from), isBackup });
+        const runAttempt = () =>
+          attemptOvsdb(attempt, { database: id, tls: clients.getTlsFiles(clientNode), isBackup });
         // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured.
-        if (!address.startsWith('ssl:') || attempt.configuredOn !== undefined) await runAttempt();
+        if (!address.startsWith('ssl:') || attempt.clientsWithThisAddress !== undefined) await runAttempt();
         else if (certificateOwner !== undefined) {
-          const certificate = await readCertificate(sockets, clients.getTls(certificateOwner)?.certificate ?? '');
+          const certificate = await readCertificate(sockets, clients.getTlsFiles(certificateOwner)?.certificate ?? '');
           const validityMs = successValidityMs.clientCertificate;
           await throttle.run(`${certificateOwner} to ${serverNode}`, certificate ?? '', validityMs, runAttempt);
         } else {
           const validityMs = acceptsWrites ? successValidityMs.leader[id] : successValidityMs.follower;
-          await throttle.run(`${serverNode} from ${from}`, await readFingerprint(attempt), validityMs, runAttempt);
+          await throttle.run(
+            `${serverNode} from ${clientNode}`,
+            await readFingerprint(attempt),
+            validityMs,
+            runAttempt,
+          );
         }
       } catch (error) {
         // The listener settings of the server can explain these two errors. They are read here, because
@@ -163,30 +176,32 @@ export function createOvsdbProbe(
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
         if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
         const server = lab.nodes.findByName(serverNode);
-        const listeners = server === undefined ? null : await readListeners(lab.sockets(server.id), database);
+        const listeners = server === undefined ? null : await readListeners(lab.getSockets(server.id), database);
         const failedServer = { lab: labName, node: serverNode, address, database, clients };
         const advice = listeners === null ? null : suggestListenerRepair(failedServer, error.message, listeners);
         if (advice !== null) adviceByError.set(error, advice);
         throw error;
       }
     },
-    explain: ({ node, address, error, quote, configuredOn }) => {
-      if (configuredOn === undefined)
+    explainFailure: ({ node, address, error, quote, clientsWithThisAddress }) => {
+      if (clientsWithThisAddress === undefined)
         return (
           adviceByError.get(error) ??
           explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
         );
       // These clients have a wrong protocol or port for this server. Advise the default address for each of their
       // remotes.
-      const clientNode = configuredOn.includes(quote.node) ? quote.node : (configuredOn[0] ?? quote.node);
+      const clientNode = clientsWithThisAddress.includes(quote.node)
+        ? quote.node
+        : (clientsWithThisAddress[0] ?? quote.node);
       const correctedRemotes = (getRemotes(clientNode) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
-        (remote, host: string) => getAddress(lab.nodes.findByAddress(host) ?? '') ?? remote,
+        (remote, host: string) => getAddress(lab.nodes.findNameByAddress(host) ?? '') ?? remote,
       );
       const key = remoteKeys[id];
       const command = formatSetRemotesCommand(id, correctedRemotes);
-      const cause = `${key} on ${formatList(configuredOn)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
-      return advise(labName, `${cause} Set it${configuredOn.length > 1 ? ' on each' : ''}`, {
+      const cause = `${key} on ${formatList(clientsWithThisAddress)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
+      return advise(labName, `${cause} Set it${clientsWithThisAddress.length > 1 ? ' on each' : ''}`, {
         do: 'type',
         node: clientNode,
         command,
@@ -234,7 +249,7 @@ export async function attemptOvsdb(attempt: ClientAttempt, { database, tls, isBa
     sockets,
     address,
     tls,
-    timeout,
+    timeoutMs: timeout,
     method: 'transact',
     params: [schema, ...operations],
   });

@@ -12,7 +12,7 @@ import { deleteSeriesRows } from './canary-rows.ts';
 export interface TlsFiles {
   readonly certificate: string;
   readonly key: string;
-  readonly authority: string;
+  readonly caCertificate: string;
 }
 
 /**
@@ -24,24 +24,27 @@ export interface TlsFiles {
 export function createNorthboundClient(
   clientNode: ClientNode,
   tls: TlsFiles | null,
-  endpoints: { readonly address?: string; readonly socket?: string } = {},
+  endpoints: { readonly sharedAddress?: string; readonly socketPath?: string } = {},
 ): TestClient {
-  const { address, socket = '/var/run/ovn/ovnnb_db.sock' } = endpoints;
-  const localEndpoint = { address: `unix:${socket}`, node: clientNode.node };
-  const { sockets, subnets, nodes } = clientNode;
+  const { sharedAddress, socketPath = '/var/run/ovn/ovnnb_db.sock' } = endpoints;
+  const localEndpoint = { address: `unix:${socketPath}`, node: clientNode.node };
+  const { sockets, subnets, replicaNodes } = clientNode;
   const transport = tls === null ? 'tcp' : 'ssl';
   const remotes =
-    address === undefined
-      ? nodes.map((node) => ({ address: `${transport}:${getNodeAddresses(node, subnets).address['mgmt']}:6641`, node }))
-      : [{ address, node: null }];
+    sharedAddress === undefined
+      ? replicaNodes.map((node) => ({
+          address: `${transport}:${getNodeAddresses(node, subnets).addressByRole['mgmt']}:6641`,
+          node,
+        }))
+      : [{ address: sharedAddress, node: null }];
   // A path of the form `peer:ADDRESS [CERTIFICATE KEY CA]` makes the relay in the client's node connect to that
   // address.
-  const tlsPathsSuffix = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.authority}`;
+  const tlsPathsSuffix = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.caCertificate}`;
   const getSocketPath = (remote: ServerEndpoint) =>
-    remote === localEndpoint ? socket : `peer:${remote.address}${tlsPathsSuffix}`;
+    remote === localEndpoint ? socketPath : `peer:${remote.address}${tlsPathsSuffix}`;
   return {
-    remotes,
-    local: localEndpoint,
+    addresses: remotes,
+    localEndpoint,
     connect: (remote, events) =>
       connectOvsdb(remote.address, sockets.open(getSocketPath(remote)), events, getClientTimeouts(clientNode)),
     // Stores a request in the node's relay. If the connection to Quorate is lost, the relay sends it, which deletes the
@@ -54,10 +57,10 @@ export function createNorthboundClient(
       };
       // The response to a deletion contains a count, and an error contains details (RFC 7047, 5.2.5 and 3.1).
       sockets.setRequestOnDisconnect({
-        text: JSON.stringify(request),
+        requestText: JSON.stringify(request),
         paths: remotes.map(getSocketPath),
-        done: '"count":',
-        refused: '"details"',
+        successText: '"count":',
+        errorText: '"details"',
       });
     },
   };

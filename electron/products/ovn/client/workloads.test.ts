@@ -42,11 +42,11 @@ test('pings between ports on two surviving nodes, if possible from the node that
 test('a gateway has to leave the broken node only if another chassis can take it', () => {
   const view = (node: string | null, ...standby: string[]) =>
     ({ name: 'a', logical: { gateways: [{ port: 'lr0-public', node, standby }] } }) as unknown as LabView;
-  const moves = ovnDrillWorkloads.listFailovers(view('node-1', 'node-2'), 'node-1');
-  expect(moves.map(({ name, findHost }) => [name, findHost(view(null)), findHost(view('node-2'))])).toEqual([
-    ['lr0-public', null, 'node-2'],
-  ]);
-  expect(ovnDrillWorkloads.listFailovers(view('node-1'), 'node-1')).toEqual([]);
+  const moves = ovnDrillWorkloads.listFailoverResources(view('node-1', 'node-2'), 'node-1');
+  expect(
+    moves.map(({ name, findOwnerNode }) => [name, findOwnerNode(view(null)), findOwnerNode(view('node-2'))]),
+  ).toEqual([['lr0-public', null, 'node-2']]);
+  expect(ovnDrillWorkloads.listFailoverResources(view('node-1'), 'node-1')).toEqual([]);
   expect(() => ovnDrillWorkloads.targetValidators['gateway']?.(view('node-1', 'node-2'), 'kill')).not.toThrow();
   expect(() => ovnDrillWorkloads.targetValidators['gateway']?.(view('node-1'), 'kill')).toThrow('No other chassis');
 });

@@ -11,11 +11,11 @@ import type { PingEndpoints, DrillWorkloads } from '../../../core/recipes/worklo
 export const ovnDrillWorkloads: DrillWorkloads = {
   targetValidators: { gateway: assertGatewayCanMove },
   choosePingEndpoints,
-  listFailovers: (view, brokenNode) =>
+  listFailoverResources: (view, brokenNode) =>
     listMovableGateways(view, brokenNode).map(({ port }) => ({
       kind: 'gateway',
       name: port,
-      findHost: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
+      findOwnerNode: ({ logical }) => logical.gateways?.find((one) => one.port === port)?.node,
     })),
 };
 

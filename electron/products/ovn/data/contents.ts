@@ -25,7 +25,7 @@ export class OvsdbContents {
   }
 
   /** Removes the matching rows of a table, by default all of them. @returns how many rows were removed */
-  remove(table: string, matches: (row: OvsdbRow) => boolean = () => true): number {
+  removeRows(table: string, matches: (row: OvsdbRow) => boolean = () => true): number {
     const rows = this.rows(table);
     const countBefore = rows.size;
     for (const [uuid, row] of rows) if (matches(row)) rows.delete(uuid);
@@ -33,7 +33,7 @@ export class OvsdbContents {
   }
 
   /** Replaces each row of a table with the result of `change`. */
-  edit(table: string, change: (row: OvsdbRow) => OvsdbRow): void {
+  editRows(table: string, change: (row: OvsdbRow) => OvsdbRow): void {
     const rows = this.rows(table);
     for (const [uuid, row] of rows) rows.set(uuid, change(row));
   }
@@ -42,16 +42,16 @@ export class OvsdbContents {
    * Changes the schema as `ovsdb-tool convert` does: tables and columns that the new schema lacks are dropped.
    * @returns the names of the dropped tables and columns that had values, e.g. `QoS` or `ACL.tier`
    */
-  convert(schema: OvsdbSchema): readonly string[] {
+  convertToSchema(schema: OvsdbSchema): readonly string[] {
     const droppedWithValues = new Set<string>();
     for (const table of this.tables) {
       const columns = schema.tables[table]?.columns;
       if (columns === undefined) {
         droppedWithValues.add(table);
-        this.remove(table);
+        this.removeRows(table);
         continue;
       }
-      this.edit(table, (row) => {
+      this.editRows(table, (row) => {
         const droppedColumns = Object.keys(row).filter((column) => !Object.hasOwn(columns, column));
         for (const column of droppedColumns)
           if (!isDefaultValue(row[column])) droppedWithValues.add(`${table}.${column}`);
@@ -69,7 +69,7 @@ export class OvsdbContents {
         // A reference is `['uuid', UUID]`.
         const isTargetPresent = (reference: Json) =>
           Array.isArray(reference) && this.rows(referencedTable).has(String(reference[1]));
-        this.edit(table, (row) => {
+        this.editRows(table, (row) => {
           const references = readSetColumn(row[column]);
           return references.every(isTargetPresent)
             ? row

@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { requireDataDescription } from '../../../core/recipes/data/commands.ts';
 import type { DataServer } from '../../../core/recipes/data/data.ts';
 import type { DataDescription } from '../../../core/recipes/data/description.ts';
@@ -34,8 +34,8 @@ export async function fetchNorthboundFile(
   name: string,
 ): Promise<NorthboundFile & { readonly description: DataDescription }> {
   const scriptResult = await operator.attempt(
-    on(workspace.node, ...workspace.scriptCommand('run', findNorthboundScript)),
+    nodeCommand(workspace.node, ...workspace.scriptCommand('run', findNorthboundScript)),
   );
   const description = requireDataDescription(scriptResult, name, workspace.node);
-  return { name, description, content: await buffer(workspace.read('cat "$work/file"', signal)) };
+  return { name, description, content: await buffer(workspace.streamScriptOutput('cat "$work/file"', signal)) };
 }

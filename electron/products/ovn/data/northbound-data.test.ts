@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { readSetColumn, readMapColumn, type OvsdbRow } from '../../../../shared/ovsdb/rows.ts';
 import { northboundFile } from '../../../../test/fakes/products/northbound-files.ts';
 import type { OvsdbContents } from './contents.ts';
-import { hasLoadedMarker } from './loaded-mark.ts';
+import { hasLoadedMarker } from './loaded-marker.ts';
 import { adaptFileToLab, buildSpooledInputScript, northboundData } from './northbound-data.ts';
 import { parseOvsdbFile } from './read-database.ts';
 import type { DataServer } from '../../../core/recipes/data/data.ts';
@@ -73,7 +73,7 @@ describe('the file of a real site', () => {
 
 it('takes the MAC prefix of a file with dynamic addresses', () => {
   const own = lab();
-  own.edit('NB_Global', (row) => ({ ...row, options: map({ mac_prefix: '0a:00:02' }) }));
+  own.editRows('NB_Global', (row) => ({ ...row, options: map({ mac_prefix: '0a:00:02' }) }));
   const file = fileWith({ Logical_Switch_Port: { p: { dynamic_addresses: 'f2:93:5d:00:00:01 10.0.0.2' } } });
   expect(optionsOf(adaptFileToLab(own, file).contents)['mac_prefix']).toBe('f2:93:5d');
 });
@@ -139,10 +139,13 @@ it.each([
 
 const serverWith = ({ content }: { readonly content: Buffer }, file = Buffer.of()) =>
   ({
-    workspace: { node: 'node-1', scriptCommand: () => [], read: () => Readable.from(file) },
-    operator: { read: async () => content.toString(), attempt: async () => ({ exitCode: 0, stdout: '' }) },
+    workspace: { node: 'node-1', scriptCommand: () => [], streamScriptOutput: () => Readable.from(file) },
+    operator: {
+      runWithLargeOutput: async () => content.toString(),
+      attempt: async () => ({ exitCode: 0, stdout: '' }),
+    },
   }) as unknown as DataServer;
-const dataInput = { name: 'nb.db', add: false, requireMemory: () => {} };
+const dataInput = { fileNamesText: 'nb.db', addsToExistingData: false, requireMemory: () => {} };
 
 it('saves neither the rows of test clients nor the mark of a load', async () => {
   const { contents } = adaptFileToLab(lab(), site);

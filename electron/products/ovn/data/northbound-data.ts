@@ -2,7 +2,7 @@ import { formatDataCounts, rollbackStepId, type OmittedData } from '../../../../
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   withLoadLock,
   type DataLoad,
@@ -13,7 +13,7 @@ import {
 import type { NodeCommand, Operator, Step, StepOf } from '../../../core/steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { northbound } from '../info.ts';
-import { buildOvsdbBackupArgv } from '../ovsdb-replica-comparer.ts';
+import { buildOvsdbDumpArgv } from '../ovsdb-replica-comparer.ts';
 import type { OvnProgramPrefix } from '../workloads/workload.ts';
 import type { OvsdbContents } from './contents.ts';
 import { fetchNorthboundFile } from './fetch-file.ts';
@@ -27,8 +27,8 @@ import { dropUnsupportedRows } from './unsupported-rows.ts';
 interface NorthboundDataOptions {
   /** The memory that a node uses with an empty Northbound. */
   readonly idleMiB: number;
-  readonly socket?: string;
-  readonly prefix?: OvnProgramPrefix;
+  readonly socketPath?: string;
+  readonly programPrefix?: OvnProgramPrefix;
 }
 
 /** The timeout of the restore transaction, and separately of the wait for ovn-northd. */
@@ -72,19 +72,19 @@ const getGlobalUuid = (backup: string) => [...parseLabBackup(backup).rows('NB_Gl
  */
 export function northboundData({
   idleMiB,
-  socket = '/var/run/ovn/ovnnb_db.sock',
-  prefix = '',
+  socketPath = '/var/run/ovn/ovnnb_db.sock',
+  programPrefix = '',
 }: NorthboundDataOptions): RecipeData {
   const readBackup = (node: string, operator: Operator) =>
-    operator.read(on(node, ...buildOvsdbBackupArgv(northbound, socket)));
+    operator.runWithLargeOutput(nodeCommand(node, ...buildOvsdbDumpArgv(northbound, socketPath)));
   const readCurrentContents = async ({ workspace, operator }: DataServer) =>
     parseLabBackup(await readBackup(workspace.node, operator));
 
   function buildRestoreCommand(node: string, name: string, text: string): NodeCommand {
     // With `--no-leader-only`, a server that has meanwhile lost its leadership forwards the transaction.
-    const argv = [`${prefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socket}`];
+    const argv = [`${programPrefix}ovsdb-client`, '--no-leader-only', 'restore', `unix:${socketPath}`];
     return {
-      ...withLoadLock(on(node, 'sh', '-c', buildSpooledInputScript(argv, Buffer.byteLength(text)))),
+      ...withLoadLock(nodeCommand(node, 'sh', '-c', buildSpooledInputScript(argv, Buffer.byteLength(text)))),
       input: { name, text },
     };
   }
@@ -93,7 +93,18 @@ export function northboundData({
     commandsStep(
       'sync',
       'Wait until ovn-northd has updated the Southbound',
-      [[on(node, `${prefix}ovn-nbctl`, `--db=unix:${socket}`, '--no-leader-only', '--wait=sb', 'sync')]],
+      [
+        [
+          nodeCommand(
+            node,
+            `${programPrefix}ovn-nbctl`,
+            `--db=unix:${socketPath}`,
+            '--no-leader-only',
+            '--wait=sb',
+            'sync',
+          ),
+        ],
+      ],
       {
         timeout: timeoutSeconds * 1000,
         isTemporaryRefusal: hasNoLeader,
@@ -106,7 +117,7 @@ export function northboundData({
    * restores that backup if the Northbound has been replaced.
    */
   function planLoad(context: LoadContext, newContents: OvsdbContents): DataLoad {
-    const node = context.writer;
+    const node = context.writableNode;
     let previousBackup: string | null = null;
     const replaceStep = procedureStep(
       'restore',
@@ -114,8 +125,8 @@ export function northboundData({
       async (operator) => {
         previousBackup = await readBackup(node, operator);
         // Store the backup, and record that the replacement begins, in case this run is interrupted.
-        await context.earlierData.write([Buffer.from(previousBackup)]);
-        await context.noteSwitch(true);
+        await context.backupFile.write([Buffer.from(previousBackup)]);
+        await context.recordReplacementBegun(true);
         await operator.run(buildRestoreCommand(node, 'northbound-for-lab.db', newContents.toFile()));
         return formatDataCounts(countNorthboundObjects(newContents));
       },
@@ -131,7 +142,7 @@ export function northboundData({
     return {
       prepare: [],
       replace: [replaceStep],
-      confirm: [syncStep(node)],
+      verify: [syncStep(node)],
       rollBack: (writableNode) => [rollbackStep(writableNode)],
     };
   }
@@ -150,8 +161,8 @@ export function northboundData({
         content: [Buffer.from(contents.toFile())],
       };
     },
-    check: async (server, { name }) => {
-      const file = await fetchNorthboundFile(server, name);
+    check: async (server, { fileNamesText }) => {
+      const file = await fetchNorthboundFile(server, fileNamesText);
       const labContents = await readCurrentContents(server);
       const { contents, format, leftOut } = adaptFileToLab(labContents, file);
       const description = {
@@ -181,7 +192,9 @@ export function adaptFileToLab(
   const { version } = contents.schema;
   const storageKind = isClusteredFile(file.content) ? 'clustered' : 'standalone';
   const format = `${storageKind} database, schema ${version}${version === labVersion ? '' : `, converted to ${labVersion}`}`;
-  const droppedNames = [...contents.convert(labContents.schema), ...dropUnsupportedRows(contents)].map(sanitiseInput);
+  const droppedNames = [...contents.convertToSchema(labContents.schema), ...dropUnsupportedRows(contents)].map(
+    sanitiseInput,
+  );
   const omittedBySchema =
     droppedNames.length === 0 ? [] : [{ what: formatList(droppedNames), why: `Not in the schema ${labVersion}.` }];
   return { contents, format, leftOut: [...replaceSiteSettings(contents, labContents), ...omittedBySchema] };

@@ -35,7 +35,7 @@ export function parseOvsdbFile(file: Buffer): OvsdbContents {
       // Open vSwitch 3.2 and later record a conversion of the existing rows as a schema without a transaction. Any
       // other schema starts a new database.
       if (schema !== null) {
-        if (transaction === null && contents !== null) contents.convert(schema);
+        if (transaction === null && contents !== null) contents.convertToSchema(schema);
         else contents = new OvsdbContents(schema);
       }
       if (transaction !== null && contents !== null) applyTransaction(contents, transaction);

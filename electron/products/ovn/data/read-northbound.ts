@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { isCanaryRow } from '../client/canary-rows.ts';
 import type { OvsdbContents } from './contents.ts';
-import { removeLoadedMarker } from './loaded-mark.ts';
+import { removeLoadedMarker } from './loaded-marker.ts';
 import { parseOvsdbFile } from './read-database.ts';
 import { northboundBackupAdvice, UnreadableFile } from './records.ts';
 
@@ -44,8 +44,8 @@ export function parseLabBackup(printed: string): OvsdbContents {
 }
 
 function removeQuorateRows(contents: OvsdbContents): OvsdbContents {
-  contents.edit('NB_Global', removeLoadedMarker);
-  for (const table of contents.tables) contents.remove(table, (row) => isCanaryRow(table, row));
+  contents.editRows('NB_Global', removeLoadedMarker);
+  for (const table of contents.tables) contents.removeRows(table, (row) => isCanaryRow(table, row));
   return contents;
 }
 

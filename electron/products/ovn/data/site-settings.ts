@@ -3,7 +3,7 @@ import { readMapColumn, readStringColumn, type OvsdbRow } from '../../../../shar
 import { sanitiseInput } from '../../../../shared/text/printable.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { omitColumns, type OvsdbContents } from './contents.ts';
-import { addLoadedMarker } from './loaded-mark.ts';
+import { addLoadedMarker } from './loaded-marker.ts';
 
 const labKeepsOwnReason = 'The lab keeps its own.';
 const noCollectorReason = 'Samples would go to the collectors of the real site.';
@@ -13,7 +13,7 @@ interface SiteTable {
   readonly noun: readonly [one: string, many: string];
   readonly why: string;
   /** By default, all rows are removed. */
-  readonly matches?: (row: OvsdbRow) => boolean;
+  readonly shouldRemove?: (row: OvsdbRow) => boolean;
 }
 
 /**
@@ -28,7 +28,7 @@ const siteTables: readonly SiteTable[] = [
     table: 'Mirror',
     noun: ['remote mirror', 'remote mirrors'],
     why: 'A node would open a tunnel to the sink.',
-    matches: (row) => readStringColumn(row['type']) !== 'local',
+    shouldRemove: (row) => readStringColumn(row['type']) !== 'local',
   },
   {
     table: 'BFD',
@@ -59,8 +59,8 @@ const generatedOptions = ['mac_prefix', 'svc_monitor_mac', 'max_tunid', 'northd_
  * have the lab's schema, and `fileContents` is changed in place. Returns what was left out.
  */
 export function replaceSiteSettings(fileContents: OvsdbContents, labContents: OvsdbContents): readonly OmittedData[] {
-  const omittedTables = siteTables.flatMap(({ table, noun, why, matches }) => {
-    const count = fileContents.remove(table, matches);
+  const omittedTables = siteTables.flatMap(({ table, noun, why, shouldRemove }) => {
+    const count = fileContents.removeRows(table, shouldRemove);
     return count === 0 ? [] : [{ what: `${count} ${plural(count, ...noun)} (${table})`, why }];
   });
   const omitted = [
@@ -70,8 +70,8 @@ export function replaceSiteSettings(fileContents: OvsdbContents, labContents: Ov
   ];
   removeKeys(fileContents, 'Logical_Switch', 'other_config', (key) => key === 'dhcp_relay_port');
   // These columns report what the real site's chassis have bound. ovn-northd sets them again.
-  fileContents.edit('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
-  fileContents.edit('Logical_Router_Port', (row) => omitColumns(row, ['status']));
+  fileContents.editRows('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
+  fileContents.editRows('Logical_Router_Port', (row) => omitColumns(row, ['status']));
   for (const table of ['Connection', 'SSL'])
     for (const [uuid, row] of labContents.rows(table)) fileContents.rows(table).set(uuid, row);
   fileContents.dropDanglingReferences();
@@ -100,7 +100,7 @@ function replaceGlobalRow(fileContents: OvsdbContents, labContents: OvsdbContent
     ...[...labOptions].filter(([key]) => !isTakenFromFile(key)),
     ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
   ];
-  fileContents.remove('NB_Global');
+  fileContents.removeRows('NB_Global');
   if (newRowId !== null)
     fileContents.rows('NB_Global').set(newRowId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
 
@@ -139,7 +139,7 @@ function removeKeys(
   matches: (key: string) => boolean,
 ): number {
   let count = 0;
-  fileContents.edit(table, (row) => {
+  fileContents.editRows(table, (row) => {
     const entries = [...readMapColumn(row[column])];
     const kept = entries.filter(([key]) => !matches(key));
     count += entries.length - kept.length;

@@ -12,7 +12,7 @@ import type { BaseType, ColumnType } from './schema.ts';
 export function dropUnsupportedRows(contents: OvsdbContents): readonly string[] {
   const dropped = contents.tables.flatMap((table) =>
     Object.entries(contents.schema.tables[table]?.columns ?? {}).flatMap(([column, { type }]) => {
-      const count = contents.remove(table, (row) => !fitsColumn(row[column], type));
+      const count = contents.removeRows(table, (row) => !fitsColumn(row[column], type));
       return count === 0 ? [] : [`${count} ${plural(count, 'row', 'rows')} with another ${table}.${column}`];
     }),
   );

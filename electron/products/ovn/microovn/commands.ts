@@ -3,7 +3,7 @@ import type { DatapathType } from '../datapath.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { buildDemoSwitchArgs, buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listLeftoverServers } from '../../../../shared/verdict/leftovers.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -51,7 +51,13 @@ const getTokenName = (node: string) => `token:${node}`;
  */
 export function buildRevokeTokenCommand(executingNode: string, node: string): NodeCommand {
   const transaction = [clusterDatabase.name, { op: 'delete', table: 'Token', where: [['name', '==', node]] }];
-  return on(executingNode, 'ovsdb-client', 'transact', `unix:${clusterDatabase.socket}`, JSON.stringify(transaction));
+  return nodeCommand(
+    executingNode,
+    'ovsdb-client',
+    'transact',
+    `unix:${clusterDatabase.socket}`,
+    JSON.stringify(transaction),
+  );
 }
 
 /**
@@ -75,7 +81,7 @@ export function buildMicroovnBridgeCommand(
 
 /** Builds a command that creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
 export const buildMicroovnSwitchCommand = (executingNode: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand =>
-  on(executingNode, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
+  nodeCommand(executingNode, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
 
 const splitArgs = (line: string) => line.split(' ');
 
@@ -97,7 +103,7 @@ export function buildMicroovnKickCommands(
     const executingNode = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
     if (executingNode === undefined) return [];
     return listRaftServerIds(database, node, leavesByItself ? 'old' : 'all').map((server) =>
-      on(executingNode, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
+      nodeCommand(executingNode, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
     );
   });
 }
@@ -107,7 +113,7 @@ export function buildMicroovnKickCommands(
  * listed as a voter, but never votes. If the removal of a member takes away further votes, the database could lose its
  * majority.
  */
-export function buildKickReplacedCommands(view: LabView): readonly NodeCommand[] {
+export function buildKickLeftoverServersCommands(view: LabView): readonly NodeCommand[] {
   const database = view.databases.find(({ id }) => id === clusterDatabase.id);
   if (database === undefined) return [];
   const { leader } = getQuorum(database);
@@ -116,6 +122,6 @@ export function buildKickReplacedCommands(view: LabView): readonly NodeCommand[]
   return listLeftoverServers(database)
     .filter(isOnLabNode)
     .map(({ id }) =>
-      on(leader, 'microovn.ovn-appctl', '-t', clusterDatabase.ctl, 'cluster/kick', clusterDatabase.name, id),
+      nodeCommand(leader, 'microovn.ovn-appctl', '-t', clusterDatabase.ctl, 'cluster/kick', clusterDatabase.name, id),
     );
 }

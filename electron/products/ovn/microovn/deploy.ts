@@ -10,11 +10,11 @@ import {
 } from '../../../core/recipes/lab-objects.ts';
 import { getDatapathType } from '../datapath.ts';
 import { hasNoLeader } from '../health.ts';
-import { ovnNode, type OvnNodeAddresses, type OvnLab } from '../info.ts';
+import { buildOvnNodeKind, type OvnNodeAddresses, type OvnLab } from '../info.ts';
 import { exampleNetworkSteps } from '../workloads/example.ts';
-import { healthAndPacketSteps } from '../packet.ts';
+import { planHealthAndPacketSteps } from '../packet.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
-import { commandsStep, on, runConcurrently } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, runConcurrently } from '../../../core/recipes/commands.ts';
 import {
   buildAddMemberCommand,
   buildMicroovnBridgeCommand,
@@ -52,7 +52,7 @@ export function readMicroovnSettings({ settings }: LabRequest): {
 export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { form, demo } = readMicroovnSettings(request);
-  const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
+  const labNodes = listNodesToDeploy(request, lab.resources).map((node) => getNodeAddresses(node, subnets));
   const nodeKind = microovnNodeKind(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'microovn', nodeKind),
@@ -83,7 +83,7 @@ export function planMicroovnDeploy(lab: OvnLab): readonly Step[] {
     ...runConcurrently([...tokenSteps, ...portStepsBeforeJoins]),
     ...joinWaves.flatMap((wave) => runConcurrently(wave.map(({ node }) => microovnJoinStep(node)))),
     ...runConcurrently([...portStepsAfterJoins, microovnWorkloadStep(request, labNodes)]),
-    ...healthAndPacketSteps(lab, labNodes, demo, healthStep),
+    ...planHealthAndPacketSteps(lab, labNodes, demo, healthStep),
     ...exampleNetworkSteps(lab, 'microovn.', labNodes),
   ];
 }
@@ -98,7 +98,7 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
   const kickCommands = view === null ? [] : buildMicroovnKickCommands(view, node, /* leavesByItself */ false);
   if (kickCommands.length === 0) return [];
   // Only a node that still has its cluster certificate has state to reset.
-  const resetCommand = on(
+  const resetCommand = nodeCommand(
     node,
     'sh',
     '-c',
@@ -119,7 +119,7 @@ export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'nod
   const chains = labNodes.map(({ node }) => [waitReadyCommand(node)]);
   return commandsStep(`ready${idSuffix}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
-    asNodesStart: true,
+    runsAsEachNodeStarts: true,
     explainFailure: explainMicroovnError,
   });
 }
@@ -129,7 +129,7 @@ export function microovnReadyStep(labNodes: readonly Pick<OvnNodeAddresses, 'nod
  * daemon.
  */
 function bootstrapStep(node: string): Step {
-  const chain = [waitReadyCommand(node), on(node, 'microovn', 'cluster', 'bootstrap')];
+  const chain = [waitReadyCommand(node), nodeCommand(node, 'microovn', 'cluster', 'bootstrap')];
   return commandsStep('bootstrap', `Bootstrap on ${node}`, [chain], {
     timeout: 180_000,
     runsWithPrevious: true,
@@ -137,7 +137,7 @@ function bootstrapStep(node: string): Step {
   });
 }
 
-const waitReadyCommand = (node: string): NodeCommand => on(node, 'microovn', 'waitready', '--timeout', '60');
+const waitReadyCommand = (node: string): NodeCommand => nodeCommand(node, 'microovn', 'waitready', '--timeout', '60');
 
 /**
  * A step that creates a join token for `node`.
@@ -192,7 +192,7 @@ export function microovnWorkloadStep(request: LabRequest, labNodes: readonly Ovn
   const { demo } = readMicroovnSettings(request);
   const chains = labNodes.map((labNode) => [
     buildMicroovnBridgeCommand(labNode, getDatapathType(request), demo),
-    ...(demo ? [on(labNode.node, 'workload-ports')] : []),
+    ...(demo ? [nodeCommand(labNode.node, 'workload-ports')] : []),
   ]);
   const [id, title] = demo ? ['demo', 'Connect the workload ports'] : ['mtu', 'Set the MTU for workloads'];
   return commandsStep(`${id}${idSuffix}`, title, chains, { timeout: 90_000, explainFailure: explainMicroovnError });
@@ -203,7 +203,7 @@ export function microovnWorkloadStep(request: LabRequest, labNodes: readonly Ovn
  * environment.
  */
 export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
-  return ovnNode(request, image, {
+  return buildOvnNodeKind(request, image, {
     MICROOVN_ELECTION_TIMER: String(readMicroovnSettings(request).electionTimer),
   });
 }
@@ -214,8 +214,8 @@ export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
  * @throws LabError 'source/silent' if no members are known and a node that has run before does not respond, since that
  *   node may be a member
  */
-export function listMicroovnMembers({ found, view }: CurrentLabState): ReadonlySet<string> {
-  const startedNodes = found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
+export function listMicroovnMembers({ resources, view }: CurrentLabState): ReadonlySet<string> {
+  const startedNodes = resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
   const unresponsiveNodes = (view?.nodes ?? [])
     .filter(({ name, answers: observation }) => startedNodes.includes(name) && !observation.answers)
     .map(({ name }) => name);

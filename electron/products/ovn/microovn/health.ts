@@ -1,10 +1,14 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses } from '../info.ts';
-import { checkMemberJoined, checkMembership, checkMemberStatuses } from '../../../core/recipes/database-health.ts';
+import {
+  describeIncompleteJoin,
+  describeMembershipMismatch,
+  describeStatusMismatch,
+} from '../../../core/recipes/database-health.ts';
 import { describeMissingChassis, describeUnboundPorts, describeMissingOvsdbReplicas } from '../health.ts';
-import { on } from '../../../core/recipes/commands.ts';
-import { waitForPort } from '../workloads/demo-ports.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { buildWaitForPortCommand } from '../workloads/demo-ports.ts';
 
 /**
  * Waits until all nodes are members with their final role, every database has its replicas and a leader, and all
@@ -23,7 +27,7 @@ export function microovnHealthStep(labNodes: readonly OvnNodeAddresses[], hasDem
       describeMissingCentral(view, nodes) ??
       describeMissingChassis(view, nodes) ??
       (hasDemoPorts ? describeUnboundPorts(view, nodes) : null),
-    script: nodes.flatMap((node) => buildWaitCommands(node, hasDemoPorts)),
+    exportedCommands: nodes.flatMap((node) => buildWaitCommands(node, hasDemoPorts)),
   };
 }
 
@@ -39,11 +43,11 @@ export function microovnJoinedStep(node: string, hasDemoPorts: boolean): Step {
     node,
     timeout: 90_000,
     unmet: (view) =>
-      checkMemberJoined(view, node, 'ONLINE') ??
+      describeIncompleteJoin(view, node, 'ONLINE') ??
       describeMissingServers(view, node) ??
       describeMissingChassis(view, [node]) ??
       (hasDemoPorts ? describeUnboundPorts(view, [node]) : null),
-    script: buildWaitCommands(node, hasDemoPorts),
+    exportedCommands: buildWaitCommands(node, hasDemoPorts),
   };
 }
 
@@ -51,9 +55,9 @@ export function microovnJoinedStep(node: string, hasDemoPorts: boolean): Step {
  * Builds the commands with which an exported script waits until a node has its daemon, its chassis and any demo port.
  */
 const buildWaitCommands = (node: string, hasDemoPorts: boolean): readonly NodeCommand[] => [
-  on(node, 'microovn', 'waitready', '--timeout', '60'),
-  on(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
-  ...(hasDemoPorts ? [waitForPort(node)] : []),
+  nodeCommand(node, 'microovn', 'waitready', '--timeout', '60'),
+  nodeCommand(node, 'microovn.ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+  ...(hasDemoPorts ? [buildWaitForPortCommand(node)] : []),
 ];
 
 /**
@@ -77,7 +81,7 @@ function describeMissingServers(view: LabView, node: string): string | null {
  * spares.
  */
 function describeMissingMembers(view: LabView, nodes: readonly string[]): string | null {
-  const membershipProblem = checkMembership(view, nodes);
+  const membershipProblem = describeMembershipMismatch(view, nodes);
   if (membershipProblem !== null) return membershipProblem;
   const pendingMembers = view.members.filter(({ role }) => role === 'PENDING').map(({ name }) => name);
   if (pendingMembers.length > 0) return `PENDING: ${pendingMembers.join(', ')}`;
@@ -87,7 +91,7 @@ function describeMissingMembers(view: LabView, nodes: readonly string[]): string
   const standbyCount = listMembersWithRole(view, 'stand-by').length;
   if (voterCount !== expectedVoters) return `${voterCount} of ${expectedVoters} voters`;
   if (standbyCount !== expectedStandbys) return `${standbyCount} of ${expectedStandbys} stand-bys`;
-  return checkMemberStatuses(view, 'ONLINE');
+  return describeStatusMismatch(view, 'ONLINE');
 }
 
 function listMembersWithRole(view: LabView, role: string): readonly string[] {

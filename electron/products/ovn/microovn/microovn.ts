@@ -3,7 +3,14 @@ import { watchOvn } from '../observe/observe-ovn.ts';
 import type { OvnSources } from '../observe/sources.ts';
 import { MembersWatch } from './observe/members-watch.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
-import { demoParameter, namespacesParameter, northbound, ovnNetworks, southbound, switchPrivileges } from '../info.ts';
+import {
+  demoParameter,
+  namespacesParameter,
+  northbound,
+  ovnNetworks,
+  southbound,
+  openVswitchPrivileges,
+} from '../info.ts';
 import { waitForExitCommand } from '../../../core/recipes/commands.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkloadAction } from '../workloads/add-workload.ts';
@@ -24,7 +31,7 @@ import type { LogFile } from '../../../core/recipes/log-file.ts';
 import { ovsLogs } from '../logs.ts';
 import { microovnTroubles } from './troubles.ts';
 import { withStoppedDaemons } from './observe/stopped-daemons.ts';
-import { withFormerMembers } from './observe/former-members.ts';
+import { withFormerMemberWarnings } from './observe/former-members.ts';
 import { microovnRecoverAction } from './recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
@@ -41,7 +48,7 @@ const clusterDatabase = {
 const clientTlsFiles = {
   certificate: `${microovnCommonFolder}/data/pki/client-cert.pem`,
   key: `${microovnCommonFolder}/data/pki/client-privkey.pem`,
-  authority: `${microovnCommonFolder}/data/pki/cacert.pem`,
+  caCertificate: `${microovnCommonFolder}/data/pki/cacert.pem`,
 };
 
 const info: Omit<RecipeInfo, 'actions'> = {
@@ -90,7 +97,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'ping -c 3 -I vm1 10.0.0.2',
   ],
   connections: [northbound, southbound].map(({ id, ports }) => ovnConnection(id, ports.clients, clientTlsFiles)),
-  privileges: switchPrivileges,
+  privileges: openVswitchPrivileges,
   canResize: true,
   hasNetwork: true,
 };
@@ -99,7 +106,7 @@ const logFolder = '/var/snap/microovn/common/logs';
 
 /** The log files, one per service. The daemon's log has no levels (`resources/images/microovn/src/daemon/log.ts`). */
 const logs: readonly LogFile[] = [
-  { name: 'daemon', path: `${logFolder}/daemon.log`, format: { time: /^([\dT:.-]+Z) / } },
+  { name: 'daemon', path: `${logFolder}/daemon.log`, format: { timestampPattern: /^([\dT:.-]+Z) / } },
   ...ovsLogs(logFolder, ['ovn-ovsdb-server-nb', 'ovn-ovsdb-server-sb', 'ovn-northd', 'chassis']),
   ...ovsLogs(logFolder, ['switch', 'switch-database', 'cluster']),
 ];
@@ -111,11 +118,13 @@ const logs: readonly LogFile[] = [
  */
 const buildServerPaths = (socketStem: string, serviceName: string) => ({
   socket: `${microovnCommonFolder}/run/${socketStem}.sock`,
-  ctl: `${microovnCommonFolder}/run/${socketStem}.ctl`,
+  controlSocket: `${microovnCommonFolder}/run/${socketStem}.ctl`,
   log: `${microovnCommonFolder}/logs/${serviceName}.log`,
   appctl: 'microovn.ovn-appctl',
   // The cluster database has no service of its own, because the MicroOVN daemon starts it.
-  ...(serviceName === 'cluster' ? {} : { service: { name: serviceName, start: `snap start microovn.${serviceName}` } }),
+  ...(serviceName === 'cluster'
+    ? {}
+    : { service: { name: serviceName, startCommand: `snap start microovn.${serviceName}` } }),
 });
 
 const northboundServerPaths = buildServerPaths('ovn/ovnnb_db', 'ovn-ovsdb-server-nb');
@@ -129,8 +138,8 @@ const northboundServerPaths = buildServerPaths('ovn/ovnnb_db', 'ovn-ovsdb-server
 const buildDaemonPaths = (program: string, socketFolder: string, service: string, snapService = service) => ({
   program,
   service,
-  start: `snap start microovn.${snapService}`,
-  run: `${microovnCommonFolder}/run/${socketFolder}`,
+  startCommand: `snap start microovn.${snapService}`,
+  runFolder: `${microovnCommonFolder}/run/${socketFolder}`,
   log: `${microovnCommonFolder}/logs/${service}.log`,
 });
 
@@ -141,26 +150,27 @@ const sources: OvnSources = {
       ...clusterDatabase,
       name: 'MicroOVN',
       ...buildServerPaths('cluster/db', 'cluster'),
-      disk: `${microovnCommonFolder}/state`,
+      freeSpacePath: `${microovnCommonFolder}/state`,
     },
     {
       ...northbound,
       name: 'OVN_Northbound',
       ...northboundServerPaths,
-      disk: `${microovnCommonFolder}/data/central/db/ovnnb_db.db`,
+      freeSpacePath: `${microovnCommonFolder}/data/central/db/ovnnb_db.db`,
     },
     {
       ...southbound,
       name: 'OVN_Southbound',
       ...buildServerPaths('ovn/ovnsb_db', 'ovn-ovsdb-server-sb'),
-      disk: `${microovnCommonFolder}/data/central/db/ovnsb_db.db`,
+      freeSpacePath: `${microovnCommonFolder}/data/central/db/ovnsb_db.db`,
     },
   ],
-  membership: (lab, ovn) => lab.add(new MembersWatch(lab, ovn, `${microovnCommonFolder}/state/control.socket`)),
+  createMembershipObserver: (lab, ovn) =>
+    lab.addPart(new MembersWatch(lab, ovn, `${microovnCommonFolder}/state/control.socket`)),
   hasWorkloads: true,
   clients: {
-    getTls: () => clientTlsFiles,
-    serverCertificate: (id) => `${microovnCommonFolder}/data/pki/ovn${id}-cert.pem`,
+    getTlsFiles: () => clientTlsFiles,
+    getServerCertificatePath: (id) => `${microovnCommonFolder}/data/pki/ovn${id}-cert.pem`,
     listenerSource: 'by table',
     getRenewalRemedy: (node, certificateOwner) => ({
       do: 'type',
@@ -169,10 +179,10 @@ const sources: OvnSources = {
     }),
   },
   northd: {
-    run: `${microovnCommonFolder}/run/ovn`,
-    log: `${microovnCommonFolder}/logs/ovn-northd.log`,
+    runFolder: `${microovnCommonFolder}/run/ovn`,
+    logPath: `${microovnCommonFolder}/logs/ovn-northd.log`,
     startedBy: 'runit',
-    start: 'snap start microovn.ovn-northd',
+    startCommand: 'snap start microovn.ovn-northd',
   },
   chassis: {
     controller: buildDaemonPaths('ovn-controller', 'ovn', 'chassis'),
@@ -188,9 +198,13 @@ const sources: OvnSources = {
 const canary: CanarySpec = {
   database: northbound.id,
   getObservedSettings: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (clientNode) => createNorthboundClient(clientNode, clientTlsFiles, { socket: northboundServerPaths.socket }),
+  createClient: (clientNode) =>
+    createNorthboundClient(clientNode, clientTlsFiles, { socketPath: northboundServerPaths.socket }),
   workloads: ovnDrillWorkloads,
-  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', `${microovnCommonFolder}/run/ovn/ovnnb_db.pid`] }),
+  buildKillServerCommand: (node) => ({
+    node,
+    words: ['pkill', '-KILL', '-F', `${microovnCommonFolder}/run/ovn/ovnnb_db.pid`],
+  }),
 };
 
 /** The recipe `microovn`: a MicroOVN cluster that is set up and resized with MicroOVN's own commands. */
@@ -199,7 +213,7 @@ export const microovn = defineRecipe({
   image: 'microovn',
   programPattern: /^micro(?:ovn|cloud)/,
   logs,
-  ports: () => [
+  listKnownPorts: () => [
     ...ovnRaftPorts,
     { transport: 'TCP', port: 6686, name: 'MicroOVN' },
     { transport: 'TCP', port: 6645, name: 'Cluster DB' },
@@ -207,18 +221,21 @@ export const microovn = defineRecipe({
   ],
   networks: () => ovnNetworks,
   check: checkDatapath,
-  deploy: planMicroovnDeploy,
+  planDeploy: planMicroovnDeploy,
   formsCluster: (request) => readMicroovnSettings(request).form,
-  addMember: planMicroovnAddMember,
-  removeMember: planMicroovnRemoveMember,
+  planAddMember: planMicroovnAddMember,
+  planRemoveMember: planMicroovnRemoveMember,
   // A `microovn` process runs for the whole of a bootstrap or a join, so the node is idle when none is left.
-  waitUntilIdle: waitForExitCommand('microovn', 90),
+  buildIdleWaitCommand: waitForExitCommand('microovn', 90),
   actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
   disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
   troubles: microovnTroubles,
   canary,
-  data: northboundData({ idleMiB: 60, socket: northboundServerPaths.socket, prefix: 'microovn.' }),
-  observe: observeWith((lab) => withFormerMembers(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources))), {
-    probesPeers: true,
-  }),
+  data: northboundData({ idleMiB: 60, socketPath: northboundServerPaths.socket, programPrefix: 'microovn.' }),
+  observe: observeWith(
+    (lab) => withFormerMemberWarnings(lab.request.name, withStoppedDaemons(lab, watchOvn(lab, sources))),
+    {
+      probesPeers: true,
+    },
+  ),
 });

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { recoverQuorumAction } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
@@ -23,14 +23,14 @@ const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-
  * the clients on all survivors, and removes the lost chassis.
  */
 export const microovnRecoverAction = recoverQuorumAction({
-  comparedByFiles: [],
+  databasesComparedByFiles: [],
   // Lost writes do not matter in MicroOVN's own database, whose list of members the recovery rewrites anyway.
-  disposableDatabases: ['cluster'],
+  disposableDatabaseIds: ['cluster'],
   createComparer: () => createOvsdbFileComparer(getDatabaseFile),
-  steps: ({ node, view, found, request, gaveUp }, lostNodes) => {
+  planSteps: ({ node, view, resources, request, abandonedNodes }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
     // An interrupted earlier attempt has already passed its checks, and this run only continues it.
-    const isResumed = gaveUp !== undefined;
+    const isResumed = abandonedNodes !== undefined;
     if (databaseWithoutVote !== undefined && !isResumed)
       throw new LabError(
         'input/invalid',
@@ -40,19 +40,19 @@ export const microovnRecoverAction = recoverQuorumAction({
           fix: 'Choose a voter.',
         },
       );
-    const survivors = found.nodes.filter(
+    const survivors = resources.nodes.filter(
       (candidate) => candidate.state === 'running' && !lostNodes.includes(candidate.node),
     );
     const buildCtlCommand = (program: string, ...args: readonly string[]) =>
-      on(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
+      nodeCommand(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
     return [
       commandsStep(
         'stop',
         `Stop the daemon and the servers of ${node}`,
         [buildStopServicesCommands(node, ['daemon', ...serverServices])],
         {
-          undo: [on(node, 'sv', 'up', ...serverServices, 'daemon')],
-          undoAtOnce: true,
+          undo: [nodeCommand(node, 'sv', 'up', ...serverServices, 'daemon')],
+          undoesWithoutAsking: true,
         },
       ),
       commandsStep(
@@ -66,7 +66,12 @@ export const microovnRecoverAction = recoverQuorumAction({
       commandsStep(
         'start',
         `Start the daemon and the servers of ${node}`,
-        [[on(node, 'sv', 'up', ...serverServices, 'daemon'), on(node, 'microovn', 'waitready', '--timeout', '100')]],
+        [
+          [
+            nodeCommand(node, 'sv', 'up', ...serverServices, 'daemon'),
+            nodeCommand(node, 'microovn', 'waitready', '--timeout', '100'),
+          ],
+        ],
         { timeout: 120_000 },
       ),
       commandsStep(
@@ -75,7 +80,7 @@ export const microovnRecoverAction = recoverQuorumAction({
         [
           // Each member is only removed if it is still listed.
           lostNodes.map((lostNode) =>
-            on(
+            nodeCommand(
               node,
               'sh',
               '-c',
@@ -88,7 +93,7 @@ export const microovnRecoverAction = recoverQuorumAction({
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
-        survivors.map(({ node: name }) => [on(name, 'sv', 'kill', 'ovn-northd', 'chassis')]),
+        survivors.map(({ node: name }) => [nodeCommand(name, 'sv', 'kill', 'ovn-northd', 'chassis')]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
       ),
       commandsStep(

@@ -4,13 +4,13 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
-import { refuseQuorumLoss } from '../../../core/recipes/database-health.ts';
+import { refuseRemovalThatLosesQuorum } from '../../../core/recipes/database-health.ts';
 import { hasNoLeader, describeIncompleteOvnRemoval } from '../health.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
-import { joinedPacketStep } from '../packet.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { buildMicroovnKickCommands, buildKickReplacedCommands } from './commands.ts';
+import { planPacketStepAfterJoin } from '../packet.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { buildMicroovnKickCommands, buildKickLeftoverServersCommands } from './commands.ts';
 import {
   microovnWorkloadStep,
   microovnJoinStep,
@@ -37,7 +37,7 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
   const peer = choosePeer(lab, node);
   const isAlreadyMember = listMicroovnMembers(lab).has(node);
   const mayHaveOldToken = true;
-  const rollbackCommands = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
+  const rollbackCommands = [nodeCommand(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
     nodesStep(request, [nodeAddresses], microovnNodeKind(request, image)),
     microovnReadyStep([nodeAddresses]),
@@ -48,7 +48,7 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
     microovnWorkloadStep(request, [nodeAddresses]),
     chassisOptionsStep(lab, node, 'microovn.'),
     microovnJoinedStep(node, hasDemoNetwork),
-    joinedPacketStep(nodeAddresses, getNodeAddresses(peer, subnets)),
+    planPacketStepAfterJoin(nodeAddresses, getNodeAddresses(peer, subnets)),
   ];
 }
 
@@ -64,26 +64,26 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
   const isForcedOrTooBroken = needsForcedRemoval(lab);
   const { demo: hasDemoNetwork } = readMicroovnSettings(request);
   const view = requireView(lab);
-  const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  const isRunning = lab.resources.nodes.some((found) => found.node === node && found.state === 'running');
   const usesForce = isForcedOrTooBroken || !isRunning;
   assertNotOnlyCentral(view, node, isRunning);
   // `cluster` is MicroOVN's own database. It keeps its quorum if another member takes over the vote.
   const transfersVote = !usesForce && canTransferVote(view, node);
-  refuseQuorumLoss(view, node, transfersVote ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
+  refuseRemovalThatLosesQuorum(view, node, transfersVote ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
   const peer = choosePeer(lab, node);
   const member = view.members.find(({ name }) => name === node);
-  const removeCommand = on(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
+  const removeCommand = nodeCommand(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
   // A MicroOVN daemon that responds removes its own servers from the databases, even with `--force`.
   const leavesByItself = !usesForce || (isRunning && member?.status === 'ONLINE');
   const leaveCommands = [
-    ...buildKickReplacedCommands(view),
+    ...buildKickLeftoverServersCommands(view),
     ...buildMicroovnKickCommands(view, node, leavesByItself),
     ...(member === undefined ? [] : [removeCommand]),
   ];
   const cleanupCommands = [
-    ...(usesForce ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
+    ...(usesForce ? [nodeCommand(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
     ...(hasDemoNetwork
-      ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
+      ? [nodeCommand(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
       : []),
   ];
   const stepIfAnyCommands = (id: string, title: string, chain: readonly NodeCommand[]) =>
@@ -96,7 +96,7 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
             explainFailure: explainMicroovnError,
           }),
         ];
-  const remainingNodes = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
+  const remainingNodes = lab.resources.nodes.map((found) => found.node).filter((name) => name !== node);
   // If the node runs but does not leave by itself, its ovn-controller would register the chassis again after
   // `chassis-del`.
   const mustKillChassis = isRunning && !leavesByItself;
@@ -151,7 +151,7 @@ function waitUntilRemovedStep(remainingNodes: readonly string[], node: string): 
     title: `Wait until no database lists ${node}`,
     timeout: 60_000,
     unmet: (view) => describeIncompleteOvnRemoval(view, node),
-    script: remainingNodes.map((name) => on(name, 'microovn', 'waitready', '--timeout', '60')),
+    exportedCommands: remainingNodes.map((name) => nodeCommand(name, 'microovn', 'waitready', '--timeout', '60')),
   };
 }
 
@@ -159,7 +159,7 @@ function waitUntilRemovedStep(remainingNodes: readonly string[], node: string): 
  * Chooses the peer: the member that runs the commands to add or remove `node`. Cluster commands only work on a member
  * that is ONLINE and not cut off. Some also use local sockets, so a member with replicas of all databases is preferred.
  */
-function choosePeer({ found, view }: CurrentLabState, node: string): string {
+function choosePeer({ resources, view }: CurrentLabState, node: string): string {
   const rank = (name: string) => {
     const canReachQuorum = findUnreachableQuorum(view, name) === undefined;
     const nodeView = view?.nodes.find((one) => one.name === name);
@@ -174,7 +174,9 @@ function choosePeer({ found, view }: CurrentLabState, node: string): string {
     ];
     return criteria.reduce((sum, isMet) => sum * 2 + Number(isMet), 0);
   };
-  const runningNodes = found.nodes.filter((one) => one.state === 'running' && one.node !== node).map((one) => one.node);
+  const runningNodes = resources.nodes
+    .filter((one) => one.state === 'running' && one.node !== node)
+    .map((one) => one.node);
   const [peer] = runningNodes.toSorted((a, b) => rank(b) - rank(a));
   if (peer === undefined) throw new LabError('node/not-running', 'No other node is running.');
   return peer;

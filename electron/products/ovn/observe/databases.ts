@@ -42,14 +42,14 @@ export class OvnDatabases implements ObserverPart {
   readonly #syncWatches: readonly SyncWatch[];
   readonly #replicationWatches: readonly ReplicationWatch[];
   readonly #servicePoller: ServicePoller;
-  readonly #contentMonitors: { readonly watch: TablesWatch; readonly replicationWatch: ReplicationWatch }[] = [];
+  readonly #contentMonitors: { readonly tablesWatch: TablesWatch; readonly replicationWatch: ReplicationWatch }[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
-    { databases, sync, isClient: isChassisOnly }: OvnSources,
+    { databases, activeBackup, isChassisOnly }: OvnSources,
     baseSurroundings: Omit<RaftWatchContext, 'isDiskFull'>,
   ) {
-    const getPathOnDatabaseDisk = ({ disk, file }: ObservedOvnDatabase) => disk ?? file;
+    const getPathOnDatabaseDisk = ({ freeSpacePath, file }: ObservedOvnDatabase) => freeSpacePath ?? file;
     const files = databases.flatMap((database) => getPathOnDatabaseDisk(database) ?? []);
     const disks = lab.openSources(
       (source) => new DiskSource(source, files),
@@ -57,17 +57,22 @@ export class OvnDatabases implements ObserverPart {
     );
     const isDiskFull = (node: string, database: ObservedOvnDatabase) =>
       disks.get(node)?.isFull(getPathOnDatabaseDisk(database) ?? '') === true;
-    const options = { sockets: lab.sockets, now: lab.now, onChange: lab.reportChange, onConfirm: lab.reportUnchanged };
-    const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowestMs };
-    const findNodeByAddress = (address: string) => lab.nodes.findByAddress(address);
-    const usesRaft = sync === undefined;
+    const options = {
+      sockets: lab.getSockets,
+      now: lab.now,
+      onChange: lab.reportChange,
+      onUnchanged: lab.reportUnchanged,
+    };
+    const surroundings = { ...baseSurroundings, isDiskFull, getLinkDelayMs: () => lab.links.worstDelayMs };
+    const findNodeByAddress = (address: string) => lab.nodes.findNameByAddress(address);
+    const usesRaft = activeBackup === undefined;
     this.#raftWatches = usesRaft
-      ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, surroundings }))
+      ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, context: surroundings }))
       : [];
     this.#syncWatches = usesRaft
       ? []
-      : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt: findNodeByAddress, isDiskFull }));
-    this.#servicePoller = lab.add(new ServicePoller(lab, []));
+      : databases.map((one) => new SyncWatch(one, { ...options, ...activeBackup, findNodeByAddress, isDiskFull }));
+    this.#servicePoller = lab.addPart(new ServicePoller(lab, []));
     this.#replicationWatches = [...this.#raftWatches, ...this.#syncWatches];
   }
 
@@ -75,15 +80,15 @@ export class OvnDatabases implements ObserverPart {
   monitorContents(
     id: ObservedOvnDatabase['id'],
     tables: TableRequests,
-  ): { readonly watch: TablesWatch; readonly socket: string } {
+  ): { readonly tablesWatch: TablesWatch; readonly socketPath: string } {
     const replicationWatch = this.#replicationWatches.find(({ database }) => database.id === id);
     const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.reportChange);
-    if (replicationWatch !== undefined) this.#contentMonitors.push({ watch, replicationWatch });
-    return { watch, socket: replicationWatch?.database.socket ?? '' };
+    if (replicationWatch !== undefined) this.#contentMonitors.push({ tablesWatch: watch, replicationWatch });
+    return { tablesWatch: watch, socketPath: replicationWatch?.database.socket ?? '' };
   }
 
-  views(): readonly DatabaseView[] {
-    return this.#replicationWatches.map((one) => one.view());
+  listViews(): readonly DatabaseView[] {
+    return this.#replicationWatches.map((one) => one.getView());
   }
 
   listServers(node: string): readonly Server[] {
@@ -109,15 +114,24 @@ export class OvnDatabases implements ObserverPart {
   warnings(hasPersisted: HasPersisted, findQuote: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
     const isWorkingVoter = (node: string) =>
-      this.#raftWatches.some((raft) => getQuorum(raft.view()).voting.includes(node));
+      this.#raftWatches.some((raft) => getQuorum(raft.getView()).voting.includes(node));
     return [
       ...this.#replicationWatches.flatMap((one) =>
-        listOvsdbWarnings({ lab, database: one.view(), server: one.database, isMember: isWorkingVoter }, hasPersisted),
+        listOvsdbWarnings(
+          { lab, database: one.getView(), serverPaths: one.database, isMember: isWorkingVoter },
+          hasPersisted,
+        ),
       ),
       ...this.#raftWatches.flatMap((raft) => [
-        ...raft.warnings(),
+        ...raft.listWarnings(),
         ...listStoppedServerWarnings(
-          { lab, database: raft.view(), server: raft.database, serviceStates: this.#servicePoller, findQuote },
+          {
+            lab,
+            database: raft.getView(),
+            serverDefinition: raft.database,
+            serviceStates: this.#servicePoller,
+            findQuote,
+          },
           hasPersisted,
         ),
       ]),
@@ -137,7 +151,7 @@ export class OvnDatabases implements ObserverPart {
       return warning;
     // The log has lines about all peers, so only those with the addresses of the affected peers are searched. An
     // unreachable replica without named peers is cut off from the leader.
-    const peers = warning.peers ?? (code === 'replica/unreachable' ? getQuorum(watch.view()).leaders : []);
+    const peers = warning.peers ?? (code === 'replica/unreachable' ? getQuorum(watch.getView()).leaders : []);
     const hosts = peers.flatMap((peer) => findNodeAddress(this.lab.nodes.findByName(peer), 'mgmt') ?? []);
     const quote = findQuote(node, log, restrictConnectionPatterns(hosts));
     return quote === null ? warning : { ...warning, quote };
@@ -145,25 +159,28 @@ export class OvnDatabases implements ObserverPart {
 
   /** Passes the lab's current nodes to the replication watches, which open or close their connections accordingly. */
   follow(nodes: readonly WatchedNode[]): void {
-    for (const one of this.#replicationWatches) one.nodes(nodes);
+    for (const one of this.#replicationWatches) one.setNodes(nodes);
   }
 
   /** Refreshes the databases after a change, and chooses again from which node their contents are read. */
-  react(): void {
-    for (const one of this.#replicationWatches) one.refresh();
-    for (const { watch, replicationWatch } of this.#contentMonitors) {
-      const servers = replicationWatch instanceof SyncWatch ? replicationWatch.readable : replicationWatch.sources;
-      watch.choose(this.lab.nodes.preferConnected<Server>(servers));
+  reactToChange(): void {
+    for (const one of this.#replicationWatches) one.invalidateView();
+    for (const { tablesWatch, replicationWatch } of this.#contentMonitors) {
+      const servers =
+        replicationWatch instanceof SyncWatch ? replicationWatch.readableSources : replicationWatch.sources;
+      tablesWatch.selectSource(this.lab.nodes.preferConnected<Server>(servers));
     }
   }
 
   /** True once all servers are settled, the contents are loaded, and each watch has made its first assessment. */
   get settled(): boolean {
     return (
-      this.lab.nodes.running.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
-      this.#contentMonitors.every(({ watch, replicationWatch }) => watch.loaded || !hasAnySession(replicationWatch)) &&
-      this.#syncWatches.every((sync) => sync.measured) &&
-      this.#raftWatches.every((raft) => raft.isJudged)
+      this.lab.nodes.runningNames.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
+      this.#contentMonitors.every(
+        ({ tablesWatch, replicationWatch }) => tablesWatch.isLoaded || !hasAnySession(replicationWatch),
+      ) &&
+      this.#syncWatches.every((sync) => sync.areAllBackupsCompared) &&
+      this.#raftWatches.every((raft) => raft.isDiagnosisComplete)
     );
   }
 

@@ -1,4 +1,4 @@
-import { hasVotes, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { ChassisView } from '../../../../shared/model/logical-view.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
@@ -13,12 +13,12 @@ import { ChassisWatch } from './chassis/watch.ts';
 import { LogQuotes, type FindQuote } from './daemons/log-quotes.ts';
 import { OvnDatabases } from './databases.ts';
 import { NetworkReader } from './network/reader.ts';
-import { hasLoadedMarker } from '../data/loaded-mark.ts';
+import { hasLoadedMarker } from '../data/loaded-marker.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
 import { NorthdWatch, resolveRemotes } from './northd/watch.ts';
 import type { ProductMember, ProductMembership, OvnSources } from './sources.ts';
-import { unformedWarning, addUnfinishedMembers } from './unfinished.ts';
+import { buildUnformedWarning, addUnfinishedMembers } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
 import { adviseUpgradeBeforeConversion } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
@@ -65,16 +65,17 @@ class OvnWatch implements ProductWatch {
     private readonly sources: OvnSources,
   ) {
     const { nodes } = lab;
-    this.#debouncer = lab.add(new ProblemDebouncer(lab.reportChange));
-    this.#faultDelays = lab.add(new FaultDelays(lab));
+    this.#debouncer = lab.addPart(new ProblemDebouncer(lab.reportChange));
+    this.#faultDelays = lab.addPart(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
-      nodeAt: (address) => nodes.findByAddress(address),
-      nodeAnswers: (node) => this.#observeNode(node).answers,
-      memberRole: (node) => this.#membership?.all.find(({ member }) => member.name === node)?.member.role ?? null,
-      isCentral: (node) => getListedServices(this.#membership?.all ?? [], node).includes('central'),
-      isUnjoined: (node) => this.#membership?.unjoined(node) != null,
+      findNodeByAddress: (address) => nodes.findNameByAddress(address),
+      isNodeResponding: (node) => this.#observeNode(node).answers,
+      getMemberRole: (node) =>
+        this.#membership?.members.find(({ member }) => member.name === node)?.member.role ?? null,
+      isCentral: (node) => getListedServices(this.#membership?.members ?? [], node).includes('central'),
+      isUnjoined: (node) => this.#membership?.getUnjoinedObservation(node) != null,
     });
-    this.#databases = lab.add(databases);
+    this.#databases = lab.addPart(databases);
     const { clients } = sources;
     // The database `cluster` is MicroOVN's own, and gets neither a client probe nor a schema check.
     for (const database of sources.databases) {
@@ -84,38 +85,41 @@ class OvnWatch implements ProductWatch {
       if (clients !== undefined)
         this.#clientProbes.set(database.id, probeClients(lab, createOvsdbProbe(lab, database, clients, getRemotes)));
     }
-    this.#northd = lab.add(new NorthdWatch(lab, sources));
-    this.#logQuotes = lab.add(new LogQuotes(lab));
-    this.#chassis = sources.chassis === null ? null : lab.add(new ChassisWatch(lab, sources.chassis));
+    this.#northd = lab.addPart(new NorthdWatch(lab, sources));
+    this.#logQuotes = lab.addPart(new LogQuotes(lab));
+    this.#chassis = sources.chassis === null ? null : lab.addPart(new ChassisWatch(lab, sources.chassis));
     const contents = {
       nb: databases.monitorContents('nb', northboundTables),
       sb: databases.monitorContents('sb', southboundTables),
     };
     for (const database of sources.databases)
       if (database.id !== 'cluster')
-        this.#schemaChecks.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
-    this.#northbound = contents.nb.watch;
+        this.#schemaChecks.set(
+          database.id,
+          lab.addPart(new SchemaCheck(lab, database, contents[database.id].tablesWatch)),
+        );
+    this.#northbound = contents.nb.tablesWatch;
     this.#networkReader = new NetworkReader(contents.nb, contents.sb, {
-      nodeOf: (chassis) => this.#findChassisNode(chassis),
-      runs: (node) => nodes.getState(node) === 'running',
-      bfdOf: (node) => this.#chassis?.getBfdState(node) ?? null,
+      findNodeOfChassis: (chassis) => this.#findChassisNode(chassis),
+      isNodeRunning: (node) => nodes.getState(node) === 'running',
+      getBfdState: (node) => this.#chassis?.getBfdState(node) ?? null,
     });
     this.#membership =
-      sources.membership?.(lab, {
-        contents: (id, tables) => databases.monitorContents(id, tables).watch,
+      sources.createMembershipObserver?.(lab, {
+        watchTables: (id, tables) => databases.monitorContents(id, tables).tablesWatch,
         isResponding: (node) => this.#observeServers(node).answers,
       }) ?? null;
   }
 
-  react(): void {
+  reactToChange(): void {
     this.#cachedObservations = null;
   }
 
-  current(): Observations {
-    this.#cachedObservations ??= this.#debouncer.round(this.lab.now(), (hasPersisted) =>
-      this.#logQuotes.round((findQuote) => this.#buildObservations(hasPersisted, findQuote)),
+  getObservations(): Observations {
+    this.#cachedObservations ??= this.#debouncer.runRound(this.lab.now(), (hasPersisted) =>
+      this.#logQuotes.evaluateWarnings((findQuote) => this.#buildObservations(hasPersisted, findQuote)),
     );
-    const [nbGlobalRow] = this.#northbound.tables.table('NB_Global').values();
+    const [nbGlobalRow] = this.#northbound.tables.getTable('NB_Global').values();
     // Members whose workload port was never connected are marked as unfinished. That depends on the current time, so it
     // is not cached. It is skipped if the Northbound was loaded from a user's file, which could look like an
     // interrupted deploy.
@@ -132,11 +136,11 @@ class OvnWatch implements ProductWatch {
     const { nodes } = this.lab;
     const { names: nodeNames } = nodes;
     const probedDatabases = this.#databases
-      .views()
+      .listViews()
       .map((database) => this.#clientProbes.get(database.id)?.(database) ?? { database, warnings: [] });
-    const members = this.#membership?.all ?? null;
+    const members = this.#membership?.members ?? null;
     // `backlog` is what northd has not processed yet.
-    const { logical, network, backlog, lags, northdVersion } = this.#networkReader.read(nodeNames);
+    const { logical, network, backlog, chassisLags, northdVersion } = this.#networkReader.read(nodeNames);
     const northd = this.#northd.evaluate(
       probedDatabases.map(({ database }) => database),
       { backlog, revision: network },
@@ -151,16 +155,17 @@ class OvnWatch implements ProductWatch {
       this.#chassis?.evaluate(
         {
           listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
-          lags,
+          chassisLags,
           northdVersion,
-          remotes: southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
+          expectedSouthboundAddresses:
+            southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
           southboundWorks,
-          isEnabled: (node) =>
+          isChassisEnabled: (node) =>
             members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
         },
         findQuote,
       ) ?? {};
-    const fewRemotesWarnings = this.#faultDelays.round((isDue) =>
+    const fewRemotesWarnings = this.#faultDelays.runRound((isDue) =>
       databases.flatMap((one) => this.#checkRemotes(one, isDue)),
     );
     // A node whose client fails already has a warning with that error, so it gets no warning about too few remotes.
@@ -172,8 +177,8 @@ class OvnWatch implements ProductWatch {
     const isListedAsChassis = (node: string) =>
       nodesWithChassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running';
     const northdVersions = new Map(nodeNames.map((node) => [node, this.#northd.getVersion(node)]));
-    const unformedNodes = nodes.running.filter(
-      (node) => this.sources.isClient?.(node) !== true && this.#databases.isUnformed(node),
+    const unformedNodes = nodes.runningNames.filter(
+      (node) => this.sources.isChassisOnly?.(node) !== true && this.#databases.isUnformed(node),
     );
     const listServices = (node: string) =>
       members === null
@@ -182,7 +187,9 @@ class OvnWatch implements ProductWatch {
     return {
       databases,
       members: members?.map(({ member }) => member) ?? [],
-      clients: nodeNames.filter((node) => this.sources.isClient?.(node) === true && isListedAsChassis(node)),
+      nodesWithoutServer: nodeNames.filter(
+        (node) => this.sources.isChassisOnly?.(node) === true && isListedAsChassis(node),
+      ),
       tunnels,
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#markIfConnected(view)) },
       network,
@@ -194,9 +201,9 @@ class OvnWatch implements ProductWatch {
         ]),
       ),
       answers: new Map(nodeNames.map((node) => [node, this.#observeNode(node)])),
-      unfinished: new Set(unformedNodes),
+      unfinishedMembers: new Set(unformedNodes),
       warnings: [
-        ...unformedNodes.map((node) => unformedWarning(this.lab.request.name, node)),
+        ...unformedNodes.map((node) => buildUnformedWarning(this.lab.request.name, node)),
         ...this.#databases.warnings(hasPersisted, findQuote),
         ...probedDatabases.flatMap((one) => one.warnings),
         ...databases
@@ -210,7 +217,7 @@ class OvnWatch implements ProductWatch {
   }
 
   #listSchemaWarnings(database: DatabaseView): readonly Warning[] {
-    return this.#schemaChecks.get(database.id)?.warnings(getQuorum(database).leader) ?? [];
+    return this.#schemaChecks.get(database.id)?.listWarnings(getQuorum(database).leader) ?? [];
   }
 
   /**
@@ -218,7 +225,7 @@ class OvnWatch implements ProductWatch {
    * node's clients use. Undefined if there is no such setting.
    */
   #getRemotesSetting(node: string, id: 'nb' | 'sb'): string | undefined {
-    if (id === 'nb' && this.sources.clients?.usesOvnNb !== true) return undefined;
+    if (id === 'nb' && this.sources.clients?.readsRemotesFromOvs !== true) return undefined;
     return this.#chassis?.switches.get(node)?.settings?.get(remoteKeys[id]);
   }
 
@@ -227,18 +234,24 @@ class OvnWatch implements ProductWatch {
     const { nodes, request } = this.lab;
     const database = this.sources.databases.find(({ id }) => id === view.id);
     const completeRemotes = formatAllRemotes(this.lab, this.sources.clients, view);
-    if (database === undefined || database.id === 'cluster' || completeRemotes === null || !hasVotes(view)) return [];
+    if (database === undefined || database.id === 'cluster' || completeRemotes === null || !hasElections(view))
+      return [];
     if (getQuorum(view).state !== 'quorum') return [];
     const { id } = database;
     return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
       const remotes = state === 'running' ? (this.#getRemotesSetting(node, id)?.split(/[, ]+/) ?? []) : [];
       const reachedNodes = resolveRemotes(remotes, {
-        node,
+        clientNode: node,
         database,
-        nodeAt: (host) => nodes.findByAddress(host),
+        findNodeByAddress: (host) => nodes.findNameByAddress(host),
         hasSharedAddress: false,
       });
-      const warning = checkClientRemotes(request.name, view, { node, id, reachedNodes, completeRemotes });
+      const warning = checkClientRemotes(request.name, view, {
+        node,
+        databaseId: id,
+        namedNodes: reachedNodes,
+        completeRemotes,
+      });
       // The warning is delayed, because the settings are updated a moment after a member is added or removed.
       const debounceKind = 'absent';
       return warning !== null && isDue(`${node} ${id}`, debounceKind, [{ since, timeoutFactor }]) ? [warning] : [];
@@ -248,7 +261,7 @@ class OvnWatch implements ProductWatch {
   /** Finds the lab node of a chassis by its host name or name, or else by the address of its tunnels. */
   #findChassisNode({ hostname, name, encapIp }: ChassisView): string | null {
     const { nodes } = this.lab;
-    return nodes.all.find(({ node }) => node === hostname || node === name)?.node ?? nodes.findByAddress(encapIp);
+    return nodes.all.find(({ node }) => node === hostname || node === name)?.node ?? nodes.findNameByAddress(encapIp);
   }
 
   /** Marks a chassis as `connected` if the observer has seen its ovn-controller connected to the Southbound. */
@@ -258,7 +271,7 @@ class OvnWatch implements ProductWatch {
 
   /** Reports whether a node responds: through its servers, or through its daemon if it has not joined a cluster. */
   #observeNode(node: string): Observed {
-    return this.#membership?.unjoined(node) ?? this.#observeServers(node);
+    return this.#membership?.getUnjoinedObservation(node) ?? this.#observeServers(node);
   }
 
   /** Reports whether a database server or the Open vSwitch of a node responds, and when one last did. */

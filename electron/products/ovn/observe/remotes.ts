@@ -8,9 +8,9 @@ import { remoteKeys, formatSetRemotesCommand } from '../client/probe.ts';
 /** The setting through which the clients on a node find the servers of a clustered database. */
 export interface NodeRemotes {
   readonly node: string;
-  readonly id: keyof typeof remoteKeys;
+  readonly databaseId: keyof typeof remoteKeys;
   /** The nodes whose servers the setting names, or null if that cannot be determined. */
-  readonly reachedNodes: readonly string[] | null;
+  readonly namedNodes: readonly string[] | null;
   /** The value of the setting that would name all servers. */
   readonly completeRemotes: string;
 }
@@ -22,11 +22,11 @@ export interface NodeRemotes {
 export function checkClientRemotes(
   lab: string,
   database: DatabaseView,
-  { node, id: databaseId, reachedNodes, completeRemotes }: NodeRemotes,
+  { node, databaseId, namedNodes, completeRemotes }: NodeRemotes,
 ): Warning | null {
-  if (reachedNodes === null) return null;
+  if (namedNodes === null) return null;
   const { members: serverNodes } = getQuorum(database);
-  const knownServers = serverNodes.filter((member) => reachedNodes.includes(member));
+  const knownServers = serverNodes.filter((member) => namedNodes.includes(member));
   const unknownServers = serverNodes.filter((member) => !knownServers.includes(member));
   // The Northbound's client, `ovn-nbctl`, needs the leader. Any server can become the leader, so it must know them all.
   if (databaseId === 'nb' && unknownServers.length === 0) return null;

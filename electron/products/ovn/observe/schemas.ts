@@ -40,14 +40,14 @@ export class SchemaCheck implements ObserverPart {
     return this.#isReading;
   }
 
-  react(): void {
-    const { loaded, tables, node } = this.tablesWatch;
-    if (!loaded || node === null || tables === this.#checkedTables) return;
+  reactToChange(): void {
+    const { isLoaded, tables, node } = this.tablesWatch;
+    if (!isLoaded || node === null || tables === this.#checkedTables) return;
     this.#checkedTables = tables;
     void this.#checkSchemas(node, tables);
   }
 
-  warnings(leader: string | null): readonly Warning[] {
+  listWarnings(leader: string | null): readonly Warning[] {
     if (this.#mismatchedVersions === null || leader === null) return [];
     const { id, short, socket } = this.database;
     const { served, installed } = this.#mismatchedVersions;
@@ -73,7 +73,7 @@ export class SchemaCheck implements ObserverPart {
    */
   async #checkSchemas(node: string, tables: unknown): Promise<void> {
     const { lab, database } = this;
-    const sockets = lab.sockets(lab.nodes.findByName(node)?.id ?? '');
+    const sockets = lab.getSockets(lab.nodes.findByName(node)?.id ?? '');
     const session = new JsonRpcSession(database.name, sockets.open(database.socket), nodeTimers);
     const timeoutMs = readTimeoutMs * sockets.timeoutFactor;
     this.#isReading = true;

@@ -18,26 +18,26 @@ export interface OvnSources {
   readonly chassis: ChassisDaemons | null;
   readonly northd: NorthdSetup;
   /**
-   * Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy` is the failover manager's name,
-   * and is missing if the user promotes by hand.
+   * Set if the databases are replicated by `--sync-from` instead of Raft. `failoverManager` is the failover manager's
+   * name, and is missing if the user promotes by hand.
    */
-  readonly sync?: { readonly promotedBy?: string };
+  readonly activeBackup?: { readonly failoverManager?: string };
   /**
    * Set if clients connect to the servers' own addresses. The observer then probes these addresses from another node.
    */
   readonly clients?: OvsdbClients;
   /** Whether a node is set up as a chassis without database servers. */
-  readonly isClient?: (node: string) => boolean;
+  readonly isChassisOnly?: (node: string) => boolean;
   /** Whether the recipe connects a workload on each member. A member without one then counts as not fully deployed. */
   readonly hasWorkloads?: boolean;
   /** Creates the observer of the member list, if OVN is wrapped in a product that has one, such as MicroOVN. */
-  readonly membership?: (lab: ObservedLab, ovn: OvnServers) => ProductMembership;
+  readonly createMembershipObserver?: (lab: ObservedLab, ovn: OvnServers) => ProductMembership;
 }
 
 /** What the observer of OVN offers to a {@link ProductMembership}. */
 export interface OvnServers {
   /** Monitors tables of a database. The observer chooses the node to read them from. */
-  contents(id: ObservedOvnDatabase['id'], tables: TableRequests): TablesWatch;
+  watchTables(id: ObservedOvnDatabase['id'], tables: TableRequests): TablesWatch;
   /** Whether a database server or Open vSwitch responds on this node. */
   isResponding(node: string): boolean;
 }
@@ -50,7 +50,7 @@ export interface ProductMember {
 
 /** The member list of a product that wraps OVN, such as MicroOVN. */
 export interface ProductMembership {
-  readonly all: readonly ProductMember[];
+  readonly members: readonly ProductMember[];
   /** If the node reports that it is in no cluster, returns the observation of that. Otherwise null. */
-  unjoined(node: string): Observed | null;
+  getUnjoinedObservation(node: string): Observed | null;
 }

@@ -17,22 +17,22 @@ export interface StoppedServerFacts {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly database: DatabaseView;
-  readonly server: ObservedOvnDatabase;
+  readonly serverDefinition: ObservedOvnDatabase;
   readonly serviceStates: ServicePoller;
   readonly findQuote: FindQuote;
 }
 
 /** Returns the warnings about servers of a Raft database whose runit service is stopped or keeps crashing. */
 export function listStoppedServerWarnings(
-  { lab, database, server, serviceStates, findQuote }: StoppedServerFacts,
+  { lab, database, serverDefinition, serviceStates, findQuote }: StoppedServerFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
-  const { service, log } = server;
+  const { service, log } = serverDefinition;
   if (service === undefined || log === undefined) return [];
   return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
     if (kind !== 'stopped' || impaired !== undefined) return [];
-    const serviceState = serviceStates.request(node)?.services.get(service.name);
+    const serviceState = serviceStates.requestReport(node)?.services.get(service.name);
     if (!hasPersisted(`${id} stopped ${node}`, debounceMs) || serviceState === undefined) return [];
     const subject = { node, database: id };
     if (serviceState.isCrashing) {
@@ -40,8 +40,8 @@ export function listStoppedServerWarnings(
       return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...subject }];
     }
     // runit is about to start the server.
-    if (serviceState.isWanted) return [];
-    const startAdvice = advise(lab, 'Start it', { do: 'type', node, command: service.start });
+    if (serviceState.isWantedUp) return [];
+    const startAdvice = advise(lab, 'Start it', { do: 'type', node, command: service.startCommand });
     return [
       {
         code: 'replica/stopped',

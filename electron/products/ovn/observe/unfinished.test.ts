@@ -28,15 +28,16 @@ function seen(network: object = {}, facts: Partial<FoundNode> = {}, demo = true)
   const nodes = new LabNodes();
   nodes.set(
     names.map(
-      (node) => ({ node, state: 'running', since: 0, labels: {}, attached: [], ...facts }) as unknown as FoundNode,
+      (node) =>
+        ({ node, state: 'running', since: 0, labels: {}, attachedNetworks: [], ...facts }) as unknown as FoundNode,
     ),
   );
   return addUnfinishedMembers(ovn, { request, nodes, now: () => now });
 }
 
 it('warns about members whose workload port is not connected, with the command that connects it', () => {
-  const { unfinished, warnings } = seen();
-  expect(unfinished).toEqual(new Set(['node-2', 'node-3']));
+  const { unfinishedMembers, warnings } = seen();
+  expect(unfinishedMembers).toEqual(new Set(['node-2', 'node-3']));
   expect(warnings).toEqual(
     [2, 3].map((number) => ({
       code: 'port/unbound',
@@ -50,7 +51,7 @@ it('warns about members whose workload port is not connected, with the command t
 });
 
 it('all members are unfinished if a deploy ended before it created the switch', () => {
-  expect(seen({ switches: [], ports: [] }).unfinished).toEqual(new Set(names));
+  expect(seen({ switches: [], ports: [] }).unfinishedMembers).toEqual(new Set(names));
 });
 
 it.each([

@@ -27,7 +27,7 @@ export function addUnfinishedMembers(
   if (unfinishedNodes.length === 0) return observations;
   return {
     ...observations,
-    unfinished: new Set(unfinishedNodes),
+    unfinishedMembers: new Set(unfinishedNodes),
     warnings: [...observations.warnings, ...unfinishedNodes.map((node) => buildUnboundPortWarning(request.name, node))],
   };
 }
@@ -65,7 +65,7 @@ const buildUnboundPortWarning = (lab: string, node: string): Warning => ({
 });
 
 /** The warning for a node whose deploy was interrupted before there was a cluster. */
-export const unformedWarning = (lab: string, node: string): Warning => ({
+export const buildUnformedWarning = (lab: string, node: string): Warning => ({
   code: 'node/not-a-member',
   unfinished: true,
   message: `The database servers of ${node} were never started.`,

@@ -34,11 +34,11 @@ const nodeOf = (node: string, state: FoundNode['state'] = 'running'): FoundNode 
   createdAt: 1,
   memoryMiB: 512,
   labels: { [labelKeys.role]: node === 'balancer' ? 'balancer' : 'node' },
-  attached: [],
+  attachedNetworks: [],
 });
 const otherImages = new Map([['haproxy', 'quorate/haproxy:1']]);
-const found = (...nodes: readonly FoundNode[]): FoundResources => ({ nodes, networks: [], missing: [] });
-const nothing: Pick<LabContext, 'found' | 'view' | 'otherImages'> = { found: found(), view: null, otherImages };
+const found = (...nodes: readonly FoundNode[]): FoundResources => ({ nodes, networks: [], listingErrors: [] });
+const nothing: Pick<LabContext, 'resources' | 'view' | 'otherImages'> = { resources: found(), view: null, otherImages };
 
 /** A lab with node-1 promoted, whose balancer sends the clients of both databases to `up`. */
 function viewOf(nodes: readonly string[], up: readonly string[] = ['node-1']): LabView {
@@ -67,11 +67,15 @@ function viewOf(nodes: readonly string[], up: readonly string[] = ['node-1']): L
 }
 
 const present = (balancer: FoundNode['state'] | null = 'running', view = viewOf(members)) => ({
-  found: found(...members.map((node) => nodeOf(node)), ...(balancer === null ? [] : [nodeOf('balancer', balancer)])),
+  resources: found(
+    ...members.map((node) => nodeOf(node)),
+    ...(balancer === null ? [] : [nodeOf('balancer', balancer)]),
+  ),
   view,
   otherImages,
 });
-const deploy = (request = requestFor(), of = nothing) => ovnPacemaker.deploy({ request, subnets, image: 'tag', ...of });
+const deploy = (request = requestFor(), of = nothing) =>
+  ovnPacemaker.planDeploy({ request, subnets, image: 'tag', ...of });
 const nodesIn = (steps: readonly Step[]) => steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
 const lines = (steps: readonly Step[]) =>
   steps.flatMap((step) =>
@@ -99,7 +103,7 @@ describe('the balancer', () => {
       networks: [{ name: 'a-mgmt', address: '172.28.0.77' }],
       labels: { 'io.quorate.role': 'balancer', 'io.quorate.addresses': '{"a-mgmt":"172.28.0.77"}' },
     });
-    expect(JSON.parse(spec?.labels[labelKeys.spec] ?? '')).toEqual(requestFor({ master_ip: 77 }));
+    expect(JSON.parse(spec?.labels[labelKeys.request] ?? '')).toEqual(requestFor({ master_ip: 77 }));
     expect(nodesIn(deploy(requestFor({ address: 'vip' }))).map(({ node }) => node)).toEqual(members);
   });
 
@@ -132,7 +136,7 @@ describe('the balancer', () => {
 describe('its documents', () => {
   it('are its configuration; a lab without a balancer has none', () => {
     const documents = (request: LabRequest) =>
-      ovnPacemaker.listDocuments?.({ request, subnets, found: present().found });
+      ovnPacemaker.listDocuments?.({ request, subnets, resources: present().resources });
     const [text, ...more] = documents(requestFor()) ?? [];
     expect(more).toEqual([]);
     expect(text).toMatchObject({ name: 'haproxy.cfg', node: 'balancer' });
@@ -156,7 +160,7 @@ describe('a lab behind a balancer', () => {
   });
 
   it('updates the configuration when a node is added or removed', () => {
-    const added = ovnPacemaker.addMember({
+    const added = ovnPacemaker.planAddMember({
       request: requestFor(),
       subnets,
       image: 'tag',
@@ -169,10 +173,10 @@ describe('a lab behind a balancer', () => {
     const three = [...members, 'node-3'];
     const grown = {
       ...present(),
-      found: found(...three.map((one) => nodeOf(one)), nodeOf('balancer')),
+      resources: found(...three.map((one) => nodeOf(one)), nodeOf('balancer')),
       view: viewOf(three),
     };
-    const removed = ovnPacemaker.removeMember({
+    const removed = ovnPacemaker.planRemoveMember({
       request: requestFor(),
       subnets,
       ...grown,
@@ -187,7 +191,7 @@ describe('a lab behind a balancer', () => {
   });
 
   it('restores the old configuration when an addition is undone', () => {
-    const added = ovnPacemaker.addMember({
+    const added = ovnPacemaker.planAddMember({
       request: requestFor(),
       subnets,
       image: 'tag',
@@ -210,7 +214,7 @@ describe('a lab behind a balancer', () => {
     const remove =
       (node: string, of = present()) =>
       () =>
-        ovnPacemaker.removeMember({ request: requestFor(), subnets, ...of, node, force: true, image: '' });
+        ovnPacemaker.planRemoveMember({ request: requestFor(), subnets, ...of, node, force: true, image: '' });
     expect(remove('balancer')).toThrow('All clients and backups of a connect through the balancer.');
     for (const [state, why] of [
       ['paused', 'balancer is paused'],
@@ -219,7 +223,7 @@ describe('a lab behind a balancer', () => {
     ] as const) {
       expect(remove('node-2', present(state))).toThrow(why);
       expect(() =>
-        ovnPacemaker.addMember({ request: requestFor(), subnets, image: 'tag', ...present(state), node: 'node-3' }),
+        ovnPacemaker.planAddMember({ request: requestFor(), subnets, image: 'tag', ...present(state), node: 'node-3' }),
       ).toThrow(why);
     }
   });
@@ -237,7 +241,7 @@ describe('a lab behind a balancer', () => {
   it('has drills that write through the balancer', () => {
     const { canary } = ovnPacemaker;
     const request = requestFor();
-    expect(listDialledPaths(ovnPacemaker, { request, subnets, nodes: members, node: 'node-2' })).toEqual([
+    expect(listDialledPaths(ovnPacemaker, { request, subnets, replicaNodes: members, node: 'node-2' })).toEqual([
       'peer:tcp:172.28.0.100:6641',
     ]);
     expect(canary?.getClientRoute?.(request)).toBe('haproxy');

@@ -10,8 +10,8 @@ import type { HaproxyBackend } from './haproxy/facts.ts';
 import { nodeSpec, getNodeAddresses, type NodeKind } from '../../../core/recipes/lab-objects.ts';
 import { ovnNetworks, northbound, southbound, type OvnLab, type OvnSubnets } from '../info.ts';
 import type { LabContext } from '../../../core/recipes/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { getMasterIp } from './commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import { getVirtualIp } from './commands.ts';
 import { buildHaproxyConfig, type BalancedServer, type ServerCheck } from './haproxy-config.ts';
 import type { PacemakerSettings } from './settings.ts';
 
@@ -24,8 +24,8 @@ export const balancerImage = 'haproxy';
 
 /** HAProxy's backends, with the names in its configuration. */
 export const haproxyBackends: readonly HaproxyBackend[] = [
-  { name: 'nb', database: northbound.id, short: northbound.short },
-  { name: 'sb', database: southbound.id, short: southbound.short },
+  { name: 'nb', database: northbound.id, databaseShortName: northbound.short },
+  { name: 'sb', database: southbound.id, databaseShortName: southbound.short },
 ];
 
 /** Whether a lab has a load balancer, according to its settings. */
@@ -52,7 +52,7 @@ export function excludeBalancer(resources: FoundResources): FoundResources {
 const buildBalancerKind = (image: string): NodeKind => ({
   image,
   needs: [],
-  pids: 128,
+  maxProcesses: 128,
   labels: { [labelKeys.role]: balancerNode },
   networks: ovnNetworks.filter(({ role }) => role === 'mgmt'),
 });
@@ -62,8 +62,8 @@ const balancerMemoryMiB = 128;
  * Builds the node specification of the balancer. It has the address that clients and backups connect to.
  * @throws LabError 'internal' if its image has no tag
  */
-export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
-  const labNode = { node: balancerNode, number: 0, address: { mgmt: getMasterIp(lab.subnets, settings) } };
+export function buildBalancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
+  const labNode = { node: balancerNode, number: 0, addressByRole: { mgmt: getVirtualIp(lab.subnets, settings) } };
   return { ...nodeSpec(lab.request, labNode, buildBalancerKind(getBalancerTag(lab))), memoryMiB: balancerMemoryMiB };
 }
 
@@ -84,20 +84,20 @@ export function configureHaproxyStep(
   nodes: readonly string[],
   subnets: OvnSubnets,
   settings: PacemakerSettings,
-  options: { id?: string; check?: ServerCheck; reload: boolean; before?: readonly string[] },
+  options: { id?: string; healthCheck?: ServerCheck; shouldReload: boolean; serversOnRollback?: readonly string[] },
 ): Step {
-  const { id = 'balancer', check = 'transact', reload, before } = options;
+  const { id = 'balancer', healthCheck = 'transact', shouldReload, serversOnRollback } = options;
   const buildCommandsFor = (names: readonly string[]) =>
-    buildInstallCommands(listServers(names, subnets), settings, check, reload);
+    buildInstallCommands(listServers(names, subnets), settings, healthCheck, shouldReload);
   return commandsStep(id, title, [buildCommandsFor(nodes)], {
     timeout: 30_000,
-    note: checkNotes[check],
-    ...(before === undefined ? {} : { undo: buildCommandsFor(before) }),
+    note: checkNotes[healthCheck],
+    ...(serversOnRollback === undefined ? {} : { undo: buildCommandsFor(serversOnRollback) }),
   });
 }
 
 const listServers = (nodes: readonly string[], subnets: OvnSubnets): readonly BalancedServer[] =>
-  nodes.map((node) => ({ name: node, address: getNodeAddresses(node, subnets).address.mgmt }));
+  nodes.map((node) => ({ name: node, address: getNodeAddresses(node, subnets).addressByRole.mgmt }));
 
 /**
  * Builds the commands that install a configuration. HAProxy validates it before it replaces the old one, because
@@ -110,13 +110,13 @@ const buildInstallCommands = (
   shouldReload: boolean,
 ): readonly NodeCommand[] => [
   {
-    ...on(balancerNode, 'dd', 'status=none', `of=${configFile}.new`),
+    ...nodeCommand(balancerNode, 'dd', 'status=none', `of=${configFile}.new`),
     stdin: [buildHaproxyConfig(servers, settings, healthCheck)],
   },
-  on(balancerNode, 'haproxy', '-c', '-f', `${configFile}.new`),
-  on(balancerNode, 'mv', '-f', `${configFile}.new`, configFile),
+  nodeCommand(balancerNode, 'haproxy', '-c', '-f', `${configFile}.new`),
+  nodeCommand(balancerNode, 'mv', '-f', `${configFile}.new`, configFile),
   // `sv 2` sends SIGUSR2, which makes HAProxy reload.
-  ...(shouldReload ? [on(balancerNode, 'sv', '2', 'haproxy')] : []),
+  ...(shouldReload ? [nodeCommand(balancerNode, 'sv', '2', 'haproxy')] : []),
 ];
 
 /** What the user is told about each health check. */
@@ -145,7 +145,7 @@ export function assertBalancerRunning(request: LabRequest, { nodes }: FoundResou
  * Returns haproxy.cfg for the current members, as a deploy writes it, for the user to view. An action may have replaced
  * it temporarily. Returns nothing for a lab without a load balancer.
  */
-export function balancerDocuments(
+export function listBalancerDocuments(
   request: LabRequest,
   settings: PacemakerSettings,
   subnets: OvnSubnets,

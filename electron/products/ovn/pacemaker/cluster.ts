@@ -2,8 +2,14 @@ import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand, Step, StepOf } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
-import { buildHostAuthCommand, buildPasswordCommand, buildPcsdSetupCommands, pcs, waitForCib } from './commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
+import {
+  buildHostAuthCommand,
+  buildPasswordCommand,
+  buildPcsdSetupCommands,
+  pcs,
+  buildWaitForCibCommand,
+} from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 const corosyncConfFile = '/etc/corosync/corosync.conf';
@@ -21,15 +27,15 @@ const keyFiles = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/li
  * on every node to request a token, at 3 s of processor time each.
  */
 function keySteps(executingNode: string, labNodes: readonly OvnNodeAddresses[]): readonly Step[] {
-  const hostArgs = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]);
+  const hostArgs = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.addressByRole.mgmt}`]);
   return [
     commandsStep(
       'keys',
       'Create the keys of the cluster',
       [
         [
-          on(executingNode, 'corosync-keygen', '-l'),
-          on(
+          nodeCommand(executingNode, 'corosync-keygen', '-l'),
+          nodeCommand(
             executingNode,
             'dd',
             'if=/proc/sys/kernel/random/uuid',
@@ -85,7 +91,7 @@ export function pcsAuthSteps(executingNode: string, labNodes: readonly OvnNodeAd
       'Generate a password for hacluster, the user of pcs',
       [[buildPasswordCommand(executingNode)]],
       {
-        asNodesStart: true,
+        runsAsEachNodeStarts: true,
       },
     ),
     commandsStep(
@@ -114,7 +120,7 @@ export function corosyncSetupSteps(
   hasRunBefore: boolean,
 ): readonly Step[] {
   const nodes = labNodes.map(({ node }) => node);
-  const { token: totemTimeoutMs } = settings;
+  const { tokenTimeoutMs: totemTimeoutMs } = settings;
   const localModeOptions = ['--corosync_conf', corosyncConfFile, ...(hasRunBefore ? ['--overwrite'] : [])];
   return [
     ...keySteps(executingNode, labNodes),
@@ -161,7 +167,7 @@ export const copyCorosyncConfSteps = (executingNode: string, targetNodes: readon
  */
 export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'> {
   const stepIdSuffix = nodes.length === 1 ? `:${nodes[0]}` : '';
-  const systemctl = (node: string, verb: string) => on(node, 'systemctl', verb, 'corosync', 'pacemaker');
+  const systemctl = (node: string, verb: string) => nodeCommand(node, 'systemctl', verb, 'corosync', 'pacemaker');
   return commandsStep(
     `start${stepIdSuffix}`,
     nodes.length === 1 ? `Start the cluster on ${nodes[0]}` : 'Start the cluster',
@@ -177,11 +183,11 @@ export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'>
 export function clusterPropertiesStep(executingNode: string, { noQuorumPolicy }: PacemakerSettings): Step {
   const properties = { 'dc-deadtime': '2s', 'stonith-enabled': 'false', 'no-quorum-policy': noQuorumPolicy };
   const buildSetCommand = ([name, value]: readonly [string, string]) =>
-    on(executingNode, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
+    nodeCommand(executingNode, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
   return commandsStep(
     'properties',
     'Set the properties of the cluster',
-    [[waitForCib(executingNode), ...Object.entries(properties).map(buildSetCommand)]],
+    [[buildWaitForCibCommand(executingNode), ...Object.entries(properties).map(buildSetCommand)]],
     {
       note: 'The nodes wait 2 s for a DC instead of 20 s. Fencing is off, because a lab has no fence device and nothing would start. `pcs property set` does the same.',
     },

@@ -1,7 +1,7 @@
 import type { NodeCommand, CommandArgument } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses, OvnSubnets } from '../info.ts';
 import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /** The name of the Pacemaker resource for OVN's databases, as in OVN's documentation. */
@@ -13,10 +13,10 @@ export const virtualIpResource = 'VirtualIP';
 
 /** Builds a `pcs` command from a line that is split at spaces, and further arguments that may contain spaces. */
 export const pcs = (node: string, line: string, ...extraArgs: readonly CommandArgument[]): NodeCommand =>
-  on(node, 'pcs', ...line.split(' '), ...extraArgs);
+  nodeCommand(node, 'pcs', ...line.split(' '), ...extraArgs);
 
 /** Returns the master IP, which clients connect to: the virtual IP address, or the address of the load balancer. */
-export const getMasterIp = (subnets: OvnSubnets, { masterIp: lastOctet }: PacemakerSettings) =>
+export const getVirtualIp = (subnets: OvnSubnets, { masterIpLastOctet: lastOctet }: PacemakerSettings) =>
   `${subnets.mgmt}.${lastOctet}`;
 
 /** Returns the remotes at which clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
@@ -33,14 +33,14 @@ export const formatMasterRemotes = (
  * `{ captured: 'hacluster' }`.
  */
 export const buildPasswordCommand = (node: string): NodeCommand => ({
-  ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
+  ...nodeCommand(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: 'hacluster', secret: true },
 });
 
 /** Builds the commands that set hacluster's password on a node, and wait until the node's pcsd accepts connections. */
 export const buildPcsdSetupCommands = (node: string): readonly NodeCommand[] => [
-  { ...on(node, 'chpasswd'), stdin: ['hacluster:', { captured: 'hacluster' }] },
-  on(node, 'socat', '-u', 'OPEN:/dev/null', 'TCP:127.0.0.1:2224,retry=1000,interval=0.02'),
+  { ...nodeCommand(node, 'chpasswd'), stdin: ['hacluster:', { captured: 'hacluster' }] },
+  nodeCommand(node, 'socat', '-u', 'OPEN:/dev/null', 'TCP:127.0.0.1:2224,retry=1000,interval=0.02'),
 ];
 
 /**
@@ -51,7 +51,7 @@ export const buildHostAuthCommand = (node: string, labNodes: readonly OvnNodeAdd
   ...pcs(
     node,
     'host auth',
-    ...labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]),
+    ...labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.addressByRole.mgmt}`]),
     ...['-u', 'hacluster'],
   ),
   stdin: [{ captured: 'hacluster' }],
@@ -61,8 +61,8 @@ export const buildHostAuthCommand = (node: string, labNodes: readonly OvnNodeAdd
  * Builds a command that waits up to 30 s until Pacemaker serves the CIB. It checks for the CIB's socket before each
  * query, which saves processor time.
  */
-export const waitForCib = (node: string): NodeCommand =>
-  on(
+export const buildWaitForCibCommand = (node: string): NodeCommand =>
+  nodeCommand(
     node,
     ...['timeout', '30', 'sh', '-c'],
     'until grep -q @cib_rw /proc/net/unix && cibadmin --query >/dev/null 2>&1; do sleep 0.2; done',
@@ -75,7 +75,7 @@ export const waitForCib = (node: string): NodeCommand =>
  * lost with Pacemaker 2.1.5.
  */
 export const buildForgetNodeCommand = (executingNode: string, removedNode: string): NodeCommand =>
-  on(
+  nodeCommand(
     executingNode,
     ...['timeout', '30', 'sh', '-c'],
     'until crm_node --force --remove "$1" && ! crm_node --list | grep -w "$1"; do sleep 0.2; done',
@@ -92,7 +92,7 @@ export function buildPacemakerChassisCommand(
   settings: PacemakerSettings,
 ): NodeCommand {
   const { nb, sb } = formatMasterRemotes(masterIp, settings);
-  return on(
+  return nodeCommand(
     labNode.node,
     ...'ovs-vsctl --timeout=20 set open_vswitch .'.split(' '),
     `external-ids:system-id=${labNode.node}`,
@@ -100,7 +100,7 @@ export function buildPacemakerChassisCommand(
     `external-ids:ovn-remote="${sb}"`,
     `external-ids:ovn-nb="${nb}"`,
     'external-ids:ovn-encap-type=geneve',
-    `external-ids:ovn-encap-ip=${labNode.address.underlay}`,
+    `external-ids:ovn-encap-ip=${labNode.addressByRole.underlay}`,
     ...'-- --may-exist add-br br-int -- set bridge br-int datapath_type=netdev fail_mode=secure'.split(' '),
     ...(settings.demo ? buildDemoInterfaceArgs(labNode) : []),
   );

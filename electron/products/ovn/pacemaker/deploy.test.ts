@@ -43,9 +43,9 @@ describe('the deploy of a new lab', () => {
   });
 
   it('passes the password of a new node on stdin, so that no process list shows it', () => {
-    const present = { found: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
+    const present = { resources: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
     const [auth] = ovnPacemaker
-      .addMember({ ...buildPacemakerPlanInput(present), node: 'node-4' })
+      .planAddMember({ ...buildPacemakerPlanInput(present), node: 'node-4' })
       .flatMap((step) => (step.kind === 'commands' && step.id === 'auth:node-4' ? step.chains.flat() : []));
     expect(auth?.words.every((word) => typeof word === 'string')).toBe(true);
     expect(auth?.stdin).toEqual([{ captured: 'hacluster' }]);
@@ -55,7 +55,7 @@ describe('the deploy of a new lab', () => {
     const waits = planSamplePacemakerDeploy(buildPacemakerRequest({ master_ip: 77, nb_master_port: 16641 })).find(
       ({ id }) => id === 'promoted',
     );
-    const script = waits?.kind === 'wait' ? waits.script : [];
+    const script = waits?.kind === 'wait' ? waits.exportedCommands : [];
     expect(script.map(({ node, words }) => `${node}: ${words.join(' ')}`)).toEqual([
       'node-1: crm_resource --wait --timeout=180',
       'node-1: ovsdb-client --timeout=60 wait tcp:172.28.0.77:16641 OVN_Northbound connected',
@@ -124,10 +124,10 @@ describe('the deploy of a new lab', () => {
   it('waits and writes with a certificate if the Northbound uses TLS', () => {
     const asked = buildPacemakerRequest({ nb_master_protocol: 'ssl' });
     const waits = planSamplePacemakerDeploy(asked).find(({ id }) => id === 'promoted');
-    expect(waits?.kind === 'wait' && waits.script?.[1]?.words.join(' ')).toBe(
+    expect(waits?.kind === 'wait' && waits.exportedCommands?.[1]?.words.join(' ')).toBe(
       'ovsdb-client --private-key=/etc/ovn/node-1-privkey.pem --certificate=/etc/ovn/node-1-cert.pem --ca-cert=/etc/ovn/cacert.pem --timeout=60 wait ssl:172.28.0.100:6641 OVN_Northbound connected',
     );
-    const from = { subnets: { mgmt: '172.28.0' }, nodes: [], node: 'node-2' };
+    const from = { subnets: { mgmt: '172.28.0' }, replicaNodes: [], node: 'node-2' };
     expect(listDialledPaths(ovnPacemaker, { ...from, request: asked }).join()).toContain(
       ' /etc/ovn/node-2-privkey.pem ',
     );
@@ -150,7 +150,7 @@ describe('the deploy of a new lab', () => {
 describe('the plan that finishes an incomplete lab', () => {
   it('keeps existing resources', () => {
     const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), {
-      found: runningPacemakerListing,
+      resources: runningPacemakerListing,
       view: buildPacemakerView(pacemakerNodeNames),
     });
     expect(listPcsCommands(plan)).toEqual([
@@ -164,7 +164,7 @@ describe('the plan that finishes an incomplete lab', () => {
   it('adds missing nodes and resources', () => {
     const plain = { ...ovnDatabasesResource, facts: [] };
     const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), {
-      found: runningPacemakerListing,
+      resources: runningPacemakerListing,
       view: buildPacemakerView(['node-1', 'node-2'], [plain]),
     });
     const typed = listPcsCommands(plan);
@@ -178,7 +178,7 @@ describe('the plan that finishes an incomplete lab', () => {
   it('sets up the cluster again if no node has a configuration', () => {
     const typed = listPcsCommands(
       planSamplePacemakerDeploy(buildPacemakerRequest(), {
-        found: runningPacemakerListing,
+        resources: runningPacemakerListing,
         view: buildPacemakerView([]),
       }),
     );
@@ -191,7 +191,7 @@ describe('the plan that finishes an incomplete lab', () => {
       ...one,
       replicas: one.replicas.map((own) => (own.node === 'node-3' ? own : { ...own, servers: [] })),
     }));
-    const half = { found: runningPacemakerListing, view: { ...view, databases } };
+    const half = { resources: runningPacemakerListing, view: { ...view, databases } };
     const copied = (steps: readonly Step[]) =>
       steps.flatMap((step) => (step.kind === 'copy' ? [`${step.from} > ${step.to.join()}: ${step.paths.join()}`] : []));
     const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), half);
@@ -204,7 +204,7 @@ describe('the plan that finishes an incomplete lab', () => {
       copied(planSamplePacemakerDeploy(buildPacemakerRequest(), { ...half, view: { ...half.view, nodes } })),
     ).toEqual([]);
     const able = { ...half, view: { ...half.view, nodes: buildViewWithPacemakerNodes('node-3').nodes } };
-    const added = ovnPacemaker.addMember({ ...buildPacemakerPlanInput(able), node: 'node-1' });
+    const added = ovnPacemaker.planAddMember({ ...buildPacemakerPlanInput(able), node: 'node-1' });
     expect(copied(added)).toEqual(['node-3 > node-1,node-2: /etc/corosync/corosync.conf']);
     expect(listClusterStartNodes(added)).toEqual(['node-1']);
   });
@@ -216,7 +216,7 @@ describe('the plan that finishes an incomplete lab', () => {
       unstartedServices: [],
       configuredNodes: configured,
       corosync: null,
-      links: null,
+      corosyncLinks: null,
       pacemaker: null,
       stoppedDaemons: ['corosync', 'pacemaker'] as const,
       unresponsiveDaemons: [],
@@ -227,7 +227,7 @@ describe('the plan that finishes an incomplete lab', () => {
       cut: false,
       answers: true,
       asking: false,
-      lastAnswerAt: 1,
+      lastResponseAt: 1,
       clusterView: stopped,
     } as const;
     const corosync = buildCorosyncView(
@@ -235,7 +235,7 @@ describe('the plan that finishes an incomplete lab', () => {
       null,
     );
     const view = { ...buildPacemakerView([]), databases: [corosync] };
-    const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), { found: runningPacemakerListing, view });
+    const plan = planSamplePacemakerDeploy(buildPacemakerRequest(), { resources: runningPacemakerListing, view });
     expect(listClusterStartNodes(plan)).toEqual(pacemakerNodeNames);
     expect(listPacemakerCommands(plan).some((line) => line.includes('cluster setup'))).toBe(false);
   });

@@ -7,15 +7,15 @@ import {
   getNodeAddresses,
 } from '../../../core/recipes/lab-objects.ts';
 import type { OvnLab, OvnNodeAddresses } from '../info.ts';
-import { packetSteps } from '../packet.ts';
+import { planPacketSteps } from '../packet.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   balancerNode,
   balancerImage,
-  balancerSpec,
+  buildBalancerSpec,
   getBalancerTag,
   configureHaproxyStep,
   isBalancer,
@@ -30,10 +30,10 @@ import {
   startPacemakerStep,
   listNodesWithoutCorosyncConf,
 } from './cluster.ts';
-import { buildPacemakerChassisCommand, listClientServices, getMasterIp } from './commands.ts';
-import { pacemakerHealthStep, waitForPromotionStep, balancerWriteSteps } from './health.ts';
+import { buildPacemakerChassisCommand, listClientServices, getVirtualIp } from './commands.ts';
+import { pacemakerHealthStep, waitForPromotionStep, buildBalancerWriteSteps } from './health.ts';
 import { pacemakerNode } from './nodes.ts';
-import { prepareResourcesSteps, pushCibStep } from './resources.ts';
+import { planResourceSteps, pushCibStep } from './resources.ts';
 import { parsePacemakerSettings, type PacemakerSettings } from './settings.ts';
 import { staleTakeoverGuardSteps } from './takeover.ts';
 import { noConsent } from '../../../core/recipes/losses.ts';
@@ -51,7 +51,7 @@ import { pacemakerTlsSteps } from './tls.ts';
 export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = parsePacemakerSettings(request);
-  const labNodes = listNodesToDeploy(request, excludeBalancer(lab.found)).map((node) =>
+  const labNodes = listNodesToDeploy(request, excludeBalancer(lab.resources)).map((node) =>
     getNodeAddresses(node, subnets),
   );
   const members = listCorosyncNodes(lab);
@@ -61,15 +61,15 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
     labNodes.find(({ node }) => members.has(node) && !membersWithoutConfFile.includes(node)) ?? labNodes[0];
   if (pcsNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const nonMembers = labNodes.filter(({ node }) => !members.has(node));
-  const haveNodesRunBefore = excludeBalancer(lab.found).nodes.some(({ state }) => state !== 'created');
+  const haveNodesRunBefore = excludeBalancer(lab.resources).nodes.some(({ state }) => state !== 'created');
   const nodeNames = labNodes.map(({ node }) => node);
-  const hasBalancerStarted = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
+  const hasBalancerStarted = lab.resources.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const isNewCluster = members.size === 0;
   const hasNodesToJoin = !isNewCluster && nonMembers.length > 0;
   const resourceSteps = ({ isClusterRunning }: { readonly isClusterRunning: boolean }) =>
-    prepareResourcesSteps(
+    planResourceSteps(
       pcsNode.node,
-      getMasterIp(subnets, settings),
+      getVirtualIp(subnets, settings),
       settings,
       isClusterRunning,
       isClusterRunning ? lab.view : null,
@@ -102,16 +102,16 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
     ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep('Configure the servers in HAProxy', nodeNames, subnets, settings, {
-            reload: hasBalancerStarted,
+            shouldReload: hasBalancerStarted,
           }),
         ]
       : []),
     pushCibStep(pcsNode.node),
-    waitForPromotionStep(pcsNode.node, nodeNames, getMasterIp(subnets, settings), settings),
-    startOvnClientsStep(labNodes, getMasterIp(subnets, settings), settings),
+    waitForPromotionStep(pcsNode.node, nodeNames, getVirtualIp(subnets, settings), settings),
+    startOvnClientsStep(labNodes, getVirtualIp(subnets, settings), settings),
     healthStep,
-    ...balancerWriteSteps(pcsNode.node, getMasterIp(subnets, settings), settings),
-    ...packetSteps(lab, labNodes, settings.demo, healthStep),
+    ...buildBalancerWriteSteps(pcsNode.node, getVirtualIp(subnets, settings), settings),
+    ...planPacketSteps(lab, labNodes, settings.demo, healthStep),
   ];
 }
 
@@ -137,7 +137,7 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
     id: 'nodes',
     title: `Start ${labNodes.length} nodes${balancerSuffix}`,
     timeout: 120_000,
-    nodes: settings.hasLoadBalancer ? [...nodes, balancerSpec(lab, settings)] : nodes,
+    nodes: settings.hasLoadBalancer ? [...nodes, buildBalancerSpec(lab, settings)] : nodes,
   };
 }
 
@@ -145,12 +145,12 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
  * Returns the members of the cluster: the nodes in Corosync's configuration, according to the nodes that respond.
  * @throws LabError 'source/silent' if no node reports a configuration, and a running node does not respond
  */
-export function listCorosyncNodes({ found, view }: CurrentLabState): ReadonlySet<string> {
+export function listCorosyncNodes({ resources, view }: CurrentLabState): ReadonlySet<string> {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   const configuredServers = replicas.flatMap(({ servers }) => servers);
   const members = new Set(configuredServers.flatMap(({ node }) => node ?? []));
   if (members.size > 0 || view === null) return members;
-  const runningNodes = excludeBalancer(found)
+  const runningNodes = excludeBalancer(resources)
     .nodes.filter(({ state }) => state === 'running')
     .map(({ node }) => node);
   const isNodeResponding = (name: string) => {
@@ -182,7 +182,7 @@ export function startOvnClientsStep(
   const demoCommands = (labNode: OvnNodeAddresses): readonly NodeCommand[] =>
     settings.demo
       ? [
-          on(labNode.node, 'workload-ports'),
+          nodeCommand(labNode.node, 'workload-ports'),
           ...(labNode === firstNode ? [createLogicalPorts(labNode.node, labNodes)] : []),
         ]
       : [];
@@ -190,9 +190,9 @@ export function startOvnClientsStep(
     labNodes.length === 1 ? `clients:${firstNode?.node}` : 'clients',
     "Start OVN's daemons",
     labNodes.map((labNode) => [
-      on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
+      nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
       buildPacemakerChassisCommand(labNode, virtualIp, settings),
-      on(labNode.node, 'sv', 'up', ...listClientServices(settings)),
+      nodeCommand(labNode.node, 'sv', 'up', ...listClientServices(settings)),
       buildWorkloadMtuCommand(labNode.node),
       ...demoCommands(labNode),
     ]),
@@ -200,4 +200,4 @@ export function startOvnClientsStep(
 }
 
 const createLogicalPorts = (node: string, labNodes: readonly OvnNodeAddresses[]) =>
-  on(node, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
+  nodeCommand(node, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));

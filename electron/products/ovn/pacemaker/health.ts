@@ -1,15 +1,15 @@
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step, StepOf } from '../../../core/steps/step.ts';
-import { checkMembership, checkMemberStatuses } from '../../../core/recipes/database-health.ts';
+import { describeMembershipMismatch, describeStatusMismatch } from '../../../core/recipes/database-health.ts';
 import { describeMissingChassis, describeUnboundPorts } from '../health.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { haproxyBackends, hasBalancer } from './balancer.ts';
 import { formatMasterRemotes, ovndbResource, virtualIpResource } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { tlsOptions } from './tls.ts';
 import { describeUnresponsivePacemaker } from './unresponsive.ts';
-import { waitForPort } from '../workloads/demo-ports.ts';
+import { buildWaitForPortCommand } from '../workloads/demo-ports.ts';
 
 /**
  * A step that waits until Pacemaker has promoted one server and the others can connect to it. The server only listens a
@@ -23,7 +23,7 @@ export function waitForPromotionStep(
 ): StepOf<'wait'> {
   // Unlike `ovn-nbctl --timeout`, `ovsdb-client wait` retries if the connection is refused.
   const waitForListener = (remote: string, schema: string) =>
-    on(
+    nodeCommand(
       executingNode,
       'ovsdb-client',
       ...tlsOptions(executingNode, settings),
@@ -42,8 +42,8 @@ export function waitForPromotionStep(
     timeout: 180_000,
     unmet: (view) => describeMissingPacemakerHealth(view, nodes),
     describeResult: (view) => `${listPromotedNodes(view).join(', ')} is promoted`,
-    script: [
-      on(executingNode, 'crm_resource', '--wait', '--timeout=180'),
+    exportedCommands: [
+      nodeCommand(executingNode, 'crm_resource', '--wait', '--timeout=180'),
       waitForListener(nb, 'OVN_Northbound'),
       waitForListener(sb, 'OVN_Southbound'),
     ],
@@ -61,9 +61,9 @@ export function pacemakerHealthStep(nodes: readonly string[], hasDemoWorkloads: 
       describeMissingPacemakerHealth(view, nodes) ??
       describeMissingChassis(view, nodes) ??
       (hasDemoWorkloads ? describeUnboundPorts(view, nodes) : null),
-    script: nodes.flatMap((node) => [
-      on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
-      ...(hasDemoWorkloads ? [waitForPort(node)] : []),
+    exportedCommands: nodes.flatMap((node) => [
+      nodeCommand(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+      ...(hasDemoWorkloads ? [buildWaitForPortCommand(node)] : []),
     ]),
   };
 }
@@ -72,7 +72,7 @@ export function pacemakerHealthStep(nodes: readonly string[], hasDemoWorkloads: 
  * Returns a step that writes to both databases through the balancer: `ovn-nbctl sync` writes a number to the
  * Northbound, which northd copies to the Southbound. Returns no step without a balancer.
  */
-export function balancerWriteSteps(
+export function buildBalancerWriteSteps(
   executingNode: string,
   masterIp: string,
   settings: PacemakerSettings,
@@ -83,7 +83,7 @@ export function balancerWriteSteps(
     commandsStep(
       'write',
       'Write through the balancer',
-      [[on(executingNode, 'ovn-nbctl', `--db=${nb}`, '--timeout=20', '--wait=sb', 'sync')]],
+      [[nodeCommand(executingNode, 'ovn-nbctl', `--db=${nb}`, '--timeout=20', '--wait=sb', 'sync')]],
       {
         timeout: 30_000,
         note: 'The write goes to the Northbound. northd copies it to the Southbound, also through the balancer.',
@@ -99,8 +99,8 @@ export function balancerWriteSteps(
 export function describeMissingPacemakerHealth(view: LabView, nodes: readonly string[]): string | null {
   return (
     describeUnresponsivePacemaker(view) ??
-    checkMembership(view, nodes) ??
-    checkMemberStatuses(view, 'online') ??
+    describeMembershipMismatch(view, nodes) ??
+    describeStatusMismatch(view, 'online') ??
     describeMissingPromotion(view) ??
     describeUnsyncedServers(view, nodes)
   );
@@ -134,13 +134,13 @@ export function describeMissingPromotion(view: LabView): string | null {
  * Returns null if the balancer sends the clients of each backend to the promoted node, otherwise where it sends them.
  */
 function describeWrongBalancing(view: LabView, promotedNode: string): string | null {
-  for (const { name, short } of haproxyBackends) {
+  for (const { name, databaseShortName } of haproxyBackends) {
     const backend = view.entities?.entities.find((entity) => entity.kind === 'backend' && entity.name === name);
     const targetNodes = (backend?.on ?? []).map(({ node }) => node);
     if (targetNodes.length === 1 && targetNodes[0] === promotedNode) continue;
     return targetNodes.length === 0
-      ? `the balancer has no server for ${short} yet`
-      : `the balancer sends clients of ${short} to ${targetNodes.join(' and ')}`;
+      ? `the balancer has no server for ${databaseShortName} yet`
+      : `the balancer sends clients of ${databaseShortName} to ${targetNodes.join(' and ')}`;
   }
   return null;
 }
@@ -162,7 +162,7 @@ export function describeUnsyncedServers(view: LabView, nodes: readonly string[])
         return `${database.short} on ${node} is ${replica.role ?? 'not known'}, not ${expectedRole} yet`;
       const replication = getReplicationStatus(replica, database);
       if (replication !== null && replication.state !== 'follows')
-        return `${database.short} on ${node}: ${replication.why === '' ? (replica.status ?? replication.state) : replication.why}`;
+        return `${database.short} on ${node}: ${replication.reason === '' ? (replica.status ?? replication.state) : replication.reason}`;
       if (expectedRole === 'backup' && replica.sync?.behind == null)
         return `${database.short} on ${node} has not been compared with the active copy yet`;
     }

@@ -5,9 +5,9 @@ import { ovnLogs } from '../logs.ts';
  * The log format of libqb, which Corosync 3 and Pacemaker 3 use: a time without a year, and the priorities of syslog.
  */
 const createLibqbFormat = (levelPattern: RegExp): LogFormat => ({
-  time: /^(\w{3} [ \d]\d [\d:.]+) /,
-  level: levelPattern,
-  levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
+  timestampPattern: /^(\w{3} [ \d]\d [\d:.]+) /,
+  levelPattern,
+  levelsByName: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
 });
 
 /**
@@ -28,13 +28,21 @@ export const pacemakerLabLogs: readonly LogFile[] = [
   {
     name: 'watchdog',
     path: '/var/log/watchdog.log',
-    format: { time: /^\w{3} (\w{3} [ \d]\d [\d:]+) \d{4}: /, level: /(reset)$/, levels: { reset: 'warning' } },
+    format: {
+      timestampPattern: /^\w{3} (\w{3} [ \d]\d [\d:]+) \d{4}: /,
+      levelPattern: /(reset)$/,
+      levelsByName: { reset: 'warning' },
+    },
   },
   ...ovnLogs,
   // A line looks like `2026-12-26T03:10:36.61400 [WARNING]  (12) : Server nb/node-2 is DOWN, …`.
   {
     name: 'haproxy',
     path: '/var/log/haproxy/current',
-    format: { time: /^([\dT:.-]+) /, level: /^\[(\w+)\]/, levels: { warning: 'warning', alert: 'error' } },
+    format: {
+      timestampPattern: /^([\dT:.-]+) /,
+      levelPattern: /^\[(\w+)\]/,
+      levelsByName: { warning: 'warning', alert: 'error' },
+    },
   },
 ];

@@ -11,9 +11,9 @@ import { northbound, ovnNetworks, ovnSources, southbound } from '../info.ts';
 import { northboundData } from '../data/northbound-data.ts';
 import { defineRecipe } from '../../../core/recipes/define-recipe.ts';
 import type { CanarySpec } from '../../../core/recipes/recipe.ts';
-import { on } from '../../../core/recipes/commands.ts';
-import { haproxyBackends, balancerNode, balancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
-import { getMasterIp, formatMasterRemotes, ovndbResource } from './commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
+import { haproxyBackends, balancerNode, listBalancerDocuments, balancerImage, hasBalancer } from './balancer.ts';
+import { getVirtualIp, formatMasterRemotes, ovndbResource } from './commands.ts';
 import { planPacemakerDeploy } from './deploy.ts';
 import { pacemakerActions } from './actions/index.ts';
 import { pacemakerPrivileges } from './nodes.ts';
@@ -21,7 +21,7 @@ import { planPacemakerAddNode, planPacemakerRemoveNode } from './resize.ts';
 import { pacemakerParameters, parsePacemakerSettings, getPacemakerSettings } from './settings.ts';
 import { getPacemakerTlsFiles } from './tls.ts';
 import { pacemakerLabLogs } from './logs.ts';
-import { ovsdbSync, syncPorts } from '../traits.ts';
+import { ovsdbSync, getActiveBackupPorts } from '../traits.ts';
 import { chassisWarnings, syncWarnings } from '../warning-codes.ts';
 import { pacemakerWarnings } from './warning-codes.ts';
 import { createNorthboundClient } from '../client/test-client.ts';
@@ -45,8 +45,8 @@ const info: Omit<RecipeInfo, 'actions'> = {
   memoryMiB: 512,
   databases: [
     corosyncMembership,
-    { ...northbound, ...ovsdbSync, ports: syncPorts(6641) },
-    { ...southbound, ...ovsdbSync, ports: syncPorts(6642) },
+    { ...northbound, ...ovsdbSync, ports: getActiveBackupPorts(6641) },
+    { ...southbound, ...ovsdbSync, ports: getActiveBackupPorts(6642) },
   ],
   warnings: { ...syncWarnings, ...chassisWarnings, ...pacemakerWarnings },
   parameters: pacemakerParameters,
@@ -93,19 +93,19 @@ const info: Omit<RecipeInfo, 'actions'> = {
  */
 const canary: CanarySpec = {
   database: northbound.id,
-  client: (clientContext) => {
+  createClient: (clientContext) => {
     const settings = getPacemakerSettings(clientContext.request);
     const address = formatMasterRemotes(
-      getMasterIp({ ...unknownSubnets, ...clientContext.subnets }, settings),
+      getVirtualIp({ ...unknownSubnets, ...clientContext.subnets }, settings),
       settings,
     ).nb;
     const tls =
       clientContext.request.settings['nb_master_protocol'] === 'ssl' ? getPacemakerTlsFiles(clientContext.node) : null;
-    return createNorthboundClient(clientContext, tls, { address });
+    return createNorthboundClient(clientContext, tls, { sharedAddress: address });
   },
   workloads: ovnDrillWorkloads,
   getClientRoute: (request) => (hasBalancer(request) ? 'haproxy' : 'vip'),
-  killServer: (node) => on(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
+  buildKillServerCommand: (node) => nodeCommand(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
 /** Observes Pacemaker, together with the OVN databases and the northd that it manages. */
@@ -117,13 +117,13 @@ const watchCluster: OpenWatch = (lab) =>
         ...ovnSources,
         databases: ovnSources.databases.map((database) => ({
           ...database,
-          ports: syncPorts(getPacemakerSettings(lab.request)[database.id === 'sb' ? 'sbPort' : 'nbPort']),
+          ports: getActiveBackupPorts(getPacemakerSettings(lab.request)[database.id === 'sb' ? 'sbPort' : 'nbPort']),
         })),
         northd: {
           ...ovnSources.northd,
           startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
         },
-        sync: { promotedBy: 'Pacemaker' },
+        activeBackup: { failoverManager: 'Pacemaker' },
       }),
   });
 
@@ -144,28 +144,28 @@ export const ovnPacemaker = defineRecipe({
   info,
   image: 'pacemaker',
   programPattern: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
-  otherImages: [balancerImage],
+  auxiliaryImages: [balancerImage],
   logs: pacemakerLabLogs,
-  ports: (request) => [
+  listKnownPorts: (request) => [
     ...ovnPorts(getPacemakerSettings(request).nbPort, getPacemakerSettings(request).sbPort),
-    { transport: 'UDP', port: 5405, name: 'Corosync', encrypted: true },
+    { transport: 'UDP', port: 5405, name: 'Corosync', hasOwnEncryption: true },
     { transport: 'TCP', port: 2224, name: 'pcsd' },
   ],
   check: (request) => void parsePacemakerSettings(request),
   networks: () => ovnNetworks,
-  deploy: planPacemakerDeploy,
-  addMember: planPacemakerAddNode,
-  removeMember: planPacemakerRemoveNode,
+  planDeploy: planPacemakerDeploy,
+  planAddMember: planPacemakerAddNode,
+  planRemoveMember: planPacemakerRemoveNode,
   // 180 s is the timeout for pcs to set up a cluster.
-  waitUntilIdle: waitForExitCommand('pcs', 180),
+  buildIdleWaitCommand: waitForExitCommand('pcs', 180),
   actions: [...pacemakerActions, pacemakerRecoverAction],
   disk: ovsdbDisk('/var/lib/ovn'),
   troubles: pacemakerTroubles,
   canary,
   data: northboundData({ idleMiB: 190 }),
   createComparer: ({ request }) => createPacemakerComparer(request.name),
-  listDocuments: ({ request, subnets, found }) =>
-    balancerDocuments(request, getPacemakerSettings(request), { ...unknownSubnets, ...subnets }, found),
+  listDocuments: ({ request, subnets, resources }) =>
+    listBalancerDocuments(request, getPacemakerSettings(request), { ...unknownSubnets, ...subnets }, resources),
   observe: observeWith((lab) =>
     watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalancerAndCluster : watchCluster),
   ),

@@ -16,14 +16,17 @@ import {
 } from '../../../../test/fakes/products/pacemaker-plans.ts';
 
 it('adds a node with its own password, and removes one with pcs, by force if the node is stopped', () => {
-  const present = { found: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
-  expect(listPcsCommands(ovnPacemaker.addMember({ ...buildPacemakerPlanInput(present), node: 'node-4' }))).toEqual([
+  const present = { resources: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
+  expect(listPcsCommands(ovnPacemaker.planAddMember({ ...buildPacemakerPlanInput(present), node: 'node-4' }))).toEqual([
     'node-1: pcs host auth node-4 addr=172.28.0.14 -u hacluster <<EOF\n${hacluster}\nEOF',
     'node-1: pcs cluster node add node-4 --start --enable',
   ]);
   const joined = ovnPacemaker
-    .addMember({
-      ...buildPacemakerPlanInput({ found: runningPacemakerListing, view: buildPacemakerView(['node-1', 'node-2']) }),
+    .planAddMember({
+      ...buildPacemakerPlanInput({
+        resources: runningPacemakerListing,
+        view: buildPacemakerView(['node-1', 'node-2']),
+      }),
       node: 'node-3',
     })
     .flatMap((step) => (step.kind === 'commands' ? (step.undo ?? []) : []));
@@ -32,8 +35,8 @@ it('adds a node with its own password, and removes one with pcs, by force if the
     const nodes = pacemakerListing(
       ...pacemakerNodeNames.map((name) => pacemakerFoundNode(name, name === 'node-1' ? state : 'running')),
     );
-    return ovnPacemaker.removeMember({
-      ...buildPacemakerPlanInput({ ...present, found: nodes }),
+    return ovnPacemaker.planRemoveMember({
+      ...buildPacemakerPlanInput({ ...present, resources: nodes }),
       node: 'node-1',
       force: false,
     });
@@ -54,31 +57,34 @@ it('adds a node with its own password, and removes one with pcs, by force if the
 
 it('issues a certificate for a new node, and refuses to remove the node with the certificate authority', () => {
   const request = buildPacemakerRequest({ nb_master_protocol: 'ssl' });
-  const present = { found: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
+  const present = { resources: runningPacemakerListing, view: buildPacemakerView(pacemakerNodeNames) };
   const add = listPacemakerCommands(
-    ovnPacemaker.addMember({ ...buildPacemakerPlanInput(present, request), node: 'node-4' }),
+    ovnPacemaker.planAddMember({ ...buildPacemakerPlanInput(present, request), node: 'node-4' }),
   );
   expect(add.filter((line) => line.includes('ovs-pki')).map((line) => line.split(' ').slice(-2).join(' '))).toEqual([
     'node-4 switch',
   ]);
   expect(() =>
-    ovnPacemaker.removeMember({ ...buildPacemakerPlanInput(present, request), node: 'node-1', force: false }),
+    ovnPacemaker.planRemoveMember({ ...buildPacemakerPlanInput(present, request), node: 'node-1', force: false }),
   ).toThrow('certificate authority');
   expect(
-    ovnPacemaker.removeMember({ ...buildPacemakerPlanInput(present, request), node: 'node-2', force: false }),
+    ovnPacemaker.planRemoveMember({ ...buildPacemakerPlanInput(present, request), node: 'node-2', force: false }),
   ).not.toEqual([]);
 });
 
 it('adds no node while a member is disconnected', () => {
   const view = buildPacemakerView(pacemakerNodeNames);
   const nodes = view.nodes.map((node) => ({ ...node, cut: node.name === 'node-1' }));
-  const lab = buildPacemakerPlanInput({ found: runningPacemakerListing, view: { ...view, nodes } });
-  expect(() => ovnPacemaker.addMember({ ...lab, node: 'node-4' })).toThrow('pcs cannot reach node-1');
+  const lab = buildPacemakerPlanInput({ resources: runningPacemakerListing, view: { ...view, nodes } });
+  expect(() => ovnPacemaker.planAddMember({ ...lab, node: 'node-4' })).toThrow('pcs cannot reach node-1');
 });
 
 it('runs its commands on a node with Pacemaker', () => {
   const add = (view: LabView) =>
-    ovnPacemaker.addMember({ ...buildPacemakerPlanInput({ found: runningPacemakerListing, view }), node: 'node-4' });
+    ovnPacemaker.planAddMember({
+      ...buildPacemakerPlanInput({ resources: runningPacemakerListing, view }),
+      node: 'node-4',
+    });
   expect(listPcsCommands(add(buildViewWithPacemakerNodes('node-3')))).toEqual([
     'node-3: pcs host auth node-4 addr=172.28.0.14 -u hacluster <<EOF\n${hacluster}\nEOF',
     'node-3: pcs cluster node add node-4 --start --enable',

@@ -3,15 +3,19 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { killChassisStep } from '../kill-chassis.ts';
 import { corosyncMembership } from './observe/membership.ts';
-import { refuseQuorumLoss, checkMembership, checkVoterRemoved } from '../../../core/recipes/database-health.ts';
+import {
+  refuseRemovalThatLosesQuorum,
+  describeMembershipMismatch,
+  checkVoterRemoved,
+} from '../../../core/recipes/database-health.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
 import { getRemovalConsent, noConsent } from '../../../core/recipes/losses.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
 import type { OvnLab } from '../info.ts';
-import { joinedPacketStep } from '../packet.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { planPacketStepAfterJoin } from '../packet.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { balancerNode, configureHaproxyStep, excludeBalancer, assertBalancerRunning } from './balancer.ts';
-import { buildForgetNodeCommand, getMasterIp, pcs } from './commands.ts';
+import { buildForgetNodeCommand, getVirtualIp, pcs } from './commands.ts';
 import {
   pcsAuthSteps,
   pacemakerJoinStep,
@@ -44,7 +48,7 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   const { request, subnets, image, node } = lab;
   const settings = getPacemakerSettings(request);
   const labNode = getNodeAddresses(node, subnets);
-  assertBalancerRunning(request, lab.found);
+  assertBalancerRunning(request, lab.resources);
   const corosyncNodes = listCorosyncNodes(lab);
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   assertMembersReachable(lab, corosyncNodes, node);
@@ -74,15 +78,15 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
     ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep(`Add ${node} to HAProxy`, membersAfterJoin, subnets, settings, {
-            reload: true,
-            before: [...corosyncNodes].toSorted(),
+            shouldReload: true,
+            serversOnRollback: [...corosyncNodes].toSorted(),
           }),
         ]
       : []),
-    startOvnClientsStep([labNode], getMasterIp(subnets, settings), settings),
+    startOvnClientsStep([labNode], getVirtualIp(subnets, settings), settings),
     chassisOptionsStep(lab, node),
     pacemakerHealthStep(membersAfterJoin, demo),
-    joinedPacketStep(labNode, getNodeAddresses(peer, subnets)),
+    planPacketStepAfterJoin(labNode, getNodeAddresses(peer, subnets)),
   ];
 }
 
@@ -91,12 +95,12 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
  * of them.
  */
 function assertMembersReachable(
-  { request, found, view }: OvnLab,
+  { request, resources, view }: OvnLab,
   corosyncNodes: ReadonlySet<string>,
   joiningNode: string,
 ): void {
   const isReachable = (member: string) =>
-    found.nodes.some(({ node: name, state }) => name === member && state === 'running') &&
+    resources.nodes.some(({ node: name, state }) => name === member && state === 'running') &&
     view?.nodes.find(({ name }) => name === member)?.cut !== true;
   const unreachableMember = [...corosyncNodes].find((member) => member !== joiningNode && !isReachable(member));
   if (unreachableMember === undefined) return;
@@ -125,14 +129,14 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
         fix: `Remove a member, or destroy ${request.name}.`,
       },
     );
-  assertBalancerRunning(request, lab.found);
+  assertBalancerRunning(request, lab.resources);
   const view = requireView(lab);
   assertClusterStateKnown(lab);
   const corosyncNodes = listCorosyncNodes(lab);
-  const isRunning = lab.found.nodes.some((one) => one.node === node && one.state === 'running');
+  const isRunning = lab.resources.nodes.some((one) => one.node === node && one.state === 'running');
   const forceArgs = force || !isRunning ? ['--force', '--skip-offline'] : [];
-  const isLastNode = excludeBalancer(lab.found).nodes.length <= 1;
-  if (corosyncNodes.has(node) || isLastNode) refuseQuorumLoss(view, node, ['corosync']);
+  const isLastNode = excludeBalancer(lab.resources).nodes.length <= 1;
+  if (corosyncNodes.has(node) || isLastNode) refuseRemovalThatLosesQuorum(view, node, ['corosync']);
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   const settings = getPacemakerSettings(request);
   const { demo } = settings;
@@ -162,7 +166,7 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
     ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep(`Remove ${node} from HAProxy`, remainingMembers.toSorted(), subnets, settings, {
-            reload: true,
+            shouldReload: true,
           }),
         ]
       : []),
@@ -172,12 +176,14 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
       title: `Wait until the cluster no longer counts ${node}`,
       timeout: 60_000,
       unmet: (latestView) => describeIncompleteRemoval(latestView, node, remainingMembers),
-      script: [on(peer, 'crm_resource', '--wait', '--timeout=60')],
+      exportedCommands: [nodeCommand(peer, 'crm_resource', '--wait', '--timeout=60')],
     },
     commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
       [
-        on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-        ...(demo ? [on(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))] : []),
+        nodeCommand(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
+        ...(demo
+          ? [nodeCommand(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
+          : []),
       ],
     ]),
     {
@@ -205,7 +211,7 @@ function describeIncompleteRemoval(view: LabView, node: string, remainingMembers
     ({ name, status }) => remainingMembers.includes(name) && status === 'online',
   );
   return (
-    checkMembership(view, remainingMembers) ??
+    describeMembershipMismatch(view, remainingMembers) ??
     describeMissingPromotion(view) ??
     describeUnsyncedServers(
       view,
@@ -219,11 +225,11 @@ function describeIncompleteRemoval(view: LabView, node: string, remainingMembers
  * lists all running members.
  */
 function listConnectedMembers(
-  { found, view }: CurrentLabState,
+  { resources, view }: CurrentLabState,
   corosyncNodes: ReadonlySet<string>,
   excludedNode: string,
 ): readonly string[] {
-  const runningMembers = found.nodes
+  const runningMembers = resources.nodes
     .filter((one) => one.state === 'running' && one.node !== excludedNode && corosyncNodes.has(one.node))
     .map((one) => one.node)
     .toSorted();
@@ -244,7 +250,7 @@ export function choosePacemakerPeer(
 ): string {
   assertClusterStateKnown(lab);
   const [peer] = sortByConnectivity(lab.view, listConnectedMembers(lab, corosyncNodes, excludedNode));
-  const excludedNodeExists = lab.found.nodes.some(({ node }) => node === excludedNode);
+  const excludedNodeExists = lab.resources.nodes.some(({ node }) => node === excludedNode);
   if (peer === undefined)
     throw new LabError(
       'node/not-running',

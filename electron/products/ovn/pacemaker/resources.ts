@@ -1,10 +1,10 @@
 import type { FactId } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { ovndbClone, pcs, ovndbResource, virtualIpResource } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
-import { agentCertificates } from './tls.ts';
+import { listAgentCertificateParameters } from './tls.ts';
 
 /** The files with the old and the new CIB. Both stay on the node, so that users can read them. */
 const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/cluster.xml'];
@@ -28,7 +28,7 @@ const neverDone = false;
  * @param isClusterRunning false for a new cluster, which is configured before it starts
  * @param view shows which resources exist already. With null, all are created
  */
-export function prepareResourcesSteps(
+export function planResourceSteps(
   executingNode: string,
   masterIp: string,
   settings: PacemakerSettings,
@@ -43,7 +43,7 @@ export function prepareResourcesSteps(
   const hasOrderConstraint = virtualIpConstraints['afterPromotion'] === ovndbClone;
   const hasColocationConstraint = virtualIpConstraints['colocated'] !== undefined;
   const isDatabasePromotable = findFact(ovndbResource, 'clone')?.value === ovndbClone;
-  const { monitor } = settings;
+  const { monitorIntervalSeconds } = settings;
   // Returns a step that runs a `pcs` line against the prepared file, or no step if the cluster already has that change.
   const stepUnlessDone = (isDone: boolean, id: string, title: string, pcsLine: string, note: string): readonly Step[] =>
     isDone ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${pcsLine}`)]], { note })];
@@ -53,7 +53,7 @@ export function prepareResourcesSteps(
       resourceExists(virtualIpResource),
       'address',
       'Create the resource for the address',
-      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${masterIp} ${operationTimeouts} op monitor interval=${monitor.address}s`,
+      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${masterIp} ${operationTimeouts} op monitor interval=${monitorIntervalSeconds.address}s`,
       `In the documentation: op monitor interval=30s. ${timeoutsNote}`,
     ),
     ...stepUnlessDone(
@@ -77,8 +77,13 @@ export function prepareResourcesSteps(
       isClusterRunning ? 'Save the configuration to a file' : 'Create an empty configuration in a file',
       [
         [
-          on(executingNode, 'sh', '-c', `cibadmin ${isClusterRunning ? '--query' : '--empty'} >${originalCibFile}`),
-          on(executingNode, 'cp', originalCibFile, preparedCibFile),
+          nodeCommand(
+            executingNode,
+            'sh',
+            '-c',
+            `cibadmin ${isClusterRunning ? '--query' : '--empty'} >${originalCibFile}`,
+          ),
+          nodeCommand(executingNode, 'cp', originalCibFile, preparedCibFile),
         ],
       ],
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
@@ -93,8 +98,8 @@ export function prepareResourcesSteps(
             `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
             ...listAgentParameters(masterIp, settings),
             operationTimeouts,
-            `op monitor interval=${monitor.unpromoted}s`,
-            `op monitor role=Promoted interval=${monitor.promoted}s`,
+            `op monitor interval=${monitorIntervalSeconds.unpromoted}s`,
+            `op monitor role=Promoted interval=${monitorIntervalSeconds.promoted}s`,
             `promotable ${ovndbClone} notify=true`,
           ].join(' '),
           `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.hasLoadBalancer ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${timeoutsNote}`,
@@ -141,17 +146,17 @@ const planResourceRepairSteps = (
 
 /** Returns the required parameters of the resource agent, and those that differ from its defaults. */
 function listAgentParameters(masterIp: string, settings: PacemakerSettings): readonly string[] {
-  const { ovnCtl, nbPort, sbPort, nbProtocol, sbProtocol, manageNorthd, probeInterval } = settings;
+  const { ovnCtlPath, nbPort, sbPort, nbProtocol, sbProtocol, manageNorthd, inactivityProbeMs } = settings;
   return [
     `master_ip=${masterIp}`,
     ...(settings.hasLoadBalancer ? ['listen_on_master_ip_only=no'] : []),
-    `ovn_ctl=${ovnCtl}`,
+    `ovn_ctl=${ovnCtlPath}`,
     // The agent's defaults are the ports 6641 and 6642, TCP, and a probe interval of 5000 ms.
     ...(nbPort === 6641 ? [] : [`nb_master_port=${nbPort}`]),
-    ...(nbProtocol === 'tcp' ? [] : [`nb_master_protocol=${nbProtocol}`, ...agentCertificates('nb')]),
+    ...(nbProtocol === 'tcp' ? [] : [`nb_master_protocol=${nbProtocol}`, ...listAgentCertificateParameters('nb')]),
     ...(sbPort === 6642 ? [] : [`sb_master_port=${sbPort}`]),
-    ...(sbProtocol === 'tcp' ? [] : [`sb_master_protocol=${sbProtocol}`, ...agentCertificates('sb')]),
+    ...(sbProtocol === 'tcp' ? [] : [`sb_master_protocol=${sbProtocol}`, ...listAgentCertificateParameters('sb')]),
     ...(manageNorthd ? ['manage_northd=yes'] : []),
-    ...(probeInterval === 5000 ? [] : [`inactive_probe_interval=${probeInterval}`]),
+    ...(inactivityProbeMs === 5000 ? [] : [`inactive_probe_interval=${inactivityProbeMs}`]),
   ];
 }

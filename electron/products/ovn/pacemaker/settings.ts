@@ -7,23 +7,23 @@ import { statsPort } from './haproxy-config.ts';
 /** The parsed settings of the recipe `ovn-pacemaker`. */
 export interface PacemakerSettings {
   /** Corosync considers a node lost after this long without a response. */
-  readonly token: number;
+  readonly tokenTimeoutMs: number;
   /** The last octet of the shared address, to which clients and backups connect. */
-  readonly masterIp: number;
+  readonly masterIpLastOctet: number;
   /**
    * If true, the shared address belongs to a load balancer on its own node. If false, it is a virtual IP address that
    * moves with the promoted server.
    */
   readonly hasLoadBalancer: boolean;
-  readonly ovnCtl: string;
+  readonly ovnCtlPath: string;
   readonly nbPort: number;
   readonly sbPort: number;
   readonly nbProtocol: OvsdbTransport;
   readonly sbProtocol: OvsdbTransport;
   readonly manageNorthd: boolean;
-  readonly probeInterval: number;
+  readonly inactivityProbeMs: number;
   /** How often Pacemaker checks the backup servers, the promoted servers and the shared address. */
-  readonly monitor: { readonly unpromoted: number; readonly promoted: number; readonly address: number };
+  readonly monitorIntervalSeconds: { readonly unpromoted: number; readonly promoted: number; readonly address: number };
   readonly noQuorumPolicy: string;
   readonly demo: boolean;
 }
@@ -240,16 +240,16 @@ export function parsePacemakerSettings(request: LabRequest): PacemakerSettings {
   if (usesHaproxy) checkBalancerSettings(request, nbPort, sbPort);
   return {
     hasLoadBalancer: usesHaproxy,
-    token: Number(settings['token']),
-    masterIp: Number(settings['master_ip']),
-    ovnCtl,
+    tokenTimeoutMs: Number(settings['token']),
+    masterIpLastOctet: Number(settings['master_ip']),
+    ovnCtlPath: ovnCtl,
     nbPort,
     sbPort,
-    monitor,
+    monitorIntervalSeconds: monitor,
     nbProtocol: settings['nb_master_protocol'] === 'ssl' ? 'ssl' : 'tcp',
     sbProtocol: settings['sb_master_protocol'] === 'ssl' ? 'ssl' : 'tcp',
     manageNorthd: settings['manage_northd'] === true,
-    probeInterval: Number(settings['inactive_probe_interval']),
+    inactivityProbeMs: Number(settings['inactive_probe_interval']),
     noQuorumPolicy: String(settings['noQuorumPolicy']),
     demo: settings['demo'] === true,
   };

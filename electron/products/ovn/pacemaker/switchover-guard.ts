@@ -1,15 +1,19 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasVotes } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { Operator, Step, NodeCommand } from '../../../core/steps/step.ts';
-import { commandsStep, procedureStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, procedureStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
 import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
-import { runGuard, guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { runGuard, buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
 import type { LossConsent } from '../../../core/recipes/losses.ts';
-import { backupCatchUp, describeUnreplicatedWrites, ovsdbReplicaComparer } from '../ovsdb-replica-comparer.ts';
+import {
+  backupCatchUpTimeoutsMs,
+  describeUnreplicatedWrites,
+  ovsdbReplicaComparer,
+} from '../ovsdb-replica-comparer.ts';
 
 /** Returns the path of the socket through which the active server can still be read while its clients are shut out. */
 const getHoldSocketPath = (databaseId: string): string => `/var/run/ovn/ovn${databaseId}_held.sock`;
@@ -34,23 +38,21 @@ export function pacemakerSwitchoverGuardSteps(
   const movedDatabases = (view?.databases ?? []).flatMap((database) => {
     const { leader: activeNode } = getQuorum(database);
     const staysOnItsNode = 'from' in move && move.from !== activeNode;
-    const usesElections = hasVotes(database);
-    return usesElections || activeNode === null || staysOnItsNode ? [] : [{ database, active: activeNode }];
+    const usesElections = hasElections(database);
+    return usesElections || activeNode === null || staysOnItsNode ? [] : [{ database, activeNode }];
   });
   if (movedDatabases.length === 0) return [];
   const changes = movedDatabases.map(({ database }): GuardedChange => ({
-    does: 'promote',
+    kind: 'promote',
     database,
     ...('to' in move ? { candidate: move.to } : {}),
   }));
   const refusalAdvice = 'Repair its replication, or put that node in standby so that it is not promoted.';
   const title = 'Check that the next active server has every write';
   const guardInput = { changes, comparer: ovsdbReplicaComparer, consent, advice: refusalAdvice };
-  const activeNodeNames = formatList([...new Set(movedDatabases.map(({ active: activeNode }) => activeNode))]);
-  const holdCommands = movedDatabases.map(({ active: activeNode, database }) =>
-    buildHoldCommand(activeNode, database.id),
-  );
-  const releaseCommands = movedDatabases.map(({ active: activeNode, database }) =>
+  const activeNodeNames = formatList([...new Set(movedDatabases.map(({ activeNode }) => activeNode))]);
+  const holdCommands = movedDatabases.map(({ activeNode, database }) => buildHoldCommand(activeNode, database.id));
+  const releaseCommands = movedDatabases.map(({ activeNode, database }) =>
     buildReleaseCommand(activeNode, database.id),
   );
   // Compares the rows during the hold, and returns the step's result text.
@@ -67,11 +69,11 @@ export function pacemakerSwitchoverGuardSteps(
     return compareDuringHold(operator, retriesLeft - 1);
   };
   return [
-    ...guardSteps('compare', guardInput, title),
+    ...buildGuardSteps('compare', guardInput, title),
     commandsStep('hold', `Keep clients away from ${activeNodeNames}`, [holdCommands], {
       note: 'Pacemaker takes the address from the backups while the server still acknowledges writes.',
       undo: releaseCommands,
-      undoAtOnce: true,
+      undoesWithoutAsking: true,
     }),
     procedureStep('compare-again', 'Check that it has the last writes', (operator) => compareDuringHold(operator)),
   ];
@@ -89,14 +91,16 @@ const maxRetries = 3;
  */
 const comparerAfterRelease: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) =>
-    describeUnreplicatedWrites(operator, database, source, survivor, { timeout: 8000 + backupCatchUp.limit }),
+    describeUnreplicatedWrites(operator, database, source, survivor, {
+      timeoutMs: 8000 + backupCatchUpTimeoutsMs.normal,
+    }),
 };
 
 /** Compares during the hold. */
 const comparerDuringHold: ReplicaComparer = {
   findMissingWrites: (operator, { database, source, survivor }) =>
     describeUnreplicatedWrites(operator, database, source, survivor, {
-      timeout: backupCatchUp.held,
+      timeoutMs: backupCatchUpTimeoutsMs.duringHold,
       socket: getHoldSocketPath(database.id),
     }),
 };
@@ -124,12 +128,12 @@ reopen() {
 }
 export remotes && export -f server reopen && setsid -f bash -c reopen </dev/null >/dev/null 2>&1
 for remote in $remotes; do server remove-remote "$remote" || exit; done`;
-  return { ...on(node, 'bash'), stdin: [script] };
+  return { ...nodeCommand(node, 'bash'), stdin: [script] };
 }
 
 /** Builds a command that ends {@link buildHoldCommand} early, and waits until the node has reopened its listeners. */
 function buildReleaseCommand(node: string, databaseId: string): NodeCommand {
   const socket = getHoldSocketPath(databaseId);
   const script = `${defineServerShellFunction(databaseId)}; rm -f ${socket}; while server list-remotes | grep -qxF punix:${socket}; do sleep 0.1; done`;
-  return on(node, 'timeout', '10', 'sh', '-c', script);
+  return nodeCommand(node, 'timeout', '10', 'sh', '-c', script);
 }

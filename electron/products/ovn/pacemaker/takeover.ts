@@ -2,7 +2,7 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
-import { guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
 import { tryReadNodeFile, type LossConsent } from '../../../core/recipes/losses.ts';
 import { respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import type { Step } from '../../../core/steps/step.ts';
@@ -73,7 +73,7 @@ export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
     const constraints = findPromotingConstraints(cibXml, startingNode, activeNode);
     if (constraints.length === 0) return null;
     const ids = constraints.map(({ id }) => id);
-    const removalCommand = constraints.every(({ leftByMove: isLeftoverOfMove }) => isLeftoverOfMove)
+    const removalCommand = constraints.every(({ isLeftByMove: isLeftoverOfMove }) => isLeftoverOfMove)
       ? quoteRemedy(lab, actionRemedy('clear'))
       : quoteRemedy(lab, { do: 'type', node: activeNode, command: `pcs constraint delete ${ids.join(' ')}` });
     return {
@@ -98,8 +98,8 @@ export function staleTakeoverGuardSteps(
     .flatMap((database) =>
       nodes
         .filter((node) => !respondsWithRole(database, node))
-        .map((node) => ({ does: 'start', database, node }) as const),
+        .map((node) => ({ kind: 'start', database, node }) as const),
     );
   const title = 'Check that no constraint promotes an old copy';
-  return guardSteps('constraints', { changes, comparer: createPacemakerComparer(view.name), consent }, title);
+  return buildGuardSteps('constraints', { changes, comparer: createPacemakerComparer(view.name), consent }, title);
 }

@@ -18,7 +18,7 @@ const usesTls = ({ nbProtocol, sbProtocol }: PacemakerSettings) => nbProtocol ==
 export const getPacemakerTlsFiles = (node: string): TlsFiles => ({
   certificate: `/etc/ovn/${node}-cert.pem`,
   key: `/etc/ovn/${node}-privkey.pem`,
-  authority: '/etc/ovn/cacert.pem',
+  caCertificate: '/etc/ovn/cacert.pem',
 });
 
 /**
@@ -27,12 +27,12 @@ export const getPacemakerTlsFiles = (node: string): TlsFiles => ({
  */
 export function tlsOptions(node: string, settings: PacemakerSettings): readonly string[] {
   if (!usesTls(settings)) return [];
-  const { key, certificate, authority: caCertificate } = getPacemakerTlsFiles(node);
+  const { key, certificate, caCertificate } = getPacemakerTlsFiles(node);
   return [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${caCertificate}`];
 }
 
 /** Returns the TLS parameters of the Pacemaker resource (`ocf:ovn:ovndb-servers`, OVN 23.03) for one database. */
-export const agentCertificates = (database: 'nb' | 'sb'): readonly string[] => [
+export const listAgentCertificateParameters = (database: 'nb' | 'sb'): readonly string[] => [
   `ovn_${database}_db_privkey=${symlinkPaths.key}`,
   `ovn_${database}_db_cert=${symlinkPaths.certificate}`,
   `ovn_${database}_db_cacert=/etc/ovn/cacert.pem`,

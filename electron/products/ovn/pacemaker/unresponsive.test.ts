@@ -20,8 +20,8 @@ function asked(kind: ReplicaKind, services: readonly string[]): ActionRequest {
     entities: null,
   } as unknown as LabView;
   const request = { name: 'a', recipe: 'ovn-pacemaker', nodes: 3, memoryMiB: 512, settings: {} };
-  const found = { nodes: running, networks: [], missing: [] };
-  return { request, subnets: {}, image: '', found, view, node: 'node-3', settings: {} };
+  const found = { nodes: running, networks: [], listingErrors: [] };
+  return { request, subnets: {}, image: '', resources: found, view, node: 'node-3', settings: {} };
 }
 
 const plan = (id: string, request: ActionRequest) =>
@@ -39,7 +39,9 @@ it.each([
         message: 'node-1, node-2 and node-3 have not responded yet, so the state of the cluster is unknown.',
       }),
     );
-  expect(() => ovnPacemaker.removeMember({ ...request, node: 'node-3', force: false })).toThrow('have not responded');
+  expect(() => ovnPacemaker.planRemoveMember({ ...request, node: 'node-3', force: false })).toThrow(
+    'have not responded',
+  );
 });
 
 it('says that Pacemaker does not run if every node reports that', () => {

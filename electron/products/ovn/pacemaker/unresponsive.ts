@@ -16,9 +16,9 @@ export function describeUnresponsivePacemaker({ members }: Pick<LabView, 'member
  * Lists the running nodes that have not reported the state of their cluster. A node whose cluster is stopped is not
  * listed, because that is a known state.
  */
-function listUnresponsiveNodes({ found, view }: CurrentLabState): readonly string[] {
+function listUnresponsiveNodes({ resources, view }: CurrentLabState): readonly string[] {
   const replicas = view?.databases.find(({ id }) => id === corosyncMembership.id)?.replicas ?? [];
-  const isRunning = (name: string) => found.nodes.some(({ node, state }) => node === name && state === 'running');
+  const isRunning = (name: string) => resources.nodes.some(({ node, state }) => node === name && state === 'running');
   return replicas
     .filter(({ node, kind, answers }) => !answers && kind === 'unknown' && isRunning(node))
     .map(({ node }) => node);

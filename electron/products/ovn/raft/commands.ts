@@ -1,7 +1,7 @@
 import type { DatapathType } from '../datapath.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 
 /** One of OVN's two databases in the Raft recipe, with the names and ports that OVN uses (ovn-ctl(8)). */
 export interface RaftOvnDatabase {
@@ -46,7 +46,7 @@ export const getRaftClientSocket = (database: RaftOvnDatabase) => `unix:/var/run
 
 /** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
 export const formatRaftAddress = (database: RaftOvnDatabase, labNode: OvnNodeAddresses, transport: OvsdbTransport) =>
-  `${transport}:${labNode.address.mgmt}:${database.raftPort}`;
+  `${transport}:${labNode.addressByRole.mgmt}:${database.raftPort}`;
 
 /** Builds the command that creates the database file of a cluster's first server. */
 export function buildCreateClusterCommand(
@@ -55,7 +55,7 @@ export function buildCreateClusterCommand(
   transport: OvsdbTransport,
   electionTimerMs: number,
 ) {
-  return on(
+  return nodeCommand(
     labNode.node,
     'ovsdb-tool',
     `--election-timer=${electionTimerMs}`,
@@ -76,7 +76,7 @@ export function buildJoinClusterCommand(
   existingMember: OvnNodeAddresses,
   transport: OvsdbTransport,
 ) {
-  return on(
+  return nodeCommand(
     labNode.node,
     'ovsdb-tool',
     'join-cluster',
@@ -91,9 +91,12 @@ export function buildJoinClusterCommand(
  * Returns the Open vSwitch settings with the addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb`
  * for ovn-northd and ovn-nbctl.
  */
-export function remoteSettings(labNodes: readonly OvnNodeAddresses[], transport: OvsdbTransport): readonly string[] {
+export function buildRemoteSettings(
+  labNodes: readonly OvnNodeAddresses[],
+  transport: OvsdbTransport,
+): readonly string[] {
   const formatRemotes = (port: number) =>
-    labNodes.map((labNode) => `${transport}:${labNode.address.mgmt}:${port}`).join(',');
+    labNodes.map((labNode) => `${transport}:${labNode.addressByRole.mgmt}:${port}`).join(',');
   const [northboundPort, southboundPort] = [6641, 6642];
   return [
     `external-ids:ovn-remote="${formatRemotes(southboundPort)}"`,
@@ -110,16 +113,16 @@ export function buildRaftChassisCommand(
   labNodes: readonly OvnNodeAddresses[],
   { transport, datapath, demo }: OvnRaftSettings,
 ) {
-  return on(
+  return nodeCommand(
     labNode.node,
     ...splitArgs('ovs-vsctl --timeout=20 set'),
     'open_vswitch',
     '.',
     `external-ids:system-id=${labNode.node}`,
     `external-ids:hostname=${labNode.node}`,
-    ...remoteSettings(labNodes, transport),
+    ...buildRemoteSettings(labNodes, transport),
     'external-ids:ovn-encap-type=geneve',
-    `external-ids:ovn-encap-ip=${labNode.address.underlay}`,
+    `external-ids:ovn-encap-ip=${labNode.addressByRole.underlay}`,
     ...splitArgs(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
     ...(demo ? buildDemoInterfaceArgs(labNode) : []),
   );

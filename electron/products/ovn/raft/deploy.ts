@@ -11,13 +11,13 @@ import {
   getNodeAddresses,
 } from '../../../core/recipes/lab-objects.ts';
 import { getDatapathType } from '../datapath.ts';
-import { ovnNode, type OvnNodeAddresses, type OvnLab } from '../info.ts';
+import { buildOvnNodeKind, type OvnNodeAddresses, type OvnLab } from '../info.ts';
 import { describeMissingChassis, describeUnboundPorts, describeMissingOvsdbReplicas } from '../health.ts';
 import { exampleNetworkSteps } from '../workloads/example.ts';
-import { healthAndPacketSteps } from '../packet.ts';
-import { buildDemoSwitchArgs, waitForPort } from '../workloads/demo-ports.ts';
+import { planHealthAndPacketSteps } from '../packet.ts';
+import { buildDemoSwitchArgs, buildWaitForPortCommand } from '../workloads/demo-ports.ts';
 import { buildWorkloadMtuCommand } from '../workloads/mtu.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   buildRaftChassisCommand,
   getRaftClientSocket,
@@ -52,8 +52,8 @@ export function readOvnRaftSettings(request: LabRequest): OvnRaftSettings {
 export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { transport, demo } = readOvnRaftSettings(request);
-  const labNodes = listNodesToDeploy(request, lab.found).map((node) => getNodeAddresses(node, subnets));
-  const startedNodes = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
+  const labNodes = listNodesToDeploy(request, lab.resources).map((node) => getNodeAddresses(node, subnets));
+  const startedNodes = new Set(lab.resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const serverNodes = filterServerNodes(request, labNodes);
   const chassisOnlyNodes = labNodes.filter((labNode) => !serverNodes.includes(labNode));
   const isNewLab = lab.view === null;
@@ -69,8 +69,8 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
   const noProgramPrefix = '';
   const healthStep = ovnRaftHealthStep(request, labNodes);
   return [
-    ...imageAndNetworkSteps(request, subnets, 'ovn', ovnNode(request, image)),
-    nodesStep(request, labNodes, ovnNode(request, image)),
+    ...imageAndNetworkSteps(request, subnets, 'ovn', buildOvnNodeKind(request, image)),
+    nodesStep(request, labNodes, buildOvnNodeKind(request, image)),
     ...(transport === 'ssl' && nodesWithoutCertificate.length > 0
       ? certificateSteps(nodesWithoutCertificate, needsCertificateAuthority)
       : []),
@@ -78,7 +78,7 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
       'form',
       demo ? 'Form the Raft clusters, connect the workload ports' : 'Form the Raft clusters',
       chains,
-      { timeout: 30_000, ...(chassisOnlyNodes.length === 0 ? { asNodesStart: true } : {}) },
+      { timeout: 30_000, ...(chassisOnlyNodes.length === 0 ? { runsAsEachNodeStarts: true } : {}) },
     ),
     ...(chassisOnlyNodes.length === 0
       ? []
@@ -90,7 +90,7 @@ export function planOvnRaftDeploy(lab: OvnLab): readonly Step[] {
             { timeout: 180_000 },
           ),
         ]),
-    ...healthAndPacketSteps(lab, labNodes, demo, healthStep),
+    ...planHealthAndPacketSteps(lab, labNodes, demo, healthStep),
     ...exampleNetworkSteps(lab, noProgramPrefix, labNodes),
   ];
 }
@@ -126,13 +126,13 @@ export function buildRaftMemberChain(
   return [
     // Remove any database file that an interrupted attempt has left without a server.
     ...(hasRunBefore && missingDatabases.length > 0
-      ? [on(labNode.node, 'rm', '-f', ...missingDatabases.map(getRaftDatabaseFile))]
+      ? [nodeCommand(labNode.node, 'rm', '-f', ...missingDatabases.map(getRaftDatabaseFile))]
       : []),
     ...fileCreationCommands,
     // The node has just started, so its supervisor may not be ready.
-    on(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile)),
+    nodeCommand(labNode.node, 'wait-for', ...raftServices.servers.map(getSuperviseFile)),
     // Start the servers first, so that they connect to each other while the chassis is set up.
-    on(labNode.node, 'sv', 'up', ...raftServices.servers),
+    nodeCommand(labNode.node, 'sv', 'up', ...raftServices.servers),
     ...buildChassisChain(request, labNode, serverNodes),
   ];
 }
@@ -145,7 +145,7 @@ function buildExistingClusterChecks(view: LabView | null, database: RaftOvnDatab
   const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
   const refusal = `This stopped server belongs to a cluster. Run sv up ovn-${database.id}, then finish the lab.`;
   const check = `if ovsdb-tool db-cid ${getRaftDatabaseFile(database)} >/dev/null; then echo "${refusal}" >&2; exit 1; fi`;
-  return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => on(node, 'sh', '-c', check));
+  return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => nodeCommand(node, 'sh', '-c', check));
 }
 
 /** Builds the commands that connect a node, as a chassis, to the databases on the server nodes. */
@@ -158,16 +158,16 @@ function buildChassisChain(
   return [
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
-    on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
+    nodeCommand(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
     buildRaftChassisCommand(labNode, serverNodes, settings),
-    on(
+    nodeCommand(
       labNode.node,
       'sv',
       'up',
       ...(hasRaftServers(request, labNode.node) ? raftServices.clients : ['ovn-controller']),
     ),
     buildWorkloadMtuCommand(labNode.node),
-    ...(settings.demo ? [on(labNode.node, 'workload-ports')] : []),
+    ...(settings.demo ? [nodeCommand(labNode.node, 'workload-ports')] : []),
   ];
 }
 
@@ -237,8 +237,8 @@ function buildDemoSwitchCommands(
 ): readonly NodeCommand[] {
   const localSocketOptions = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
-    on(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
-    on(
+    nodeCommand(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
+    nodeCommand(
       labNode.node,
       'ovn-nbctl',
       ...(isNewCluster ? localSocketOptions : []),
@@ -272,12 +272,20 @@ export function ovnRaftHealthStep(request: LabRequest, labNodes: readonly OvnNod
       describeMissingChassis(view, nodes) ??
       (demo ? describeUnboundPorts(view, nodes) : null),
     // The equivalent of this wait in an exported script.
-    script: nodes.flatMap((node) => [
+    exportedCommands: nodes.flatMap((node) => [
       ...(serverNodes.includes(node) ? raftDatabases : []).map((database) =>
-        on(node, 'ovsdb-client', '--timeout=60', 'wait', getRaftClientSocket(database), database.name, 'connected'),
+        nodeCommand(
+          node,
+          'ovsdb-client',
+          '--timeout=60',
+          'wait',
+          getRaftClientSocket(database),
+          database.name,
+          'connected',
+        ),
       ),
-      on(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
-      ...(demo ? [waitForPort(node)] : []),
+      nodeCommand(node, 'ovn-sbctl', '--timeout=60', 'wait-until', 'chassis', node),
+      ...(demo ? [buildWaitForPortCommand(node)] : []),
     ]),
   };
 }

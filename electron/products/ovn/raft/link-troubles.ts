@@ -16,7 +16,7 @@ const colocateLeaders: readonly FaultStep[] = [
 
 const oneTunnelDown: TroubleClaim = {
   text: 'one of three tunnels is down',
-  holds: ({ tunnels }) =>
+  isSatisfied: ({ tunnels }) =>
     tunnels
       .map(({ state }) => state)
       .toSorted()

@@ -11,7 +11,7 @@ import {
   ovnPurpose,
   ovnSources,
   southbound,
-  switchPrivileges,
+  openVswitchPrivileges,
 } from '../info.ts';
 import { checkDatapath, datapathParameter } from '../datapath.ts';
 import { addWorkloadAction } from '../workloads/add-workload.ts';
@@ -82,15 +82,15 @@ const info: Omit<RecipeInfo, 'actions'> = {
   connections: [northbound, southbound].flatMap(({ id, ports }) =>
     listConnectionsByProtocol(id, ports.clients, 'transport', getRaftTlsFiles('$node')),
   ),
-  privileges: switchPrivileges,
+  privileges: openVswitchPrivileges,
   canResize: true,
   hasNetwork: true,
 };
 
 const describeClients = (request: LabRequest): OvsdbClients => ({
-  getTls: (node) => (readOvnRaftSettings(request).transport === 'tcp' ? null : getRaftTlsFiles(node)),
+  getTlsFiles: (node) => (readOvnRaftSettings(request).transport === 'tcp' ? null : getRaftTlsFiles(node)),
   listenerSource: 'by option',
-  usesOvnNb: true,
+  readsRemotesFromOvs: true,
   getRenewalRemedy: (node) => actionRemedy(renewOvnCertificateAction.info.id, node),
 });
 
@@ -101,10 +101,10 @@ const describeClients = (request: LabRequest): OvsdbClients => ({
 const canary: CanarySpec = {
   database: northbound.id,
   getObservedSettings: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (clientContext) =>
-    createNorthboundClient(clientContext, describeClients(clientContext.request).getTls(clientContext.node)),
+  createClient: (clientContext) =>
+    createNorthboundClient(clientContext, describeClients(clientContext.request).getTlsFiles(clientContext.node)),
   workloads: ovnDrillWorkloads,
-  killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
+  buildKillServerCommand: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
 
 /**
@@ -116,12 +116,12 @@ export const ovnRaft = defineRecipe({
   image: 'ovn',
   programPattern: /^(?:ov[ns]|ovsdb)-[a-z]+$/,
   logs: ovnLogs,
-  ports: () => ovnRaftPorts,
+  listKnownPorts: () => ovnRaftPorts,
   networks: () => ovnNetworks,
   check: checkDatapath,
-  deploy: planOvnRaftDeploy,
-  addMember: planOvnRaftAddNode,
-  removeMember: planOvnRaftRemoveNode,
+  planDeploy: planOvnRaftDeploy,
+  planAddMember: planOvnRaftAddNode,
+  planRemoveMember: planOvnRaftRemoveNode,
   actions: [addWorkloadAction(/* programPrefix */ ''), renewOvnCertificateAction, ovnRaftRecoverAction],
   versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),
@@ -134,7 +134,7 @@ export const ovnRaft = defineRecipe({
         ...ovnSources,
         clients: describeClients(lab.request),
         hasWorkloads: true,
-        isClient: (node) => !hasRaftServers(lab.request, node),
+        isChassisOnly: (node) => !hasRaftServers(lab.request, node),
       }),
     { probesPeers: true },
   ),

@@ -1,4 +1,4 @@
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { getNodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { recoverQuorumAction } from '../../../core/recipes/recover-quorum.ts';
 import { hasNoLeader } from '../health.ts';
@@ -15,22 +15,22 @@ import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts
  * and the chassis of the lost nodes are deleted.
  */
 export const ovnRaftRecoverAction = recoverQuorumAction({
-  comparedByFiles: [],
-  disposableDatabases: [],
+  databasesComparedByFiles: [],
+  disposableDatabaseIds: [],
   createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
-  steps: ({ node: survivor, view, found, request, subnets }, lostNodes) => {
+  planSteps: ({ node: survivor, view, resources, request, subnets }, lostNodes) => {
     const { transport, demo: hasDemoWorkloads } = readOvnRaftSettings(request);
     const getAddresses = (nodeName: string) => getNodeAddresses(nodeName, subnets as OvnSubnets);
     // These nodes remain in the lab, but only the survivor keeps its databases.
-    const remainingNodes = found.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
+    const remainingNodes = resources.nodes.filter((one) => one.state === 'running' && !lostNodes.includes(one.node));
     return [
       commandsStep(
         'stop',
         `Stop the servers of ${survivor}`,
         [buildStopServicesCommands(survivor, raftServices.servers)],
         {
-          undo: [on(survivor, 'sv', 'up', ...raftServices.servers)],
-          undoAtOnce: true,
+          undo: [nodeCommand(survivor, 'sv', 'up', ...raftServices.servers)],
+          undoesWithoutAsking: true,
         },
       ),
       commandsStep(
@@ -40,14 +40,16 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
           buildNewClusterCommands(view, survivor, database.id, getRaftDatabaseFile(database)),
         ),
       ),
-      commandsStep('start', `Start the servers of ${survivor}`, [[on(survivor, 'sv', 'up', ...raftServices.servers)]]),
+      commandsStep('start', `Start the servers of ${survivor}`, [
+        [nodeCommand(survivor, 'sv', 'up', ...raftServices.servers)],
+      ]),
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
         remainingNodes.map(({ node: nodeName }) => [
           buildSetRemotesCommand(getAddresses(nodeName), [getAddresses(survivor)], transport),
           // runit restarts the killed daemons.
-          on(nodeName, 'sv', 'kill', ...(nodeName === survivor ? raftServices.clients : ['ovn-controller'])),
+          nodeCommand(nodeName, 'sv', 'kill', ...(nodeName === survivor ? raftServices.clients : ['ovn-controller'])),
         ]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
       ),

@@ -3,19 +3,19 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
-import { ovnNode, type OvnNodeAddresses, type OvnSubnets, type OvnLab } from '../info.ts';
-import { refuseQuorumLoss, listRaftServerIds } from '../../../core/recipes/database-health.ts';
+import { buildOvnNodeKind, type OvnNodeAddresses, type OvnSubnets, type OvnLab } from '../info.ts';
+import { refuseRemovalThatLosesQuorum, listRaftServerIds } from '../../../core/recipes/database-health.ts';
 import { killChassisStep } from '../kill-chassis.ts';
 import { hasNoLeader, describeIncompleteOvnRemoval } from '../health.ts';
 import type { CurrentLabState } from '../../../core/recipes/lab.ts';
-import { joinedPacketStep } from '../packet.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { planPacketStepAfterJoin } from '../packet.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import {
   getRaftClientSocket,
   getRaftControlSocket,
   raftDatabases,
   formatRaftAddress,
-  remoteSettings,
+  buildRemoteSettings,
   raftServices,
   type RaftOvnDatabase,
   type OvsdbTransport,
@@ -50,7 +50,9 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
   const adminNode = (
     otherNodes.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirstRunningNode(otherNodes)
   ).node;
-  const hasRunBefore = lab.found.nodes.some((container) => container.node === node && container.state !== 'created');
+  const hasRunBefore = lab.resources.nodes.some(
+    (container) => container.node === node && container.state !== 'created',
+  );
   // A rollback normally stops the new node's servers, so that they cannot join late. But if the existing servers alone
   // are no majority of the enlarged cluster, the new servers must keep running, to vote for their own removal.
   const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting: voters, members }) => {
@@ -58,7 +60,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
     return countOthers(voters) < getMajority(countOthers(members) + 1);
   });
   return [
-    nodesStep(request, [labNode], ovnNode(request, image)),
+    nodesStep(request, [labNode], buildOvnNodeKind(request, image)),
     ...(transport === 'ssl' ? certificateSteps([labNode], createsCertificateAuthority) : []),
     commandsStep(
       `join:${node}`,
@@ -70,7 +72,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
       {
         timeout: 30_000,
         undo: [
-          on(node, 'sv', 'down', ...raftServices.clients, ...(needsNewNodesVote ? [] : raftServices.servers)),
+          nodeCommand(node, 'sv', 'down', ...raftServices.clients, ...(needsNewNodesVote ? [] : raftServices.servers)),
           ...(hasServers ? raftDatabases : []).flatMap((database) =>
             buildKickCommands(adminNode, database, [formatRaftAddress(database, labNode, transport)]),
           ),
@@ -84,14 +86,14 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
           commandsStep(
             `demo:${node}`,
             `Connect the workload port of ${node}`,
-            [[on(adminNode, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs([labNode]))]],
+            [[nodeCommand(adminNode, 'ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs([labNode]))]],
             { timeout: 30_000, isTemporaryRefusal: hasNoLeader },
           ),
         ]
       : []),
     chassisOptionsStep(lab, node),
     ovnRaftHealthStep(request, [labNode]),
-    joinedPacketStep(labNode, getNodeAddresses(adminNode, subnets)),
+    planPacketStepAfterJoin(labNode, getNodeAddresses(adminNode, subnets)),
   ];
 }
 
@@ -105,7 +107,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   const isForced = needsForcedRemoval(lab);
   const { transport, demo: hasDemoPorts } = readOvnRaftSettings(request);
   const view = requireView(lab);
-  refuseQuorumLoss(view, node, ['nb', 'sb']);
+  refuseRemovalThatLosesQuorum(view, node, ['nb', 'sb']);
   if (transport === 'ssl' && node === certificateAuthorityNode) {
     throw new LabError('input/invalid', `${node} has the certificate authority of this lab.`, {
       field: 'node',
@@ -129,7 +131,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   };
   if (!hasRaftServers(request, node)) {
     // ovn-controller is stopped first, because it would create the chassis again.
-    const stopCommands = isRunning ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
+    const stopCommands = isRunning ? [nodeCommand(node, 'sv', 'stop', 'ovn-controller')] : [];
     return [
       commandsStep(
         `forget:${node}`,
@@ -180,15 +182,23 @@ function leaveStep(adminNode: string, node: string, view: LabView): Step {
     `${node} leaves both databases`,
     [
       [
-        on(node, 'sv', 'down', ...raftServices.clients),
+        nodeCommand(node, 'sv', 'down', ...raftServices.clients),
         ...raftDatabases.flatMap((database) =>
           buildKickCommands(adminNode, database, listServerIds(view, database, node, 'old')),
         ),
         ...databasesWithPresentServer.map((database) =>
-          on(node, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/leave', database.name),
+          nodeCommand(node, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/leave', database.name),
         ),
         ...databasesWithPresentServer.map((database) =>
-          on(node, 'ovsdb-client', '--timeout=20', 'wait', getRaftClientSocket(database), database.name, 'removed'),
+          nodeCommand(
+            node,
+            'ovsdb-client',
+            '--timeout=20',
+            'wait',
+            getRaftClientSocket(database),
+            database.name,
+            'removed',
+          ),
         ),
       ],
     ],
@@ -237,7 +247,7 @@ function buildKickCommands(
   servers: readonly string[],
 ): readonly NodeCommand[] {
   return servers.map((server) =>
-    on(adminNode, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/kick', database.name, server),
+    nodeCommand(adminNode, 'ovs-appctl', '-t', getRaftControlSocket(database), 'cluster/kick', database.name, server),
   );
 }
 
@@ -250,7 +260,7 @@ function buildAddressUpdateCommands(
   servers: readonly OvnNodeAddresses[],
   transport: OvsdbTransport,
 ): readonly NodeCommand[] {
-  return [buildSetRemotesCommand(labNode, servers, transport), on(labNode.node, 'sv', 'term', 'ovn-northd')];
+  return [buildSetRemotesCommand(labNode, servers, transport), nodeCommand(labNode.node, 'sv', 'term', 'ovn-northd')];
 }
 
 export function buildSetRemotesCommand(
@@ -258,7 +268,7 @@ export function buildSetRemotesCommand(
   servers: readonly OvnNodeAddresses[],
   transport: OvsdbTransport,
 ): NodeCommand {
-  return on(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(servers, transport));
+  return nodeCommand(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...buildRemoteSettings(servers, transport));
 }
 
 /** Builds the commands that delete a node's chassis and any demo workload port. They run on `adminNode`. */
@@ -268,9 +278,9 @@ export function buildChassisCleanupCommands(
   hasDemoPorts: boolean,
 ): readonly NodeCommand[] {
   return [
-    on(adminNode, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
+    nodeCommand(adminNode, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
     ...(hasDemoPorts
-      ? [on(adminNode, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
+      ? [nodeCommand(adminNode, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
       : []),
   ];
 }
@@ -287,21 +297,31 @@ function waitForRemovalStep(otherNodes: readonly OvnNodeAddresses[], node: strin
     title: `Wait until no database lists ${node}`,
     timeout: 30_000,
     unmet: (view) => describeIncompleteOvnRemoval(view, node),
-    script: names.flatMap((name) =>
+    exportedCommands: names.flatMap((name) =>
       raftDatabases.map((database) =>
-        on(name, 'ovsdb-client', '--timeout=30', 'wait', getRaftClientSocket(database), database.name, 'connected'),
+        nodeCommand(
+          name,
+          'ovsdb-client',
+          '--timeout=30',
+          'wait',
+          getRaftClientSocket(database),
+          database.name,
+          'connected',
+        ),
       ),
     ),
   };
 }
 
 function listRunningNodes(lab: CurrentLabState, subnets: OvnSubnets): readonly OvnNodeAddresses[] {
-  return lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => getNodeAddresses(node, subnets));
+  return lab.resources.nodes
+    .filter(({ state }) => state === 'running')
+    .map(({ node }) => getNodeAddresses(node, subnets));
 }
 
 /** Lists the nodes that may have a server, including stopped ones, which return with the same address. */
 function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly OvnNodeAddresses[] {
-  return lab.found.nodes
+  return lab.resources.nodes
     .filter(({ node, state }) => state !== 'created' && hasRaftServers(lab.request, node))
     .map(({ node }) => getNodeAddresses(node, subnets));
 }

@@ -10,7 +10,7 @@ const read = (recipe: string, nodes: number) => readRequest({ recipe, nodes }, {
 function nodesWith(word: string, nodes: number): readonly string[] {
   const subnets = { mgmt: '10.1.0', underlay: '10.1.1' };
   return ovnRaft
-    .deploy({ ...emptyLab, request: read('ovn-raft', nodes), image: 'ovn', subnets })
+    .planDeploy({ ...emptyLab, request: read('ovn-raft', nodes), image: 'ovn', subnets })
     .flatMap((step) => (step.kind === 'commands' ? step.chains.flat() : []))
     .filter(({ words }) => words.includes(word))
     .map(({ node }) => node);

@@ -11,8 +11,8 @@ const largeLabServers = 3;
  */
 export function hasRaftServers({ nodes: deployedNodeCount }: LabRequest, node: string): boolean {
   const nodeNumber = Number(node.replace('node-', ''));
-  const isLargeLab = deployedNodeCount > nodeLimits.usual;
-  const maxServers = isLargeLab ? largeLabServers : nodeLimits.usual;
+  const isLargeLab = deployedNodeCount > nodeLimits.usualMax;
+  const maxServers = isLargeLab ? largeLabServers : nodeLimits.usualMax;
   return nodeNumber <= maxServers;
 }
 

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import type { TlsFiles } from '../client/test-client.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 
 /** The node that holds the lab's certificate authority. */
 export const certificateAuthorityNode = 'node-1';
@@ -14,7 +14,7 @@ const logOption = '--log=/var/log/ovn/ovs-pki.log';
 export const getRaftTlsFiles = (node: string): TlsFiles => ({
   certificate: `${tlsFolder}/${node}-cert.pem`,
   key: `${tlsFolder}/${node}-privkey.pem`,
-  authority: `${tlsFolder}/cacert.pem`,
+  caCertificate: `${tlsFolder}/cacert.pem`,
 });
 
 /**
@@ -34,9 +34,9 @@ export const renewOvnCertificateAction = nodeAction({
     if (request.settings['transport'] !== 'ssl')
       throw new LabError('input/invalid', `${request.name} uses plain TCP, so it has no certificates.`);
   },
-  plan: ({ found, node }) => {
+  plan: ({ resources, node }) => {
     for (const requiredNode of [node, certificateAuthorityNode])
-      if (!found.nodes.some((one) => one.node === requiredNode && one.state === 'running'))
+      if (!resources.nodes.some((one) => one.node === requiredNode && one.state === 'running'))
         throw new LabError('node/not-running', `${requiredNode} is not running.`, { field: 'node' });
     const { certificate, key } = getRaftTlsFiles(node);
     const createsAuthority = false;
@@ -44,7 +44,7 @@ export const renewOvnCertificateAction = nodeAction({
       ...certificateSteps([{ node }], createsAuthority),
       // Touch both files, because a daemon only loads the pair if it finds a new key and, at the same moment, a new
       // certificate.
-      commandsStep('load', `Let the daemons of ${node} load it`, [[on(node, 'touch', certificate, key)]]),
+      commandsStep('load', `Let the daemons of ${node} load it`, [[nodeCommand(node, 'touch', certificate, key)]]),
     ];
   },
 });
@@ -77,8 +77,8 @@ export function certificateSteps(
 /** Builds the commands that create the certificate authority, and put its certificate where the daemons read it. */
 function buildAuthorityCommands(): readonly NodeCommand[] {
   return [
-    on(certificateAuthorityNode, 'ovs-pki', `--dir=${tlsFolder}/pki`, logOption, '--force', 'init'),
-    on(certificateAuthorityNode, 'cp', `${tlsFolder}/pki/switchca/cacert.pem`, `${tlsFolder}/cacert.pem`),
+    nodeCommand(certificateAuthorityNode, 'ovs-pki', `--dir=${tlsFolder}/pki`, logOption, '--force', 'init'),
+    nodeCommand(certificateAuthorityNode, 'cp', `${tlsFolder}/pki/switchca/cacert.pem`, `${tlsFolder}/cacert.pem`),
   ];
 }
 
@@ -87,7 +87,7 @@ function buildAuthorityCommands(): readonly NodeCommand[] {
  * to its working directory.
  */
 function buildIssueCommand(node: string): NodeCommand {
-  return on(
+  return nodeCommand(
     certificateAuthorityNode,
     'env',
     '-C',

@@ -1,10 +1,10 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { refuseUnsafeRestart, waitForUpgradeStep } from '../../../core/recipes/upgrade.ts';
-import { isRelease, type ProductVersions } from '../../../core/recipes/versions.ts';
+import { belongsToRelease, type ProductVersions } from '../../../core/recipes/versions.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { hasNoLeader } from '../health.ts';
 import { getRaftClientSocket, raftDatabases, raftServices } from './commands.ts';
@@ -64,7 +64,7 @@ const parameters: readonly Parameter[] = [
 function listOutdatedNodes({ view, request }: ActionRequest, part: Part): readonly string[] {
   const nodes = (view?.nodes ?? []).filter(({ name }) => part === 'chassis' || hasRaftServers(request, name));
   return nodes
-    .filter(({ versions }) => !isRelease(versions?.[programByPart[part]], currentVersion))
+    .filter(({ versions }) => !belongsToRelease(versions?.[programByPart[part]], currentVersion))
     .map(({ name }) => name);
 }
 
@@ -86,7 +86,14 @@ function decideUpgradeScope(actionRequest: NodeActionRequest) {
     settings['convert'] === 'now' || (settings['convert'] === 'last' && olderServers.length === 0);
   const convertsSchemas = upgradesCentral && isConversionDue;
   const pinsControllers = settings['part'] === 'central' && settings['pin'] === true;
-  return { parts, olderServers, olderControllers, upgradesCentral, convertsSchemas, pinsControllers };
+  return {
+    partsToInstall: parts,
+    serversLeftOutdated: olderServers,
+    controllersLeftOutdated: olderControllers,
+    upgradesCentral,
+    convertsSchemas,
+    pinsControllers,
+  };
 }
 
 /**
@@ -96,7 +103,7 @@ function decideUpgradeScope(actionRequest: NodeActionRequest) {
 const buildInstallCommand = (node: string, parts: readonly Part[]): NodeCommand => {
   const files = ['openvswitch-common', 'ovn-common', ...parts.flatMap((part) => packagesByPart[part])];
   const options = parts.length === 1 ? ' --force-depends' : '';
-  return on(
+  return nodeCommand(
     node,
     'sh',
     '-c',
@@ -108,32 +115,41 @@ const buildInstallCommand = (node: string, parts: readonly Part[]): NodeCommand 
 function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   refuseUnsafeRestart(actionRequest);
   const { node, view } = actionRequest;
-  const { parts, olderControllers, convertsSchemas, pinsControllers } = decideUpgradeScope(actionRequest);
-  const runningOutdatedControllers = olderControllers.filter((one) =>
+  const { partsToInstall, controllersLeftOutdated, convertsSchemas, pinsControllers } =
+    decideUpgradeScope(actionRequest);
+  const runningOutdatedControllers = controllersLeftOutdated.filter((one) =>
     view?.nodes.some(({ name, state }) => name === one && state === 'running'),
   );
   const restartStepByPart: Readonly<Record<Part, Step>> = {
     central: commandsStep('central', `Restart the databases and ovn-northd of ${node}`, [
-      [on(node, 'sv', '-w', '30', 'restart', ...raftServices.servers, 'ovn-northd')],
+      [nodeCommand(node, 'sv', '-w', '30', 'restart', ...raftServices.servers, 'ovn-northd')],
     ]),
     chassis: commandsStep(
       'chassis',
       `Restart ovn-controller of ${node}`,
       [
         [
-          on(node, 'ovs-vsctl', 'remove', 'open_vswitch', '.', 'external_ids', pinKey),
-          on(node, 'sv', 'kill', 'ovn-controller'),
+          nodeCommand(node, 'ovs-vsctl', 'remove', 'open_vswitch', '.', 'external_ids', pinKey),
+          nodeCommand(node, 'sv', 'kill', 'ovn-controller'),
         ],
       ],
       { note: 'Its flows stay in place. ovs-vswitchd keeps the older version until the node restarts.' },
     ),
   };
   const pinChains = runningOutdatedControllers.map((one) => [
-    on(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
+    nodeCommand(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
   ]);
   const conversionChains = raftDatabases.map((database) => [
-    on(node, 'ovsdb-client', '--timeout=60', 'wait', getRaftClientSocket(database), database.name, 'connected'),
-    on(
+    nodeCommand(
+      node,
+      'ovsdb-client',
+      '--timeout=60',
+      'wait',
+      getRaftClientSocket(database),
+      database.name,
+      'connected',
+    ),
+    nodeCommand(
       node,
       'ovsdb-client',
       '--timeout=60',
@@ -147,17 +163,22 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
     ...(pinsControllers && runningOutdatedControllers.length > 0
       ? [commandsStep('pin', 'Pin the older controllers to their version', pinChains)]
       : []),
-    ...(parts.length === 0
+    ...(partsToInstall.length === 0
       ? []
       : [
-          commandsStep('install', `Install OVN ${currentVersion} on ${node}`, [[buildInstallCommand(node, parts)]], {
-            timeout: 180_000,
-          }),
-          ...parts.map((part) => restartStepByPart[part]),
+          commandsStep(
+            'install',
+            `Install OVN ${currentVersion} on ${node}`,
+            [[buildInstallCommand(node, partsToInstall)]],
+            {
+              timeout: 180_000,
+            },
+          ),
+          ...partsToInstall.map((part) => restartStepByPart[part]),
           waitForUpgradeStep(
             actionRequest,
             currentVersion,
-            parts.map((part) => programByPart[part]),
+            partsToInstall.map((part) => programByPart[part]),
           ),
         ]),
     ...(convertsSchemas
@@ -169,7 +190,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
           commandsStep(
             'sync',
             'Wait until ovn-northd works with them',
-            [[on(node, 'ovn-nbctl', '--timeout=60', '--wait=sb', 'sync')]],
+            [[nodeCommand(node, 'ovn-nbctl', '--timeout=60', '--wait=sb', 'sync')]],
             {
               timeout: 90_000,
               isTemporaryRefusal: hasNoLeader,
@@ -182,13 +203,13 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
 
 /** Describes what would break with these upgrade settings, or returns null if they are safe. */
 function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
-  const { olderServers, olderControllers, upgradesCentral, convertsSchemas, pinsControllers } =
+  const { serversLeftOutdated, controllersLeftOutdated, upgradesCentral, convertsSchemas, pinsControllers } =
     decideUpgradeScope(actionRequest);
-  if (convertsSchemas && olderServers.length > 0)
-    return `The older servers on ${formatList(olderServers)} cannot read the conversion, and crash at each start until they are upgraded.`;
-  if (upgradesCentral && !convertsSchemas && olderServers.length === 0)
+  if (convertsSchemas && serversLeftOutdated.length > 0)
+    return `The older servers on ${formatList(serversLeftOutdated)} cannot read the conversion, and crash at each start until they are upgraded.`;
+  if (upgradesCentral && !convertsSchemas && serversLeftOutdated.length === 0)
     return 'Without the conversion, the newer ovn-northd cannot commit, so no change takes effect.';
-  const nodesWithOnlyOldController = olderControllers.filter((one) => !olderServers.includes(one));
+  const nodesWithOnlyOldController = controllersLeftOutdated.filter((one) => !serversLeftOutdated.includes(one));
   if (!upgradesCentral || pinsControllers || nodesWithOnlyOldController.length === 0) return null;
   return `OVN documents another order. The older ovn-controller on ${formatList(nodesWithOnlyOldController)} cannot parse some flows of the newer ovn-northd, so ${plural(nodesWithOnlyOldController.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
 }
@@ -209,12 +230,12 @@ export const ovnRaftVersions: ProductVersions = {
   listOutdatedNodes: (actionRequest) => [
     ...new Set([...listOutdatedNodes(actionRequest, 'central'), ...listOutdatedNodes(actionRequest, 'chassis')]),
   ],
-  isUnfinished: (actionRequest) =>
+  hasRemainingWork: (actionRequest) =>
     hasOldSchema(actionRequest.view) && decideUpgradeScope(actionRequest).convertsSchemas,
-  caution: describeUpgradeRisk,
-  steps: planUpgradeSteps,
+  describeRisk: describeUpgradeRisk,
+  planSteps: planUpgradeSteps,
   // If only the schemas are outdated, upgrading one server's central part again converts them.
-  order: (actionRequest, outdatedNodes) => {
+  orderUpgrades: (actionRequest, outdatedNodes) => {
     const listUpgrades = (part: Part) =>
       outdatedNodes
         .filter((node) => listOutdatedNodes(actionRequest, part).includes(node))
@@ -227,5 +248,5 @@ export const ovnRaftVersions: ProductVersions = {
       ...listUpgrades('chassis'),
     ];
   },
-  install: (node) => [buildInstallCommand(node, ['central', 'chassis'])],
+  buildInstallCommands: (node) => [buildInstallCommand(node, ['central', 'chassis'])],
 };

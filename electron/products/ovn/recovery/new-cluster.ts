@@ -1,5 +1,5 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /**
@@ -20,14 +20,17 @@ export function buildNewClusterCommands(
   const addressCaptureName = `address:${databaseId}`;
   const timerOptions = electionTimerMs === null ? [] : [`--election-timer=${electionTimerMs}`];
   return [
-    on(node, 'rm', '-f', standaloneFile, newFile),
-    { ...on(node, 'ovsdb-tool', 'db-local-address', file), capture: { name: addressCaptureName, secret: false } },
-    on(node, 'ovsdb-tool', 'cluster-to-standalone', standaloneFile, file),
-    on(node, 'ovsdb-tool', ...timerOptions, 'create-cluster', newFile, standaloneFile, {
+    nodeCommand(node, 'rm', '-f', standaloneFile, newFile),
+    {
+      ...nodeCommand(node, 'ovsdb-tool', 'db-local-address', file),
+      capture: { name: addressCaptureName, secret: false },
+    },
+    nodeCommand(node, 'ovsdb-tool', 'cluster-to-standalone', standaloneFile, file),
+    nodeCommand(node, 'ovsdb-tool', ...timerOptions, 'create-cluster', newFile, standaloneFile, {
       captured: addressCaptureName,
     }),
-    on(node, 'rm', standaloneFile),
-    on(node, 'mv', newFile, file),
+    nodeCommand(node, 'rm', standaloneFile),
+    nodeCommand(node, 'mv', newFile, file),
   ];
 }
 
@@ -36,7 +39,7 @@ export function buildNewClusterCommands(
  * never finish its `exit`.
  */
 export const buildStopServicesCommands = (node: string, services: readonly string[]): readonly NodeCommand[] => [
-  on(node, 'sv', 'down', ...services),
-  on(node, 'sv', 'kill', ...services),
-  on(node, 'sv', '-w', '20', 'down', ...services),
+  nodeCommand(node, 'sv', 'down', ...services),
+  nodeCommand(node, 'sv', 'kill', ...services),
+  nodeCommand(node, 'sv', '-w', '20', 'down', ...services),
 ];

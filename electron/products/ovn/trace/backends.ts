@@ -11,8 +11,8 @@ const findBalancingFlow = (traversal: DatapathTraversal | undefined) =>
 const emulatedFlowPriority = 0;
 
 /** Lists the backends of the first load balancer on a traced path that has more than one backend. */
-export const listTracedBackends = ({ passages }: SimulatedPath): readonly string[] =>
-  passages.flatMap(({ flows }) => flows.flatMap((flow) => parseBackendList(flow) ?? []))[0]?.split(',') ?? [];
+export const listTracedBackends = ({ traversals }: SimulatedPath): readonly string[] =>
+  traversals.flatMap(({ flows }) => flows.flatMap((flow) => parseBackendList(flow) ?? []))[0]?.split(',') ?? [];
 
 /**
  * Validates a path that ovn-trace was forced to take to one backend of a load balancer (`--lb-dst`), by comparing it
@@ -23,10 +23,10 @@ export const listTracedBackends = ({ passages }: SimulatedPath): readonly string
  *    same ACLs match on both paths.
  * 2. The packet bypasses the load balancer's flow. So that flow is copied from the unforced path.
  */
-export function validateForcedBackendRun(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
-  const balancingIndex = unforced.passages.findIndex((traversal) => findBalancingFlow(traversal) !== undefined);
-  const unforcedTraversal = unforced.passages[balancingIndex];
-  const forcedTraversal = forced.passages[balancingIndex];
+export function validateForcedBackendPath(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
+  const balancingIndex = unforced.traversals.findIndex((traversal) => findBalancingFlow(traversal) !== undefined);
+  const unforcedTraversal = unforced.traversals[balancingIndex];
+  const forcedTraversal = forced.traversals[balancingIndex];
   const balancingFlow = findBalancingFlow(unforcedTraversal);
   const listAclFlows = (traversal: DatapathTraversal | undefined) =>
     traversal?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));
@@ -40,7 +40,7 @@ export function validateForcedBackendRun(unforced: SimulatedPath, forced: Simula
     return null;
   return {
     ...forced,
-    passages: forced.passages.with(balancingIndex, {
+    traversals: forced.traversals.with(balancingIndex, {
       ...forcedTraversal,
       flows: [balancingFlow, ...forcedTraversal.flows],
     }),

@@ -2,7 +2,7 @@ import { indexPortsByName } from '../../../../shared/network/graph.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { TraceHop } from '../../../../shared/network/trace.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
-import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import { subnetContains, parseEndpoint } from '../../../lib/ip.ts';
 import type { TraceProbe } from './probe.ts';
 import type { PacketCapturePoint } from './send-packet.ts';
 
@@ -17,8 +17,8 @@ export function listCapturePoints(
   hops: readonly TraceHop[],
   runningNodes: readonly FoundNode[],
 ): readonly PacketCapturePoint[] {
-  const { destination, from, to, protocol } = probe;
-  const isDestination = (address: string) => isInSubnet(address, destination);
+  const { destination, sender, receiver, protocol } = probe;
+  const isDestination = (address: string) => subnetContains(address, destination);
   const translatedAddresses = [
     ...network.routers
       .flatMap(({ nat }) => nat.filter(({ type, externalIp }) => type !== 'snat' && isDestination(externalIp)))
@@ -29,7 +29,7 @@ export function listCapturePoints(
   ];
   const isRepliedByRouter =
     protocol === 'icmp' &&
-    (to?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
+    (receiver?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
   const switchPorts = [...indexPortsByName(network).values()].flatMap((entry) =>
     entry.kind === 'switch' ? [entry.port] : [],
   );
@@ -37,11 +37,14 @@ export function listCapturePoints(
   // A router has no interface to capture on, so a ping to it is awaited as the reply at the sender's own port.
   const receivingPorts = switchPorts.filter(
     ({ name, ips }) =>
-      (isRepliedByRouter && name === from.port.name) ||
-      ips.some((ip) => possibleDestinations.some((candidate) => isInSubnet(candidate, ip))),
+      (isRepliedByRouter && name === sender.port.name) ||
+      ips.some((ip) => possibleDestinations.some((candidate) => subnetContains(candidate, ip))),
   );
-  if (receivingPorts.length === 0) return runningNodes.map((node) => ({ node, spot: { address: destination } }));
+  if (receivingPorts.length === 0)
+    return runningNodes.map((node) => ({ node, interfaceSelector: { address: destination } }));
   return receivingPorts.flatMap(({ name, boundTo }) =>
-    runningNodes.filter(({ node }) => node === boundTo?.node).map((node) => ({ node, spot: { port: name } })),
+    runningNodes
+      .filter(({ node }) => node === boundTo?.node)
+      .map((node) => ({ node, interfaceSelector: { port: name } })),
   );
 }

@@ -1,9 +1,9 @@
 import { isPortDisabled, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { UnparsedRule } from '../../../../shared/network/trace.ts';
-import { isInSubnet } from '../../../lib/ip.ts';
+import { subnetContains } from '../../../lib/ip.ts';
 import { listPortIps, type PortsByName } from './endpoints.ts';
-import { formatAclTitle, needsMacResolution, hasRuleMatch } from './explain-passage.ts';
+import { formatAclTitle, needsMacResolution, hasRuleMatch } from './explain-traversal.ts';
 import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 
 /**
@@ -37,7 +37,7 @@ export function findDisabledCause(
   const isStoppedOnEntry = /^lr_in_admission$|^ls_in_\w*port_sec/.test(stage);
   if (isStoppedOnEntry) return findDisabledPort(lastTraversal.inPort);
   const isStoppedOnExit = /^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage);
-  if (isStoppedOnExit) return findDisabledPort(...lastTraversal.egress);
+  if (isStoppedOnExit) return findDisabledPort(...lastTraversal.egressPipelinePorts);
   // The router does not know the MAC address of the next hop, perhaps because the port with that hop's IP address is
   // disabled.
   if (needsMacResolution(lastTraversal)) {
@@ -72,12 +72,12 @@ const captureLast = ({ flows }: DatapathTraversal, actionPattern: RegExp) =>
 export function getRoutingDecision(
   traversal: DatapathTraversal,
   destinationIp: string,
-): { readonly out?: string; readonly address: string } {
+): { readonly outPort?: string; readonly nextHopIp: string } {
   const outPort = captureLast(traversal, /^outport = "(?:cr-)?(.*)";$/m);
   const nextHopRegister = captureLast(traversal, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
   return {
-    ...(outPort !== undefined && { out: outPort }),
-    address: nextHopRegister.startsWith('ip') ? destinationIp : nextHopRegister,
+    ...(outPort !== undefined && { outPort }),
+    nextHopIp: nextHopRegister.startsWith('ip') ? destinationIp : nextHopRegister,
   };
 }
 
@@ -86,10 +86,10 @@ export function getRoutingDecision(
  * connected directly to the next hop, and otherwise a port of the switch behind that output port.
  */
 function findNextHopPort(ports: PortsByName, traversal: DatapathTraversal, destinationIp: string): string | undefined {
-  const { out: outPort, address: nextHopIp } = getRoutingDecision(traversal, destinationIp);
+  const { outPort, nextHopIp } = getRoutingDecision(traversal, destinationIp);
   const hasNextHopAddress = (name: string | null) => {
     const ownedPort = ports.get(name ?? '');
-    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => isInSubnet(ip, nextHopIp));
+    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => subnetContains(ip, nextHopIp));
   };
   if (outPort === undefined) return undefined;
   const isConnectedDirectly = hasNextHopAddress(ports.get(outPort)?.port.peer ?? null);

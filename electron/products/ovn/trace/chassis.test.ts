@@ -4,7 +4,7 @@ import { stopAtBrokenTunnels } from './chassis.ts';
 import type { HopDraft } from './draft.ts';
 
 const network = { switches: [] } as unknown as LogicalNetwork;
-const ports = ['node-2', 'node-1'].map((node) => ({ id: node, node, text: 'Passes', stops: false }) as HopDraft);
+const ports = ['node-2', 'node-1'].map((node) => ({ id: node, node, text: 'Passes', stopsPacket: false }) as HopDraft);
 
 it.each([
   ['up', false, 'Passes'],
@@ -12,5 +12,5 @@ it.each([
   ['half', true, 'The tunnel between node-2 and node-1 is only set up on one of them'],
 ] as const)('a tunnel that is %s stops the packet: %s', (state, stops, text) => {
   const tunnels = [{ from: 'node-1', to: 'node-2', type: 'geneve', state }];
-  expect(stopAtBrokenTunnels(network, tunnels, ports)[1]).toMatchObject({ stops, text });
+  expect(stopAtBrokenTunnels(network, tunnels, ports)[1]).toMatchObject({ stopsPacket: stops, text });
 });

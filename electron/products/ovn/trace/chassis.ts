@@ -1,6 +1,6 @@
 import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
-import type { ChassisPlace, LogicalNetwork, RouterPort } from '../../../../shared/network/network.ts';
+import type { ChassisLocation, LogicalNetwork, RouterPort } from '../../../../shared/network/network.ts';
 import type { HopDraft } from './draft.ts';
 import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
@@ -20,7 +20,7 @@ export function locateGatewayChassis(
   if (ingress.kind === 'switch') return { node: null, fault: null };
   // `traversal.gateway` is the gateway port by which the packet leaves OVN. A packet from outside enters by one
   // instead.
-  const gatewayPortName = traversal.gateway ?? findIngressGateway(traversal);
+  const gatewayPortName = traversal.gatewayPort ?? findIngressGateway(traversal);
   const gatewayPort = ingress.owner.ports.find(({ name }) => name === gatewayPortName);
   const gatewayChassis = ingress.owner.pinnedTo ?? (gatewayPort === undefined ? null : findActiveChassis(gatewayPort));
   if (gatewayChassis === null)
@@ -74,7 +74,7 @@ export function explainRemoteLoadBalancer(
  * If that one has failed, the first healthy one is returned: the nodes fail over at once, using BFD, but the Southbound
  * may have to elect a leader before it can record that.
  */
-function findActiveChassis({ activeOn: recordedChassis, gateways: candidates }: RouterPort): ChassisPlace | null {
+function findActiveChassis({ activeOn: recordedChassis, gateways: candidates }: RouterPort): ChassisLocation | null {
   const hasFailed =
     recordedChassis?.runs === false ||
     candidates.some(({ chassis, bfd }) => chassis === recordedChassis?.chassis && bfd === 'down');
@@ -100,13 +100,13 @@ export function stopAtBrokenTunnels(
     const [from, to] = [currentNode, hop.node];
     currentNode = localnetSwitchIds.has(hop.id) ? null : (to ?? currentNode);
     const needsNoTunnel = from === null || to === null || from === to;
-    const mayStopAlready = hop.stops === true || hop.stops === 'maybe';
+    const mayStopAlready = hop.stopsPacket === true || hop.stopsPacket === 'maybe';
     if (needsNoTunnel || mayStopAlready) return hop;
     const tunnelEnds = [from, to];
     const state = tunnels.find((one) => tunnelEnds.includes(one.from) && tunnelEnds.includes(one.to))?.state;
     if (state !== 'down' && state !== 'half') return hop;
     const tunnelFault = state === 'down' ? 'is down' : 'is only set up on one of them';
-    return { ...hop, text: `The tunnel between ${from} and ${to} ${tunnelFault}`, stops: true };
+    return { ...hop, text: `The tunnel between ${from} and ${to} ${tunnelFault}`, stopsPacket: true };
   });
 }
 
@@ -120,7 +120,9 @@ export function stopAtMissingMappings(network: LogicalNetwork, hops: readonly Ho
   const localnetPorts = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
   // A hop can stop the packet on no node, e.g. a gateway without a chassis. If such a hop comes first or last, the node
   // at that end of the path is null, and is not checked.
-  const nodesOnPath = hops.filter(({ node, stops }) => node !== null || stops === true).map(({ node }) => node);
+  const nodesOnPath = hops
+    .filter(({ node, stopsPacket }) => node !== null || stopsPacket === true)
+    .map(({ node }) => node);
   const [entryNode, exitNode] = [nodesOnPath.at(0), nodesOnPath.at(-1)];
   return hops.map((hop, index) => {
     const localnetPort = localnetPorts.find(({ id }) => id === hop.id);
@@ -129,6 +131,6 @@ export function stopAtMissingMappings(network: LogicalNetwork, hops: readonly Ho
     const hasBridge = localnetPort.mappedOn?.includes(node);
     if (hasBridge) return hop;
     const text = `${node} has no bridge for the network ${localnetPort.options['network_name'] ?? ''} in its ovn-bridge-mappings`;
-    return { ...hop, text, stops: true };
+    return { ...hop, text, stopsPacket: true };
   });
 }

@@ -3,7 +3,7 @@ import type { TraceHop } from '../../../../shared/network/trace.ts';
 /**
  * A hop of a packet trace, described as if the packet had reached it. `stops` says whether the packet ends at this hop.
  */
-export type HopDraft = Omit<TraceHop, 'state'> & { readonly stops: boolean | 'maybe' };
+export type HopDraft = Omit<TraceHop, 'state'> & { readonly stopsPacket: boolean | 'maybe' };
 
 /** The default fields of a hop that has no node and has matched nothing. */
 export const emptyHopFields = { node: null, inPort: null, outPort: null, stage: null, matched: [] } as const;
@@ -13,13 +13,13 @@ export const emptyHopFields = { node: null, inPort: null, outPort: null, stage: 
  * before it become `passed`, and the ones after it `unreached`.
  */
 export function finaliseHops(drafts: readonly HopDraft[]): readonly TraceHop[] {
-  const stopIndex = drafts.findIndex(({ stops }) => stops !== false);
-  return drafts.map(({ stops, ...hop }, index) => {
+  const stopIndex = drafts.findIndex(({ stopsPacket }) => stopsPacket !== false);
+  return drafts.map(({ stopsPacket, ...hop }, index) => {
     if (stopIndex === -1 || index < stopIndex) return { ...hop, state: 'passed' };
-    if (index === stopIndex) return { ...hop, state: stops === 'maybe' ? 'unknown' : 'dropped' };
+    if (index === stopIndex) return { ...hop, state: stopsPacket === 'maybe' ? 'unknown' : 'dropped' };
     // The text of a working port says that it receives the packet, which is untrue for an unreached one. Other texts
     // stay.
-    const isWorkingPort = hop.kind === 'port' && stops === false;
+    const isWorkingPort = hop.kind === 'port' && stopsPacket === false;
     return { ...hop, state: 'unreached', text: isWorkingPort ? 'Not reached' : hop.text };
   });
 }

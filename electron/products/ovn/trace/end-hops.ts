@@ -7,7 +7,7 @@ import type { TraceProbe } from './probe.ts';
 /** Builds the first hop of a traced packet: the port or router that sends it. */
 export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRulesOnly: boolean): HopDraft {
   const {
-    from: { port: senderPort },
+    sender: { port: senderPort },
     protocol,
     source,
     destination,
@@ -18,7 +18,7 @@ export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRul
     tcp: `Opens a connection to ${destinationWithPort}`,
     udp: `Sends UDP to ${destinationWithPort}`,
   };
-  const text = packet.isAnswer ? `Answers to ${destination}` : textByProtocol[protocol];
+  const text = packet.isReply ? `Answers to ${destination}` : textByProtocol[protocol];
   // If the sending switch port is connected to a router, the packet is that router's own.
   const peerRouterPort = ports.get(senderPort.peer ?? '');
   if (peerRouterPort !== undefined)
@@ -28,7 +28,7 @@ export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRul
       id: peerRouterPort.owner.id,
       name: getRowTitle(peerRouterPort.owner),
       text,
-      stops: false,
+      stopsPacket: false,
     };
   // The source address is mentioned if the packet comes from outside OVN, or if it is not the port's own.
   let sourceSuffix = '';
@@ -38,12 +38,12 @@ export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRul
 }
 
 /** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
-export function buildReceiverHop(port: SwitchPort, { isAnswer }: TraceProbe, checksRulesOnly: boolean): HopDraft {
+export function buildReceiverHop(port: SwitchPort, { isReply }: TraceProbe, checksRulesOnly: boolean): HopDraft {
   const physicalNetwork = port.options['network_name'] ?? '';
   const text =
     port.type === 'localnet'
       ? `Leaves OVN to the network ${physicalNetwork}`
-      : `Receives the ${isAnswer ? 'answer' : 'packet'}`;
+      : `Receives the ${isReply ? 'answer' : 'packet'}`;
   return buildPortHop(port, text, checksRulesOnly);
 }
 
@@ -56,7 +56,7 @@ function buildPortHop(port: SwitchPort, text: string, checksRulesOnly: boolean):
   // A `localport` exists on every chassis, and is never bound to one, so it has no state.
   if (port.type === 'localport' && state === null && !checksRulesOnly) {
     const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
-    return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stops: 'maybe' };
+    return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stopsPacket: 'maybe' };
   }
   const faultByState = {
     unbound: `${name} is not bound to any node`,
@@ -68,7 +68,15 @@ function buildPortHop(port: SwitchPort, text: string, checksRulesOnly: boolean):
   // A port is disabled by the configured rules. The other states arise at run time.
   const isStateIgnored = checksRulesOnly && state !== 'disabled';
   const fault = state === null || state === 'up' || isStateIgnored ? null : faultByState[state];
-  let stops: HopDraft['stops'] = false;
+  let stops: HopDraft['stopsPacket'] = false;
   if (fault !== null) stops = state === 'unknown' ? 'maybe' : true;
-  return { ...emptyHopFields, kind: 'port', id, name, node: boundTo?.node ?? null, text: fault ?? text, stops };
+  return {
+    ...emptyHopFields,
+    kind: 'port',
+    id,
+    name,
+    node: boundTo?.node ?? null,
+    text: fault ?? text,
+    stopsPacket: stops,
+  };
 }

@@ -10,7 +10,7 @@ import {
 } from '../../../../shared/network/network.ts';
 import type { TraceInput } from '../../../../shared/network/trace.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { isInSubnet, parseEndpoint, iterateHostAddresses, isIpAddress, isIpv6 } from '../../../lib/ip.ts';
+import { subnetContains, parseEndpoint, iterateHostAddresses, isIpAddress, isIpv6 } from '../../../lib/ip.ts';
 
 /** All logical ports of switches and routers, by their names in OVN. The `owner` of a port is its switch or router. */
 export type PortsByName = ReadonlyMap<string, OwnedPort>;
@@ -63,7 +63,7 @@ export function resolveSender(
   { from, to }: Pick<TraceInput, 'from' | 'to'>,
 ): SendingPort {
   const listPortsWithAddress = () =>
-    [...ports.values()].filter((ownedPort) => listPortIps(ownedPort).some((ip) => isInSubnet(ip, from)));
+    [...ports.values()].filter((ownedPort) => listPortIps(ownedPort).some((ip) => subnetContains(ip, from)));
   const sender =
     findTracePort(ports, 'from', from) ??
     getOnlyCandidate(listPortsWithAddress(), 'from', from) ??
@@ -85,14 +85,14 @@ function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: str
     ownedPort.kind === 'switch' && ownedPort.port.type === 'localnet' ? [ownedPort] : [],
   );
   const isInSwitchSubnet = ({ subnets }: LogicalSwitch, address: string) =>
-    subnets.some((subnet) => isInSubnet(subnet, address));
+    subnets.some((subnet) => subnetContains(subnet, address));
   // An address in the subnet of a switch can only enter through that switch's own localnet port. If the switch has
   // none, the list is empty, because the address is then more likely a typo than a host outside.
   if (network.switches.some((logicalSwitch) => isInSwitchSubnet(logicalSwitch, from)))
     return localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, from));
   const hasRouterForDestination = (logicalSwitch: LogicalSwitch) =>
     listConnectedRouterPorts(ports, logicalSwitch).some(({ owner }) =>
-      listVirtualAddresses(network, owner).some((virtualAddress) => isInSubnet(virtualAddress, to)),
+      listVirtualAddresses(network, owner).some((virtualAddress) => subnetContains(virtualAddress, to)),
     );
   // Otherwise try, in this order: the switches with the destination's subnet, the only localnet port, and the switches
   // whose router translates the destination.

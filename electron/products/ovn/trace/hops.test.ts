@@ -62,7 +62,7 @@ test.each([
   ['back', 'web-2', false, 'although the trace delivers it to web-1'],
 ])('%s: a real packet for web-1 arrives at %s', (file, port, agrees, words) => {
   const { network, probe, hops } = traced(file, 'app-1', file === 'back' ? 'web-1' : '10.9.9.12');
-  const at = { node: { node: 'node-1' } as FoundNode, spot: { port } };
+  const at = { node: { node: 'node-1' } as FoundNode, interfaceSelector: { port } };
   expect(describeSentPacket(network, hops, probe, { at })).toEqual({
     arrived: true,
     agrees,

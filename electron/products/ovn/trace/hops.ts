@@ -1,5 +1,5 @@
 import type { TunnelView } from '../../../../shared/model/lab-network.ts';
-import { indexPortsByName, portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { indexPortsByName, getPortTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { TraceHop } from '../../../../shared/network/trace.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
@@ -13,7 +13,7 @@ import {
 import { emptyHopFields, finaliseHops, type HopDraft } from './draft.ts';
 import { buildReceiverHop, buildSenderHop } from './end-hops.ts';
 import type { PortsByName } from './endpoints.ts';
-import { isPingReply, needsMacResolution, isTtlExpired, explainPassage } from './explain-passage.ts';
+import { isPingReply, needsMacResolution, isTtlExpired, explainTraversal } from './explain-traversal.ts';
 import { findNextHopRouter } from './next-router.ts';
 import { isDhcpRequest, getMulticastMac, type TraceProbe } from './probe.ts';
 import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
@@ -50,23 +50,23 @@ export function buildTraceHops(
 ): readonly TraceHop[] {
   const ports = indexPortsByName(network);
   const ignoresLabState = tunnels === null;
-  const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
+  const isMulticast = getMulticastMac(probe.sender.owner, probe.destination) !== null;
   const applyLabStateAndFinalise = (allDrafts: readonly HopDraft[]) =>
     finaliseHops(
       ignoresLabState ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
     );
   let drafts = [buildSenderHop(ports, probe, ignoresLabState)];
   // The sender finds no MAC address for its next hop, so the packet stops at the sender's switch.
-  if ('missing' in probe.nextHop) {
-    const { owner, port } = probe.from;
+  if ('missingReason' in probe.nextHop) {
+    const { owner, port } = probe.sender;
     drafts.push({
       ...emptyHopFields,
       kind: 'switch',
       id: owner.id,
       name: getRowTitle(owner),
       inPort: port.name,
-      text: probe.nextHop.missing,
-      stops: true,
+      text: probe.nextHop.missingReason,
+      stopsPacket: true,
     });
   }
   let lastExitPort: OwnedPort | null = null;
@@ -74,11 +74,11 @@ export function buildTraceHops(
     const ingress = ports.get(passage.inPort);
     if (ingress === undefined) continue;
     const nextPassage = passages[index + 1];
-    const destinationOutput = passage.outputs.find((name) => name === probe.to?.port.name);
+    const destinationOutput = passage.outputPorts.find((name) => name === probe.receiver?.port.name);
     // If the packet is flooded, follow the output to its destination. A packet for a NAT address of the router itself
     // has no output: it enters the router again by the port of its last egress pipeline.
-    const reentryPort = nextPassage === undefined ? null : (passage.egress.at(-1) ?? null);
-    const outPort = destinationOutput ?? passage.outputs.at(-1) ?? reentryPort;
+    const reentryPort = nextPassage === undefined ? null : (passage.egressPipelinePorts.at(-1) ?? null);
+    const outPort = destinationOutput ?? passage.outputPorts.at(-1) ?? reentryPort;
     const disabledCauseName =
       outPort === null && 'mac' in probe.nextHop
         ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.nextHop.mac, ip: probe.destination })
@@ -96,37 +96,37 @@ export function buildTraceHops(
     drafts.push({
       ...buildPassageHop(network, ports, passage, ingress, outPort),
       node,
-      ...(gatewayFault === null ? {} : { text: gatewayFault, stops: true }),
-      ...(disabledCauseName === null ? {} : { text: `${portTitle(ports, disabledCauseName)} is disabled` }),
-      ...(uncertainty === null ? {} : { text: uncertainty, stops: 'maybe' }),
+      ...(gatewayFault === null ? {} : { text: gatewayFault, stopsPacket: true }),
+      ...(disabledCauseName === null ? {} : { text: `${getPortTitle(ports, disabledCauseName)} is disabled` }),
+      ...(uncertainty === null ? {} : { text: uncertainty, stopsPacket: 'maybe' }),
       ...(unparsedRules.length === 0 ? {} : { unparsed: unparsedRules }),
-      ...continuation?.router,
+      ...continuation?.routerHopChanges,
     });
     // The trace ends early in two cases: a switch floods the packet, or the continuation already has the remaining
     // hops.
     if (isMulticast && outPort !== null)
       return finaliseHops([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
-    if (continuation !== null && continuation.rest.length > 0)
-      return applyLabStateAndFinalise([...drafts, ...continuation.rest]);
+    if (continuation !== null && continuation.followingHops.length > 0)
+      return applyLabStateAndFinalise([...drafts, ...continuation.followingHops]);
     if (isTtlExpired(passage)) drafts = collapseLoop(drafts);
-    lastExitPort = ports.get(outPort ?? passage.egress.at(-1) ?? '') ?? null;
+    lastExitPort = ports.get(outPort ?? passage.egressPipelinePorts.at(-1) ?? '') ?? null;
     // The packet has reached the workload that it was sent to.
     if (destinationOutput !== undefined && isWorkloadPort(lastExitPort)) break;
   }
-  const destination = isWorkloadPort(lastExitPort) ? lastExitPort : probe.to;
+  const destination = isWorkloadPort(lastExitPort) ? lastExitPort : probe.receiver;
   const lastDraft = drafts.at(-1);
   // The packet has left the last switch or router, but by a port that leads neither to a workload nor to another
   // passage.
-  if (lastDraft?.stops === false && lastDraft.outPort !== null && lastExitPort !== destination) {
+  if (lastDraft?.stopsPacket === false && lastDraft.outPort !== null && lastExitPort !== destination) {
     const router = findDisabledRouterBehind(ports, lastDraft.outPort);
     const text = router === null ? `${lastDraft.outPort} is not connected to anything` : `${router} is disabled`;
-    drafts[drafts.length - 1] = { ...lastDraft, text, stops: true };
+    drafts[drafts.length - 1] = { ...lastDraft, text, stopsPacket: true };
   }
   // No port has the destination address, so the trace has assumed a host that OVN does not know.
-  const isReceiverGuessed = 'mac' in probe.nextHop && probe.nextHop.isGuessed === true && !probe.isAnswer;
-  if (isReceiverGuessed && !ignoresLabState && lastDraft?.stops === false) {
+  const isReceiverGuessed = 'mac' in probe.nextHop && probe.nextHop.isGuessed === true && !probe.isReply;
+  if (isReceiverGuessed && !ignoresLabState && lastDraft?.stopsPacket === false) {
     const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
-    drafts[drafts.length - 1] = { ...lastDraft, text, stops: 'maybe' };
+    drafts[drafts.length - 1] = { ...lastDraft, text, stopsPacket: 'maybe' };
   }
   if (destination?.kind === 'switch') drafts.push(buildReceiverHop(destination.port, probe, ignoresLabState));
   return applyLabStateAndFinalise(drafts);
@@ -139,17 +139,17 @@ export function buildTraceHops(
 function buildFloodHop(
   ports: PortsByName,
   probe: TraceProbe,
-  { outputs }: DatapathTraversal,
+  { outputPorts }: DatapathTraversal,
   drafts: readonly HopDraft[],
 ): readonly HopDraft[] {
-  const names = outputs.map((name) => portTitle(ports, name));
+  const names = outputPorts.map((name) => getPortTitle(ports, name));
   const shownNames = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
   let finalFields: Partial<HopDraft>;
-  if (outputs.includes(probe.from.port.name)) finalFields = { text: 'OVN answers the packet itself' };
+  if (outputPorts.includes(probe.sender.port.name)) finalFields = { text: 'OVN answers the packet itself' };
   else if (isDhcpRequest(probe))
     finalFields = {
       text: `OVN gives no address, and floods it to ${formatList(shownNames)}. One of these would have to answer`,
-      stops: 'maybe',
+      stopsPacket: 'maybe',
     };
   else finalFields = { text: `Floods it to ${formatList(shownNames)}` };
   return drafts.slice(-1).map((draft) => ({ ...draft, ...finalFields, outPort: null }));
@@ -171,23 +171,27 @@ function continuePastRouter(
   probe: TraceProbe,
   ignoresLabState: boolean,
 ) {
-  const { out: routerOutPort = '', address: nextHopAddress } = getRoutingDecision(passage, probe.destination);
+  const { outPort: routerOutPort = '', nextHopIp: nextHopAddress } = getRoutingDecision(passage, probe.destination);
   const switchSidePort = [...ports.values()].find(({ port }) => port.peer === routerOutPort);
   const nextSwitch = switchSidePort?.kind === 'switch' ? switchSidePort.owner : undefined;
-  const isReplyToNextSwitch = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === nextSwitch;
+  const isReplyToNextSwitch =
+    probe.isReply === true && probe.receiver?.kind === 'switch' && probe.receiver.owner === nextSwitch;
   // A reply leaves by the port of the original sender, and any other packet by the port that accepts unknown addresses.
   const exitPort = nextSwitch?.ports.find((one) =>
-    isReplyToNextSwitch ? one === probe.to?.port : one.addresses.includes('unknown'),
+    isReplyToNextSwitch ? one === probe.receiver?.port : one.addresses.includes('unknown'),
   );
   if (switchSidePort === undefined || nextSwitch === undefined || exitPort === undefined) return null;
-  const arpText = `Routes it to ${portTitle(ports, routerOutPort)}, and asks for the MAC address of ${nextHopAddress}`;
+  const arpText = `Routes it to ${getPortTitle(ports, routerOutPort)}, and asks for the MAC address of ${nextHopAddress}`;
   const isNextHopARouter = findNextHopRouter(network, ports, passage, probe.destination) !== null;
   // The original sender exists, so it will respond to ARP for its own address.
   const isArpResponseAssumed = ignoresLabState || (isReplyToNextSwitch && nextHopAddress === probe.destination);
   if (isNextHopARouter || nextSwitch.acls.length > 0 || !isArpResponseAssumed)
     return {
-      router: { text: `${arpText}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
-      rest: [],
+      routerHopChanges: {
+        text: `${arpText}. The packet only goes on if that host answers`,
+        stopsPacket: 'maybe',
+      } as const,
+      followingHops: [],
     };
   const switchHop = {
     ...emptyHopFields,
@@ -198,8 +202,11 @@ function continuePastRouter(
     outPort: exitPort.name,
   } as const;
   return {
-    router: { text: arpText, outPort: routerOutPort, stops: false },
-    rest: [{ ...switchHop, text: 'Has no ACLs', stops: false }, buildReceiverHop(exitPort, probe, ignoresLabState)],
+    routerHopChanges: { text: arpText, outPort: routerOutPort, stopsPacket: false },
+    followingHops: [
+      { ...switchHop, text: 'Has no ACLs', stopsPacket: false },
+      buildReceiverHop(exitPort, probe, ignoresLabState),
+    ],
   };
 }
 
@@ -228,14 +235,14 @@ function buildPassageHop(
 ): HopDraft {
   const { kind, owner } = ingress;
   const hop = {
-    ...explainPassage(network, ingress, passage, outPort, (name) => portTitle(ports, name)),
+    ...explainTraversal(network, ingress, passage, outPort, (name) => getPortTitle(ports, name)),
     kind,
     id: owner.id,
     name: getRowTitle(owner),
     inPort: passage.inPort,
     outPort,
     node: null,
-    stops: outPort === null,
+    stopsPacket: outPort === null,
   };
-  return kind === 'router' && isPingReply(passage) ? { ...hop, text: 'Answers the ping', stops: false } : hop;
+  return kind === 'router' && isPingReply(passage) ? { ...hop, text: 'Answers the ping', stopsPacket: false } : hop;
 }

@@ -13,8 +13,8 @@ import type { Engine } from '../../../engines/engine.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import { createOutOfMemoryError } from '../../../engines/nodes/out-of-memory.ts';
 import { predictReplyProbe } from './reply.ts';
-import { needsMacResolution } from './explain-passage.ts';
-import { tracePacketAndReply, type PacketTraceResult } from './follow.ts';
+import { needsMacResolution } from './explain-traversal.ts';
+import { tracePacketAndReply, type PacketTraceResult } from './trace-packet-and-reply.ts';
 import { listCapturePoints } from './capture-points.ts';
 import { buildTraceProbe, type TraceProbe } from './probe.ts';
 import { sendPacket, type PacketArrival } from './send-packet.ts';
@@ -28,20 +28,20 @@ const timeoutsMs = { observe: 10_000, command: 60_000 };
 /** How to observe a lab before using its state. */
 interface ObserveOptions {
   /** Also waits for the lab's warnings. */
-  readonly warnings?: true;
+  readonly waitsForWarnings?: true;
   /** Closes the observers as soon as they have delivered one view, unless somebody else watches the lab. */
-  readonly once?: true;
+  readonly isLastView?: true;
 }
 
 /** The operations on labs that this module needs. */
 interface ObservedLabs {
   inspect(
     lab: string,
-    observeOptions: ObserveOptions & { readonly timeout: number; readonly usage: false },
+    observeOptions: ObserveOptions & { readonly timeoutMs: number; readonly measuresUsage: false },
   ): Promise<LabView>;
   /** Returns the lab's logical network, or null unless the lab is being observed. */
-  network(lab: string): LogicalNetwork | null;
-  find(lab: string): Promise<FoundResources>;
+  getLogicalNetwork(lab: string): LogicalNetwork | null;
+  requireResources(lab: string): Promise<FoundResources>;
 }
 
 interface NetworksDependencies {
@@ -54,7 +54,7 @@ interface NetworksDependencies {
 interface LabState {
   readonly view: LabView;
   readonly network: LogicalNetwork;
-  readonly running: readonly FoundNode[];
+  readonly runningNodes: readonly FoundNode[];
 }
 
 /**
@@ -74,7 +74,7 @@ export class Networks {
   }
 
   /** Lists the logical flows of the switch or router with this UUID. */
-  async flows(lab: string, id: string, signal: AbortSignal): Promise<LogicalFlows> {
+  async listFlows(lab: string, id: string, signal: AbortSignal): Promise<LogicalFlows> {
     const labState = await this.#observe(lab);
     if (![...labState.network.switches, ...labState.network.routers].some((one) => one.id === id))
       throw new LabError('input/unknown', 'This switch or router does not exist any more.', { field: 'id' });
@@ -90,24 +90,24 @@ export class Networks {
     // A trace of the rules alone needs no warnings, so its observers can close at once. That saves work: a large
     // Southbound is unresponsive while ovn-trace reads it, and open observers would then load the whole database again
     // from another server.
-    const labState = await this.#observe(lab, onlyRules ? { once: true } : { warnings: true });
+    const labState = await this.#observe(lab, onlyRules ? { isLastView: true } : { waitsForWarnings: true });
     const probe = buildTraceProbe(labState.network, input);
-    let { passages: traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
+    let { traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
       const arrival = await this.#sendRealPacket(labState, probe, simulatedTrace.hops, signal);
       // If the trace stopped at a router's ARP request, repeat it: the real packet has made that router learn the MAC
       // address.
       if (traversals.some(needsMacResolution))
-        ({ passages: traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal));
+        ({ traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
-        typeof arrival === 'object' && 'why' in arrival
-          ? describeUnsentPacket(arrival.why)
+        typeof arrival === 'object' && 'unsentReason' in arrival
+          ? describeUnsentPacket(arrival.unsentReason)
           : describeSentPacket(labState.network, simulatedTrace.hops, probe, arrival);
     }
     const { protocol, port, source, destination } = probe;
     return {
-      from: probe.from.port.name,
+      from: probe.sender.port.name,
       to: input.to,
       source,
       destination,
@@ -122,17 +122,21 @@ export class Networks {
 
   async #observe(lab: string, observeOptions: ObserveOptions = {}): Promise<LabState> {
     const { labs, recipes } = this.dependencies;
-    const view = await labs.inspect(lab, { timeout: timeoutsMs.observe, usage: false, ...observeOptions });
+    const view = await labs.inspect(lab, { timeoutMs: timeoutsMs.observe, measuresUsage: false, ...observeOptions });
     if (findLabRecipe(recipes, view.request)?.info.hasNetwork !== true)
       throw new LabError('input/invalid', `${lab} has no logical network. Only labs with OVN have one.`, {
         field: 'lab',
       });
-    const network = labs.network(lab);
+    const network = labs.getLogicalNetwork(lab);
     if (network === null || view.logical.nb.observedAt === null)
       throw new LabError('source/silent', `No server of the Northbound of ${lab} responds.`, {
         fix: 'Repair the lab first.',
       });
-    return { view, network, running: (await labs.find(lab)).nodes.filter(({ state }) => state === 'running') };
+    return {
+      view,
+      network,
+      runningNodes: (await labs.requireResources(lab)).nodes.filter(({ state }) => state === 'running'),
+    };
   }
 
   /**
@@ -185,15 +189,16 @@ export class Networks {
     probe: TraceProbe,
     hops: readonly TraceHop[],
     signal: AbortSignal,
-  ): Promise<PacketArrival | { why: string }> {
-    const { boundTo, type } = probe.from.port;
-    const name = getRowTitle(probe.from.port);
-    if (type === 'localnet') return { why: 'the packet comes from outside the lab' };
-    const from = labState.running.find(({ node }) => node === boundTo?.node);
-    if (from === undefined) return { why: `${name} is not on a running node` };
-    if ('missing' in probe.nextHop) return { why: `${name} would not find the MAC address of the next hop` };
-    if (probe.nextHop.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
-    const capturePoints = listCapturePoints(labState.network, probe, hops, labState.running);
+  ): Promise<PacketArrival | { unsentReason: string }> {
+    const { boundTo, type } = probe.sender.port;
+    const name = getRowTitle(probe.sender.port);
+    if (type === 'localnet') return { unsentReason: 'the packet comes from outside the lab' };
+    const from = labState.runningNodes.find(({ node }) => node === boundTo?.node);
+    if (from === undefined) return { unsentReason: `${name} is not on a running node` };
+    if ('missingReason' in probe.nextHop)
+      return { unsentReason: `${name} would not find the MAC address of the next hop` };
+    if (probe.nextHop.isGuessed) return { unsentReason: `the MAC address of ${probe.destination} is not known` };
+    const capturePoints = listCapturePoints(labState.network, probe, hops, labState.runningNodes);
     return sendPacket(this.dependencies.engine, { probe, nextMac: probe.nextHop.mac, from }, capturePoints, signal);
   }
 
@@ -202,14 +207,14 @@ export class Networks {
    * server from which the logical network is read.
    */
   async #querySouthbound(
-    { network, running }: LabState,
+    { network, runningNodes }: LabState,
     program: string,
     args: readonly string[],
     signal: AbortSignal,
     node = network.southbound.node,
   ) {
     const { answers, socket } = network.southbound;
-    const serverNode = running.find((one) => one.node === node);
+    const serverNode = runningNodes.find((one) => one.node === node);
     if (!answers || serverNode === undefined)
       throw new LabError('source/silent', 'The Southbound does not respond, or has no quorum.', {
         fix: 'Repair the lab first.',
@@ -220,7 +225,7 @@ export class Networks {
       serverNode.id,
       argv,
       {
-        timeout: timeoutMs,
+        timeoutMs,
         signal,
       },
     );

@@ -1,9 +1,9 @@
 import { indexPortsByName } from '../../../../shared/network/graph.ts';
 import type { LogicalNetwork, LogicalRouter } from '../../../../shared/network/network.ts';
-import { isInSubnet } from '../../../lib/ip.ts';
+import { subnetContains } from '../../../lib/ip.ts';
 import { getRoutingDecision } from './causes.ts';
 import { listPortIps, listConnectedRouterPorts, listVirtualAddresses, type PortsByName } from './endpoints.ts';
-import { needsMacResolution } from './explain-passage.ts';
+import { needsMacResolution } from './explain-traversal.ts';
 import type { PacketHeaders } from './probe.ts';
 import type { DatapathTraversal } from './trace-output.ts';
 
@@ -18,7 +18,7 @@ export function findNextHopRouter(
   traversal: DatapathTraversal,
   destination: string,
 ) {
-  const { out: outPortName, address: nextHopAddress } = getRoutingDecision(traversal, destination);
+  const { outPort: outPortName, nextHopIp: nextHopAddress } = getRoutingDecision(traversal, destination);
   const switchPort = [...ports.values()].find(({ port }) => port.peer === outPortName);
   const outPort = ports.get(outPortName ?? '');
   if (!needsMacResolution(traversal) || switchPort?.kind !== 'switch' || outPort?.kind !== 'router') return null;
@@ -26,7 +26,7 @@ export function findNextHopRouter(
     .filter(({ owner, port }) => owner !== outPort.owner && owner.enabled && port.enabled)
     .find((routerPort) => {
       const ownAddresses = [...listPortIps(routerPort), ...listVirtualAddresses(network, routerPort.owner)];
-      return ownAddresses.some((ownAddress) => isInSubnet(ownAddress, nextHopAddress));
+      return ownAddresses.some((ownAddress) => subnetContains(ownAddress, nextHopAddress));
     });
   return nextRouterPort === undefined ? null : { outPort, switchPort, nextRouterPort };
 }
@@ -34,11 +34,11 @@ export function findNextHopRouter(
 /** How a trace continues once the first router has learnt the MAC address of the next router. */
 export interface TraceContinuation {
   /** The path through the first router, completed up to its output. */
-  readonly passage: DatapathTraversal;
+  readonly traversal: DatapathTraversal;
   readonly packet: PacketHeaders;
   /** The port by which the packet enters the switch between the routers. */
   readonly inPort: string;
-  readonly mac: string;
+  readonly nextRouterMac: string;
   /** Explains in the trace's output why ovn-trace runs again. */
   readonly note: string;
 }
@@ -72,15 +72,15 @@ export function continueToNextRouter(
   };
   const outPortNames = [outPort.port.name];
   return {
-    passage: {
+    traversal: {
       ...lastTraversal,
       flows: [...lastTraversal.flows.slice(0, -1), ...(snatFlow ? [snatFlow] : [])],
-      egress: outPortNames,
-      outputs: outPortNames,
+      egressPipelinePorts: outPortNames,
+      outputPorts: outPortNames,
     },
     packet: { ...packet, sourceMac: outPort.port.mac, source: snatRule?.externalIp ?? packet.source },
     inPort: switchPort.port.name,
-    mac: nextRouterPort.port.mac,
+    nextRouterMac: nextRouterPort.port.mac,
     note: "ovn-trace stops where a router asks for the MAC address of another. Quorate applies the first one's source NAT, and goes on",
   };
 }
@@ -90,6 +90,6 @@ function findSnatRule({ nat }: LogicalRouter, source: string) {
   // An address without a prefix length is a single host, and so is as specific as possible.
   const getPrefixLength = (cidr: string) => Number(cidr.split('/')[1] ?? 128);
   return nat
-    .filter(({ type, logicalIp }) => type !== 'dnat' && isInSubnet(logicalIp, source))
+    .filter(({ type, logicalIp }) => type !== 'dnat' && subnetContains(logicalIp, source))
     .toSorted((a, b) => getPrefixLength(b.logicalIp) - getPrefixLength(a.logicalIp))[0];
 }

@@ -5,7 +5,7 @@
  */
 
 /** The exit codes of these commands, other than 0. */
-export const frameExitCodes = { nothingCame: 10, noInterface: 11 } as const;
+export const frameExitCodes = { noFrameArrived: 10, noInterface: 11 } as const;
 
 /** Where a frame is sent or awaited: at the interface of a logical port, or at the interface that has an address. */
 export type InterfaceSelector = { readonly port: string } | { readonly address: string };
@@ -37,12 +37,12 @@ for (1 .. $rest[0]) { send $socket, $bytes, 0 or die "$device: $!\\n"; select un
 const waitProgram = `${perlPrelude}
 print "ready\\n"; my ($all, $limit) = ("", undef); vec($all, $_, 1) = 1 for 0, fileno $socket;
 while (select my $ready = $all, undef, undef, $limit) {
-  if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${frameExitCodes.nothingCame} } }
+  if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${frameExitCodes.noFrameArrived} } }
   next unless vec $ready, fileno $socket, 1;
   my $from = recv $socket, my $frame, 2000, 0 or next;
   exit 0 if index($frame, $bytes, $rest[0]) == $rest[0] and unpack("x10 C", $from) < 3;
 }
-exit ${frameExitCodes.nothingCame}`;
+exit ${frameExitCodes.noFrameArrived}`;
 
 /**
  * The start of every script. It defines two functions, and reads the script's arguments: the port or address to find

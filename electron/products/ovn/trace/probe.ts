@@ -2,7 +2,14 @@ import { randomInt } from 'node:crypto';
 import { indexPortsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle, type LogicalNetwork, type LogicalSwitch } from '../../../../shared/network/network.ts';
 import type { TraceInput } from '../../../../shared/network/trace.ts';
-import { getAddressBytes, isInSubnet, isIpAddress, isBroadcastAddress, isIpv6, isMulticast } from '../../../lib/ip.ts';
+import {
+  getAddressBytes,
+  subnetContains,
+  isIpAddress,
+  isBroadcastAddress,
+  isIpv6,
+  isMulticast,
+} from '../../../lib/ip.ts';
 import {
   findFreeAddress,
   invalidTraceInput,
@@ -26,19 +33,19 @@ export interface PacketHeaders {
   /** The TCP or UDP port of the destination. Null for ICMP. */
   readonly port: number | null;
   /** Set for a reply: an echo reply, a SYN-ACK, or UDP in the return direction. */
-  readonly isAnswer?: true;
+  readonly isReply?: true;
 }
 
 /** The packet that a workload would send, with its sending port and next hop. */
 export interface TraceProbe extends PacketHeaders {
-  readonly from: SendingPort;
+  readonly sender: SendingPort;
   /** The logical port that has the destination address, or null if none has, or if that is ambiguous. */
-  readonly to: OwnedPort | null;
+  readonly receiver: OwnedPort | null;
   /**
    * The MAC address of the next hop, or the reason why a workload would not find one. `isGuessed` means that no logical
    * port has the destination address, but a host that OVN does not know may have it.
    */
-  readonly nextHop: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
+  readonly nextHop: { readonly mac: string; readonly isGuessed?: true } | { readonly missingReason: string };
 }
 
 /** Locally administered MAC addresses for hosts that OVN does not know. */
@@ -48,7 +55,7 @@ const unknownHostMacs = { sender: '02:00:00:ff:ff:01', receiver: '02:00:00:ff:ff
 const dhcpPorts = { server: 67, client: 68 } as const;
 
 /** Whether two IP addresses are equal, however they are written. An address counts as a subnet of one. */
-const isSameAddress = (a: string, b: string): boolean => isInSubnet(a, b);
+const isSameAddress = (a: string, b: string): boolean => subnetContains(a, b);
 
 /** Whether a packet is for a DHCP server. */
 export const isDhcpRequest = ({ protocol, port }: Pick<PacketHeaders, 'protocol' | 'port'>): boolean =>
@@ -95,8 +102,8 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
   const portOnSameSwitch = portsWithDestination.find(({ owner }) => owner === sender.owner);
   const onlyPort = portsWithDestination.length === 1 ? portsWithDestination[0] : undefined;
   return {
-    from: sender,
-    to: namedDestinationPort ?? portOnSameSwitch ?? onlyPort ?? null,
+    sender,
+    receiver: namedDestinationPort ?? portOnSameSwitch ?? onlyPort ?? null,
     protocol,
     sourceMac: sender.port.mac ?? unknownHostMacs.sender,
     source,
@@ -172,10 +179,10 @@ export function resolveNextHop(
     [...listPortIps(one), ...listVirtualAddresses(network, one.owner)].some(isDestination),
   );
   const defaultGateway =
-    routerPorts.find(({ port }) => port.networks.some((cidr) => isInSubnet(cidr, source))) ?? routerPorts[0];
+    routerPorts.find(({ port }) => port.networks.some((cidr) => subnetContains(cidr, source))) ?? routerPorts[0];
   // A workload does not use its default gateway for a destination in its own subnet.
   const isInOwnSubnet = logicalSwitch.subnets.some(
-    (subnet) => isInSubnet(subnet, source) && isInSubnet(subnet, destination),
+    (subnet) => subnetContains(subnet, source) && subnetContains(subnet, destination),
   );
   const router = routerWithDestination ?? (isInOwnSubnet ? undefined : defaultGateway);
   if (router !== undefined) return { mac: router.port.mac };
@@ -183,19 +190,19 @@ export function resolveNextHop(
   if (logicalSwitch.ports.some((one) => one !== sendingPort && one.addresses.includes('unknown')))
     return { mac: unknownHostMacs.receiver, isGuessed: true };
   return {
-    missing: `No port of ${getRowTitle(logicalSwitch)} has ${destination}${isInOwnSubnet ? '' : ', and it has no router'}`,
+    missingReason: `No port of ${getRowTitle(logicalSwitch)} has ${destination}${isInOwnSubnet ? '' : ', and it has no router'}`,
   };
 }
 
 /** Formats a packet as the microflow, the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
 export function formatMicroflow(headers: PacketHeaders, inPort: string, nextHopMac: string): string {
-  const { protocol, source, destination, isAnswer } = headers;
+  const { protocol, source, destination, isReply } = headers;
   const version = isIpv6(source) ? 6 : 4;
   const [echoRequestType, echoReplyType] = version === 6 ? [128, 129] : [8, 0];
   const tcpFlags = { syn: 2, synAck: 18 };
   const transport =
     protocol === 'icmp'
-      ? [`icmp${version}.type==${isAnswer ? echoReplyType : echoRequestType}`]
+      ? [`icmp${version}.type==${isReply ? echoReplyType : echoRequestType}`]
       : [`${protocol}.src==${headers.sourcePort}`, `${protocol}.dst==${headers.port}`];
   return [
     `inport==${JSON.stringify(inPort)}`,
@@ -205,6 +212,6 @@ export function formatMicroflow(headers: PacketHeaders, inPort: string, nextHopM
     `ip${version}.dst==${destination}`,
     'ip.ttl==64',
     ...transport,
-    ...(protocol === 'tcp' ? [`tcp.flags==${isAnswer ? tcpFlags.synAck : tcpFlags.syn}`] : []),
+    ...(protocol === 'tcp' ? [`tcp.flags==${isReply ? tcpFlags.synAck : tcpFlags.syn}`] : []),
   ].join(' && ');
 }

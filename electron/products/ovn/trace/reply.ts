@@ -1,7 +1,7 @@
 import { indexPortsByName, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle, type LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { TraceHop } from '../../../../shared/network/trace.ts';
-import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import { subnetContains, parseEndpoint } from '../../../lib/ip.ts';
 import type { PortsByName } from './endpoints.ts';
 import { getMulticastMac, resolveNextHop, type PacketHeaders, type TraceProbe } from './probe.ts';
 import { findSnatAddress, type MissingTranslation } from './simulate.ts';
@@ -32,8 +32,8 @@ export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops
   // The reply starts at the port by which the packet left the last switch. This also holds if a router replies.
   const replyPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
   const replyingRouterPort = lastHop?.kind === 'router' ? ports.get(lastHop.inPort ?? '') : undefined;
-  if (replyPort?.kind !== 'switch' || replyPort.port === probe.from.port) return null;
-  const isMulticast = getMulticastMac(probe.from.owner, probe.destination) !== null;
+  if (replyPort?.kind !== 'switch' || replyPort.port === probe.sender.port) return null;
+  const isMulticast = getMulticastMac(probe.sender.owner, probe.destination) !== null;
   const leadsToSwitchOrRouter = replyPort.port.peer !== null;
   const hasNoReceiver = leadsToSwitchOrRouter && replyingRouterPort === undefined;
   if (isMulticast || hasNoReceiver) return null;
@@ -45,7 +45,7 @@ export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops
   const lastSwitchInPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '');
   const previousRouterPort = ports.get(lastSwitchInPort?.port.peer ?? '');
   const routerNextHopMac = replyingRouterPort === undefined ? null : (previousRouterPort?.port.mac ?? null);
-  return buildReplyFrom(network, replyPort, { probe, arrived: arrivedPacket }, routerNextHopMac);
+  return buildReplyFrom(network, replyPort, { probe, arrivedPacket }, routerNextHopMac);
 }
 
 /**
@@ -53,7 +53,9 @@ export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops
  * workload.
  */
 export const predictReplyProbe = (network: LogicalNetwork, probe: TraceProbe): TraceProbe | null =>
-  probe.to?.kind === 'switch' ? buildReplyFrom(network, probe.to, { probe, arrived: probe }, null) : null;
+  probe.receiver?.kind === 'switch'
+    ? buildReplyFrom(network, probe.receiver, { probe, arrivedPacket: probe }, null)
+    : null;
 
 /**
  * Builds the reply that the port `from` sends.
@@ -63,8 +65,8 @@ export const predictReplyProbe = (network: LogicalNetwork, probe: TraceProbe): T
  */
 function buildReplyFrom(
   network: LogicalNetwork,
-  from: TraceProbe['from'],
-  { probe, arrived }: { readonly probe: TraceProbe; readonly arrived: PacketHeaders },
+  from: TraceProbe['sender'],
+  { probe, arrivedPacket }: { readonly probe: TraceProbe; readonly arrivedPacket: PacketHeaders },
   routerNextHopMac: string | null,
 ): TraceProbe {
   const ports = indexPortsByName(network);
@@ -73,17 +75,17 @@ function buildReplyFrom(
   const reply = {
     protocol: probe.protocol,
     sourceMac: replyingRouterMac ?? from.port.mac ?? originalDestinationMac,
-    source: arrived.destination,
-    sourcePort: arrived.port ?? 0,
-    destination: arrived.source,
-    port: probe.protocol === 'icmp' ? null : arrived.sourcePort,
-    isAnswer: true,
+    source: arrivedPacket.destination,
+    sourcePort: arrivedPacket.port ?? 0,
+    destination: arrivedPacket.source,
+    port: probe.protocol === 'icmp' ? null : arrivedPacket.sourcePort,
+    isReply: true,
   } as const;
   // A reply on the sender's own switch goes straight to the sender's MAC address.
-  const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
+  const isNeighbour = from.owner === probe.sender.owner && reply.destination === probe.source;
   const mac = isNeighbour ? probe.sourceMac : routerNextHopMac;
   const replyNextHop = mac === null ? resolveNextHop(network, ports, from, reply) : { mac };
-  return { ...reply, from, to: { kind: 'switch', ...probe.from }, nextHop: replyNextHop };
+  return { ...reply, sender: from, receiver: { kind: 'switch', ...probe.sender }, nextHop: replyNextHop };
 }
 
 /**
@@ -100,7 +102,7 @@ function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, 
       ?.split(',')
       .map(parseEndpoint) ?? [];
   const receiverIps = receiver.kind === 'switch' ? receiver.port.ips : [];
-  const backend = backends.find(({ address }) => receiverIps.some((ip) => isInSubnet(ip, address))) ?? backends[0];
+  const backend = backends.find(({ address }) => receiverIps.some((ip) => subnetContains(ip, address))) ?? backends[0];
   const dnatAddress = captureAll(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
   return {
     ...packet,
@@ -132,7 +134,7 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
     const mac = ports.get(passages[passageIndex]?.inPort ?? '')?.port.mac;
     if (nat === undefined || mac === undefined || mac === null) return null;
     return {
-      at: passageIndex,
+      passageIndex,
       flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.sourceBefore});` }],
       packet: { ...packet, destination: nat.sourceBefore },
       mac,

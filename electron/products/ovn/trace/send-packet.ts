@@ -20,7 +20,7 @@ const sendCount = 15;
 /** An interface on a node at which the packet may arrive. */
 export interface PacketCapturePoint {
   readonly node: FoundNode;
-  readonly spot: InterfaceSelector;
+  readonly interfaceSelector: InterfaceSelector;
 }
 
 /**
@@ -61,9 +61,9 @@ export async function sendPacket(
     );
     const captures = captureAttempts.filter((capture) => capture !== null);
     if (captures.length === 0) return 'no-post';
-    const command = buildSendFrameArgv({ port: probe.from.port.name }, frame, sendCount);
+    const command = buildSendFrameArgv({ port: probe.sender.port.name }, frame, sendCount);
     const resultAfterSending = engine
-      .exec(sender.id, command, { timeout: timeoutMs, signal })
+      .exec(sender.id, command, { timeoutMs, signal })
       .then(async (result): Promise<PacketArrival> => {
         if (result.exitCode === frameExitCodes.noInterface) return 'no-sender';
         if (result.exitCode !== 0) throw createCommandError(`${sender.node} could not send the packet.`, result.stderr);
@@ -100,9 +100,9 @@ async function startCapture(
   signal: AbortSignal,
 ): Promise<ActiveCapture | null> {
   const { node } = point;
-  const command = await engine.attach(node.id, buildAwaitFrameArgv(point.spot, marker), { tty: false });
+  const command = await engine.attach(node.id, buildAwaitFrameArgv(point.interfaceSelector, marker), { tty: false });
   let stderr = '';
-  command.onError((bytes) => (stderr += Buffer.from(bytes).toString()));
+  command.onStderr((bytes) => (stderr += Buffer.from(bytes).toString()));
   const ready = new Promise<'ready'>((resolve) => command.onData(() => resolve('ready')));
   // Resolves to the exit code if it is an expected one, and rejects otherwise. The timeout is doubled, because it
   // covers both the start and the exit.
@@ -121,7 +121,7 @@ async function startCapture(
     signal.addEventListener('abort', cancel, { once: true });
     command.onEnd((code) => {
       clearTimeout(timer);
-      if (code === 0 || code === frameExitCodes.nothingCame || code === frameExitCodes.noInterface) resolve(code);
+      if (code === 0 || code === frameExitCodes.noFrameArrived || code === frameExitCodes.noInterface) resolve(code);
       else reject(createCommandError(`${node.node} could not wait for the packet.`, stderr));
     });
   });

@@ -1,6 +1,6 @@
 import { getRowTitle, type LogicalNetwork, type SwitchPort } from '../../../../shared/network/network.ts';
 import type { TraceHop, SentPacket } from '../../../../shared/network/trace.ts';
-import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import { subnetContains, parseEndpoint } from '../../../lib/ip.ts';
 import type { PacketHeaders } from './probe.ts';
 import type { PacketArrival } from './send-packet.ts';
 
@@ -37,7 +37,8 @@ export function describeSentPacket(
   const isDeliveredToPort = isDeliveredInTrace && lastHop?.kind === 'port';
   const expectsPingReply = protocol === 'icmp' && !isDeliveredToPort;
   const replyPortId = expectsPingReply ? firstHop?.id : undefined;
-  const arrivalPortName = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
+  const arrivalPortName =
+    arrival !== 'lost' && 'port' in arrival.at.interfaceSelector ? arrival.at.interfaceSelector.port : null;
   const arrivalPort = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === arrivalPortName);
   const outcome =
     arrival === 'lost'
@@ -53,7 +54,7 @@ export function describeSentPacket(
   // The packet has arrived at another port than predicted. That only agrees with the trace if the port is a backend.
   if (isDeliveredInTrace && arrivalPort !== undefined && arrivalPort.id !== expectedPortId) {
     const { ips } = arrivalPort;
-    const isBackend = possibleBackendAddresses.some((address) => ips.some((ip) => isInSubnet(address, ip)));
+    const isBackend = possibleBackendAddresses.some((address) => ips.some((ip) => subnetContains(address, ip)));
     return isBackend
       ? { arrived, agrees: true, text: `${outcome}, another backend of the load balancer.` }
       : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${lastHop?.name}.` };
@@ -70,12 +71,12 @@ export function describeSentPacket(
 
 /** Completes the sentence "A real packet …" with the place where the packet arrived. */
 function describeArrival(
-  { at: { node, spot } }: Extract<PacketArrival, object>,
+  { at: { node, interfaceSelector } }: Extract<PacketArrival, object>,
   port: SwitchPort | undefined,
   replyPortId: string | undefined,
 ): string {
-  if ('address' in spot) return `arrived at ${spot.address} on ${node.node}`;
+  if ('address' in interfaceSelector) return `arrived at ${interfaceSelector.address} on ${node.node}`;
   return port !== undefined && port.id === replyPortId
     ? 'was answered'
-    : `arrived at ${port === undefined ? spot.port : getRowTitle(port)} on ${node.node}`;
+    : `arrived at ${port === undefined ? interfaceSelector.port : getRowTitle(port)} on ${node.node}`;
 }

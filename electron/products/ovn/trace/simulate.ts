@@ -1,7 +1,7 @@
 import { indexPortsByName } from '../../../../shared/network/graph.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import type { PacketTrace } from '../../../../shared/network/trace.ts';
-import { isInSubnet, parseEndpoint } from '../../../lib/ip.ts';
+import { subnetContains, parseEndpoint } from '../../../lib/ip.ts';
 import { continueToNextRouter } from './next-router.ts';
 import { formatMicroflow, type PacketHeaders, type TraceProbe } from './probe.ts';
 import { parseOvnTrace, type MatchedFlow, type DatapathTraversal } from './trace-output.ts';
@@ -16,7 +16,7 @@ export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
  * has ovn-trace's raw output. There is neither if the workload would not send the packet.
  */
 export interface SimulatedPath {
-  readonly passages: readonly DatapathTraversal[];
+  readonly traversals: readonly DatapathTraversal[];
   readonly simulation: Simulation | null;
 }
 
@@ -25,7 +25,7 @@ export interface SimulatedPath {
  * translating router again.
  */
 export interface MissingTranslation {
-  readonly at: number;
+  readonly passageIndex: number;
   /** The flows that the packet has matched in that router so far. */
   readonly flows: readonly MatchedFlow[];
   readonly packet: PacketHeaders;
@@ -39,16 +39,16 @@ export interface MissingTranslation {
  * Returns the options of ovn-trace for a packet. ovn-trace takes one `--ct` for each lookup in the connection tracker,
  * and assumes an established connection when they run out.
  */
-const buildTraceOptions = ({ isAnswer }: PacketHeaders) => [
+const buildTraceOptions = ({ isReply }: PacketHeaders) => [
   '--no-friendly-names',
-  ...Array.from({ length: 16 }, () => `--ct=${isAnswer ? 'est,rpl' : 'new'}`),
+  ...Array.from({ length: 16 }, () => `--ct=${isReply ? 'est,rpl' : 'new'}`),
 ];
 
 /** Returns the arguments of ovn-trace for a packet at its sender, or null if the sender has no next hop for it. */
 export const buildInitialTraceArgs = (probe: TraceProbe): readonly string[] | null =>
-  'missing' in probe.nextHop
+  'missingReason' in probe.nextHop
     ? null
-    : [...buildTraceOptions(probe), formatMicroflow(probe, probe.from.port.name, probe.nextHop.mac)];
+    : [...buildTraceOptions(probe), formatMicroflow(probe, probe.sender.port.name, probe.nextHop.mac)];
 
 /** The maximum number of runs of ovn-trace for one packet. It ends a loop between translating routers. */
 const maxRuns = 5;
@@ -61,7 +61,7 @@ export async function simulatePacket(
   findMissingTranslation: (packet: PacketHeaders, passages: readonly DatapathTraversal[]) => MissingTranslation | null,
 ): Promise<SimulatedPath> {
   const args = buildInitialTraceArgs(probe);
-  if (args === null) return { passages: [], simulation: null };
+  if (args === null) return { traversals: [], simulation: null };
   const options = buildTraceOptions(probe);
   let packet: PacketHeaders = probe;
   let simulation = await ovnTrace(args);
@@ -71,27 +71,30 @@ export async function simulatePacket(
     const continuation = continueToNextRouter(network, packet, passages);
     if (continuation !== null) {
       packet = continuation.packet;
-      const nextRun = await ovnTrace([...options, formatMicroflow(packet, continuation.inPort, continuation.mac)]);
-      passages = [...passages.with(-1, continuation.passage), ...parseOvnTrace(nextRun.output)];
+      const nextRun = await ovnTrace([
+        ...options,
+        formatMicroflow(packet, continuation.inPort, continuation.nextRouterMac),
+      ]);
+      passages = [...passages.with(-1, continuation.traversal), ...parseOvnTrace(nextRun.output)];
       simulation = appendTraceRun(simulation, continuation.note, nextRun);
       continue;
     }
     // Second case: ovn-trace has omitted an address translation. If neither case applies, the path is complete.
     const translation = findMissingTranslation(packet, passages);
     if (translation === null) break;
-    const routerPassage = passages[translation.at];
+    const routerPassage = passages[translation.passageIndex];
     if (routerPassage === undefined) break;
     packet = translation.packet;
     const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerPassage.inPort, translation.mac)]);
     const [resumedPassage = routerPassage, ...laterPassages] = parseOvnTrace(nextRun.output);
     passages = [
-      ...passages.slice(0, translation.at),
+      ...passages.slice(0, translation.passageIndex),
       { ...resumedPassage, flows: [...translation.flows, ...resumedPassage.flows] },
       ...laterPassages,
     ];
     simulation = appendTraceRun(simulation, translation.note, nextRun);
   }
-  return { passages, simulation };
+  return { traversals: passages, simulation };
 }
 
 /** Appends the output of a further run of ovn-trace to that of the first, separated by a note. */
@@ -128,7 +131,7 @@ export function emulateGatewayDnat(
     // Priority 0 marks the flow as emulated.
     const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
     return {
-      at: passages.length - 1,
+      passageIndex: passages.length - 1,
       flows: [...(passages.at(-1)?.flows ?? []), flow],
       note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
       mac: ingress.port.mac,
@@ -142,14 +145,14 @@ export function emulateGatewayDnat(
     for (const { vip, backends } of vips) {
       const { address: virtualAddress, port } = parseEndpoint(vip);
       const matchesPacket =
-        isInSubnet(virtualAddress, matchedDestination) &&
+        subnetContains(virtualAddress, matchedDestination) &&
         (port === null || (port === sentPacket.port && protocol === sentPacket.protocol));
       if (matchesPacket && backends[0] !== undefined)
         return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
     }
   }
   const rule = ingress.owner.nat.find(
-    ({ type, externalIp }) => type !== 'snat' && isInSubnet(externalIp, matchedDestination),
+    ({ type, externalIp }) => type !== 'snat' && subnetContains(externalIp, matchedDestination),
   );
   return rule === undefined ? null : translateTo(rule.logicalIp, `ct_dnat(${rule.logicalIp});`);
 }

@@ -16,11 +16,11 @@ export interface DatapathTraversal {
   readonly inPort: string;
   readonly flows: readonly MatchedFlow[];
   /** The ports whose egress pipeline the packet has entered: several if it is flooded. */
-  readonly egress: readonly string[];
+  readonly egressPipelinePorts: readonly string[];
   /** The ports by which the packet has left. */
-  readonly outputs: readonly string[];
+  readonly outputPorts: readonly string[];
   /** The distributed gateway port to whose chassis the packet was sent. */
-  readonly gateway: string | null;
+  readonly gatewayPort: string | null;
 }
 
 /** Matches the actions that replace the packet with another one: an ARP request, an error, or the reply to a ping. */
@@ -40,7 +40,8 @@ export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
   for (const line of output.split('\n').map((rawLine) => rawLine.trim())) {
     const passage = passages.at(-1);
     const [, inPort] = /^ingress\(dp="[^"]*", inport="(.*)"\)$/.exec(line) ?? [];
-    if (inPort !== undefined) passages.push({ inPort, flows: [], egress: [], outputs: [], gateway: null });
+    if (inPort !== undefined)
+      passages.push({ inPort, flows: [], egressPipelinePorts: [], outputPorts: [], gatewayPort: null });
     // An `ingress` line has nothing more to parse, and lines before the first one belong to no passage.
     if (inPort !== undefined || passage === undefined) continue;
     // Every other line is at most one of these: the start of an egress pipeline, an output, a redirect to a gateway, a
@@ -51,14 +52,14 @@ export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
       /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
     const flow = parseFlowLine(line);
     const currentFlow = passage.flows.at(-1);
-    if (egressPort !== undefined) passage.egress = [...passage.egress, egressPort];
-    else if (outputPort !== undefined) passage.outputs = [...passage.outputs, outputPort];
-    else if (gatewayPort !== undefined) passage.gateway = gatewayPort;
+    if (egressPort !== undefined) passage.egressPipelinePorts = [...passage.egressPipelinePorts, egressPort];
+    else if (outputPort !== undefined) passage.outputPorts = [...passage.outputPorts, outputPort];
+    else if (gatewayPort !== undefined) passage.gatewayPort = gatewayPort;
     else if (flow !== null) passage.flows = [...passage.flows, flow];
     else if (currentFlow !== undefined && line.endsWith(';')) {
       passage.flows = passage.flows.with(-1, { ...currentFlow, actions: `${currentFlow.actions}${line}\n` });
       // `cr-PORT` is the chassis-redirect port, which sends the packet to the chassis of the gateway PORT.
-      passage.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? passage.gateway;
+      passage.gatewayPort = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? passage.gatewayPort;
       if (replacementPattern.test(line)) break;
     }
   }

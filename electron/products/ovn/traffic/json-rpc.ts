@@ -27,7 +27,7 @@ export class JsonRpcReader implements MessageReader {
   #incompleteMessageStart = '';
 
   /** @param describeRequest is not called for `echo` requests */
-  constructor(private readonly describe: (request: CapturedRpcRequest) => ProtocolMessage) {}
+  constructor(private readonly describeRequest: (request: CapturedRpcRequest) => ProtocolMessage) {}
 
   push(bytes: Buffer): readonly ProtocolMessage[] {
     // Decode as Latin-1, because a chunk can end inside a UTF-8 character. Only ASCII parts of a message are shown.
@@ -72,7 +72,7 @@ export class JsonRpcReader implements MessageReader {
     const { id, method, params, result, error } = value as Readonly<Record<string, unknown>>;
     if (id === undefined) return null;
     if (typeof method === 'string' && Array.isArray(params))
-      return method === 'echo' ? { name: 'echo', text: '', kind: 'routine' } : this.describe({ method, params });
+      return method === 'echo' ? { name: 'echo', text: '', kind: 'routine' } : this.describeRequest({ method, params });
     // A reply always has both keys, and one of them is null.
     if (result === undefined || error === undefined) return null;
     if (id === 'echo') return { name: 'echo reply', text: '', kind: 'routine' };

@@ -15,7 +15,7 @@ const ethernetProtocolType = 0x6558;
  * Decodes the Geneve header (RFC 8926) of a captured packet. In OVN, the VNI is the tunnel key of a logical switch or
  * router.
  */
-const unwrapGeneve: NonNullable<KnownPort['unwrap']> = (payload) => {
+const unwrapGeneve: NonNullable<KnownPort['decapsulate']> = (payload) => {
   // The fixed header has 8 bytes. The low 6 bits of its first byte give the length of the options, in units of 4 bytes.
   const headerLength = 8 + ((payload[0] ?? 0) & 0x3f) * 4;
   if (payload.length < headerLength || payload.readUInt16BE(2) !== ethernetProtocolType) return null;
@@ -30,7 +30,7 @@ const unwrapGeneve: NonNullable<KnownPort['unwrap']> = (payload) => {
     const egressPort = payload.readUInt16BE(offset + 6);
     labels.push(`port ${ingressPort} to ${egressPort}`);
   }
-  return { text: labels.join(', '), frame: payload.subarray(headerLength) };
+  return { headerDescription: labels.join(', '), frame: payload.subarray(headerLength) };
 };
 
 /** Describes a message between a database and its client (RFC 7047). A transaction is shown with its operations. */
@@ -61,7 +61,7 @@ const jsonRpcPort = (
 export const ovnPorts = (nbPort = 6641, sbPort = 6642): readonly KnownPort[] => [
   jsonRpcPort(nbPort, 'OVN NB', describeClientMessage),
   jsonRpcPort(sbPort, 'OVN SB', describeClientMessage),
-  { transport: 'UDP', port: 6081, name: 'Geneve', unwrap: unwrapGeneve },
+  { transport: 'UDP', port: 6081, name: 'Geneve', decapsulate: unwrapGeneve },
 ];
 
 /** The ports of {@link ovnPorts}, and those over which clustered databases run Raft. */

@@ -4,7 +4,7 @@ import { formatMessageField, type CapturedRpcRequest } from './json-rpc.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 /** How a captured Raft message is shown. Its non-empty `textParts` are joined to its text. */
-type MessageDescription = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly words: readonly string[] };
+type MessageDescription = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly textParts: readonly string[] };
 
 const formatTerm = (fields: Fields) =>
   fields['term'] === undefined ? '' : `term ${formatMessageField(fields['term'])}`;
@@ -35,7 +35,7 @@ function describeAppendRequest(fields: Fields): MessageDescription {
       ? 'heartbeat'
       : `${formatEntries(entryCount)} after ${formatMessageField(fields['prev_log_index'])}`;
   return {
-    words: [content, formatTerm(fields)],
+    textParts: [content, formatTerm(fields)],
     kind: entryCount === 0 ? 'routine' : 'other',
     role: describeSenderRole(fields, 'leader'),
   };
@@ -47,10 +47,12 @@ function describeAppendRequest(fields: Fields): MessageDescription {
  */
 function describeAppendReply(fields: Fields): MessageDescription {
   const { result, comment, n_entries: count } = fields;
-  if (result !== 'OK') return { words: [formatMessageField(result), formatMessageField(comment), formatTerm(fields)] };
+  if (result !== 'OK')
+    return { textParts: [formatMessageField(result), formatMessageField(comment), formatTerm(fields)] };
   const role = describeSenderRole(fields, 'follower');
-  if (typeof count === 'number' && count > 0) return { words: ['OK', formatEntries(count), formatTerm(fields)], role };
-  return { words: ['OK', formatTerm(fields)], kind: 'routine', role };
+  if (typeof count === 'number' && count > 0)
+    return { textParts: ['OK', formatEntries(count), formatTerm(fields)], role };
+  return { textParts: ['OK', formatTerm(fields)], kind: 'routine', role };
 }
 
 const formatPreVote = (fields: Fields) => (fields['is_prevote'] === true ? 'pre-vote' : '');
@@ -63,7 +65,7 @@ function describeVoteRequest(fields: Fields): MessageDescription {
     formatTerm(fields),
     `last entry ${formatMessageField(fields['last_log_index'])}`,
   ];
-  return { words: textParts, kind: 'election', role: describeSenderRole(fields, 'candidate') };
+  return { textParts, kind: 'election', role: describeSenderRole(fields, 'candidate') };
 }
 
 /**
@@ -73,7 +75,7 @@ function describeVoteRequest(fields: Fields): MessageDescription {
 function describeVoteReply(fields: Fields): MessageDescription {
   const isGranted = fields['vote'] !== undefined && fields['vote'] === fields['to'];
   const decision = isGranted ? 'granted' : `votes for ${formatMessageField(fields['vote']).slice(0, 4)}`;
-  return { words: [formatPreVote(fields), decision, formatTerm(fields)], kind: 'election' };
+  return { textParts: [formatPreVote(fields), decision, formatTerm(fields)], kind: 'election' };
 }
 
 const describers = new Map<string, (fields: Fields) => MessageDescription>([
@@ -83,10 +85,10 @@ const describers = new Map<string, (fields: Fields) => MessageDescription>([
   ['vote_reply', describeVoteReply],
   [
     'become_leader',
-    (fields) => ({ words: [formatMessageField(fields['comment']), formatTerm(fields)], kind: 'election' }),
+    (fields) => ({ textParts: [formatMessageField(fields['comment']), formatTerm(fields)], kind: 'election' }),
   ],
-  ['hello_request', (fields) => ({ words: [formatMessageField(fields['address'])] })],
-  ['execute_command_reply', (fields) => ({ words: [formatMessageField(fields['status'])] })],
+  ['hello_request', (fields) => ({ textParts: [formatMessageField(fields['address'])] })],
+  ['execute_command_reply', (fields) => ({ textParts: [formatMessageField(fields['status'])] })],
 ]);
 
 /**
@@ -96,12 +98,12 @@ const describers = new Map<string, (fields: Fields) => MessageDescription>([
  */
 export function describeRaftMessage({ method, params: [first] }: CapturedRpcRequest): ProtocolMessage {
   const fields = (typeof first === 'object' && first !== null ? first : {}) as Fields;
-  const { words, ...details }: MessageDescription = describers.get(method)?.(fields) ?? {
-    words: [formatMessageField(fields['comment']), formatTerm(fields)],
+  const { textParts, ...details }: MessageDescription = describers.get(method)?.(fields) ?? {
+    textParts: [formatMessageField(fields['comment']), formatTerm(fields)],
   };
   return {
     name: formatMessageField(method),
-    text: words.filter((word) => word !== '').join(', '),
+    text: textParts.filter((word) => word !== '').join(', '),
     kind: 'other',
     ...details,
   };

@@ -1,4 +1,4 @@
-import { fillSmallDisk } from '../../../core/recipes/troubles/common.ts';
+import { fillSmallDiskScript } from '../../../core/recipes/troubles/common.ts';
 
 type DatabaseId = 'nb' | 'sb';
 
@@ -48,7 +48,7 @@ mv ${layout.dataDir}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layou
 ${layout.startCommand}
 wait-for ${layout.runDir}/ovnnb_db.ctl
 while [[ $(${appctlScript(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
-${fillSmallDisk}`;
+${fillSmallDiskScript}`;
 
 /**
  * Returns a script that makes the server with this address the leader. It runs on all nodes at once: whichever server

@@ -1,9 +1,9 @@
-import { blockPort } from '../../../core/recipes/troubles/common.ts';
+import { blockPortScript } from '../../../core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import {
   marginTrouble,
   dependsOnNodes,
-  survivesOnlyFollowers,
+  survivesOnlyFollowerLoss,
 } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { fillNorthboundDiskScript, moveLeadershipScript, bulkWriteScript, type OvnLayout } from './layout.ts';
 
@@ -22,8 +22,8 @@ export const raftMarginTroubles = (layout: OvnLayout): readonly Trouble[] => [
   marginTrouble({
     name: 'successors-port-blocked',
     title: "The followers' port for clients is blocked",
-    stage: [{ on: 'followers', run: blockPort(6641) }],
-    margin: survivesOnlyFollowers,
+    stage: [{ on: 'followers', run: blockPortScript(6641) }],
+    margin: survivesOnlyFollowerLoss,
     warning: 'client/unreachable',
   }),
   marginTrouble({

@@ -1,5 +1,10 @@
 import { raftRoleNames } from '../../../../shared/model/database.ts';
-import { blockPort, freeSmallDisk, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
+import {
+  blockPortScript,
+  freeSmallDiskScript,
+  nodeTroubles,
+  serviceTroubles,
+} from '../../../core/recipes/troubles/common.ts';
 import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import {
   appctlScript,
@@ -19,7 +24,11 @@ import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdic
  */
 export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftRoleNames),
-  ...serviceTroubles({ name: 'northbound', stop: layout.stopCommand, freeze: signalNorthboundScript(layout, 'STOP') }),
+  ...serviceTroubles({
+    name: 'northbound',
+    stopScript: layout.stopCommand,
+    freezeScript: signalNorthboundScript(layout, 'STOP'),
+  }),
   ...fileTroubles(layout),
   ...networkTroubles(layout),
   ...raftMarginTroubles(layout),
@@ -39,7 +48,7 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
       ],
       says: diskFullDiagnosis,
       expect: 0,
-      mend: [{ on: 'follower', run: freeSmallDisk }],
+      mend: [{ on: 'follower', run: freeSmallDiskScript }],
     },
     {
       name: 'file-damaged',
@@ -97,10 +106,10 @@ function networkTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'follower-port-blocked',
       title: "A follower's Raft port is blocked for the other follower",
-      stage: [{ on: 'follower', run: `${blockPort(raftPort)} to "$otherAddress"` }],
+      stage: [{ on: 'follower', run: `${blockPortScript(raftPort)} to "$otherAddress"` }],
       says: { about: 'follower', code: 'replica/half-connected', quote: 'no answer' },
       expect: 'followers',
-      mend: [{ on: 'follower', run: `${blockPort(raftPort, 'del')} to "$otherAddress"` }],
+      mend: [{ on: 'follower', run: `${blockPortScript(raftPort, 'del')} to "$otherAddress"` }],
     },
     {
       name: 'leader-without-remote',
@@ -126,10 +135,10 @@ function networkTroubles(layout: OvnLayout): readonly Trouble[] {
     {
       name: 'port-blocked',
       title: "The leader's port for clients is blocked",
-      stage: [{ on: 'leader', run: blockPort(clientPort) }],
+      stage: [{ on: 'leader', run: blockPortScript(clientPort) }],
       says: { about: 'leader', code: 'client/unreachable', texts: ['not known'], quote: 'no answer' },
       expect: 'no-writes',
-      mend: [{ on: 'leader', run: blockPort(clientPort, 'del') }],
+      mend: [{ on: 'leader', run: blockPortScript(clientPort, 'del') }],
       leavesNoTrace: true,
     },
   ];

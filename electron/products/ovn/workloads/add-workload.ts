@@ -1,18 +1,18 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { LogicalPortView } from '../../../../shared/model/logical-view.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';
-import { isInSubnet } from '../../../lib/ip.ts';
+import { subnetContains } from '../../../lib/ip.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
-import { commandsStep, on, procedureStep } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, procedureStep } from '../../../core/recipes/commands.ts';
 import { hasNoLeader, describeMissingChassis } from '../health.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { chooseWorkload } from './choose-workload.ts';
 import {
-  installedCommand,
+  waitUntilInstalledCommand,
   getWorkloadInterfaceName,
   buildLogicalPortArgs,
-  plugCommands,
+  buildPlugCommands,
   type OvnProgramPrefix,
   type Workload,
 } from './workload.ts';
@@ -52,7 +52,7 @@ const info: ActionInfo = {
 /** The action `add-workload`: creates a port on any logical switch, and an interface for it on a node. */
 export const addWorkloadAction = (programPrefix: OvnProgramPrefix): RecipeAction => ({
   info,
-  needs: 'nb',
+  requiredDatabaseId: 'nb',
   plan: (actionRequest) => planAddWorkload(actionRequest, programPrefix),
 });
 
@@ -76,11 +76,11 @@ function planAddWorkload(
   const readSetting = (key: string) => String(settings[key] ?? '').trim();
   const workload = chooseWorkload(
     view.logical,
-    { node, onSwitch: readSetting('switch'), name: readSetting('name'), address: readSetting('address') },
+    { node, switchName: readSetting('switch'), name: readSetting('name'), address: readSetting('address') },
     isRetry === true,
   );
-  const { name, address, gateway, onSwitch: switchName, known: existingPort } = workload;
-  const nbctl = (...args: readonly string[]) => on(node, `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
+  const { name, address, gateway, switchName, existingPort } = workload;
+  const nbctl = (...args: readonly string[]) => nodeCommand(node, `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
   const interfaceDevice = getWorkloadInterfaceName(name);
   const createPortStep = () =>
     commandsStep(
@@ -101,14 +101,25 @@ function planAddWorkload(
       `Connect ${existingPort?.alias ?? name} on ${node}`,
       [
         [
-          ...plugCommands(request, programPrefix, { ...workload, version: existingPort?.interfaceVersion }),
-          installedCommand(programPrefix, workload),
+          ...buildPlugCommands(request, programPrefix, {
+            ...workload,
+            interfaceVersion: existingPort?.interfaceVersion,
+          }),
+          waitUntilInstalledCommand(programPrefix, workload),
         ],
       ],
       {
         note: `${address}; try \`ping -I ${interfaceDevice} ${gateway ?? 'ADDRESS'}\` on ${node}`,
         undo: [
-          on(node, `${programPrefix}ovs-vsctl`, '--timeout=20', '--if-exists', 'del-port', 'br-int', interfaceDevice),
+          nodeCommand(
+            node,
+            `${programPrefix}ovs-vsctl`,
+            '--timeout=20',
+            '--if-exists',
+            'del-port',
+            'br-int',
+            interfaceDevice,
+          ),
         ],
       },
     ),
@@ -156,8 +167,8 @@ function planDemoLeftoverRemoval(
 ): readonly Step[] {
   const [demoPort, demoAddress] = [getDemoPortName(node), node.replace('node-', '10.0.0.')];
   const hasDemoPort = ports.some(({ name }) => name === demoPort);
-  if (hasDemoPort || !isInSubnet(address, demoAddress)) return [];
-  const vsctl = (...args: readonly string[]) => on(node, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
+  if (hasDemoPort || !subnetContains(address, demoAddress)) return [];
+  const vsctl = (...args: readonly string[]) => nodeCommand(node, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
   const demoInterfaceConditions = [
     `name=${demoPort}`,
     `external-ids:iface-id=${demoPort}`,
@@ -183,7 +194,7 @@ function checkRoutingSupportStep(node: string): Step {
   return commandsStep(
     'routes',
     `Check that ${node} can route workloads`,
-    [[on(node, 'grep', '-q', 'quorate-gateway', '/usr/local/sbin/workload-ports')]],
+    [[nodeCommand(node, 'grep', '-q', 'quorate-gateway', '/usr/local/sbin/workload-ports')]],
     {
       explainFailure: () => ({
         message: `${node} has the image of an earlier Quorate, which cannot give a workload a router.`,

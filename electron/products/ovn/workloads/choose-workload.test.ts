@@ -30,23 +30,23 @@ const logical: LogicalView = {
   sb: observed,
 };
 const choose = (wish: Partial<WorkloadRequest>) =>
-  chooseWorkload(logical, { node: 'node-2', onSwitch: 'web', name: '', address: '', ...wish }, false);
+  chooseWorkload(logical, { node: 'node-2', switchName: 'web', name: '', address: '', ...wish }, false);
 
 it.each([
-  [{}, { name: 'web-2', address: '10.1.0.4/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:04', known: null }],
+  [{}, { name: 'web-2', address: '10.1.0.4/22', gateway: '10.1.0.1', mac: '02:42:0a:01:00:04', existingPort: null }],
   [{ address: '10.1.3.7' }, { address: '10.1.3.7/22', gateway: '10.1.0.1' }],
   [{ address: '10.1.9.7/16' }, { address: '10.1.9.7/16', gateway: null }],
   [{ address: '10.1.0.255' }, { address: '10.1.0.255/22' }],
   [{ address: '10.9.0.0/31' }, { address: '10.9.0.0/31' }],
-  [{ name: 'chosen' }, { address: '10.1.0.3/22', mac: '0a:00:00:00:00:03', known: { node: null } }],
-  [{ name: 'spare' }, { address: '10.1.0.9/22', mac: '02:00:00:00:00:09', known: { node: null } }],
-  [{ onSwitch: 'flat' }, { name: 'flat-1', address: '10.0.0.2/24', gateway: null }],
+  [{ name: 'chosen' }, { address: '10.1.0.3/22', mac: '0a:00:00:00:00:03', existingPort: { node: null } }],
+  [{ name: 'spare' }, { address: '10.1.0.9/22', mac: '02:00:00:00:00:09', existingPort: { node: null } }],
+  [{ switchName: 'flat' }, { name: 'flat-1', address: '10.0.0.2/24', gateway: null }],
 ])('completes %j', (wish, chosen) => expect(choose(wish)).toMatchObject(chosen));
 
 it.each([
-  [{ onSwitch: 'wbe' }, 'There is no switch "wbe".'],
-  [{ onSwitch: 'twin' }, '2 switches have the name twin.'],
-  [{ onSwitch: 'empty' }, 'Nothing on empty has an IPv4 address yet.'],
+  [{ switchName: 'wbe' }, 'There is no switch "wbe".'],
+  [{ switchName: 'twin' }, '2 switches have the name twin.'],
+  [{ switchName: 'empty' }, 'Nothing on empty has an IPv4 address yet.'],
   [{ name: 'web-1' }, 'web-1 is already on node-1.'],
   [{ name: 'vm1' }, 'vm1 is a port of flat.'],
   [{ name: 'web-edge' }, 'web-edge is a port of the type router.'],
@@ -60,7 +60,7 @@ it.each([
 ])('refuses %j', (wish, message) => expect(() => choose(wish)).toThrow(message));
 
 it('only suggests switches that can be chosen', () => {
-  expect(() => choose({ onSwitch: 'wbe' })).toThrow(
+  expect(() => choose({ switchName: 'wbe' })).toThrow(
     expect.objectContaining({ fix: 'Choose e.g. web, flat or empty.' }),
   );
 });
@@ -83,6 +83,6 @@ it('finds a switch and a port by the names that their owner uses', () => {
     switches: [{ name: 'neutron-1', alias: 'front', ports: 1 }],
     ports: [port('e3d1', 'neutron-1', '02:00:00:00:00:09 10.1.0.9', { alias: 'shop' })],
   };
-  const wish = { node: 'node-2', onSwitch: 'front', name: 'shop', address: '' };
-  expect(chooseWorkload(cloud, wish, false)).toMatchObject({ onSwitch: 'neutron-1', name: 'e3d1' });
+  const wish = { node: 'node-2', switchName: 'front', name: 'shop', address: '' };
+  expect(chooseWorkload(cloud, wish, false)).toMatchObject({ switchName: 'neutron-1', name: 'e3d1' });
 });

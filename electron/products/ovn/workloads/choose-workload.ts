@@ -3,13 +3,20 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LogicalPortView, LogicalView } from '../../../../shared/model/logical-view.ts';
 import { deriveMacAddress } from '../../../../shared/network/mac-address.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
-import { isInSubnet, iterateHostAddresses, isIpAddress, isHostAddress, isIpv6, getSubnet } from '../../../lib/ip.ts';
+import {
+  subnetContains,
+  iterateHostAddresses,
+  isIpAddress,
+  isHostAddress,
+  isIpv6,
+  getSubnet,
+} from '../../../lib/ip.ts';
 import type { Workload } from './workload.ts';
 
 /** The settings of the action `add-workload`. An empty name or address is chosen automatically. */
 export interface WorkloadRequest {
   readonly node: string;
-  readonly onSwitch: string;
+  readonly switchName: string;
   readonly name: string;
   readonly address: string;
 }
@@ -24,17 +31,17 @@ export function chooseWorkload(
   logical: LogicalView,
   request: WorkloadRequest,
   isRetry: boolean,
-): Workload & { readonly onSwitch: string; readonly known: LogicalPortView | null } {
+): Workload & { readonly switchName: string; readonly existingPort: LogicalPortView | null } {
   const { node } = request;
   // The request can name the switch by its alias. Messages and new port names use the name as it was given.
-  const switchName = resolveSwitchName(logical, request.onSwitch);
+  const switchName = resolveSwitchName(logical, request.switchName);
   const switchPorts = logical.ports.filter(({ parent }) => parent === switchName);
   const name =
     request.name === ''
-      ? chooseFreeName(logical, request.onSwitch)
+      ? chooseFreeName(logical, request.switchName)
       : resolvePortName(logical, switchPorts, request.name);
   const existingPort = logical.ports.find((port) => port.name === name);
-  if (existingPort !== undefined) requireFreePort(logical, existingPort, { ...request, onSwitch: switchName }, isRetry);
+  if (existingPort !== undefined) requireFreePort(logical, existingPort, { ...request, switchName }, isRetry);
   // Workloads use IPv4, unless the existing port only has IPv6 addresses.
   const isOnlyIpv6 =
     existingPort !== undefined && listIpv4(existingPort).length === 0 && listIpv6(existingPort).length > 0;
@@ -60,8 +67,10 @@ export function chooseWorkload(
     );
   const address = isOnlyIpv6
     ? withPrefixLength(existingAddress, routerAddresses, 64)
-    : resolveAddress(request.address || existingAddress, routerAddresses, takenAddresses, request.onSwitch);
-  const gatewayCidr = routerAddresses.find((routerAddress) => isInSubnet(routerAddress, stripPrefixLength(address)));
+    : resolveAddress(request.address || existingAddress, routerAddresses, takenAddresses, request.switchName);
+  const gatewayCidr = routerAddresses.find((routerAddress) =>
+    subnetContains(routerAddress, stripPrefixLength(address)),
+  );
   const gateway = gatewayCidr === undefined ? null : stripPrefixLength(gatewayCidr);
   const existingMac = existingPort === undefined ? undefined : listAddressTokens(existingPort).find(isMacAddress);
   // A port with the address `unknown` needs no MAC address, because it receives the frames for all unknown ones.
@@ -77,8 +86,8 @@ export function chooseWorkload(
     mac: existingMac ?? deriveMacAddress(stripPrefixLength(address)),
     address,
     gateway,
-    onSwitch: switchName,
-    known: existingPort ?? null,
+    switchName,
+    existingPort: existingPort ?? null,
   };
 }
 
@@ -100,7 +109,7 @@ const listIpv6 = (port: LogicalPortView) =>
  */
 function withPrefixLength(address: string, routerAddresses: readonly string[], defaultLength: number): string {
   const length =
-    routerAddresses.find((routerAddress) => isInSubnet(routerAddress, address))?.split('/')[1] ?? defaultLength;
+    routerAddresses.find((routerAddress) => subnetContains(routerAddress, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
 }
 
@@ -161,7 +170,7 @@ function requireFreePort(
   // A port in a trunk is only bound through its parent port, so it counts as free.
   const isBound = boundNode !== null && trunkParent === undefined;
   let problem: string | null = null;
-  if (portSwitch !== request.onSwitch)
+  if (portSwitch !== request.switchName)
     problem = `is a port of ${switches.find((one) => one.name === portSwitch)?.alias ?? portSwitch}`;
   else if (!isWorkloadPort) problem = `is a port of the type ${type}`;
   else if (isBound && !isBoundByEarlierAttempt) problem = `is already on ${boundNode}`;
@@ -213,7 +222,8 @@ function resolveAddress(
     );
   const hasPrefixLength = requestedAddress.includes('/');
   const isOutsideRouterSubnets =
-    routerAddresses.length > 0 && !routerAddresses.some((routerAddress) => isInSubnet(routerAddress, requestedAddress));
+    routerAddresses.length > 0 &&
+    !routerAddresses.some((routerAddress) => subnetContains(routerAddress, requestedAddress));
   if (!hasPrefixLength && isOutsideRouterSubnets)
     throw invalidSetting(
       'address',

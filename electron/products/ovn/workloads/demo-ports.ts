@@ -1,5 +1,5 @@
 import type { NodeCommand } from '../../../core/steps/step.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 
 type NumberedNode = Pick<OvnNodeAddresses, 'number'>;
@@ -10,8 +10,8 @@ export const getDemoPortName = (node: string): string => node.replace('node-', '
 /**
  * Builds a command that waits until ovn-controller on this node has bound its workload port and installed the flows.
  */
-export function waitForPort(node: string, timeoutSeconds = 60): NodeCommand {
-  return on(
+export function buildWaitForPortCommand(node: string, timeoutSeconds = 60): NodeCommand {
+  return nodeCommand(
     node,
     'ovs-vsctl',
     `--timeout=${timeoutSeconds}`,

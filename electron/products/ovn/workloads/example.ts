@@ -2,14 +2,14 @@ import { stripPrefixLength } from '../../../../shared/network/network.ts';
 import { deriveMacAddress } from '../../../../shared/network/mac-address.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { Step } from '../../../core/steps/step.ts';
-import { commandsStep, on } from '../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 import { hasNoLeader } from '../health.ts';
 import type { OvnLab, OvnNodeAddresses } from '../info.ts';
 import { withQuickArp } from './quick-arp.ts';
 import {
-  installedCommand,
+  waitUntilInstalledCommand,
   buildLogicalPortArgs,
-  plugCommands,
+  buildPlugCommands,
   type OvnProgramPrefix,
   type Workload,
 } from './workload.ts';
@@ -65,7 +65,8 @@ export function exampleNetworkSteps(
   });
   // The nodes of the gateway, from the highest priority to the lowest.
   const gatewayNodes = [...new Set([1, 2, 0].map(nodeAt))];
-  const nbctl = (...args: readonly string[]) => on(nodeAt(0), `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
+  const nbctl = (...args: readonly string[]) =>
+    nodeCommand(nodeAt(0), `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
   const networkCommands = [
     nbctl('--may-exist', 'lr-add', 'edge'),
     ...(['web', 'db', 'public'] as const).map((name) =>
@@ -94,8 +95,8 @@ export function exampleNetworkSteps(
     placedWorkloads
       .filter(({ workload }) => workload.node === node)
       .flatMap(({ workload }) => [
-        ...plugCommands(request, programPrefix, workload),
-        installedCommand(programPrefix, workload),
+        ...buildPlugCommands(request, programPrefix, workload),
+        waitUntilInstalledCommand(programPrefix, workload),
       ]),
   );
   // `web-1` pings its router and the workloads of the other switches. Workloads on its own node are skipped, because
@@ -108,7 +109,7 @@ export function exampleNetworkSteps(
     ...pingTargets.map(({ workload }) => stripPrefixLength(workload.address)),
   ];
   const pings = pingAddresses.map((address) =>
-    on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
+    nodeCommand(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
   );
   const isNewLab = view === null;
   return [

@@ -1,4 +1,4 @@
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /** The kernel's defaults for the interval between two ARP requests, and for their number (arp(7)). */
@@ -18,7 +18,7 @@ export function withQuickArp(
   pings: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const configureArp = ({ intervalMs, requests }: typeof arpDefaults) =>
-    on(
+    nodeCommand(
       node,
       ...`ip ntable change name arp_cache dev ${device} retrans ${intervalMs} mcast_probes ${requests}`.split(' '),
     );

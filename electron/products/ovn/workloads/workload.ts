@@ -3,7 +3,7 @@ import { stripPrefixLength } from '../../../../shared/network/network.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import { isIpv6, getSubnet } from '../../../lib/ip.ts';
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { getDatapathType } from '../datapath.ts';
 import { buildWorkloadMtuCommand } from './mtu.ts';
 
@@ -20,7 +20,7 @@ export interface Workload {
   /** The address of its router, if the switch has one. */
   readonly gateway: string | null;
   /** The `iface-id-ver` that the logical port requires of its interface. */
-  readonly version?: string | undefined;
+  readonly interfaceVersion?: string | undefined;
 }
 
 /**
@@ -50,12 +50,12 @@ const quoteIfIpv6 = (address: string) => (isIpv6(address) ? `"${address}"` : add
  * script `workload-ports`. That script sets the address and the routes from the interface's `external-ids:quorate-*`.
  * It also runs at each start of the node.
  */
-export function plugCommands(
+export function buildPlugCommands(
   request: LabRequest,
   programPrefix: OvnProgramPrefix,
   workload: Workload,
 ): readonly NodeCommand[] {
-  const { name, node, mac, address, gateway, version } = workload;
+  const { name, node, mac, address, gateway, interfaceVersion } = workload;
   const interfaceName = getWorkloadInterfaceName(name);
   const ensureBridgeArgs = [
     '--may-exist',
@@ -68,7 +68,7 @@ export function plugCommands(
     `datapath_type=${getDatapathType(request)}`,
   ];
   return [
-    on(
+    nodeCommand(
       node,
       ...[
         `${programPrefix}ovs-vsctl`,
@@ -82,19 +82,19 @@ export function plugCommands(
       ],
       ...['--', 'set', 'interface', interfaceName, 'type=internal', `mac="${mac}"`],
       `external-ids:iface-id=${/^[\w-]+$/.test(name) ? name : JSON.stringify(name)}`,
-      ...(version === undefined ? [] : [`external-ids:iface-id-ver=${JSON.stringify(version)}`]),
+      ...(interfaceVersion === undefined ? [] : [`external-ids:iface-id-ver=${JSON.stringify(interfaceVersion)}`]),
       `external-ids:quorate-address=${quoteIfIpv6(address)}`,
       `external-ids:quorate-subnet=${quoteIfIpv6(getSubnet(address) ?? '')}`,
       ...(gateway === null ? [] : [`external-ids:quorate-gateway=${quoteIfIpv6(gateway)}`]),
     ),
     buildWorkloadMtuCommand(node, `${programPrefix}ovs-vsctl`),
-    on(node, 'workload-ports'),
+    nodeCommand(node, 'workload-ports'),
   ];
 }
 
 /** Builds a command that waits until ovn-controller has bound a workload's port and installed the flows. */
-export const installedCommand = (programPrefix: OvnProgramPrefix, { name, node }: Workload): NodeCommand =>
-  on(
+export const waitUntilInstalledCommand = (programPrefix: OvnProgramPrefix, { name, node }: Workload): NodeCommand =>
+  nodeCommand(
     node,
     `${programPrefix}ovs-vsctl`,
     '--timeout=30',

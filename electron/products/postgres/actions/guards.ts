@@ -10,7 +10,7 @@ import { findReplica, respondsWithRole } from '../../../core/recipes/manual-prom
  * @throws LabError 'node/not-running' with field `node`
  */
 export function requireRunningActionNode(actionRequest: NodeActionRequest): string {
-  const { node, found: labOnEngine } = actionRequest;
+  const { node, resources: labOnEngine } = actionRequest;
   if (labOnEngine.nodes.some((one) => one.node === node && one.state === 'running')) return node;
   throw new LabError('node/not-running', `${node} is not running.`, { field: 'node', fix: `Start ${node}.` });
 }

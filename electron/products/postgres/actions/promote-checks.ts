@@ -10,12 +10,12 @@ import type { ReplicaComparer } from '../../../core/recipes/guard/replica-compar
 import { runGuard } from '../../../core/recipes/guard/guard.ts';
 import { getActionConsent } from '../../../core/recipes/losses.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
-import { asPostgres, rewindCommand, startServer, stopServer } from '../commands.ts';
+import { asPostgres, rewindCommand, startPostgresCommand, stopPostgresCommand } from '../commands.ts';
 import { describeCommitLoss, readWalState, readStoppedWalState } from '../replicas/compare.ts';
 import { endsBeforeFork, computeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
 import { awaitWalCatchUp, postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import { queryWalState } from '../replicas/read-wal-state.ts';
-import { getPostgresHost } from '../server-state.ts';
+import { getNodeHostAddress } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { checkReplicationLogin, ensureReplicationSlot } from './standby-steps.ts';
 
@@ -23,7 +23,7 @@ import { checkReplicationLogin, ensureReplicationSlot } from './standby-steps.ts
 export interface PromotionParticipants {
   readonly actionRequest: ActionRequest;
   readonly database: DatabaseView;
-  readonly node: string;
+  readonly candidate: string;
   /** The primaries that respond. The promotion stops them. */
   readonly oldPrimaries: readonly string[];
   /** The other standbys that respond. */
@@ -38,7 +38,7 @@ export interface PromotionParticipants {
    */
   readonly partitionedStandbys: readonly string[];
   /** The running nodes with data whose server does not respond. */
-  readonly unresponsive: readonly string[];
+  readonly unresponsiveNodes: readonly string[];
   /** The unresponsive nodes on which a primary runs. That primary could resume, so the promotion kills it. */
   readonly hungPrimaries: readonly string[];
   /** The paused nodes with a primary. The promotion kills the whole node, because no command can run in it. */
@@ -58,18 +58,18 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
   const {
     actionRequest,
     database,
-    node: candidate,
+    candidate,
     oldPrimaries,
     standbys,
     futureFollowers,
-    unresponsive,
+    unresponsiveNodes,
     partitionedStandbys,
     demotedPrimaries,
   } = promotion;
-  const otherReplicas = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsive];
+  const otherReplicas = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsiveNodes];
   const changes = [
-    ...otherReplicas.map((source): GuardedChange => ({ does: 'replace', database, source, survivor: candidate })),
-    ...demotedPrimaries.map((one): GuardedChange => ({ does: 'demote', database, node: one })),
+    ...otherReplicas.map((source): GuardedChange => ({ kind: 'replace', database, source, survivor: candidate })),
+    ...demotedPrimaries.map((one): GuardedChange => ({ kind: 'demote', database, node: one })),
   ];
   const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, candidate)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${candidate} has every write`, async (operator) => {
@@ -85,13 +85,13 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
       const mayBeAheadBriefly = oldPrimaries.includes(source) || (isCandidateReceiving && standbys.includes(source));
       const catchUpTarget = mayBeAheadBriefly ? replicaState : null;
       const candidateState = await awaitWalCatchUp(operator, candidate, catchUpTarget);
-      const shouldSkip = unresponsive.includes(source) && isLeftBehind(replicaState, candidateState);
+      const shouldSkip = unresponsiveNodes.includes(source) && isLeftBehind(replicaState, candidateState);
       if (!shouldSkip) return describeCommitLoss(operator, source, replicaState, candidateState);
       skippedReplicas.push(source);
       return null;
     };
     const getStateOfReplaced = (change: GuardedChange) =>
-      change.does === 'replace' ? (statesByNode.get(change.source) ?? []) : [];
+      change.kind === 'replace' ? (statesByNode.get(change.source) ?? []) : [];
     // Describes the losses that the user has accepted with `force`. Null if nothing is lost.
     const acceptedLosses = await runGuard(operator, {
       changes,
@@ -102,9 +102,9 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     });
     if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, candidate);
     for (const oldPrimary of oldPrimaries.filter((one) => futureFollowers.includes(one)))
-      await checkReplicationLogin(operator, oldPrimary, candidate, getPostgresHost(actionRequest, candidate));
+      await checkReplicationLogin(operator, oldPrimary, candidate, getNodeHostAddress(actionRequest, candidate));
     const comparedReplicas = otherReplicas.filter((other) => !skippedReplicas.includes(other));
-    const { end: walEnd } = await queryWalState(operator, candidate);
+    const { endPosition: walEnd } = await queryWalState(operator, candidate);
     const comparedClause =
       comparedReplicas.length === 0 ? '' : `, and lacks no commit of ${formatList(comparedReplicas)}`;
     const summary = `${candidate} is at ${formatWalPosition(walEnd)}${comparedClause}.`;
@@ -139,12 +139,12 @@ const isLeftBehind = (replicaState: WalState | null, candidateState: WalState): 
 
 /** Describes how to keep the writes of the replicas that are ahead of the candidate, or returns null if none is. */
 function describeHowToKeepWrites(
-  { actionRequest, database, node: candidate, hungPrimaries }: PromotionParticipants,
+  { actionRequest, database, candidate, hungPrimaries }: PromotionParticipants,
   replicasAhead: readonly WalState[],
 ): string | null {
   const quoteAction = (action: string, targetNode: string) =>
     `${quoteRemedy(actionRequest.request.name, actionRemedy(action, targetNode))}.`;
-  const getWalEnd = ({ end: walEnd }: WalState) => walEnd ?? 0n;
+  const getWalEnd = ({ endPosition: walEnd }: WalState) => walEnd ?? 0n;
   // Prefer a primary, and then the replica with the most WAL.
   const [bestReplica] = replicasAhead.toSorted(
     (a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getWalEnd(b) - getWalEnd(a)),
@@ -166,7 +166,7 @@ function describeHowToKeepWrites(
 export function recheckCandidateStep({
   actionRequest,
   database,
-  node: candidate,
+  candidate,
   oldPrimaries,
   hungPrimaries,
 }: PromotionParticipants): Step {
@@ -179,7 +179,7 @@ export function recheckCandidateStep({
   };
   return procedureStep('compare-again', `Check that ${candidate} has the last writes`, async (operator) => {
     const acceptedLosses = await runGuard(operator, {
-      changes: stoppedPrimaries.map((source) => ({ does: 'replace', database, source, survivor: candidate })),
+      changes: stoppedPrimaries.map((source) => ({ kind: 'replace', database, source, survivor: candidate })),
       comparer: { findMissingWrites },
       consent: getActionConsent('promote', actionRequest),
       advice: `Let ${candidate} replicate from ${formatList(stoppedPrimaries)} first.`,
@@ -199,7 +199,7 @@ export function recheckCandidateStep({
 export function unblockFollowersStep({
   actionRequest,
   database,
-  node: newPrimary,
+  candidate: newPrimary,
   standbys,
   futureFollowers,
 }: PromotionParticipants): Step {
@@ -215,15 +215,15 @@ export function unblockFollowersStep({
       // If the standby has nothing that the new primary lacks, it can follow without a rewind.
       if (fork !== null && endsBeforeFork(replicaState, fork)) continue;
       await runGuard(operator, {
-        changes: [{ does: 'replace', database, source: follower, survivor: newPrimary }],
+        changes: [{ kind: 'replace', database, source: follower, survivor: newPrimary }],
         comparer: { findMissingWrites: () => describeCommitLoss(operator, follower, replicaState, primaryState) },
         consent: getActionConsent('rejoin', { ...actionRequest, node: follower }),
         advice: `${newPrimary} is the primary now. Save them first.`,
       });
       for (const command of [
-        stopServer(follower),
-        rewindCommand(follower, getPostgresHost(actionRequest, newPrimary)),
-        startServer(follower),
+        stopPostgresCommand(follower),
+        rewindCommand(follower, getNodeHostAddress(actionRequest, newPrimary)),
+        startPostgresCommand(follower),
       ])
         await operator.run(command);
       summaryLines.push(`${follower} was ahead of ${newPrimary}, and was rewound.`);

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { isCutFrom, type Replica } from '../../../../shared/model/database.ts';
-import { listReplicatingBackups } from '../../../../shared/verdict/activity.ts';
+import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Step } from '../../../core/steps/step.ts';
@@ -15,16 +15,16 @@ import {
   asPostgres,
   postgresDataFolder,
   followPrimaryCommand,
-  killServer,
-  promoteServer,
-  restartServer,
+  killPostgresCommand,
+  promotePostgresCommand,
+  restartPostgresImmediatelyCommand,
   rewindCommand,
   psqlCommand,
-  startServer,
+  startPostgresCommand,
 } from '../commands.ts';
 import { withoutEmptySteps } from '../deploy.ts';
-import { missingStandby, replicationStatusCommand } from '../health-step.ts';
-import { getPostgresHost } from '../server-state.ts';
+import { describeStandbyProblem, replicationStatusCommand } from '../health-step.ts';
+import { getNodeHostAddress } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { assertStandbyNotBlocked, requireRespondingServer } from './guards.ts';
 import {
@@ -72,43 +72,43 @@ export const promoteAction = nodeAction({
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
   const {
-    node,
+    candidate,
     oldPrimaries,
     standbys,
     futureFollowers,
-    unresponsive,
+    unresponsiveNodes,
     partitionedNodes,
     partitionedStandbys,
     demotedPrimaries,
     database,
   } = promotion;
-  const candidateHost = getPostgresHost(actionRequest, node);
+  const candidateHost = getNodeHostAddress(actionRequest, candidate);
   const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
   const replayPausedFollowers = futureFollowers.filter((one) => findReplica(database, one)?.sync?.paused === true);
   const awaitedFollowers = futureFollowers.filter((one) => !replayPausedFollowers.includes(one));
   const partitionedPrimaries = getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one));
   const hasNothingToCompare =
-    demotedPrimaries.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0;
+    demotedPrimaries.length + standbys.length + unresponsiveNodes.length + partitionedStandbys.length === 0;
   return [
-    ...unreachableNodesSteps(node, partitionedNodes, partitionedPrimaries),
+    ...unreachableNodesSteps(candidate, partitionedNodes, partitionedPrimaries),
     ...(hasNothingToCompare ? [] : [checkCandidateStep(promotion)]),
     ...fenceSteps(promotion),
-    commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
+    commandsStep('promote', `Promote ${candidate}`, [[promotePostgresCommand(candidate)]], {
       timeout: 70_000,
       // The rollback restarts the server, which ends a promotion that is still in progress. If `standby.signal` still
       // exists after that, the promotion had no effect. Otherwise it cannot be rolled back, and the run must finish.
-      undo: [restartServer(node)],
-      undoAtOnce: true,
-      noWayBack: {
-        hadNoEffect: asPostgres(node, 'test', '-e', `${postgresDataFolder}/standby.signal`),
-        mustFinish: true,
+      undo: [restartPostgresImmediatelyCommand(candidate)],
+      undoesWithoutAsking: true,
+      irreversible: {
+        noEffectCheck: asPostgres(candidate, 'test', '-e', `${postgresDataFolder}/standby.signal`),
+        defersCancellation: true,
       },
     }),
     ...withoutEmptySteps(
-      commandsStep('follow', `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${node}`, [
+      commandsStep('follow', `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${candidate}`, [
         ...standbys.map((one) => [followPrimaryCommand(one, candidateHost)]),
-        ...primariesToRewind.map((one) => [rewindCommand(one, candidateHost), startServer(one)]),
+        ...primariesToRewind.map((one) => [rewindCommand(one, candidateHost), startPostgresCommand(one)]),
       ]),
     ),
     ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
@@ -116,16 +116,18 @@ function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
       kind: 'wait',
       id: 'settled',
       title:
-        awaitedFollowers.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
-      node,
+        awaitedFollowers.length === 0
+          ? `Wait until ${candidate} accepts writes`
+          : `Wait until the others follow ${candidate}`,
+      node: candidate,
       timeout: 60_000,
-      unmet: (view) => findUnmetCondition(view, node, awaitedFollowers),
+      unmet: (view) => findUnmetCondition(view, candidate, awaitedFollowers),
       describeResult: (view) =>
         [
-          describePromotionResult(view, node, partitionedNodes),
+          describePromotionResult(view, candidate, partitionedNodes),
           ...replayPausedFollowers.map((one) => `${one} follows when its replay is resumed.`),
         ].join(' '),
-      script: [replicationStatusCommand(node)],
+      exportedCommands: [replicationStatusCommand(candidate)],
     },
   ];
 }
@@ -139,12 +141,12 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
   const killHungServersStep = commandsStep(
     'fence',
     `Kill the primary on ${formatList(hungPrimaries)}, which does not respond`,
-    hungPrimaries.map((one) => [killServer(one)]),
+    hungPrimaries.map((one) => [killPostgresCommand(one)]),
     {
-      undo: hungPrimaries.map(restartServer),
-      undoAtOnce: true,
+      undo: hungPrimaries.map(restartPostgresImmediatelyCommand),
+      undoesWithoutAsking: true,
       // Report every failure of the rollback to the user.
-      nothingToUndo: () => false,
+      isUndoFailureHarmless: () => false,
     },
   );
   const killPausedNodesStep: Step = {
@@ -201,7 +203,7 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
       fix: `Reconnect ${node} first.`,
     });
   const isRunning = (name: string) =>
-    actionRequest.found.nodes.some((one) => one.node === name && one.state === 'running');
+    actionRequest.resources.nodes.some((one) => one.node === name && one.state === 'running');
   const toNodeNames = (replicas: typeof replicasOnSameSide) => replicas.map((one) => one.node);
   const oldPrimaries = toNodeNames(responding.filter(({ leads }) => leads === true));
   const unresponsive = replicasOnSameSide.filter(
@@ -214,7 +216,7 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
   return {
     actionRequest,
     database,
-    node,
+    candidate: node,
     oldPrimaries,
     standbys: toNodeNames(responding.filter(({ leads }) => leads === false)),
     futureFollowers: toNodeNames(connected.filter((one) => !isCutFrom(one, node))),
@@ -222,10 +224,10 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     // The standbys beyond the partition that have lost their primary too.
     partitionedStandbys: toNodeNames(
       partitioned.filter(
-        (one) => one.answers && one.leads === false && !listReplicatingBackups(database).includes(one),
+        (one) => one.answers && one.leads === false && !listReplicatingStandbys(database).includes(one),
       ),
     ),
-    unresponsive: toNodeNames(unresponsive),
+    unresponsiveNodes: toNodeNames(unresponsive),
     hungPrimaries: toNodeNames(unresponsive.filter((one) => isServerHung(one) && isPrimary(one))),
     pausedPrimaries: toNodeNames(replicasOnSameSide.filter((one) => isNodePaused(one) && isPrimary(one))),
     demotedPrimaries: toNodeNames(
@@ -250,7 +252,7 @@ function dropUnresponsiveStandbysCommands({ actionRequest, database }: Promotion
     isPrimaryCut || !standby.answers || standby.cut || standby.impaired || isCutFrom(standby, primary);
   const quotedHosts = database.replicas
     .filter((replica) => replica.node !== primary && cannotConfirm(replica))
-    .map(({ node }) => `'${getPostgresHost(actionRequest, node)}'`);
+    .map(({ node }) => `'${getNodeHostAddress(actionRequest, node)}'`);
   const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${quotedHosts.join(', ')})`;
   return quotedHosts.length === 0 ? [] : [psqlCommand(primary, statement)];
 }
@@ -263,7 +265,7 @@ function findUnmetCondition({ databases }: LabView, node: string, followers: rea
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined || !getQuorum(database).leaders.includes(node)) return `${node} is still a standby`;
   for (const follower of followers) {
-    const unmet = missingStandby(database, follower);
+    const unmet = describeStandbyProblem(database, follower);
     if (unmet !== null) return `${follower}: ${unmet}`;
   }
   return null;

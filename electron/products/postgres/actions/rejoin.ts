@@ -4,24 +4,24 @@ import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../core/steps/step.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';
-import { runGuard, guardSteps } from '../../../core/recipes/guard/guard.ts';
+import { runGuard, buildGuardSteps } from '../../../core/recipes/guard/guard.ts';
 import { getActionConsent, forceParameter } from '../../../core/recipes/losses.ts';
 import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import {
   psqlQueryCommand,
   asPostgres,
-  awaitServer,
+  awaitPostgresCommand,
   postgresDataFolder,
-  restartServer,
+  restartPostgresImmediatelyCommand,
   psqlCommand,
 } from '../commands.ts';
 import { describeCommitLoss, readWalState, readStoppedWalState } from '../replicas/compare.ts';
 import { postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import type { WalState } from '../replicas/history.ts';
 import { queryWalState } from '../replicas/read-wal-state.ts';
-import { missingStandby, replicationStatusCommand } from '../health-step.ts';
-import { requirePostgresDatabase, getPostgresHost, requirePrimaryNode } from '../server-state.ts';
+import { describeStandbyProblem, replicationStatusCommand } from '../health-step.ts';
+import { requirePostgresDatabase, getNodeHostAddress, requirePrimaryNode } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { requireRunningActionNode } from './guards.ts';
 import { planBaseBackupReplacement, planRewindReplacement, findRewindObstacle } from './replace-data.ts';
@@ -68,7 +68,7 @@ const standbySignalPath = `${postgresDataFolder}/standby.signal`;
 interface SafeReturn {
   readonly steps: readonly Step[];
   /** The state of the old primary's server after these steps. */
-  readonly kind: 'standby' | 'stopped';
+  readonly replicaKind: 'standby' | 'stopped';
 }
 
 /**
@@ -84,10 +84,10 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const node = safeReturn === null ? requireRunningActionNode(actionRequest) : actionRequest.node;
   const primary = requirePrimaryToFollow(database, node);
   refuseCutSource(actionRequest.request.name, database, node, primary);
-  const primaryHost = getPostgresHost(actionRequest, primary);
+  const primaryHost = getNodeHostAddress(actionRequest, primary);
   // A replica's kind is `active` (a primary), `standby`, `stopped`, or `none` (no data), among others.
   const initialKind = findReplica(database, node)?.kind;
-  const kindAfterReturn = safeReturn?.kind ?? initialKind;
+  const kindAfterReturn = safeReturn?.replicaKind ?? initialKind;
   if (kindAfterReturn === 'none')
     throw new LabError('input/invalid', `${node} has no copy of the database.`, {
       field: 'node',
@@ -103,12 +103,12 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     node,
     settings: copySettings,
   });
-  const { prepare: stepsBeforeStop, replace: stepsAfterStop } = usesBaseBackup
+  const { stepsBeforeStop, stepsAfterStop } = usesBaseBackup
     ? planBaseBackupReplacement(node, primaryHost)
     : planRewindReplacement(node, primaryHost, { isStopped, copyCommand });
 
   const isUnresponsive = !respondsWithRole(database, node);
-  const demotion = { does: 'demote', database, node } as const;
+  const demotion = { kind: 'demote', database, node } as const;
   // The node's extra commits are those that the primary lacks. This holds their description once they have been found
   // harmless, i.e. they change no user data. The description includes the number of commits, so it stops matching after
   // any further commit.
@@ -152,7 +152,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       safeReturn !== null && kindAtCheck === 'standby' ? `${node} runs again, and can only be read. ` : '';
     const acceptedLosses = await runGuard(operator, {
       changes: [
-        { does: 'replace', database, source: node, survivor: primary },
+        { kind: 'replace', database, source: node, survivor: primary },
         // A demotion empties the unlogged tables, so the guard looks for those too.
         ...(isBeforeStop && mayStillBePrimary ? [demotion] : []),
       ],
@@ -189,7 +189,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
       : []),
     // The restart also threatens the unlogged tables of an unresponsive old primary. Those are found by their files.
     ...(safeReturn !== null && isUnresponsive
-      ? guardSteps(
+      ? buildGuardSteps(
           'unlogged',
           {
             changes: [demotion],
@@ -203,7 +203,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
       await checkReplicationLogin(operator, node, primary, primaryHost);
       const replicaState =
-        safeReturn?.kind === 'standby' ? queryWalState(operator, node) : readWalState(operator, database, node);
+        safeReturn?.replicaKind === 'standby' ? queryWalState(operator, node) : readWalState(operator, database, node);
       return compareWithPrimary(operator, await replicaState, 'before-stop');
     }),
     ...stepsBeforeStop,
@@ -245,9 +245,9 @@ function waitForReplicationStep(database: DatabaseView, node: string, primary: s
     timeout: 60_000,
     unmet: (view) => {
       const observed = view.databases.find(({ id }) => id === database.id);
-      return observed === undefined ? 'PostgreSQL is not observed' : missingStandby(observed, node);
+      return observed === undefined ? 'PostgreSQL is not observed' : describeStandbyProblem(observed, node);
     },
-    script: [replicationStatusCommand(primary)],
+    exportedCommands: [replicationStatusCommand(primary)],
   };
 }
 
@@ -284,17 +284,17 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
   // stays stopped, and so accepts no writes.
   if (isolatedRestart === null) return null;
   if (!isolatedRestart.startsServers && findReplica(database, node)?.kind === 'stopped')
-    return { steps: [...isolatedRestart.wake, isolatedRestart.reconnect], kind: 'stopped' };
+    return { steps: [...isolatedRestart.wake, isolatedRestart.reconnectStep], replicaKind: 'stopped' };
   // Makes sure that the server runs as a standby before it is reconnected. A server that is still a primary gets
   // `standby.signal` and a restart, which empties its unlogged tables.
   const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
-    if (isolatedRestart.startsServers) await operator.run(awaitServer(node));
+    if (isolatedRestart.startsServers) await operator.run(awaitPostgresCommand(node));
     const canQuery = isolatedRestart.startsServers || respondsWithRole(database, node);
     const isStandby = canQuery && (await operator.run(psqlQueryCommand(node, 'SELECT pg_is_in_recovery()'))) === 't';
     if (!isStandby) {
       if (isolatedRestart.startsServers)
         await runGuard(operator, {
-          changes: [{ does: 'demote', database, node }],
+          changes: [{ kind: 'demote', database, node }],
           comparer: {
             ...postgresReplicaComparer,
             findUnreplicatedData: () => findUnloggedLossOnPrimary(operator, node),
@@ -302,12 +302,12 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
           consent: getActionConsent('rejoin', actionRequest),
         });
       await operator.run(asPostgres(node, 'touch', standbySignalPath));
-      await operator.run(restartServer(node));
+      await operator.run(restartPostgresImmediatelyCommand(node));
     }
     // Clear the connection to the previous primary. That primary could otherwise send this server a timeline with which
     // this server could not start again.
     await operator.run(psqlCommand(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
     return `${node} can only be read.`;
   });
-  return { steps: [...isolatedRestart.wake, blockWritesStep, isolatedRestart.reconnect], kind: 'standby' };
+  return { steps: [...isolatedRestart.wake, blockWritesStep, isolatedRestart.reconnectStep], replicaKind: 'standby' };
 }

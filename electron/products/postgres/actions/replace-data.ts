@@ -6,7 +6,7 @@ import {
   postgresDataFolder,
   postgresBinFolder,
   rewindCommand,
-  startServer,
+  startPostgresCommand,
 } from '../commands.ts';
 import { findFork } from '../replicas/find-fork.ts';
 import { endsBeforeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
@@ -15,9 +15,9 @@ import { listWalSegments, type LiveWalState } from '../replicas/read-wal-state.t
 /** The steps of one method to replace a node's data with that of the primary. */
 export interface DataReplacement {
   /** The steps that run while the node's server is still running. */
-  readonly prepare: readonly Step[];
+  readonly stepsBeforeStop: readonly Step[];
   /** The steps that run once the server is stopped. The last of them leaves it running. */
-  readonly replace: readonly Step[];
+  readonly stepsAfterStop: readonly Step[];
 }
 
 const timeoutMs = 180_000;
@@ -28,9 +28,13 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
   const removeFolders = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
   const shellCommand = (line: string) => asPostgres(node, 'sh', '-c', line);
   const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
-  const rollbackOptions = { undoAtOnce: true, nothingToUndo: () => false, timeout: timeoutMs } as const;
+  const rollbackOptions = {
+    undoesWithoutAsking: true,
+    isUndoFailureHarmless: () => false,
+    timeout: timeoutMs,
+  } as const;
   return {
-    prepare: [
+    stepsBeforeStop: [
       commandsStep(
         'copy',
         `Copy the database to ${node}`,
@@ -41,14 +45,14 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
         },
       ),
     ],
-    replace: [
+    stepsAfterStop: [
       commandsStep(
         'swap',
         `Start ${node} with the copy`,
         [
           [
             shellCommand(`mv -T ${postgresDataFolder} ${oldFolder} && mv -T ${newFolder} ${postgresDataFolder}`),
-            startServer(node),
+            startPostgresCommand(node),
           ],
         ],
         {
@@ -60,7 +64,7 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
           ],
         },
       ),
-      commandsStep('tidy', `Delete the old data of ${node}`, [[removeFolders(oldFolder)]], { noWayBack: {} }),
+      commandsStep('tidy', `Delete the old data of ${node}`, [[removeFolders(oldFolder)]], { irreversible: {} }),
     ],
   };
 }
@@ -87,17 +91,22 @@ export function planRewindReplacement(
     },
   );
   return {
-    prepare: [],
-    replace: [
+    stepsBeforeStop: [],
+    stepsAfterStop: [
       // Skip the dry run if the server was stopped before the action. The server may have crashed, in which case a dry
       // run refuses it. A rollback would also have no server to restart.
       ...(isStopped ? [] : [dryRunStep]),
       // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
-      commandsStep('rejoin', `Rewind and start ${node}`, [[rewindCommand(node, primaryHost), startServer(node)]], {
-        timeout: timeoutMs,
-        explainFailure: explainRewindFailure,
-        noWayBack: { mustFinish: true },
-      }),
+      commandsStep(
+        'rejoin',
+        `Rewind and start ${node}`,
+        [[rewindCommand(node, primaryHost), startPostgresCommand(node)]],
+        {
+          timeout: timeoutMs,
+          explainFailure: explainRewindFailure,
+          irreversible: { defersCancellation: true },
+        },
+      ),
     ],
   };
 }
@@ -116,17 +125,19 @@ export async function findRewindObstacle(
   const fork = await findFork(operator, replicaState, primary);
   if (fork === null) return `it is not a copy of ${primary.node}`;
   const hasSameTimelineNumber = getCurrentTimeline(replicaState) === getCurrentTimeline(primary);
-  const forksBeforeCurrentTimeline = fork.index < replicaState.history.length - 1;
+  const forksBeforeCurrentTimeline = fork.historyIndex < replicaState.history.length - 1;
   // Detect twins: two different timelines with the same number. pg_rewind only compares the numbers, and would report
   // that there is nothing to do.
-  if (fork.isTwin === true || (hasSameTimelineNumber && forksBeforeCurrentTimeline))
+  if (fork.areTimelinesTwins === true || (hasSameTimelineNumber && forksBeforeCurrentTimeline))
     return `it has its own timeline ${getCurrentTimeline(replicaState)}, and ${primary.node} has another one with that number`;
-  if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
+  if (fork.mayTimelinesBeTwins === true) return `it has no write-ahead log in common with ${primary.node} any more`;
   // The rewound server needs the primary's WAL from the fork on. If the server's own WAL ends before the fork, it needs
   // the primary's from that end on.
-  const neededPosition = endsBeforeFork(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
+  const neededPosition = endsBeforeFork(replicaState, fork)
+    ? (replicaState.endPosition ?? fork.position)
+    : fork.position;
   const [oldestSegment] = await listWalSegments(operator, primary);
-  return oldestSegment !== undefined && oldestSegment.begin > neededPosition
+  return oldestSegment !== undefined && oldestSegment.startPosition > neededPosition
     ? `${primary.node} has removed the write-ahead log that it needs`
     : null;
 }

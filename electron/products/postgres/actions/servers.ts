@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
-import { psqlCommand, startServer } from '../commands.ts';
+import { psqlCommand, startPostgresCommand } from '../commands.ts';
 import { requirePostgresDatabase } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { assertStandbyNotBlocked, requireRespondingServer, requireRunningActionNode } from './guards.ts';
@@ -24,7 +24,7 @@ export const startServerAction = nodeAction({
     if (respondsWithRole(requirePostgresDatabase(actionRequest), node))
       throw new LabError('input/invalid', `The server of ${node} is running.`, { field: 'node' });
     return [
-      commandsStep('start', `Start the server of ${node}`, [[startServer(node)]]),
+      commandsStep('start', `Start the server of ${node}`, [[startPostgresCommand(node)]]),
       {
         kind: 'wait',
         id: 'answers',
@@ -33,7 +33,7 @@ export const startServerAction = nodeAction({
         unmet: (view) =>
           respondsWithRole(requirePostgresDatabase({ view }), node) ? null : `the server of ${node} does not respond`,
         describeResult: (view) => findReplica(requirePostgresDatabase({ view }), node)?.role ?? '',
-        script: [psqlCommand(node, 'SELECT pg_is_in_recovery()')],
+        exportedCommands: [psqlCommand(node, 'SELECT pg_is_in_recovery()')],
       },
     ];
   },
@@ -88,7 +88,7 @@ export const replayAction = nodeAction({
           const isPausedNow = findReplica(database, node)?.sync?.paused === true;
           return isPausedNow === shouldPause ? null : `its replay is ${shouldPause ? 'not' : 'still'} paused`;
         },
-        script: [],
+        exportedCommands: [],
       },
     ];
   },

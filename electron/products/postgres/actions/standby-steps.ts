@@ -1,7 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { NodeCommand, Operator, StepOf } from '../../../core/steps/step.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { asPostgres, buildPrimaryConninfo, psqlQueryCommand, restartServer, stopServer } from '../commands.ts';
+import {
+  asPostgres,
+  buildPrimaryConninfo,
+  psqlQueryCommand,
+  restartPostgresImmediatelyCommand,
+  stopPostgresCommand,
+} from '../commands.ts';
 
 /** Returns the step that stops these servers, and restarts them if the action fails later. */
 export function stopServersStep(
@@ -9,11 +15,11 @@ export function stopServersStep(
   nodes: readonly string[],
   getCommandsBeforeStop: (node: string) => readonly NodeCommand[] = () => [],
 ): StepOf<'commands'> {
-  const chains = nodes.map((node) => [...getCommandsBeforeStop(node), stopServer(node)]);
+  const chains = nodes.map((node) => [...getCommandsBeforeStop(node), stopPostgresCommand(node)]);
   // The timeout exceeds the minute after which pg_ctl gives up with its own message.
-  const options = { timeout: 70_000, undoAtOnce: true, nothingToUndo: () => false } as const;
-  // `nothingToUndo` is never true, so every failed restart is reported to the user.
-  return commandsStep('stop', title, chains, { ...options, undo: nodes.map(restartServer) });
+  const options = { timeout: 70_000, undoesWithoutAsking: true, isUndoFailureHarmless: () => false } as const;
+  // `isUndoFailureHarmless` is never true, so every failed restart is reported to the user.
+  return commandsStep('stop', title, chains, { ...options, undo: nodes.map(restartPostgresImmediatelyCommand) });
 }
 
 /**

@@ -35,7 +35,7 @@ export function adviseOnPostgresFailover(
         Number(b.isReady) - Number(a.isReady) ||
         Number(b.replayedWal - a.replayedWal),
     );
-  const findStopReason = (node: string) => facts.find((one) => one.node.name === node)?.stop ?? null;
+  const findStopReason = (node: string) => facts.find((one) => one.node.name === node)?.stopReason ?? null;
   // Leave out servers that fail to start, which have their own warning.
   const startableServers = replicas.filter(
     ({ kind, node }) => kind === 'stopped' && canServerStart(findStopReason(node)),

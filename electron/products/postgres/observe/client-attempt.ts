@@ -69,7 +69,7 @@ export function createClientAttempt(clientProfile: PostgresClientProfile): (atte
   // with the wrong TLS setting leaves a line in the server's log.
   const routesNeedingTls = new Set<string>();
   return async (attempt) => {
-    const route = `${attempt.from} ${attempt.address}`;
+    const route = `${attempt.clientNode} ${attempt.address}`;
     const usesTls = routesNeedingTls.has(route);
     try {
       await runSession(clientProfile, attempt, usesTls);
@@ -115,7 +115,7 @@ async function runSession(
     user: clientProfile.name,
     database: clientProfile.name,
     password: () => readPassword(clientProfile, attempt),
-    tls: usesTls,
+    usesTls,
   };
   const client = new PostgresClient(stream, login, () => undefined);
   // The first query includes the five round trips of the login.
@@ -136,7 +136,7 @@ async function runSession(
 /** Reads the clients' password from the password file on the client's node. Throws if libpq would find none there. */
 async function readPassword(
   clientProfile: PostgresClientProfile,
-  { sockets, node: serverNode, from: clientNode, address, timeout: timeoutMs }: ClientAttempt,
+  { sockets, node: serverNode, clientNode, address, timeout: timeoutMs }: ClientAttempt,
 ): Promise<string> {
   // With `private:`, the node refuses to read a file to which other users have access.
   const path = `${clientProfile.needsPrivateFile ? 'private' : 'file'}:${clientProfile.passwordFile}`;

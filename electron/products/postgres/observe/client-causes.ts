@@ -1,6 +1,6 @@
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
 import type { ClientFailure } from '../../../core/observers/client-probe.ts';
-import { explainError, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
+import { explainError, adviseUnknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
 import { findClientSetting, type ServerReport } from './report.ts';
@@ -83,7 +83,7 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
     },
     {
       pattern: /^Connection refused/,
-      advice: () => listenAdvice(node, address.split(':')[1] ?? '', report) ?? unknownCause(),
+      advice: () => adviseOnListenAddress(node, address.split(':')[1] ?? '', report) ?? adviseUnknownCause(),
     },
   ];
   return explainError(quote, knownCauses, error.reason);
@@ -93,7 +93,7 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
  * Returns the advice for a server that listens on another port or address than clients use. Returns null if it listens
  * there, so that something else refuses the connections.
  */
-export function listenAdvice(
+export function adviseOnListenAddress(
   node: string,
   host: string,
   { listen: listenAddresses, port }: ServerReport,
@@ -123,7 +123,7 @@ function adviseOnReadOnlyError({ clients: { name }, report, primary }: RefusalCo
   if (override === undefined)
     return report.readOnly
       ? adviseShellCommand(`${setting} is on`, primary, formatSetAndReload(setting, 'off'))
-      : unknownCause();
+      : adviseUnknownCause();
   // An override applies to the role, the database, both, or neither (all roles).
   const roleAlterTarget = override.forRole
     ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}`
@@ -145,7 +145,7 @@ function adviseOnReadOnlyError({ clients: { name }, report, primary }: RefusalCo
  * and a role that does not exist.
  */
 function adviseOnPasswordError({ clients, report, primary }: RefusalContext): Advice {
-  const { name, passwordFile, printPassword, recreateAdvice } = clients;
+  const { name, passwordFile, printPasswordCommand, recreateAdvice } = clients;
   if (!report.client.exists) return recreateAdvice ?? { fix: `The role ${name} does not exist.` };
   if (report.expired.includes(name))
     return adviseShellCommand(
@@ -156,6 +156,6 @@ function adviseOnPasswordError({ clients, report, primary }: RefusalContext): Ad
   return adviseShellCommand(
     `Put the new password of ${name} into ${passwordFile} on each node, or set the old one again`,
     primary,
-    `psql -c "ALTER ROLE ${name} PASSWORD '$(${printPassword})'"`,
+    `psql -c "ALTER ROLE ${name} PASSWORD '$(${printPasswordCommand})'"`,
   );
 }

@@ -3,7 +3,7 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { probeClients, type ProbedDatabase } from '../../../core/observers/client-probe.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
-import { unknownCause } from '../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { createClientAttempt } from './client-attempt.ts';
 import { adviseOnClientError } from './client-causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
@@ -34,23 +34,23 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
   // By default, a client can run on any node with a replica, even if its server is stopped.
   const canRunOn = (node: string) =>
     clients.canRunOn?.(node) ??
-    servers.some((one) => one.node.name === node && (one.answers || one.absence === 'stopped'));
+    servers.some((one) => one.node.name === node && (one.answers || one.absenceReason === 'stopped'));
   const isOnlyClientNode = (server: string) =>
     !servers.some(
-      ({ node: { name, state, detached } }) =>
-        name !== server && state === 'running' && detached.length === 0 && canRunOn(name),
+      ({ node: { name, state, disconnectedAddresses } }) =>
+        name !== server && state === 'running' && disconnectedAddresses.length === 0 && canRunOn(name),
     );
   const applyGenericProbes = probeClients(lab, {
     getAddress: ({ node, address }) => {
       if (!isReadyToProbe || address === null) return null;
       // If no other node can run the client, it runs on the server's own node.
-      return clients.useLoopback === true && isOnlyClientNode(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
+      return clients.usesLoopback === true && isOnlyClientNode(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
     },
     attempt: createClientAttempt(clients),
-    explain: (failure) => {
+    explainFailure: (failure) => {
       const report = findReport(failure.node);
       return report === null || primary === null
-        ? unknownCause()
+        ? adviseUnknownCause()
         : adviseOnClientError(failure, { clients, report, primary });
     },
     canRunOn,

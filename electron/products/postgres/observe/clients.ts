@@ -15,11 +15,11 @@ export interface PostgresClientProfile {
    */
   findPassword(text: string, hosts: readonly string[]): string | null;
   /** A shell command that prints the password. It is shown in advice. */
-  readonly printPassword: string;
+  readonly printPasswordCommand: string;
   /** Whether clients run on this node. By default, they run on every node with a replica. */
   canRunOn?(node: string): boolean;
   /** Set if clients connect to `localhost` on the server's own node. */
-  readonly useLoopback?: true;
+  readonly usesLoopback?: true;
   /** The advice for recreating the clients' role or database. */
   readonly recreateAdvice?: Advice;
 }

@@ -39,13 +39,13 @@ export function assessCommits(servers: readonly PostgresServerFacts[], addressBo
   if (primary === undefined && stalledPrimary !== undefined)
     return {
       outage: {
-        why: `${stalledPrimary.node.name} is the primary, but ${stalledPrimary.refusal === null ? 'does not respond' : 'accepts no sessions'}`,
+        why: `${stalledPrimary.node.name} is the primary, but ${stalledPrimary.sessionRefusal === null ? 'does not respond' : 'accepts no sessions'}`,
       },
     };
   if (primaries.length !== 1 || primary?.report == null) return {};
   const { node, report, lowDisk } = primary;
   // A full data disk is only a partial outage, because rows still fit into pages that have free space.
-  const isDataDiskFull = lowDisk?.holds === 'data';
+  const isDataDiskFull = lowDisk?.content === 'data';
   const diskOutage: CommitStatus = isDataDiskFull
     ? { outage: { why: `Tables on ${node.name} cannot grow: ${describeLowDisk(lowDisk)}`, partly: true } }
     : {};
@@ -64,13 +64,13 @@ function assessSynchronousCommits(
   servers: readonly PostgresServerFacts[],
   primary: string,
   report: ServerReport,
-  { nodeAt, isCut }: AddressBook,
+  { findNodeByHost, isCut }: AddressBook,
 ): CommitStatus {
   const requiredCount = countRequiredStandbys(report.synchronous);
   if (requiredCount === 0) return {};
   // `node` is null for a standby outside the lab.
   const syncStandbys = report.standbys.flatMap(({ state, sync: syncState, address }) => {
-    const node = address === null ? null : nodeAt(address);
+    const node = address === null ? null : findNodeByHost(address);
     if (state !== 'streaming' || syncState === null || syncState === 'async') return [];
     const mustApplyCommits = getCommitMode(report) === 'remote_apply';
     const applyBlocker = mustApplyCommits ? findApplyBlocker(servers, node) : null;
@@ -128,6 +128,6 @@ function isReachable(servers: readonly PostgresServerFacts[], nodeName: string |
   const facts = servers.find(({ node }) => node.name === nodeName);
   return (
     facts === undefined ||
-    (facts.node.state === 'running' && facts.node.detached.length === 0 && facts.isStalled !== true)
+    (facts.node.state === 'running' && facts.node.disconnectedAddresses.length === 0 && facts.isStalled !== true)
   );
 }

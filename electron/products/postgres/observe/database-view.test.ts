@@ -62,7 +62,7 @@ describe('a primary and its standbys', () => {
       postgresStandbyFacts('node-3', 1, { receiver: null }),
     );
     expect(listFailoverReadyNodes(database)).toEqual(['node-2']);
-    expect(database.replicas.map((one) => getReplicationStatus(one, database)?.why)).toEqual([
+    expect(database.replicas.map((one) => getReplicationStatus(one, database)?.reason)).toEqual([
       undefined,
       '',
       'no connection to node-1',

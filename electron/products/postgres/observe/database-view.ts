@@ -1,7 +1,7 @@
 import { createReplica, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
-import { unknownCause } from '../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { adviseFreeingSpace, describeLowDisk } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
 import type { LowDisk } from './server-files.ts';
@@ -18,15 +18,15 @@ export interface PostgresServerFacts {
   /** Whether its initial poll is still pending. */
   readonly asking: boolean;
   /** Why it does not respond. */
-  readonly absence: ServerAbsence;
+  readonly absenceReason: ServerAbsence;
   /** The role of a server that does not respond, according to its files. */
   readonly startsAsPrimary?: boolean | null;
   /** The error with which a running server refuses sessions. */
-  readonly refusal: string | null;
+  readonly sessionRefusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
   /** Why the server is stopped. */
-  readonly stop?: ServerStop | null;
+  readonly stopReason?: ServerStop | null;
   /** Whether the node has no data, although a server has run on it. */
   readonly hasLostData?: boolean;
   readonly lowDisk?: LowDisk | null;
@@ -37,9 +37,9 @@ export interface PostgresServerFacts {
 /** Maps between the nodes of a lab and their addresses. */
 export interface AddressBook {
   /** Returns the node with this address or name, or null if no node of the lab has it. */
-  readonly nodeAt: (host: string) => string | null;
+  readonly findNodeByHost: (host: string) => string | null;
   /** Returns the address of a node, e.g. `172.28.31.11`. */
-  readonly addressOf: (node: string) => string | null;
+  readonly findNodeAddress: (node: string) => string | null;
   /** Whether the link between the servers of two nodes is cut. */
   readonly isCut?: (a: string, b: string) => boolean;
 }
@@ -68,10 +68,10 @@ function buildReplica(
   const knownRole = isPrimary ? 'primary' : 'standby';
   const impaired = kind === 'standby' ? findImpairment(facts, servers) : null;
   const sourceHost = report?.primary ?? null;
-  const sourceNode = sourceHost === null ? null : addressBook.nodeAt(sourceHost);
-  const address = addressBook.addressOf(node.name);
+  const sourceNode = sourceHost === null ? null : addressBook.findNodeByHost(sourceHost);
+  const address = addressBook.findNodeAddress(node.name);
   const isReportingStandby = isPrimary === false && report !== null;
-  const isNodeCut = node.detached.length > 0;
+  const isNodeCut = node.disconnectedAddresses.length > 0;
   const hasNoServer = kind === 'none';
   return createReplica({
     node: node.name,
@@ -99,7 +99,7 @@ function buildReplica(
             exclude: [],
             // The source may itself be a standby.
             cascades: true as const,
-            ...readStreamStatus(facts, sourceNode, servers, addressBook.nodeAt),
+            ...readStreamStatus(facts, sourceNode, servers, addressBook.findNodeByHost),
             ...(report.paused ? { paused: true as const } : {}),
           },
         }
@@ -129,7 +129,7 @@ function findImpairment(
   // A standby needs at least the primary's limits, or higher ones if its own log has asked for them. In a split brain,
   // only the log counts, because the primary on the other side does not apply.
   const neededLimits = { ...(primaryReports.length === 1 ? primaryReports[0]?.limits : {}) };
-  for (const [name, value] of Object.entries(report?.neededLimits ?? {}))
+  for (const [name, value] of Object.entries(report?.requiredSettings ?? {}))
     neededLimits[name] = Math.max(neededLimits[name] ?? 0, value);
   const tooLowLimits = Object.entries(neededLimits).filter(([name, neededValue]) => {
     const actualValue = report?.limits[name];
@@ -144,7 +144,7 @@ function findImpairment(
     cause: 'blocked',
     message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
     ...adviseShellCommand('Raise the setting', node.name, formatSetAndRestart(...tooLowLimits)),
-    ...(report?.limitsQuote == null ? {} : { quote: report.limitsQuote }),
+    ...(report?.settingTooLowQuote == null ? {} : { quote: report.settingTooLowQuote }),
   };
 }
 
@@ -157,18 +157,18 @@ const fullDiskImpairment = (node: string, disk: LowDisk): Impairment => ({
 const stalledImpairment = (node: string): Impairment => ({
   cause: 'behind',
   message: `The standby on ${node} does not confirm new writes`,
-  ...unknownCause(`Check the network, the disk and the process \`walreceiver\` of ${node}.`),
+  ...adviseUnknownCause(`Check the network, the disk and the process \`walreceiver\` of ${node}.`),
 });
 
 /**
  * Returns a replica's kind. It follows from the node's state if the node does not run, from the reason if the server
  * does not respond, and otherwise from the server's role (`active` is a primary).
  */
-function classifyReplica({ node, answers, absence, report }: PostgresServerFacts): ReplicaKind {
+function classifyReplica({ node, answers, absenceReason, report }: PostgresServerFacts): ReplicaKind {
   if (node.state === 'paused') return 'frozen';
   if (node.state === 'stopped' || node.state === 'gone') return 'gone';
   if (node.state !== 'running') return 'unknown';
-  if (!answers) return absence;
+  if (!answers) return absenceReason;
   return report !== null && isPrimaryReport(report) ? 'active' : 'standby';
 }
 
@@ -176,8 +176,8 @@ function classifyReplica({ node, answers, absence, report }: PostgresServerFacts
  * Returns the status text of a replica: the state of a standby's WAL receiver, e.g. `streaming`, or why the server
  * accepts no sessions.
  */
-function describeStatus({ refusal, report }: PostgresServerFacts): string | null {
-  if (refusal !== null) return refusal;
+function describeStatus({ sessionRefusal, report }: PostgresServerFacts): string | null {
+  if (sessionRefusal !== null) return sessionRefusal;
   if (report === null) return null;
   if (isPrimaryReport(report)) return 'accepts writes';
   return `${report.receiver ?? 'not receiving'}${report.paused ? ', replay paused' : ''}`;

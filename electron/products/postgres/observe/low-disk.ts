@@ -2,8 +2,8 @@ import { postgresDataFolder, walFolder } from '../commands.ts';
 import type { LowDisk } from './server-files.ts';
 
 /** Describes a disk that is low on space, as part of a sentence. */
-export const describeLowDisk = ({ holds }: LowDisk): string =>
-  `the disk with its ${holds} ${holds === 'data' ? 'is full' : 'has less than 16 MiB free'}`;
+export const describeLowDisk = ({ content }: LowDisk): string =>
+  `the disk with its ${content} ${content === 'data' ? 'is full' : 'has less than 16 MiB free'}`;
 
 /**
  * Returns the advice to free disk space. It warns against deleting files in pg_wal, which people often do and which

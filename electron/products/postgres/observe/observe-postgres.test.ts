@@ -7,7 +7,7 @@ import {
   postgresServerFacts,
   postgresStandbyFacts,
 } from '../../../../test/fakes/products/postgres-servers.ts';
-import { withStalls } from './observe-postgres.ts';
+import { markStalledServers } from './observe-postgres.ts';
 
 /** A primary with one synchronous standby, after it has reported these positions of the standby five seconds apart. */
 function after(...reports: readonly (readonly (string | null)[])[]) {
@@ -20,8 +20,8 @@ function after(...reports: readonly (readonly (string | null)[])[]) {
           synchronous: '*',
           standbys: positions.map((behindAt) => ({ ...row, behindAt })),
         });
-        return lasting.round(index * 5000, (lasts) =>
-          withStalls([primary, postgresStandbyFacts('node-2', 1)], postgresAddressBook, lasts),
+        return lasting.runRound(index * 5000, (lasts) =>
+          markStalledServers([primary, postgresStandbyFacts('node-2', 1)], postgresAddressBook, lasts),
         );
       })
       .at(-1) ?? [];

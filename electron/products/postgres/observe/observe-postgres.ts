@@ -1,5 +1,5 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
-import { markLinks } from '../../../../shared/verdict/mark-links.ts';
+import { withLinkFaultEffects } from '../../../../shared/verdict/mark-links.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { LeaderlessTimer } from '../../../core/observers/leaderless.ts';
@@ -18,7 +18,7 @@ import { replicationLinkCommands } from './stream.ts';
 import { buildPostgresWarnings } from './warnings.ts';
 
 /** The ID and the titles that a recipe gives its PostgreSQL database. */
-export type PostgresSubject = Pick<DatabaseView, 'id' | 'title' | 'short'>;
+export type PostgresDatabaseIdentity = Pick<DatabaseView, 'id' | 'title' | 'short'>;
 
 const port = 5432;
 
@@ -44,37 +44,37 @@ const stallThresholdMs = { standby: 4000, primary: 2000 };
  */
 export function watchPostgres(
   lab: ObservedLab,
-  identity: PostgresSubject,
+  identity: PostgresDatabaseIdentity,
   clients: PostgresClientProfile,
 ): ProductWatch {
   const { nodes } = lab;
   const sources = lab.openSources((options, { id }) => {
     const exec = (command: readonly string[]) =>
-      lab.engine.exec(id, command, { timeout: commandTimeoutMs * options.sockets.timeoutFactor });
+      lab.engine.exec(id, command, { timeoutMs: commandTimeoutMs * options.sockets.timeoutFactor });
     return new PostgresServerSource({ ...options, exec }, clients.name);
   });
   // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
   const applyClientProbes = shouldSetUpServers(lab.request) ? watchPostgresClients(lab, clients) : null;
   const stallDebouncer = new ProblemDebouncer(lab.reportChange);
-  lab.add({
+  lab.addPart({
     // Holds back views while a stall is suspected, but only at the start: a busy standby is always behind, so it would
     // hold them back for ever.
     get waiting() {
-      return stallDebouncer.waiting && lab.settledFor() < initialStallWaitMs;
+      return stallDebouncer.waiting && lab.getSettledMs() < initialStallWaitMs;
     },
     close: () => stallDebouncer.close(),
   });
   const leaderlessTimer = new LeaderlessTimer();
   const addressBook: AddressBook = {
-    nodeAt: (host) => nodes.findByAddress(host) ?? nodes.findByName(host.split('.')[0] ?? '')?.node ?? null,
-    addressOf: (node) => nodes.listAddresses(node)[0] ?? null,
+    findNodeByHost: (host) => nodes.findNameByAddress(host) ?? nodes.findByName(host.split('.')[0] ?? '')?.node ?? null,
+    findNodeAddress: (node) => nodes.listAddresses(node)[0] ?? null,
     isCut: (a, b) => lab.links.isCut(a, b, { port }),
   };
 
   // Each call is one round of the stall detection, which forgets the conditions that the round no longer reports.
   const collectServerFacts = () =>
-    stallDebouncer.round(lab.now(), (hasStallPersisted) =>
-      withStalls(readServerFacts(sources), addressBook, hasStallPersisted),
+    stallDebouncer.runRound(lab.now(), (hasStallPersisted) =>
+      markStalledServers(readServerFacts(sources), addressBook, hasStallPersisted),
     );
 
   const buildDatabaseView = (facts: readonly PostgresServerFacts[]): DatabaseView => {
@@ -94,24 +94,24 @@ export function watchPostgres(
           : replica,
       ),
     };
-    return markLinks(database, lab.links);
+    return withLinkFaultEffects(database, lab.links);
   };
 
   /** A node counts as responding even if its server does not, as long as its files show why. */
   const getResponseStatus = (server: PostgresServerFacts) => {
-    const answers = sources.get(server.node.name)?.answers === true || server.absence !== 'unknown';
+    const answers = sources.get(server.node.name)?.answers === true || server.absenceReason !== 'unknown';
     return toObserved('PostgreSQL', { ...server, answers });
   };
 
   return {
-    react: () => {
+    reactToChange: () => {
       const { state } = getQuorum(buildDatabaseView(collectServerFacts()));
       // If no server responds, it is unknown whether there is a primary.
       if (state === 'unknown') return;
       const hasPrimary = state !== 'no-leader';
       leaderlessTimer.record(hasPrimary, lab.now());
     },
-    current: (hasPersisted) => {
+    getObservations: (hasPersisted) => {
       const servers = collectServerFacts();
       const database = buildDatabaseView(servers);
       const probed = applyClientProbes?.(database, servers, hasPersisted) ?? { database, warnings: [] };
@@ -135,13 +135,13 @@ function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly P
     return {
       node,
       answers: node.state === 'running' && source?.answers === true,
-      asking: sources.asking(node.name),
-      absence: source?.absence ?? 'unknown',
+      asking: sources.isAwaitingFirstResponse(node.name),
+      absenceReason: source?.absenceReason ?? 'unknown',
       startsAsPrimary: source?.startsAsPrimary ?? null,
-      stop: source?.stop ?? null,
+      stopReason: source?.stopReason ?? null,
       hasLostData: source?.hasLostData === true,
       lowDisk: source?.lowDisk ?? null,
-      refusal: source?.refusal ?? null,
+      sessionRefusal: source?.refusal ?? null,
       report: source?.report ?? null,
       lastAnswerAt: source?.lastAnswerAt ?? null,
     };
@@ -153,24 +153,31 @@ function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly P
  * writes. PostgreSQL itself reports such a connection as `streaming` on both sides for another minute
  * (`wal_sender_timeout`).
  */
-export function withStalls(
+export function markStalledServers(
   servers: readonly PostgresServerFacts[],
-  { nodeAt }: AddressBook,
+  { findNodeByHost }: AddressBook,
   hasPersisted: HasPersisted,
 ): readonly PostgresServerFacts[] {
   const reportedConnections = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
-  const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: PostgresServerFacts) => {
+  const isStalled = ({
+    node,
+    answers,
+    absenceReason,
+    report,
+    startsAsPrimary,
+    sessionRefusal,
+  }: PostgresServerFacts) => {
     // A server that only locks out the superuser may still serve clients.
-    if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
+    if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(sessionRefusal ?? '')) return false;
     const isOutOfRecovery = report?.recovery === false;
     const isPrimary = startsAsPrimary ?? isOutOfRecovery;
-    if (isPrimary) return !answers && absence === 'unknown' && hasPersisted(node.name, stallThresholdMs.primary);
+    if (isPrimary) return !answers && absenceReason === 'unknown' && hasPersisted(node.name, stallThresholdMs.primary);
     if (report === null) return false;
     const { isDeaf: hasReceivedNothingForTooLong } = report;
     if (answers && hasReceivedNothingForTooLong) return true;
     // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
     const connections = reportedConnections.filter(
-      ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
+      ({ address, state }) => address !== null && state !== 'backup' && findNodeByHost(address) === node.name,
     );
     // The confirmed positions are part of the key of the timer, so any progress restarts it.
     const positions = connections.map(({ behindAt: confirmedPositionIfBehind }) => confirmedPositionIfBehind);

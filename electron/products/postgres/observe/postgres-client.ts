@@ -13,7 +13,7 @@ export interface PostgresLogin {
    */
   readonly password: string | (() => Promise<string>);
   /** Whether to encrypt. The certificate is not verified, which is libpq's default too. */
-  readonly tls?: boolean;
+  readonly usesTls?: boolean;
 }
 
 /** A statement that the server plans only once in a session. */
@@ -25,7 +25,7 @@ export interface PreparedStatement {
 export interface PostgresResult {
   readonly rows: readonly Readonly<Record<string, unknown>>[];
   /** The number of rows that were returned or changed. */
-  readonly count: number;
+  readonly rowCount: number;
 }
 
 /**
@@ -45,7 +45,7 @@ export class PostgresClient {
    * @param stream the connection to the server, e.g. from `NodeSockets.stream`
    * @param onEnd called once when the session ends, with the reason
    */
-  constructor(stream: Duplex, { user, database, password, tls }: PostgresLogin, onEnd: (reason: string) => void) {
+  constructor(stream: Duplex, { user, database, password, usesTls }: PostgresLogin, onEnd: (reason: string) => void) {
     this.#stream = stream;
     // Give every option explicitly, or pg would use the environment variables and the password file of this process.
     this.#client = new pg.Client({
@@ -53,7 +53,7 @@ export class PostgresClient {
       database,
       host: 'node',
       port: 5432,
-      ssl: tls === true && { ...unverifiedTlsOptions },
+      ssl: usesTls === true && { ...unverifiedTlsOptions },
       application_name: 'quorate',
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),
@@ -74,7 +74,7 @@ export class PostgresClient {
     this.#login.catch(() => undefined);
   }
 
-  get ended(): boolean {
+  get hasEnded(): boolean {
     return this.#endReason !== null;
   }
 
@@ -115,7 +115,7 @@ export class PostgresClient {
     );
     this.#previousQuery = query.catch(() => undefined);
     const { rows, rowCount } = await query;
-    return { rows, count: rowCount ?? 0 };
+    return { rows, rowCount: rowCount ?? 0 };
   }
 }
 

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import { parseLogLines } from '../../../core/recipes/log-file.ts';
 import { postgresServerLog } from '../logs.ts';
-import { hotStandbyLimits, analyseStandbyLog, type StandbyLogFindings } from './server-log.ts';
+import { hotStandbySettings, analyseStandbyLog, type StandbyLogFindings } from './server-log.ts';
 
 const logFile = postgresServerLog.path;
 
@@ -22,7 +22,7 @@ export const reportQuery = `SELECT json_build_object(
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END,
   'position', CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END,
   'received', CASE WHEN pg_is_in_recovery() THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) END,
-  'limits', json_build_object(${hotStandbyLimits.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
+  'limits', json_build_object(${hotStandbySettings.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
   'log', CASE WHEN NOT pg_is_in_recovery() THEN NULL
     WHEN pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
     THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'base64') END,
@@ -154,7 +154,9 @@ export function parseServerReport(value: unknown, node: string): ServerReport {
   return {
     ...fields,
     // The log line before this excerpt is unknown. Lines without a full timestamp are dated relative to now.
-    ...analyseStandbyLog(parseLogLines(logText, postgresServerLog, { node, before: null, changedAt: Date.now() })),
+    ...analyseStandbyLog(
+      parseLogLines(logText, postgresServerLog, { node, previousLine: null, modifiedAt: Date.now() }),
+    ),
   };
 }
 

@@ -58,7 +58,7 @@ export async function findRunningServer(sockets: NodeSockets): Promise<{ readonl
 
 /** A disk that has too little free space for a PostgreSQL server. */
 export interface LowDisk {
-  readonly holds: 'data' | 'write-ahead log';
+  readonly content: 'data' | 'write-ahead log';
   readonly folder: string;
 }
 
@@ -66,7 +66,7 @@ export interface LowDisk {
  * The free space that a server needs. A table grows by pages of 8 KiB, and the write-ahead log (WAL) by files of 16
  * MiB. A promotion needs a new WAL file at once.
  */
-const minFreeBytes = { data: 64 * 1024, log: 16 * 1024 * 1024 };
+const minFreeBytes = { data: 64 * 1024, wal: 16 * 1024 * 1024 };
 
 /**
  * Checks the disks with the data and with the write-ahead log. Returns null if both have enough free space, or if that
@@ -78,8 +78,8 @@ export async function findLowDisk(sockets: NodeSockets): Promise<LowDisk | null>
     readFreeBytes(sockets, walFolder, 'postgres'),
   ]);
   if (dataFreeBytes !== null && dataFreeBytes < minFreeBytes.data)
-    return { holds: 'data', folder: `${postgresDataFolder}/base` };
-  return walFreeBytes !== null && walFreeBytes < minFreeBytes.log
-    ? { holds: 'write-ahead log', folder: walFolder }
+    return { content: 'data', folder: `${postgresDataFolder}/base` };
+  return walFreeBytes !== null && walFreeBytes < minFreeBytes.wal
+    ? { content: 'write-ahead log', folder: walFolder }
     : null;
 }

@@ -6,8 +6,8 @@ import { analyseStandbyLog, findStopReasonInLog } from './server-log.ts';
 const log = (...lines: readonly string[]) =>
   parseLogLines(lines.map((line, at) => `2026-01-02 10:00:0${at}.000 UTC [57] ${line}\n`).join(''), postgresServerLog, {
     node: 'node-2',
-    before: null,
-    changedAt: 0,
+    previousLine: null,
+    modifiedAt: 0,
   });
 const slot = 'FATAL:  could not start WAL streaming: ERROR:  replication slot "n3" does not exist';
 const lower = 'DETAIL:  max_connections = 100 is a lower setting than on the primary server, where its value was 200.';
@@ -30,14 +30,14 @@ it('forgets errors from before a change of the source', () => {
 });
 
 it('finds the settings because of which replay has paused', () => {
-  expect(analyseStandbyLog(log(lower, 'LOG:  recovery has paused')).neededLimits).toEqual({ max_connections: 200 });
+  expect(analyseStandbyLog(log(lower, 'LOG:  recovery has paused')).requiredSettings).toEqual({ max_connections: 200 });
 });
 
 it('forgets these settings with a restart', () => {
   expect(analyseStandbyLog(log(lower, 'LOG:  entering standby mode'))).toEqual({
     error: null,
-    neededLimits: {},
-    limitsQuote: null,
+    requiredSettings: {},
+    settingTooLowQuote: null,
   });
 });
 

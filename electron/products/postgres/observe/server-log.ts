@@ -7,7 +7,7 @@ import { quoteLogLine } from '../../../core/recipes/causes.ts';
  * The settings that must be at least as high on a standby as on its primary, or the standby pauses its replay
  * (PostgreSQL 17 documentation, 26.4.3).
  */
-export const hotStandbyLimits = [
+export const hotStandbySettings = [
   'max_connections',
   'max_locks_per_transaction',
   'max_prepared_transactions',
@@ -26,9 +26,9 @@ export interface StandbyLogFindings {
    * The primary's value of each setting that is too low on this standby. The values are known even if the primary is
    * gone.
    */
-  readonly neededLimits: Readonly<Record<string, number>>;
+  readonly requiredSettings: Readonly<Record<string, number>>;
   /** The last log line about a setting that is too low. */
-  readonly limitsQuote: Quote | null;
+  readonly settingTooLowQuote: Quote | null;
 }
 
 interface LogEntry {
@@ -57,7 +57,7 @@ const freshStartPattern = /^(entering standby mode|started streaming WAL|paramet
 const timelineForkedPattern = /^new timeline \d+ forked off/;
 
 /** Matches the message about a setting that is too low, and captures its name and the primary's value. */
-export const settingTooLowError = /(\w+) = \d+ is a lower setting than on the primary server, .* (\d+)\.$/;
+export const settingTooLowPattern = /(\w+) = \d+ is a lower setting than on the primary server, .* (\d+)\.$/;
 
 /**
  * Extracts the replication error and the settings that are too low from the end of a running standby's log, as
@@ -77,12 +77,12 @@ export function analyseStandbyLog(lines: readonly LogLine[]): StandbyLogFindings
     const isFatal = level === 'FATAL' && !message.startsWith('terminating walreceiver');
     if (freshStartPattern.test(message)) error = null;
     else if (isFatal || timelineForkedPattern.test(message)) error = quoteLogLine(line);
-    const [, name, value] = settingTooLowError.exec(message) ?? [];
+    const [, name, value] = settingTooLowPattern.exec(message) ?? [];
     if (name === undefined) continue;
     requiredSettings[name] = Number(value);
     settingTooLowQuote = quoteLogLine(line);
   }
-  return { error, neededLimits: requiredSettings, limitsQuote: settingTooLowQuote };
+  return { error, requiredSettings, settingTooLowQuote };
 }
 
 /** Matches FATAL messages that the server survives, or that are only a consequence of its shutdown. */
@@ -115,7 +115,7 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
     else if (message === 'database system is shut down') {
       reason ??= lastError;
       isRunning = false;
-    } else if ((level === 'FATAL' && !harmlessFatalPattern.test(message)) || settingTooLowError.test(message)) {
+    } else if ((level === 'FATAL' && !harmlessFatalPattern.test(message)) || settingTooLowPattern.test(message)) {
       lastError = line;
       // An error before the server is ready means that its start has failed.
       if (!isRunning) reason = line;

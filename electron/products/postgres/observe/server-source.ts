@@ -58,7 +58,7 @@ export class PostgresServerSource extends PolledSource {
     return this.#report;
   }
 
-  get absence(): ServerAbsence {
+  get absenceReason(): ServerAbsence {
     return this.#absence;
   }
 
@@ -71,7 +71,7 @@ export class PostgresServerSource extends PolledSource {
   }
 
   /** Why the server is stopped. Null if it is not, or while the reason is not known yet. */
-  get stop(): ServerStop | null {
+  get stopReason(): ServerStop | null {
     return this.#stopReasonFinder?.result ?? null;
   }
 

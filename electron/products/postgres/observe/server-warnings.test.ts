@@ -27,9 +27,9 @@ const stoppedPrimary = (name: string, text = 'LOG:  received fast shutdown reque
     {},
     {
       answers: false,
-      absence: 'stopped',
+      absenceReason: 'stopped',
       startsAsPrimary: true,
-      stop: { quote: { node: name, text }, neverRan: false },
+      stopReason: { quote: { node: name, text }, neverRan: false },
     },
   );
 

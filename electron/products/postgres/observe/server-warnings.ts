@@ -49,26 +49,28 @@ export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: H
 
 /** Warns of a server that is stopped on a running node, once its log has been searched for the reason. */
 function warnOfStoppedServer(
-  { node: { name }, stop }: PostgresServerFacts,
+  { node: { name }, stopReason }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
   const replica = findReplica(database, name);
-  if (replica?.kind !== 'stopped' || !hasPersisted(`${name} stopped`, debounceMs.stopped) || stop == null) return null;
+  if (replica?.kind !== 'stopped' || !hasPersisted(`${name} stopped`, debounceMs.stopped) || stopReason == null)
+    return null;
   const { leaders, asking } = getQuorum(database);
   // Wait for the initial poll of all servers, because the advice depends on whether there is a primary.
   if (asking) return null;
   const otherPrimaries = database.replicas
     .filter(({ node, leads }) => node !== name && leads === true)
     .map(({ node }) => node);
-  const stateText = canServerStart(stop) ? 'is stopped' : 'has failed';
-  const noReasonNote = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
+  const stateText = canServerStart(stopReason) ? 'is stopped' : 'has failed';
+  const noReasonNote =
+    stopReason.quote === null && !stopReason.neverRan ? ' Its log names no reason, as after a kill.' : '';
   // Deployments and actions stop servers on purpose.
-  const mayBeIntended = stop.neverRan || stop.quote?.text.includes('shutdown request') === true;
+  const mayBeIntended = stopReason.neverRan || stopReason.quote?.text.includes('shutdown request') === true;
   return {
     code: 'replica/stopped',
     message: `The server on ${name} ${stateText}.${noReasonNote}`,
-    ...adviseOnStoppedServer({ lab, replica, stop, primary: leaders[0] ?? null, rivals: otherPrimaries }),
+    ...adviseOnStoppedServer({ lab, replica, stop: stopReason, runningPrimary: leaders[0] ?? null, otherPrimaries }),
     ...(mayBeIntended ? { unfinished: true } : {}),
   };
 }
@@ -94,10 +96,10 @@ function warnOfLostData(
 }
 
 function warnOfRefusedSessions(
-  { node: { name }, refusal }: PostgresServerFacts,
+  { node: { name }, sessionRefusal }: PostgresServerFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
-  if (refusal === null || !hasPersisted(`${name} refuses`, debounceMs.refusal)) return null;
+  if (sessionRefusal === null || !hasPersisted(`${name} refuses`, debounceMs.refusal)) return null;
   const shutdownExplanation = {
     pattern: /the database system is shutting down/,
     advice: () =>
@@ -110,9 +112,9 @@ function warnOfRefusedSessions(
   return {
     code: 'replica/stopped',
     message: `The server on ${name} runs, but accepts no session of the superuser.`,
-    ...explainError({ node: name, text: refusal }, [
+    ...explainError({ node: name, text: sessionRefusal }, [
       shutdownExplanation,
-      { pattern: noSpaceError, advice: () => ({ fix: adviseOnNoSpaceError(name, refusal) }) },
+      { pattern: noSpaceError, advice: () => ({ fix: adviseOnNoSpaceError(name, sessionRefusal) }) },
     ]),
   };
 }
@@ -121,7 +123,8 @@ function warnOfRefusedSessions(
 function warnOfLowDisk({ node: { name }, answers, report, lowDisk }: PostgresServerFacts): Warning | null {
   const isPrimary = report?.recovery === false;
   if (!answers || !isPrimary || lowDisk == null) return null;
-  const effect = lowDisk.holds === 'data' ? 'cannot grow its tables' : 'crashes when it needs another file for its log';
+  const effect =
+    lowDisk.content === 'data' ? 'cannot grow its tables' : 'crashes when it needs another file for its log';
   return {
     code: 'replica/low-on-disk',
     message: `The primary on ${name} ${effect}: ${describeLowDisk(lowDisk)}.`,

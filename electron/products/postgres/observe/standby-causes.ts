@@ -1,8 +1,8 @@
 import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
-import { explainError, unknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
-import { listenAdvice } from './client-causes.ts';
+import { explainError, adviseUnknownCause, type KnownCause } from '../../../core/recipes/causes.ts';
+import { adviseOnListenAddress } from './client-causes.ts';
 import type { PostgresServerFacts } from './database-view.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
 import { formatAllowRole, formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
@@ -94,8 +94,8 @@ export function adviseOnStandby(
         const primaryReport = findReport(primary);
         // The primary has the default port, so the standby's setting is wrong.
         if (primaryReport?.port === 5432 && port !== '5432') return rejoinAdvice;
-        if (primaryReport === null) return unknownCause();
-        return listenAdvice(primary, address ?? resolvedAddress ?? '', primaryReport) ?? unknownCause();
+        if (primaryReport === null) return adviseUnknownCause();
+        return adviseOnListenAddress(primary, address ?? resolvedAddress ?? '', primaryReport) ?? adviseUnknownCause();
       },
     },
   ]);

@@ -4,7 +4,7 @@ import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shar
 import { explainError, type KnownCause } from '../../../core/recipes/causes.ts';
 import { postgresDataFolder, postgresConfigFolder } from '../commands.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
-import { settingTooLowError } from './server-log.ts';
+import { settingTooLowPattern } from './server-log.ts';
 import type { ServerStop } from './stop-reason.ts';
 import { adviseShellCommand } from './shell-advice.ts';
 
@@ -23,25 +23,27 @@ export interface StoppedServer {
   readonly replica: Replica;
   readonly stop: ServerStop;
   /** The node with a running primary, or null if no primary is running. */
-  readonly primary: string | null;
+  readonly runningPrimary: string | null;
   /** The other nodes whose server is configured as a primary, even if it is down or unreachable. */
-  readonly rivals: readonly string[];
+  readonly otherPrimaries: readonly string[];
 }
 
 /**
  * Returns the advice for a stopped PostgreSQL server: how to repair the cause in its log, and whether to start it or
  * make it a standby. The patterns are messages of PostgreSQL 17.
  */
-export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: StoppedServer): Advice {
+export function adviseOnStoppedServer({ lab, replica, stop, runningPrimary, otherPrimaries }: StoppedServer): Advice {
   const { node } = replica;
   const wasPrimary = replica.leads === true;
-  const isReplacedPrimary = wasPrimary && primary !== null;
+  const isReplacedPrimary = wasPrimary && runningPrimary !== null;
   const startRemedy = actionRemedy(isReplacedPrimary ? 'rejoin' : 'start-server', node);
-  const startHint = isReplacedPrimary ? `It would start as a second primary. Let it follow ${primary}` : 'Start it';
+  const startHint = isReplacedPrimary
+    ? `It would start as a second primary. Let it follow ${runningPrimary}`
+    : 'Start it';
   const quoteField = stop.quote === null ? {} : { quote: stop.quote };
-  if (wasPrimary && primary === null && rivals.length > 0)
+  if (wasPrimary && runningPrimary === null && otherPrimaries.length > 0)
     return {
-      fix: `${formatList([node, ...rivals].toSorted())} are primaries. Start only the one that was promoted last.`,
+      fix: `${formatList([node, ...otherPrimaries].toSorted())} are primaries. Start only the one that was promoted last.`,
       ...quoteField,
     };
   if (canServerStart(stop)) return { ...advise(lab, startHint, startRemedy), ...quoteField };
@@ -55,7 +57,7 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
   const knownCauses: readonly KnownCause[] = [
     { pattern: noSpaceError, advice: ({ input: logLine }) => repairThenStart(adviseOnNoSpaceError(node, logLine)) },
     {
-      pattern: settingTooLowError,
+      pattern: settingTooLowPattern,
       advice: ([, name = '', value = '']) =>
         runThenStart(
           `Raise ${name}`,
@@ -95,12 +97,12 @@ export function adviseOnStoppedServer({ lab, replica, stop, primary, rivals }: S
   const damagedDataCause: KnownCause = {
     pattern: /could not locate a valid checkpoint record/,
     advice: () =>
-      advise(lab, `Copy everything from ${primary}. This asks for force if ${node} may have writes of its own`, {
+      advise(lab, `Copy everything from ${runningPrimary}. This asks for force if ${node} may have writes of its own`, {
         do: 'action',
         action: 'rejoin',
         node,
         settings: { how: 'copy' },
       }),
   };
-  return explainError(stop.quote, primary === null ? knownCauses : [...knownCauses, damagedDataCause]);
+  return explainError(stop.quote, runningPrimary === null ? knownCauses : [...knownCauses, damagedDataCause]);
 }

@@ -9,7 +9,7 @@ import { postgresServerLog } from '../logs.ts';
 import { findStopReasonInLog } from './server-log.ts';
 
 /** The intervals between two reads of the log, and between two checks of the configuration. */
-const intervalsMs = { log: 1000, settings: 10_000 };
+const intervalsMs = { logRead: 1000, configCheck: 10_000 };
 
 /**
  * The command that makes `postgres` parse its configuration. `pg_ctl` runs the same command before a start, and prints
@@ -57,10 +57,10 @@ export class StopReasonFinder {
   /** Reads the log and checks the configuration again if that is due. Only rejects for bugs in Quorate. */
   async refresh(): Promise<void> {
     const { now, sockets, node, onChange } = this.options;
-    if (this.#isRefreshing || now() - this.#refreshedAt < intervalsMs.log) return;
+    if (this.#isRefreshing || now() - this.#refreshedAt < intervalsMs.logRead) return;
     this.#isRefreshing = true;
     const logLines = await readLastLogLines(sockets, node, postgresServerLog);
-    if (logLines !== null && now() - this.#configCheckedAt >= intervalsMs.settings) await this.#checkConfig();
+    if (logLines !== null && now() - this.#configCheckedAt >= intervalsMs.configCheck) await this.#checkConfig();
     const previousJson = JSON.stringify(this.result);
     const quote = this.#configError ?? findStopReasonInLog(logLines ?? []);
     // A first start creates the log a moment before the server runs. So `neverRan` stays true even when the log

@@ -8,7 +8,7 @@ import { actionRemedy, advise, quoteRemedy } from '../../../../shared/verdict/re
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { listImpairmentWarnings } from '../../../core/observers/quorum-warnings.ts';
-import { unknownCause } from '../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import { adviseOnPostgresFailover } from './advice.ts';
 import { buildServerWarnings, type PostgresWarningFacts } from './server-warnings.ts';
@@ -38,7 +38,7 @@ function buildRoleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersist
   const quorum = getQuorum(database);
   if (quorum.state === 'split') return buildSplitBrainWarnings(facts, quorum, hasPersisted);
   const hungServer = facts.servers.find(
-    ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
+    ({ isStalled, answers, sessionRefusal }) => isStalled === true && !answers && sessionRefusal === null,
   );
   const isPrimaryHung =
     quorum.state === 'unknown' &&
@@ -93,7 +93,7 @@ function buildHungPrimaryWarning(node: string, { lab, database, servers }: Postg
   return {
     code: 'database/no-active',
     message: `The server on ${node} is the primary of ${database.short}, but does not respond.`,
-    ...unknownCause(
+    ...adviseUnknownCause(
       promoteRemedy === undefined
         ? restartAdvice.fix
         : `${restartAdvice.fix}. Or replace it: ${quoteRemedy(lab, promoteRemedy)}`,
@@ -127,7 +127,7 @@ function buildNoPrimaryWarnings(
   // While the lab is being set up, `initdb` briefly leaves data without a server. The warning is then marked as
   // `unfinished`.
   const hasStoppedServerEverRun = servers.some(
-    ({ absence, stop }) => absence === 'stopped' && stop?.neverRan === false,
+    ({ absenceReason, stopReason }) => absenceReason === 'stopped' && stopReason?.neverRan === false,
   );
   const isBeingSetUp = firstStandby === undefined && !hasStoppedServerEverRun;
   return [
@@ -163,7 +163,7 @@ function buildStandbyWarnings(
     return listImpairmentWarnings({ ...database, replicas: [replica] });
   // A source that only refuses new sessions keeps sending WAL, and has its own warning.
   const source = servers.find((one) => one.node.name === replica.sync?.node);
-  const sourceRefusesNewSessions = source?.refusal != null;
+  const sourceRefusesNewSessions = source?.sessionRefusal != null;
   if (sourceRefusesNewSessions && replica.sync?.connected === true) return [];
   if (!hasPersisted(node, debounceMs.connection)) return [];
   const advice = adviseOnStandby(lab, replica, database, servers);
@@ -171,7 +171,7 @@ function buildStandbyWarnings(
   return [
     {
       code: 'replica/not-in-sync',
-      message: `The standby on ${node} does not replicate: ${replication.why}.${advice.quote === undefined ? statusNote : ''}`,
+      message: `The standby on ${node} does not replicate: ${replication.reason}.${advice.quote === undefined ? statusNote : ''}`,
       ...advice,
       node,
       database: database.id,

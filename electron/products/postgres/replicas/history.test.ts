@@ -4,12 +4,12 @@ import { endsBeforeFork, computeFork, parseTimelineHistory, parseWalSegments, ty
 /** A copy that has left its earlier timelines at these positions, e.g. `1 0/10`. */
 const copy = (end: bigint, timeline = 1, history = '', more: Partial<WalState> = {}) => ({
   node: 'a',
-  system: '77',
+  systemId: '77',
   isPrimary: false,
   history: parseTimelineHistory(history, timeline),
   segmentBytes: 16n << 20n,
   ...more,
-  end,
+  endPosition: end,
 });
 const primary = { isPrimary: true };
 
@@ -17,9 +17,9 @@ it('reads history files, and refuses other text', () => {
   expect(
     parseTimelineHistory('1\t0/3000060\tno recovery target specified\n\n2\t1/A0\tno recovery target specified\n', 4),
   ).toEqual([
-    { number: 1, begin: 0n },
-    { number: 2, begin: 0x3000060n },
-    { number: 4, begin: 0x1000000a0n },
+    { number: 1, startPosition: 0n },
+    { number: 2, startPosition: 0x3000060n },
+    { number: 4, startPosition: 0x1000000a0n },
   ]);
   expect(() => parseTimelineHistory('cat: No such file', 2)).toThrow('cannot be read');
 });
@@ -27,8 +27,8 @@ it('reads history files, and refuses other text', () => {
 it('reads the names of segments for any size, and ignores other files', () => {
   const names = ['000000020000000100000003', '00000002.history', 'archive_status', '0000000100000000000000FF'];
   expect(parseWalSegments(names, 1n << 20n)).toEqual([
-    { timeline: 1, begin: 0xff00000n },
-    { timeline: 2, begin: 0x100300000n },
+    { timeline: 1, startPosition: 0xff00000n },
+    { timeline: 2, startPosition: 0x100300000n },
   ]);
 });
 
@@ -65,5 +65,5 @@ it.each([
 });
 
 it('finds nothing in common between two databases', () => {
-  expect(computeFork(copy(5n), copy(9n, 1, '', { system: '78' }))).toBeNull();
+  expect(computeFork(copy(5n), copy(9n, 1, '', { systemId: '78' }))).toBeNull();
 });

@@ -7,20 +7,20 @@ import { parseWalPosition } from '../observe/wal-position.ts';
  */
 export interface WalTimeline {
   readonly number: number;
-  readonly begin: bigint;
+  readonly startPosition: bigint;
 }
 
 /** The WAL state of one node's replica: its timelines, and how far its data goes. */
 export interface WalState {
   readonly node: string;
   /** The system identifier, which a primary and all its replicas share. */
-  readonly system: string;
+  readonly systemId: string;
   /** Whether the server accepts writes, or would if it were started. */
   readonly isPrimary: boolean;
   /** The replica's timelines, the oldest first. */
   readonly history: readonly WalTimeline[];
   /** The position after which the replica has no commit. Null if only reading its WAL can tell, e.g. after a crash. */
-  readonly end: bigint | null;
+  readonly endPosition: bigint | null;
   readonly segmentBytes: bigint;
 }
 
@@ -40,10 +40,10 @@ export function parseTimelineHistory(text: string, currentTimeline: number): rea
       throw new LabError('source/unreadable', `The history of timeline ${currentTimeline} cannot be read.`, {
         detail: text,
       });
-    history.push({ number: Number(number), begin: timelineStart });
+    history.push({ number: Number(number), startPosition: timelineStart });
     timelineStart = timelineEnd;
   }
-  return [...history, { number: currentTimeline, begin: timelineStart }];
+  return [...history, { number: currentTimeline, startPosition: timelineStart }];
 }
 
 /** Returns the number of the replica's current timeline. */
@@ -56,12 +56,12 @@ export const getCurrentTimeline = ({ history }: WalState): number => history.at(
  */
 export interface WalFork {
   /** The index of the last shared timeline in the history of both replicas. */
-  readonly index: number;
+  readonly historyIndex: number;
   readonly position: bigint;
   /** Set if the replicas are on twin timelines. `position` is then the start of the twins. */
-  readonly isTwin?: true;
+  readonly areTimelinesTwins?: true;
   /** Set if no WAL record is left that would show whether the timelines are twins. */
-  readonly mayBeTwin?: true;
+  readonly mayTimelinesBeTwins?: true;
 }
 
 /**
@@ -74,45 +74,45 @@ const maxShutdownCheckpointBytes = 256n;
  * Computes from the timeline histories where `replica` and `other` diverge: up to that position, `other` has everything
  * that `replica` has. Returns null if they are not replicas of the same database.
  */
-export function computeFork(replica: WalState, other: WalState & { readonly end: bigint }): WalFork | null {
-  if (replica.system !== other.system) return null;
+export function computeFork(replica: WalState, other: WalState & { readonly endPosition: bigint }): WalFork | null {
+  if (replica.systemId !== other.systemId) return null;
   const firstDifference = replica.history.findIndex(
-    ({ number, begin }, timelineIndex) =>
-      other.history[timelineIndex]?.number !== number || other.history[timelineIndex].begin !== begin,
+    ({ number, startPosition }, timelineIndex) =>
+      other.history[timelineIndex]?.number !== number || other.history[timelineIndex].startPosition !== startPosition,
   );
   const sharedTimelineCount = firstDifference === -1 ? replica.history.length : firstDifference;
   const index = sharedTimelineCount - 1;
   const lastSharedTimeline = replica.history[index];
   if (lastSharedTimeline === undefined) return null;
   // Where each replica has left the shared timeline. Undefined for a replica that is still on it.
-  const timelineEnd = replica.history[index + 1]?.begin;
-  const otherTimelineEnd = other.history[index + 1]?.begin;
+  const timelineEnd = replica.history[index + 1]?.startPosition;
+  const otherTimelineEnd = other.history[index + 1]?.startPosition;
   // A timeline has only one primary, which has all of its records. So if `replica` is its primary, and `other` is too
   // or has more of it, the two timelines must be twins.
   const isPrimaryOfTimeline = timelineEnd === undefined && replica.isPrimary;
   const otherHasMoreOfTimeline =
     otherTimelineEnd !== undefined &&
-    replica.end !== null &&
-    otherTimelineEnd > replica.end + maxShutdownCheckpointBytes;
+    replica.endPosition !== null &&
+    otherTimelineEnd > replica.endPosition + maxShutdownCheckpointBytes;
   const isOtherPrimaryOfTimeline = otherTimelineEnd === undefined && other.isPrimary;
   if (isPrimaryOfTimeline && (otherHasMoreOfTimeline || isOtherPrimaryOfTimeline))
-    return { index, position: lastSharedTimeline.begin, isTwin: true };
+    return { historyIndex: index, position: lastSharedTimeline.startPosition, areTimelinesTwins: true };
   // The fork is where the first of the two leaves the shared timeline, or where the WAL of `other` ends.
-  const otherEnd = otherTimelineEnd ?? other.end;
+  const otherEnd = otherTimelineEnd ?? other.endPosition;
   const replicaLeavesFirst = timelineEnd !== undefined && timelineEnd < otherEnd;
-  return { index, position: replicaLeavesFirst ? timelineEnd : otherEnd };
+  return { historyIndex: index, position: replicaLeavesFirst ? timelineEnd : otherEnd };
 }
 
 /** Whether it is certain, without reading its WAL, that a replica has nothing after the fork. */
-export function endsBeforeFork({ history, end }: WalState, { index, position }: WalFork): boolean {
-  const isForkOnCurrentTimeline = index === history.length - 1;
-  return isForkOnCurrentTimeline && end !== null && end <= position;
+export function endsBeforeFork({ history, endPosition }: WalState, { historyIndex, position }: WalFork): boolean {
+  const isForkOnCurrentTimeline = historyIndex === history.length - 1;
+  return isForkOnCurrentTimeline && endPosition !== null && endPosition <= position;
 }
 
 /** A segment file of the write-ahead log. */
 export interface WalSegment {
   readonly timeline: number;
-  readonly begin: bigint;
+  readonly startPosition: bigint;
 }
 
 /**
@@ -126,7 +126,7 @@ export function parseWalSegments(names: readonly string[], segmentBytes: bigint)
     .filter((name) => /^[0-9A-F]{24}$/.test(name))
     .map((name) => ({
       timeline: Number(readHexField(name, 0)),
-      begin: (readHexField(name, 8) << 32n) + readHexField(name, 16) * segmentBytes,
+      startPosition: (readHexField(name, 8) << 32n) + readHexField(name, 16) * segmentBytes,
     }))
-    .toSorted((a, b) => Number(a.begin - b.begin));
+    .toSorted((a, b) => Number(a.startPosition - b.startPosition));
 }

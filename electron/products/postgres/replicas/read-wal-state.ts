@@ -6,7 +6,7 @@ import { parseTimelineHistory, parseWalSegments, type WalState, type WalSegment,
 
 /** The state of the write-ahead log (WAL) of a replica whose server responds, so that the end of its WAL is known. */
 export interface LiveWalState extends WalState {
-  readonly end: bigint;
+  readonly endPosition: bigint;
 }
 
 /**
@@ -34,7 +34,7 @@ export async function queryWalState(operator: Operator, node: string): Promise<L
     node,
     parseWalSegments(newestSegmentNames.split(','), segmentBytes),
   );
-  return { node, system: systemId, isPrimary: isInRecoveryText === 'f', history, end, segmentBytes };
+  return { node, systemId, isPrimary: isInRecoveryText === 'f', history, endPosition: end, segmentBytes };
 }
 
 /**
@@ -57,11 +57,11 @@ export async function readWalStateFromFiles(operator: Operator, node: string): P
   const segmentBytes = BigInt(segmentBytesText);
   return {
     node,
-    system: readField('system identifier'),
+    systemId: readField('system identifier'),
     isPrimary: state !== 'in archive recovery' && state !== 'shut down in recovery',
     history: await readCurrentHistory(operator, node, await listWalSegments(operator, { node, segmentBytes })),
     // The end is only known after a clean shutdown, whose checkpoint is the last record that a primary writes.
-    end: state === 'shut down' ? parseWalPosition(readField('checkpoint location')) : null,
+    endPosition: state === 'shut down' ? parseWalPosition(readField('checkpoint location')) : null,
     segmentBytes,
   };
 }

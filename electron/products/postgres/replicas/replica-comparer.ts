@@ -1,4 +1,4 @@
-import { on } from '../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../core/recipes/commands.ts';
 import type { ReplicaComparer } from '../../../core/recipes/guard/replica-comparer.ts';
 import { tryReadNodeFile } from '../../../core/recipes/losses.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
@@ -23,7 +23,7 @@ export const postgresReplicaComparer = {
     const survivorState = await awaitWalCatchUp(operator, survivor, stateToWaitFor);
     return describeCommitLoss(operator, source, sourceState, survivorState);
   },
-  scope: 'running nodes',
+  comparableReplicas: 'running nodes',
   // Whether a node that cannot be compared certainly has no writes of its own.
   hasNoUniqueWrites: async (operator, _database, { node, kind }, primary) => {
     const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${name}`);
@@ -49,10 +49,10 @@ export async function awaitWalCatchUp(
   targetState: WalState | null,
 ): Promise<LiveWalState> {
   const standbyState = await queryWalState(operator, node);
-  if (targetState?.end == null || standbyState.end >= targetState.end) return standbyState;
-  const hasReceivedCommand = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${formatWalPosition(targetState.end)}'"`;
+  if (targetState?.endPosition == null || standbyState.endPosition >= targetState.endPosition) return standbyState;
+  const hasReceivedCommand = `psql -XAtc "SELECT pg_last_wal_receive_lsn() >= '${formatWalPosition(targetState.endPosition)}'"`;
   await operator.attempt(
-    on(node, 'timeout', '10', 'sh', '-c', `until [ "$(${hasReceivedCommand})" = t ]; do sleep 0.1; done`),
+    nodeCommand(node, 'timeout', '10', 'sh', '-c', `until [ "$(${hasReceivedCommand})" = t ]; do sleep 0.1; done`),
   );
   return queryWalState(operator, node);
 }

@@ -24,24 +24,25 @@ export async function describeUnreplicatedCommits(
   if (endsBeforeFork(replica, fork)) return null;
   const segments = await listWalSegments(operator, replica);
   let commitCount = 0;
-  // `mayBeTwin`: the WAL that would show whether the replicas really share the fork's timeline is gone.
-  let isWalIncomplete = fork.mayBeTwin === true;
-  for (const [index, { number: timelineId, begin: timelineStart }] of replica.history.entries()) {
+  // `mayTimelinesBeTwins`: the WAL that would show whether the replicas really share the fork's timeline is gone.
+  let isWalIncomplete = fork.mayTimelinesBeTwins === true;
+  for (const [index, { number: timelineId, startPosition: timelineStart }] of replica.history.entries()) {
     // Only the part of this timeline that lies after the fork counts.
-    const timelineEnd = replica.history[index + 1]?.begin;
-    const rangeStart = index === fork.index ? fork.position : timelineStart;
-    if (index < fork.index || timelineEnd === rangeStart) continue;
+    const timelineEnd = replica.history[index + 1]?.startPosition;
+    const rangeStart = index === fork.historyIndex ? fork.position : timelineStart;
+    if (index < fork.historyIndex || timelineEnd === rangeStart) continue;
     const timelineSegments = segments.filter(({ timeline }) => timeline === timelineId);
     const [oldestSegment, newestSegment] = [timelineSegments[0], timelineSegments.at(-1)];
     // The server has already removed some of the segments (WAL files) after the fork.
-    if (oldestSegment === undefined || oldestSegment.begin > rangeStart) isWalIncomplete = true;
+    if (oldestSegment === undefined || oldestSegment.startPosition > rangeStart) isWalIncomplete = true;
     if (oldestSegment === undefined || newestSegment === undefined) continue;
-    const rangeEnd = timelineEnd ?? newestSegment.begin + replica.segmentBytes;
+    const rangeEnd = timelineEnd ?? newestSegment.startPosition + replica.segmentBytes;
     if (rangeEnd <= rangeStart) continue;
     // Count from the start of a segment, and subtract the commits before `rangeStart`. That position can be within a
     // commit record, which pg_waldump would skip if it started there.
     const segmentStart =
-      timelineSegments.findLast((segment) => segment.begin < rangeStart)?.begin ?? oldestSegment.begin;
+      timelineSegments.findLast((segment) => segment.startPosition < rangeStart)?.startPosition ??
+      oldestSegment.startPosition;
     const countUpTo = (end: bigint) =>
       countCommits(operator, { node: replica.node, timeline: timelineId, start: segmentStart, end });
     const commitsBeforeRangeEnd = segmentStart < rangeEnd ? await countUpTo(rangeEnd) : 0;

@@ -23,7 +23,7 @@ const failingQuery = (on: NodeSelector, statement: string): FaultStep => ({
 
 const onlyNewPrimaryCommitsClaim: TroubleClaim = {
   text: 'the old primary acknowledges no write',
-  holds: (view, selectNodes) =>
+  isSatisfied: (view, selectNodes) =>
     containsPattern(
       summariseVerdict(view).detail,
       `${selectNodes('follower').join()} takes writes; ${selectNodes('leader').join()} acknowledges no write, but still answers reads`,
@@ -32,7 +32,7 @@ const onlyNewPrimaryCommitsClaim: TroubleClaim = {
 
 const proposesUpToDateStandbyClaim: TroubleClaim = {
   text: 'only the standby with all commits is proposed',
-  holds: ({ warnings }, selectNodes) =>
+  isSatisfied: ({ warnings }, selectNodes) =>
     isDeepStrictEqual(warnings.find(({ code }) => code === 'database/no-active')?.remedies, [
       { do: 'action', action: 'promote', node: selectNodes('other')[0] },
     ]),

@@ -1,7 +1,7 @@
 import {
   clientTimeoutExpression,
-  fillSmallDisk,
-  freeSmallDisk,
+  fillSmallDiskScript,
+  freeSmallDiskScript,
   nodeTroubles,
   serviceTroubles,
 } from '../../../core/recipes/troubles/common.ts';
@@ -22,7 +22,7 @@ import { asPostgresScript, restartServerScript, alterSystemScript, sqlScript, wh
  * the number of a write as `$n`.
  * @param loginScript sets libpq's variables for the client's login
  */
-export function psqlClient(databaseName: string, loginScript: string): ClientScripts {
+export function buildPsqlClientScripts(databaseName: string, loginScript: string): ClientScripts {
   const buildClientScript = (statement: string) =>
     `${loginScript}\nPGCONNECT_TIMEOUT=${clientTimeoutExpression(2)} psql -XAtq -v ON_ERROR_STOP=1 -c "${statement}"`;
   return {
@@ -159,24 +159,24 @@ export const postgresPrimaryTroubles = (clientRole: string): readonly Trouble[] 
  * A script that puts `pg_wal` on a small disk and fills that disk. The existing WAL files may not fit there, so the
  * disk only gets symbolic links to them.
  */
-export const fillLogDisk = `${whileStopped(
+export const fillWalDiskScript = `${whileStopped(
   `mv ${walFolder} ${postgresDataFolder}.wal && mkdir /dev/shm/wal && ln -s ${postgresDataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
-)}\n${fillSmallDisk}`;
+)}\n${fillSmallDiskScript}`;
 
 const standbyTroubles: readonly Trouble[] = [
   ...serviceTroubles({
     name: 'standby',
-    stop: 'systemctl stop postgresql',
-    freeze: asPostgresScript('pkill -STOP -x postgres'),
+    stopScript: 'systemctl stop postgresql',
+    freezeScript: asPostgresScript('pkill -STOP -x postgres'),
   }),
   {
-    ...troubleOnStandby('disk-full', 'The disk of a standby is full', fillLogDisk, { texts: ['Make room'] }),
+    ...troubleOnStandby('disk-full', 'The disk of a standby is full', fillWalDiskScript, { texts: ['Make room'] }),
     // Replace the single step, so that the primary also sends new WAL to the full disk.
     stage: [
-      { on: 'follower', run: fillLogDisk },
+      { on: 'follower', run: fillWalDiskScript },
       { on: 'leader', run: sqlScript('SELECT txid_current()', 'SELECT pg_switch_wal()') },
     ],
-    mend: [{ on: 'follower', run: freeSmallDisk }],
+    mend: [{ on: 'follower', run: freeSmallDiskScript }],
   },
   {
     ...troubleOnStandby(
@@ -273,7 +273,7 @@ const standbyTroubles: readonly Trouble[] = [
  * @param clientRole the name of the clients' role, and of their database
  */
 export const buildPostgresTroubles = (clientRole: string): RecipeTroubles => ({
-  client: psqlClient(
+  client: buildPsqlClientScripts(
     clientRole,
     `export PGHOST=\${addresses// /,} PGUSER=${clientRole} PGDATABASE=${clientRole} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`,
   ),

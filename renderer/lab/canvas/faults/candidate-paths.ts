@@ -12,7 +12,7 @@ export interface RoutingSpace {
   /** The y coordinate of the lowest row's centre. */
   readonly lastRowY: number;
   /** The height of the arcs that draw tunnels below the lowest row. */
-  readonly arcHeight: number;
+  readonly tunnelArcHeight: number;
 }
 
 /** A path from the edge of one node to the edge of another. Each segment is horizontal or vertical. */
@@ -64,7 +64,7 @@ export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: Rout
 function listBracketPaths(
   from: WorldPoint,
   to: WorldPoint,
-  { nodeSize, scale, heightAboveRow, lastRowY, arcHeight }: RoutingSpace,
+  { nodeSize, scale, heightAboveRow, lastRowY, tunnelArcHeight }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const halfHeight = nodeSize.height / 2;
   const buildBracket = (edge: 'top' | 'bottom', levelY: number): OrthogonalPath => {
@@ -76,7 +76,7 @@ function listBracketPaths(
       { x: to.x, y: to.y + edgeOffset },
     ];
   };
-  const firstLaneY = to.y + halfHeight + (to.y >= lastRowY ? arcHeight : 0) + 14 * scale;
+  const firstLaneY = to.y + halfHeight + (to.y >= lastRowY ? tunnelArcHeight : 0) + 14 * scale;
   const fitsAboveRow = heightAboveRow >= 26 * scale;
   return [
     ...(fitsAboveRow ? [buildBracket('top', from.y - halfHeight - heightAboveRow / 2 - scale)] : []),

@@ -33,7 +33,7 @@
 </script>
 
 {#if labelledLinks.length > 0}
-  <div role="group" aria-label={labWords.links.drawn}>
+  <div role="group" aria-label={labWords.links.canvasLabel}>
     {#each labelledLinks as { link, label } (link.key)}
       {@const accessibleName = `${formatLinkEnds(link)}: ${link.short}`}
       <button
@@ -41,7 +41,7 @@
         style="left:{label.x}px;top:{label.y}px"
         title={accessibleName}
         aria-label={accessibleName}
-        aria-pressed={lab.isPair(link.from, link.to)}
+        aria-pressed={lab.isPairSelected(link.from, link.to)}
         tabindex={tabStopKey === link.key ? 0 : -1}
         onkeydown={handleRovingKey}
         onfocus={() => (focusedKey = link.key)}

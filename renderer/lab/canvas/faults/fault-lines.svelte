@@ -12,12 +12,16 @@
 
 <Lines>
   {#each canvas.faultLines as { link, points } (link.key)}
-    {@const { line, heads } = buildFaultLinePaths(points, link.isBothWays, arrowheadSize * canvas.contentScale)}
+    {@const { line, arrowheads: heads } = buildFaultLinePaths(
+      points,
+      link.isBothWays,
+      arrowheadSize * canvas.contentScale,
+    )}
     {@const dropsAllPackets = link.loss === 100}
     <!-- Mouse only: keyboard users select the link by its label, which is a button, or in the side panel. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
-      class={['fault', { lost: dropsAllPackets, selected: lab.isPair(link.from, link.to) }]}
+      class={['fault', { lost: dropsAllPackets, selected: lab.isPairSelected(link.from, link.to) }]}
       onclick={(event) => {
         event.stopPropagation();
         lab.selectPair(link.from, link.to);

@@ -19,7 +19,7 @@
 </script>
 
 {#if tag.side !== null}<span title={words.side(tag.side)}>{hasRoomForText ? words.side(tag.side) : tag.side}</span>{/if}
-{#if tag.faultyLinkCount > 0}<span title={words.badOf(tag.faultyLinkCount)}>
+{#if tag.faultyLinkCount > 0}<span title={words.faultyLinkCount(tag.faultyLinkCount)}>
     <Icon icon={Unlink} size={11} />{tag.faultyLinkCount}
   </span>{/if}
 

@@ -27,7 +27,7 @@ function draw(layout: CanvasLayout, pairs: readonly (readonly [string, string])[
   const { positions, nodeSize } = layout;
   const arrows =
     layout.linkRouting === undefined ? [] : routeReplicationArrows(streams, positions, nodeSize, layout.linkRouting);
-  const drawn = { layout, positions, nodeWorldSize: nodeSize, contentScale: 1, arrows };
+  const drawn = { layout, positions, nodeWorldSize: nodeSize, contentScale: 1, replicationArrows: arrows };
   const links = pairs.map(([from, to]) => ({ from, to, short: '50 ms' }));
   const routes = routeFaultLines(links, positions, getRoutingSpace(drawn, false), listReplicationLabelRects(drawn));
   return {

@@ -159,7 +159,7 @@ export function buildFaultLinePaths(
   path: OrthogonalPath,
   isBothWays: boolean,
   arrowheadSize: number,
-): { line: string; heads: string } {
+): { line: string; arrowheads: string } {
   // Builds a triangle at the first point of a path. (dx, dy) leads from its tip to the middle of its base, which is 1.2
   // times as wide as the triangle is long.
   const buildArrowhead = ([tip, neighbour]: OrthogonalPath): string => {
@@ -169,6 +169,6 @@ export function buildFaultLinePaths(
   };
   return {
     line: `M${path.map(({ x, y }) => `${x} ${y}`).join('L')}`,
-    heads: buildArrowhead(path.toReversed()) + (isBothWays ? buildArrowhead(path) : ''),
+    arrowheads: buildArrowhead(path.toReversed()) + (isBothWays ? buildArrowhead(path) : ''),
   };
 }

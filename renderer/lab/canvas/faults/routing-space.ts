@@ -1,4 +1,4 @@
-import { formBox, type BoxSize } from '../form.ts';
+import { sizeByForm, type BoxSize } from '../form.ts';
 import { getLayoutArcHeight, getBusOffset, type CanvasLayout, type WorldPoint } from '../layout.ts';
 import { arrowLabelHeightPx, type ReplicationArrow } from '../replication/arrows.ts';
 import { getBoundingRect, type WorldRect } from './rects.ts';
@@ -13,7 +13,7 @@ export interface CanvasGeometry {
   readonly nodeWorldSize: BoxSize;
   /** World units per CSS pixel. */
   readonly contentScale: number;
-  readonly arrows: readonly ReplicationArrow<unknown>[];
+  readonly replicationArrows: readonly ReplicationArrow<unknown>[];
 }
 
 /**
@@ -27,19 +27,19 @@ export function getRoutingSpace(
   // Above a row of nodes, a line must fit between the nodes and the bus. Host frames and a row of replication arrows
   // use that space too, and tiles leave none.
   const isSpaceAboveTaken = hasHostFrames || layout.baseForm === 'tile' || layout.linkRouting?.shape === 'row';
-  const halfNodeHeight = Math.max(nodeSize.height, formBox[layout.baseForm].height) / 2;
+  const halfNodeHeight = Math.max(nodeSize.height, sizeByForm[layout.baseForm].height) / 2;
   return {
     nodeSize,
     scale,
     heightAboveRow: isSpaceAboveTaken ? 0 : getBusOffset(layout.baseForm) - halfNodeHeight,
     lastRowY: Math.max(...[...positions.values()].map(({ y }) => y)),
-    arcHeight: layout.baseForm === 'tile' ? 0 : getLayoutArcHeight(layout),
+    tunnelArcHeight: layout.baseForm === 'tile' ? 0 : getLayoutArcHeight(layout),
   };
 }
 
 /** Lists the rectangles of the replication labels, which the lines of faulty links must avoid. */
-export function listReplicationLabelRects({ arrows, contentScale }: CanvasGeometry): readonly WorldRect[] {
-  return arrows.map(({ label: { x, y, width } }) =>
+export function listReplicationLabelRects({ replicationArrows, contentScale }: CanvasGeometry): readonly WorldRect[] {
+  return replicationArrows.map(({ label: { x, y, width } }) =>
     getBoundingRect(
       [
         { x, y },

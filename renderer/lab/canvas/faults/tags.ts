@@ -8,8 +8,8 @@ import type { PartitionPicture } from '../sides/partition-picture.ts';
  * one node, and each node shows its count. The limit is lower with several rows, because there is little room between
  * them.
  */
-const getMaxLinesOnCanvas = ({ rows, linkRouting }: CanvasLayout): number =>
-  rows.length > 1 && linkRouting === undefined ? 2 : 5;
+const getMaxLinesOnCanvas = ({ rowCentresY, linkRouting }: CanvasLayout): number =>
+  rowCentresY.length > 1 && linkRouting === undefined ? 2 : 5;
 
 /**
  * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second focused node is

@@ -23,13 +23,13 @@
     const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
     return logicalNetwork === undefined
       ? []
-      : buildPortPills({ layout, positions, lowerLayerTop, isRunning }, logicalNetwork);
+      : buildPortPills({ layout, positions, arcsBottomY: lowerLayerTop, isRunning }, logicalNetwork);
   });
   const isStale = $derived(logicalNetwork?.nb.answers === false);
   /** The width beside the summary that the button needs, and with stale data also the note that says so. */
   const reservedWidthPx = $derived(isStale ? 320 : 220);
   const charWidthPx = 8;
-  const maxSummaryChars = $derived((canvas.screen.width - reservedWidthPx) / charWidthPx);
+  const maxSummaryChars = $derived((canvas.screenSize.width - reservedWidthPx) / charWidthPx);
   const hasNoActiveRun = $derived(lab.view?.runId === null);
   const summary = $derived(
     logicalNetwork === undefined ? '' : summariseLogicalNetwork(logicalNetwork, maxSummaryChars),
@@ -39,28 +39,28 @@
 <!-- The switches and routers are only summarised here. The Network view draws their topology. -->
 {#if logicalNetwork !== undefined}
   <Lines dotted>
-    {#each pills as { key, isOff, path } (key)}<path class:off={isOff} d={path} />{/each}
+    {#each pills as { key, isDown: isOff, connectorPath: path } (key)}<path class:off={isOff} d={path} />{/each}
   </Lines>
-  {#each pills as { key, name, detail, place, isOff } (key)}
+  {#each pills as { key, name, detail, centre: place, isDown: isOff } (key)}
     <PortPill {name} {detail} centre={place} maxWidth={getPortPillPitch(canvas.layout) - 6} isDown={isOff} {isStale} />
   {/each}
   {#if summary !== ''}
     <BeneathNote x={canvas.centreX} y={getLogicalSummaryY(canvas.lowerLayerTop, canvas.contentScale)} plain>
-      <span class="sub">{summary}{isStale ? ` · ${networkWords.side.lastKnown}` : ''}</span>
+      <span class="sub">{summary}{isStale ? ` · ${networkWords.sidePanel.lastKnown}` : ''}</span>
       {#if lab.recipe?.hasNetwork}
-        <button class="nopan" onclick={() => lab.showCanvas('network')}>{networkWords.views.open}</button>
+        <button class="nopan" onclick={() => lab.setCanvasMode('network')}>{networkWords.views.showNetwork}</button>
       {/if}
     </BeneathNote>
     <!-- Do not report a missing switch during a run, because a deploy may still create one. -->
   {:else if hasNoActiveRun || isStale}
     <BeneathNote x={canvas.centreX} y={canvas.lowerLayerTop + 36}>
       {#if logicalNetwork.nb.observedAt === null}
-        {words.noResponseYet(logicalWords.source)}
+        {words.noResponseYet(logicalWords.northboundName)}
       {:else if isStale}
-        {words.silent(logicalWords.source)}
+        {words.sourceUnresponsive(logicalWords.northboundName)}
       {:else}
         <b>{logicalWords.noSwitch}</b>
-        {logicalWords.isEmpty} <code><Unbroken text={formatFirstSwitchCommand(lab.recipe)} /></code>
+        {logicalWords.emptyDatabaseHint} <code><Unbroken text={formatFirstSwitchCommand(lab.recipe)} /></code>
       {/if}
     </BeneathNote>
   {/if}

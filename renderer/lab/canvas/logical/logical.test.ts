@@ -23,10 +23,9 @@ const logical: LogicalView = {
 };
 const layout = layoutNodes(['node-1', 'node-2', 'node-3'], { width: 1096, height: 430 });
 const pills = (of: LogicalView, dead = '') =>
-  buildPortPills(
-    { layout, positions: layout.positions, lowerLayerTop: 90, isRunning: (node) => node !== dead },
-    of,
-  ).map(({ name, detail, place, isOff }) => [name, detail, place.x, isOff]);
+  buildPortPills({ layout, positions: layout.positions, arcsBottomY: 90, isRunning: (node) => node !== dead }, of).map(
+    ({ name, detail, centre, isDown }) => [name, detail, centre.x, isDown],
+  );
 
 it('draws the bound ports of all switches under their node', () => {
   expect(pills(logical)).toEqual([
@@ -60,10 +59,7 @@ it("uses the owners' names, which two ports can share", () => {
   const ports = ['p1', 'p2'].map((name) => ({ ...port(name, 'node-1'), alias: 'web' }));
   const cloud = { ...logical, switches: [{ name: 'neutron-1', alias: 'front', ports: 2 }], routers: [], ports };
   expect(summariseLogicalNetwork(cloud, 80)).toBe('1 switch: front');
-  const drawn = buildPortPills(
-    { layout, positions: layout.positions, lowerLayerTop: 90, isRunning: () => true },
-    cloud,
-  );
+  const drawn = buildPortPills({ layout, positions: layout.positions, arcsBottomY: 90, isRunning: () => true }, cloud);
   expect(drawn.map(({ name }) => name)).toEqual(['web', 'web']);
   expect(drawn[0]?.key).not.toBe(drawn[1]?.key);
 });

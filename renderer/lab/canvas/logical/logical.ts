@@ -20,11 +20,11 @@ export interface PortPillModel {
   readonly name: string;
   /** The port's address, or what is wrong with it. */
   readonly detail: string;
-  readonly place: WorldPoint;
+  readonly centre: WorldPoint;
   /** Whether the port is down or its node is not running. */
-  readonly isOff: boolean;
+  readonly isDown: boolean;
   /** The SVG path of the line from its node. */
-  readonly path: string;
+  readonly connectorPath: string;
 }
 
 /**
@@ -41,7 +41,7 @@ export const logicalLayerHeight = offsetBelowArcs.summary + 14;
 
 /** Ports are only drawn if all nodes are in one row, so that each port is under its node. */
 const canDrawPorts = (layout: CanvasLayout): boolean =>
-  layout.rows.length <= 1 && (layout.baseForm === 'card' || layout.baseForm === 'small');
+  layout.rowCentresY.length <= 1 && (layout.baseForm === 'card' || layout.baseForm === 'small');
 
 /**
  * Returns the y coordinate of the summary. Ports do not scale with the zoom, so the summary stays at least one line of
@@ -56,7 +56,7 @@ export interface PortLayoutContext {
   readonly layout: CanvasLayout;
   readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The y coordinate at which the tunnel arcs below the nodes end. */
-  readonly lowerLayerTop: number;
+  readonly arcsBottomY: number;
   isRunning(node: string): boolean;
 }
 
@@ -65,13 +65,13 @@ export interface PortLayoutContext {
  * down, because OVN keeps it bound and still reports it as up.
  */
 export function buildPortPills(
-  { layout, positions, lowerLayerTop, isRunning }: PortLayoutContext,
+  { layout, positions, arcsBottomY, isRunning }: PortLayoutContext,
   logical: LogicalView,
 ): readonly PortPillModel[] {
   if (!canDrawPorts(layout)) return [];
   const downText = networkWords.states['node-down'];
   const maxPills = layout.baseForm === 'card' ? 2 : 1;
-  const y = lowerLayerTop + offsetBelowArcs.ports;
+  const y = arcsBottomY + offsetBelowArcs.ports;
   return [...positions].flatMap(([node, nodeCentre]) => {
     // In OVN, the port of a workload has an empty type.
     const nodePorts = logical.ports.filter((port) => port.node === node && port.type === '');
@@ -83,18 +83,18 @@ export function buildPortPills(
             {
               name: formatCountWithNoun(nodePorts.length, 'port'),
               detail: downCount === 0 ? '' : `${downCount} ${downText}`,
-              isOff: downCount > 0,
+              isDown: downCount > 0,
             },
           ]
         : nodePorts.map((port) => ({
             name: port.alias ?? port.name,
             detail: isDown(port) ? downText : findFirstIpv4(port.addresses),
-            isOff: isDown(port),
+            isDown: isDown(port),
           }));
     return pills.map((pill, index): PortPillModel => {
       // The pills are centred below their node.
       const x = nodeCentre.x + (index - (pills.length - 1) / 2) * getPortPillPitch(layout);
-      return { ...pill, key: `${node} ${index}`, place: { x, y }, path: `M${x} ${nodeCentre.y}V${y}` };
+      return { ...pill, key: `${node} ${index}`, centre: { x, y }, connectorPath: `M${x} ${nodeCentre.y}V${y}` };
     });
   });
 }

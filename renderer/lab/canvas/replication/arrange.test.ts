@@ -113,7 +113,7 @@ test('every node and link is drawn once, nothing overlaps, and no line passes be
       buildNetworkBus(layout, positions, index, other.busCount),
     );
     const drops = buses.flatMap((bus) =>
-      bus.drops.map(({ ring }) => between(ring, { x: ring.x, y: -nodeSize.height / 2 })),
+      bus.drops.map(({ junction }) => between(junction, { x: junction.x, y: -nodeSize.height / 2 })),
     );
     expect(drops.filter((drop) => boxes.some((one) => meets(drop, one)))).toEqual([]);
 
@@ -121,11 +121,13 @@ test('every node and link is drawn once, nothing overlaps, and no line passes be
       const touches = (at: WorldPoint | undefined) =>
         [...nodes].flatMap(([name, node]) => (at !== undefined && meets(between(at, at), grown(node)) ? name : []));
       expect([touches(points[0]), touches(points.at(-1))]).toEqual([link.from === null ? [] : [link.from], [link.to]]);
-      const foreign = boxes.filter((one) => label.is === 'beside' || one !== labels[index]);
+      const foreign = boxes.filter((one) => label.placement === 'beside' || one !== labels[index]);
       const strangers = arrows.filter((one) => one.link.from !== link.from).flatMap((one) => partsOf(one.points));
       for (const part of partsOf(points)) {
         expect(foreign.filter((one) => meets(part, one))).toEqual([]);
-        expect(meets(part, whole) && buses.every(({ start }) => start.y < part.top)).toBe(true);
+        expect(meets(part, whole) && buses.every(({ topBusLabelPosition }) => topBusLabelPosition.y < part.top)).toBe(
+          true,
+        );
         // Links of different sources may cross, but never run along each other.
         const isLevel = (one: Box) => one.right - one.left > one.bottom - one.top;
         expect(strangers.filter((one) => isLevel(one) === isLevel(part) && meets(grown(one), grown(part)))).toEqual([]);
@@ -147,7 +149,7 @@ test('a cascade is a tree if it has a wide canvas to itself, and a row if not', 
     linkRouting: { shape: 'row' },
   });
   expect(layoutReplicationNodes(names, links, wide, { ...alone, busCount: 1 })).toMatchObject({
-    rows: [0],
+    rowCentresY: [0],
     linkRouting: { shape: 'row' },
   });
 });

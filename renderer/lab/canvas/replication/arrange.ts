@@ -1,6 +1,14 @@
-import { formBox, formPitch, getMinFormWidth, sideMargin, getFormGap, type NodeForm, type BoxSize } from '../form.ts';
+import {
+  sizeByForm,
+  pitchByForm,
+  getMinFormWidth,
+  sideMargin,
+  getFormGap,
+  type NodeForm,
+  type BoxSize,
+} from '../form.ts';
 import { getRowArcHeight, margin, type CanvasLayout, type WorldPoint } from '../layout.ts';
-import { dropGap } from '../wires.ts';
+import { busLineGap } from '../wires.ts';
 import { arrowLabelSpace, laneGap, assignArrowLanes, treeGap } from './arrows.ts';
 import type { ReplicationEnds } from './links.ts';
 
@@ -68,7 +76,7 @@ const getMinPitch = (form: NodeForm): number => getMinFormWidth(form) + getFormG
 /** Returns the width of a node if `columnCount` nodes share the width of the screen. */
 function getNodeWidth(form: Form, columnCount: number, gap: number, screen: BoxSize): number {
   const availableWidth = Math.floor((screen.width - 2 * sideMargin - (columnCount - 1) * gap) / columnCount);
-  return Math.max(getMinFormWidth(form), Math.min(formBox[form].width, availableWidth));
+  return Math.max(getMinFormWidth(form), Math.min(sizeByForm[form].width, availableWidth));
 }
 
 /**
@@ -103,7 +111,7 @@ function assignTreeGridPositions(
 /** Converts the columns and rows of the tree into a layout in world units. A tree has nothing but nodes and links. */
 function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: Form, screen: BoxSize): CanvasLayout {
   const columnCount = Math.max(...[...gridPositions.values()].map(({ x }) => x)) + 1;
-  const nodeSize = { width: getNodeWidth(form, columnCount, treeGap, screen), height: formBox[form].height };
+  const nodeSize = { width: getNodeWidth(form, columnCount, treeGap, screen), height: sizeByForm[form].height };
   const pitch = { width: nodeSize.width + treeGap, height: treeRowPitch[form] };
   const positions = new Map(
     [...gridPositions].map(([name, { x, y }]) => [name, { x: x * pitch.width, y: y * pitch.height }]),
@@ -117,7 +125,7 @@ function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: F
     hasTunnelArcs: false,
     hasLowerLayer: false,
     columns: columnCount,
-    rows: rowYs,
+    rowCentresY: rowYs,
     positions,
     linkRouting: {
       shape: 'tree',
@@ -128,9 +136,9 @@ function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: F
     },
     bounds: {
       x: -nodeSize.width / 2 - sideMargin,
-      y: -nodeSize.height / 2 - margin.below,
+      y: -nodeSize.height / 2 - margin.belowNodes,
       width: (columnCount - 1) * pitch.width + nodeSize.width + 2 * sideMargin,
-      height: (rowYs.at(-1) ?? 0) + nodeSize.height + 2 * margin.below,
+      height: (rowYs.at(-1) ?? 0) + nodeSize.height + 2 * margin.belowNodes,
     },
   };
 }
@@ -144,29 +152,35 @@ function buildRowLayout(
   surroundings: LinkedLayoutSurroundings,
 ): CanvasLayout {
   const columnCount = nodeNames.length;
-  const nodeSize = { width: getNodeWidth(form, columnCount, getFormGap(form), screen), height: formBox[form].height };
+  const nodeSize = {
+    width: getNodeWidth(form, columnCount, getFormGap(form), screen),
+    height: sizeByForm[form].height,
+  };
   const screenFillingPitch = Math.floor(
     (screen.width - 2 * sideMargin - nodeSize.width) / Math.max(1, columnCount - 1),
   );
-  const pitchWidth = Math.max(nodeSize.width + getFormGap(form), Math.min(formPitch[form].width, screenFillingPitch));
-  const pitch = { width: pitchWidth, height: formPitch[form].height };
+  const pitchWidth = Math.max(nodeSize.width + getFormGap(form), Math.min(pitchByForm[form].width, screenFillingPitch));
+  const pitch = { width: pitchWidth, height: pitchByForm[form].height };
   const positions = new Map(nodeNames.map((name, index) => [name, { x: index * pitchWidth, y: 0 }]));
   const labelClearance = surroundings.hasHostFrames ? hostNameHeight : 0;
   // The arrows run in horizontal lanes above the row, and the buses move up to make space for them.
   const highestLane = Math.max(0, ...assignArrowLanes(links, positions).values());
   const busLift = labelClearance + arrowLabelSpace - 8 + highestLane * laneGap;
   const heightAboveNodes =
-    busLift + (surroundings.busCount === 0 ? margin.below : margin.above + (surroundings.busCount - 1) * margin.bus);
+    busLift +
+    (surroundings.busCount === 0
+      ? margin.belowNodes
+      : margin.aboveNodes + (surroundings.busCount - 1) * margin.perExtraBus);
   const lowerLayerHeight = form === 'tile' ? surroundings.lowerLayerHeightForTiles : surroundings.lowerLayerHeight;
   const arcHeight = surroundings.hasTunnelArcs ? getRowArcHeight(form, columnCount) : 0;
   const heightBelowNodes =
     lowerLayerHeight === 0
-      ? Math.max(arcHeight + margin.belowLogical, margin.below)
-      : arcHeight + lowerLayerHeight + margin.belowLogical;
+      ? Math.max(arcHeight + margin.belowLowerLayer, margin.belowNodes)
+      : arcHeight + lowerLayerHeight + margin.belowLowerLayer;
   // The arrows' labels occupy the left part of a node's upper edge, so the arrows and the node's lines to the buses
   // start at the right.
   const busLineCount = form === 'tile' ? 0 : surroundings.busCount;
-  const linkOffsetX = nodeSize.width / 2 - 10 - busLineCount * dropGap;
+  const linkOffsetX = nodeSize.width / 2 - 10 - busLineCount * busLineGap;
   return {
     baseForm: form,
     nodeSize,
@@ -175,9 +189,9 @@ function buildRowLayout(
     hasTunnelArcs: surroundings.hasTunnelArcs,
     hasLowerLayer: form !== 'tile' || lowerLayerHeight > 0,
     columns: columnCount,
-    rows: [0],
+    rowCentresY: [0],
     positions,
-    linkRouting: { shape: 'row', labelClearance, busLift, linkOffsetX, busLineOffsetX: linkOffsetX + dropGap },
+    linkRouting: { shape: 'row', labelClearance, busLift, linkOffsetX, busLineOffsetX: linkOffsetX + busLineGap },
     bounds: {
       x: -nodeSize.width / 2 - sideMargin,
       y: -nodeSize.height / 2 - heightAboveNodes,

@@ -12,23 +12,23 @@
   const canvas = getCanvas();
   const tabStopKey = $derived(
     getTabStopKey(
-      canvas.arrows.map(({ link }) => link.key),
-      lab.link,
+      canvas.replicationArrows.map(({ link }) => link.key),
+      lab.selectedLinkKey,
     ),
   );
 </script>
 
 <!-- At a zoom too small for the labels, the links are still listed in the side panel. -->
-{#if canvas.arrows.length > 0 && canvas.zoom >= minZoomForLinkLabels}
-  <div role="group" aria-label={labWords.replication.links}>
-    {#each canvas.arrows as { link, label: labelBox } (link.key)}
+{#if canvas.replicationArrows.length > 0 && canvas.zoom >= minZoomForLinkLabels}
+  <div role="group" aria-label={labWords.replication.linksTitle}>
+    {#each canvas.replicationArrows as { link, label: labelBox } (link.key)}
       <button
-        class={['link nopan', labelBox.is, link.state, { odd: link.isDegraded }]}
+        class={['link nopan', labelBox.placement, link.state, { odd: link.isDegraded }]}
         style="left:{labelBox.x}px;top:{labelBox.y}px;width:{labelBox.width /
           canvas.contentScale}px;height:{arrowLabelHeightPx}px"
-        title={link.label}
-        aria-label={link.label}
-        aria-pressed={lab.link === link.key}
+        title={link.accessibleName}
+        aria-label={link.accessibleName}
+        aria-pressed={lab.selectedLinkKey === link.key}
         tabindex={tabStopKey === link.key ? 0 : -1}
         onkeydown={handleRovingKey}
         onclick={(event) => {
@@ -36,7 +36,7 @@
           lab.selectLink(link.key);
         }}
       >
-        <b class="cut">{link.head}</b>
+        <b class="cut">{link.labelTitle}</b>
         <span class="cut">{link.detail}</span>
       </button>
     {/each}

@@ -14,14 +14,16 @@
    * should look healthy if any of them is.
    */
   function getDrawingOrder({ key, state, synchronous }: ReplicationLink): number {
-    const isSelected = key === lab.link;
+    const isSelected = key === lab.selectedLinkKey;
     if (isSelected) return 3;
     if (synchronous) return 2;
     return state === 'up' ? 1 : 0;
   }
-  const arrows = $derived(canvas.arrows.toSorted((a, b) => getDrawingOrder(a.link) - getDrawingOrder(b.link)));
+  const arrows = $derived(
+    canvas.replicationArrows.toSorted((a, b) => getDrawingOrder(a.link) - getDrawingOrder(b.link)),
+  );
   const isFaded = ({ from, to }: ReplicationLink): boolean =>
-    canvas.hovered !== null && from !== canvas.hovered && to !== canvas.hovered;
+    canvas.hoveredNode !== null && from !== canvas.hoveredNode && to !== canvas.hoveredNode;
 </script>
 
 <Lines>
@@ -31,7 +33,7 @@
     <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
-      class={['arrow', link.state, { synchronous: link.synchronous, selected: lab.link === link.key }]}
+      class={['arrow', link.state, { synchronous: link.synchronous, selected: lab.selectedLinkKey === link.key }]}
       class:faded={isFaded(link)}
       onclick={(event) => {
         event.stopPropagation();

@@ -24,7 +24,7 @@ export interface ReplicationArrow<Link> {
    * The position of the label, which has two lines of text. `across`: the arrow runs between the two lines. `beside`:
    * the arrow runs down the label's left side.
    */
-  readonly label: WorldPoint & { readonly width: number; readonly is: 'across' | 'beside' };
+  readonly label: WorldPoint & { readonly width: number; readonly placement: 'across' | 'beside' };
 }
 
 /**
@@ -76,7 +76,7 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
       const tip = { x: to.x - halfNode.x, y: to.y };
       const trunkX = Math.max(from.x + halfNode.x + 16, tip.x - treeGap + 16);
       const points = [{ x: from.x + halfNode.x, y: from.y }, { x: trunkX, y: from.y }, { x: trunkX, y: to.y }, tip];
-      return [{ link, points, label: { x: trunkX + 4, y: to.y, width: tip.x - trunkX - 16, is: 'across' } }];
+      return [{ link, points, label: { x: trunkX + 4, y: to.y, width: tip.x - trunkX - 16, placement: 'across' } }];
     }
     // The databases of a node can have different sources, so several arrows can share the node's upper edge.
     const incoming = links.filter((other) => other.to === link.to);
@@ -86,7 +86,7 @@ export function routeReplicationArrows<Link extends ReplicationEnds>(
       x: tip.x + 6,
       y: tip.y - labelClearance - arrowLabelSpace / 2 + 2,
       width: widthPerArrow - 9,
-      is: 'beside',
+      placement: 'beside',
     } as const;
     // Without a known source, draw a short arrow that comes from above.
     if (from === undefined)
@@ -105,7 +105,7 @@ export function buildArrowPaths(
   headSize: number,
 ): { line: string; head: string } {
   const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
-  const pointsRight = label.is === 'across';
+  const pointsRight = label.placement === 'across';
   const [dx, dy] = pointsRight ? [headSize, 0] : [0, headSize];
   const headBase = { x: x - dx, y: y - dy };
   return {

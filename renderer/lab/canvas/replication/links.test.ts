@@ -23,7 +23,7 @@ const changed = (
   ),
 });
 const shown = (view: LabView) =>
-  listReplicationLinks(view).map(({ key, head, detail }) => `${key}: ${head}, ${detail}`);
+  listReplicationLinks(view).map(({ key, labelTitle, detail }) => `${key}: ${labelTitle}, ${detail}`);
 const labels = (...databases: readonly DatabaseView[]) => shown(viewOf(databases));
 const pair = activeBackup(['active', 'backup']);
 
@@ -46,7 +46,7 @@ test('a link that is not up shows no lag, and its mode only as past', () => {
     changed(pair, 2, sync, { kind: 'gone', answers: false }),
     changed(pair, 2, sync, { kind: 'frozen', answers: false }),
   ].flatMap((database) => listReplicationLinks(viewOf([database])));
-  expect(all.map(({ head, detail, synchronous }) => [head, detail, synchronous])).toEqual(
+  expect(all.map(({ labelTitle, detail, synchronous }) => [labelTitle, detail, synchronous])).toEqual(
     ['down', 'down', 'down', 'unknown'].map((head) => [head, 'was sync', false]),
   );
   const names = all.flatMap(({ streams }) =>

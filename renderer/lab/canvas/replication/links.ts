@@ -1,9 +1,9 @@
-import { hasVotes, type DatabaseView, type Replica, type ReplicaSync } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica, type ReplicaSync } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { formatReplicationLag } from '../../../../shared/verdict/role-phrases.ts';
 import { labWords } from '../../words.ts';
-import { listMovingAddresses } from '../addresses.ts';
+import { listVirtualIpAddresses } from '../addresses.ts';
 
 const words = labWords.replication;
 
@@ -17,7 +17,7 @@ export interface ReplicationStream {
   readonly sync: ReplicaSync;
   readonly state: StreamState;
   /** Why the stream is not up. Empty if it is up, or if no reason is known. */
-  readonly why: string;
+  readonly reason: string;
 }
 
 /** The nodes at the ends of an arrow. `from` is null if the source is unknown, or is not another node of the lab. */
@@ -39,10 +39,10 @@ export interface ReplicationLink extends ReplicationEnds {
   /** Whether the link is up, but its replica is paused or impaired. */
   readonly isDegraded: boolean;
   /** The two lines of the arrow's label, e.g. `async` and `48 kB behind`. The second may be empty. */
-  readonly head: string;
+  readonly labelTitle: string;
   readonly detail: string;
   /** The accessible name of the arrow. */
-  readonly label: string;
+  readonly accessibleName: string;
 }
 
 /**
@@ -50,7 +50,7 @@ export interface ReplicationLink extends ReplicationEnds {
  * its last known source.
  */
 export function listReplicationLinks(view: LabView): readonly ReplicationLink[] {
-  const databases = view.databases.filter((database) => !hasVotes(database));
+  const databases = view.databases.filter((database) => !hasElections(database));
   const isLabNode = (node: string | null) => view.nodes.some(({ name }) => name === node);
   const streamGroups = new Map<string, ReplicationEnds & { readonly streams: ReplicationStream[] }>();
   for (const database of databases) {
@@ -59,7 +59,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
       if (sync === undefined || replica.kind === 'none' || !isLabNode(to)) continue;
       const source = findSourceNode(sync, database, view);
       const from = source === to || !isLabNode(source) ? null : source;
-      const key = words.ends(from, to);
+      const key = words.sourceAndTarget(from, to);
       const streams = streamGroups.get(key)?.streams ?? [];
       streamGroups.set(key, {
         from,
@@ -80,7 +80,7 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
     const detail = appliesToAllDatabases
       ? worstDetail
       : [worstStream.database.short, worstDetail].filter((part) => part !== '').join(': ');
-    const description = [title, detail, worstStream.why].filter((part) => part !== '').join(', ');
+    const description = [title, detail, worstStream.reason].filter((part) => part !== '').join(', ');
     const synchronous = state === 'up' && worstStream.sync.synchronous === true;
     const isDegraded = state === 'up' && isPausedOrImpaired(worstStream);
     return [
@@ -92,9 +92,9 @@ export function listReplicationLinks(view: LabView): readonly ReplicationLink[] 
         state,
         synchronous,
         isDegraded,
-        head: title,
+        labelTitle: title,
         detail,
-        label: words.spoken(from, to, description),
+        accessibleName: words.accessibleName(from, to, description),
       },
     ];
   });
@@ -112,7 +112,7 @@ function findSourceNode(
   if (replicas.some(({ node }) => node === reportedSource)) return reportedSource;
   // The product prints the address as e.g. `tcp:172.28.31.100:6641`.
   const addressParts = sourceAddress.split(':');
-  const virtualIp = listMovingAddresses(view).find(({ address }) => addressParts.includes(address));
+  const virtualIp = listVirtualIpAddresses(view).find(({ address }) => addressParts.includes(address));
   const isLoadBalancerAddress = view.nodes.some(
     ({ entry: isEntryPoint, addresses }) =>
       isEntryPoint === true && addresses.some(({ address }) => addressParts.includes(address)),
@@ -126,9 +126,9 @@ function findSourceNode(
 }
 
 /** Returns the state of a replica's stream, and the reason if it is not up. */
-function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'why'> {
+function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'reason'> {
   const { kind, node, sync } = replica;
-  if (kind === 'gone' || kind === 'stopped') return { state: 'down', why: words.ended(node) };
+  if (kind === 'gone' || kind === 'stopped') return { state: 'down', reason: words.serverNotRunning(node) };
   const source = replicas.find((one) => one.node === sync?.node && one !== replica);
   // In cascading replication, the source is itself a standby. The stream works whatever happens upstream of that
   // source, so treat the source as a primary.
@@ -136,12 +136,12 @@ function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<Repl
   const status = getReplicationStatus(replica, {
     replicas: replicas.map((one) => (isCascading && one === source ? { ...one, leads: true } : one)),
   });
-  if (status === null) return { state: 'unknown', why: words.silent(node) };
-  if (status.state === 'unknown') return { state: 'unknown', why: status.why };
-  if (status.state !== 'outOfSync') return { state: 'up', why: '' };
+  if (status === null) return { state: 'unknown', reason: words.nodeUnresponsive(node) };
+  if (status.state === 'unknown') return { state: 'unknown', reason: status.reason };
+  if (status.state !== 'outOfSync') return { state: 'up', reason: '' };
   const isConnected =
     sync?.connected === true && source?.answers === true && source.cut !== true && replica.cut !== true;
-  return { state: isConnected ? 'ignored' : 'down', why: status.why };
+  return { state: isConnected ? 'ignored' : 'down', reason: status.reason };
 }
 
 const isPausedOrImpaired = ({ sync, replica }: ReplicationStream): boolean =>
@@ -158,9 +158,9 @@ function getSeverity(stream: ReplicationStream): number {
 
 /** Returns the two lines of a stream's label. The mode and the lag are only current while the stream is up. */
 function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [title: string, detail: string] {
-  if (state !== 'up') return [words.states[state], sync.mode === undefined ? '' : words.was(sync.mode)];
+  if (state !== 'up') return [words.states[state], sync.mode === undefined ? '' : words.lastKnownMode(sync.mode)];
   const title = sync.mode ?? words.states.up;
-  if (replica.impaired !== undefined) return [title, words.impaired[replica.impaired.cause]];
+  if (replica.impaired !== undefined) return [title, words.impairmentByCause[replica.impaired.cause]];
   if (sync.paused === true) return [title, labWords.sync.replayPaused];
   const { lag, behind: rowsBehind } = sync;
   // PostgreSQL reports its lag in bytes, and other databases in rows.
@@ -169,5 +169,5 @@ function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [t
   // Omit the lag in seconds, which the side panel shows.
   const syncWithoutSeconds = lag ? { ...sync, lag: { ...lag, seconds: null } } : sync;
   const lagText = formatReplicationLag(syncWithoutSeconds);
-  return [title, lagText === null ? '' : words.behind(lagText)];
+  return [title, lagText === null ? '' : words.lag(lagText)];
 }

@@ -17,9 +17,9 @@ test.each([
   if (layout === null) throw new Error('It has to fit.');
   expect([layout.baseForm, chooseNodeForm(layout.spacePerNode, 1)]).toEqual([form, form]);
   const rectOf = (node: string) => getCentredRect(layout.positions.get(node) ?? { x: -1, y: -1 }, layout.nodeSize);
-  const inside = layout.zones?.map(({ left, right, bottom, footer }) =>
+  const inside = layout.zones?.map(({ left, right, bottom, footerHeight }) =>
     names(count).filter(
-      (node) => rectOf(node).left > left && rectOf(node).right < right && rectOf(node).bottom < bottom - footer,
+      (node) => rectOf(node).left > left && rectOf(node).right < right && rectOf(node).bottom < bottom - footerHeight,
     ),
   );
   expect(inside).toEqual(groups);

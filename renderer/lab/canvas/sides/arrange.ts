@@ -1,5 +1,5 @@
 import { getCentredRect, isOverlapping } from '../faults/rects.ts';
-import { formBox, listAllowedForms, getMinFormWidth, getFormGap, type NodeForm, type BoxSize } from '../form.ts';
+import { sizeByForm, listAllowedForms, getMinFormWidth, getFormGap, type NodeForm, type BoxSize } from '../form.ts';
 import type { CanvasLayout, WorldPoint, PartitionZone } from '../layout.ts';
 import type { PartitionPicture } from './partition-picture.ts';
 
@@ -7,14 +7,14 @@ import type { PartitionPicture } from './partition-picture.ts';
 const spacing = { outerMargin: 16, gapBetweenSides: 56, titleHeight: 40, minSideWidth: 190 };
 
 /** The height of a side's footer, which says what a client can do there and, if there is room, why. */
-export const sideFooterHeights = { whole: 116, short: 72 };
+export const sideFooterHeights = { withReasons: 116, withoutReasons: 72 };
 
 /** The distance between two rows, for each form in which nodes are drawn. */
 const rowPitch: Readonly<Record<NodeForm, number>> = { card: 132, small: 96, tile: 36, cell: 24 };
 /** The free width between the nodes and the left or right edge of their area. */
 const inset: Readonly<Record<NodeForm, number>> = { card: 28, small: 20, tile: 16, cell: 16 };
 
-const getNarrowestWidth = (form: NodeForm) => Math.min(formBox[form].width, Math.max(getMinFormWidth(form), 14));
+const getNarrowestWidth = (form: NodeForm) => Math.min(sizeByForm[form].width, Math.max(getMinFormWidth(form), 14));
 
 /**
  * Lays out the nodes to depict a network partition, as separate sides or as a ring. The layout fills the screen at a
@@ -25,8 +25,8 @@ export function layoutPartition(picture: PartitionPicture, screen: BoxSize): Can
   const nodeCount =
     picture.bridgeNodes.length + (picture.kind === 'ring' ? picture.members : picture.groups.flat()).length;
   for (const form of listAllowedForms(nodeCount))
-    for (const width of [formBox[form].width, getNarrowestWidth(form)]) {
-      const box = { width, height: formBox[form].height };
+    for (const width of [sizeByForm[form].width, getNarrowestWidth(form)]) {
+      const box = { width, height: sizeByForm[form].height };
       const placement =
         picture.kind === 'ring' ? placeRing(picture, box, form, screen) : placeSides(picture, box, form, screen);
       if (placement === null) continue;
@@ -42,7 +42,7 @@ export function layoutPartition(picture: PartitionPicture, screen: BoxSize): Can
         hasTunnelArcs: false,
         hasLowerLayer: false,
         columns: 1,
-        rows: rowYs,
+        rowCentresY: rowYs,
         bounds,
       };
     }
@@ -67,7 +67,7 @@ function placeSides(
 ): Placement | null {
   // First give each zone the width that its columns of nodes need. Then place the zones from left to right, and
   // centre the nodes in each.
-  const footer = screen.height >= 400 ? sideFooterHeights.whole : sideFooterHeights.short;
+  const footer = screen.height >= 400 ? sideFooterHeights.withReasons : sideFooterHeights.withoutReasons;
   const [top, bottom] = [12, screen.height - 4];
   const innerHeight = bottom - top - spacing.titleHeight - footer;
   const maxRows = Math.floor(innerHeight / rowPitch[form]);
@@ -107,7 +107,7 @@ function placeSides(
       const y = top + spacing.titleHeight + innerHeight / 2 + rowsFromCentre * rowStep;
       positions.set(name, { x: Math.round(x), y: Math.round(y) });
     });
-    return { side, nodes, left, right, top, bottom, footer };
+    return { side, nodes, left, right, top, bottom, footerHeight: footer };
   });
   return { positions, zones };
 }

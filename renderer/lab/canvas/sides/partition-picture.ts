@@ -1,5 +1,5 @@
 import { findBridgedSides, type LinkOverview } from '../../../../shared/links/overview.ts';
-import { isWholeCut } from '../../../../shared/links/reach.ts';
+import { cutsAllPorts } from '../../../../shared/links/reach.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { listBusNetworks } from '../wires.ts';
 
@@ -35,5 +35,5 @@ export function findPartitionPicture(view: LabView, faults: LinkOverview): Parti
  */
 export const omitFullCuts = (faults: LinkOverview): LinkOverview => ({
   ...faults,
-  otherFaults: faults.otherFaults.filter((link) => !isWholeCut(link)),
+  otherFaults: faults.otherFaults.filter((link) => !cutsAllPorts(link)),
 });

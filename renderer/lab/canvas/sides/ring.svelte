@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { isWholeCut } from '../../../../shared/links/reach.ts';
+  import { cutsAllPorts } from '../../../../shared/links/reach.ts';
   import { formatNodeList } from '../../../../shared/text/link-summary.ts';
   import { findForecastDatabase, forecastPartitionSide } from '../../../../shared/verdict/side-forecast.ts';
   import { getLab } from '../../lab-state.svelte.ts';
   import { getCanvas } from '../canvas-state.svelte.ts';
   import Lines from '../lines.svelte';
-  import { sideWords as words } from './words.ts';
+  import { partitionWords as words } from './words.ts';
 
   /**
    * Depicts a ring partition in the Cluster view, in which each member reaches only some neighbours. It draws the links
@@ -21,7 +21,7 @@
   /** The pairs of members whose link is not cut. Each pair is listed once. */
   const workingPairs = $derived.by(() => {
     const cutPairKeys = new Set(
-      lab.faults.all.filter(isWholeCut).flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
+      lab.faults.allFaults.filter(cutsAllPorts).flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
     );
     const allPairs = members.flatMap((a, index) => members.slice(0, index).map((b) => [a, b]));
     return allPairs.filter(([a, b]) => !cutPairKeys.has(`${a} ${b}`));
@@ -31,7 +31,7 @@
     return `M${ends.map(({ x, y }) => `${x} ${y}`).join('L')}`;
   }
   const buildPath = (pairs: readonly (readonly string[])[]): string => pairs.map(buildLine).join('');
-  const focusedNode = $derived(canvas.hovered ?? lab.node ?? '');
+  const focusedNode = $derived(canvas.hoveredNode ?? lab.selectedNode ?? '');
   const neighboursPerMember = $derived((2 * workingPairs.length) / members.length);
   const note = $derived(words.ringNote(neighboursPerMember));
   /**
@@ -48,11 +48,11 @@
     if (isUnknown) return '';
     const writableNodes = members.filter((_node, index) => {
       const writesFail = writeForecasts[index]?.mark === 'danger';
-      const writesWorkOnlyLater = writeForecasts[index]?.isLater === true;
+      const writesWorkOnlyLater = writeForecasts[index]?.isDelayed === true;
       return !writesFail && !writesWorkOnlyLater;
     });
     const outcome = writableNodes.length === 0 ? words.ringNoWrites : words.ringWrites(formatNodeList(writableNodes));
-    return `${words.forecast(database.short)}: ${outcome}`;
+    return `${words.forecastFor(database.short)}: ${outcome}`;
   });
 </script>
 
@@ -60,8 +60,8 @@
   <path class="links" class:dense={workingPairs.length > 40} d={buildPath(workingPairs)} />
   <path class="focused" d={buildPath(workingPairs.filter((pair) => pair.includes(focusedNode)))} />
 </Lines>
-<div class="title" role="group" aria-label={words.ring} style:width="{canvas.layout.bounds.width - 32}px">
-  <p class="cut dim" title="{words.ring} {note}"><b>{words.ring}</b> {note}</p>
+<div class="title" role="group" aria-label={words.ringTitle} style:width="{canvas.layout.bounds.width - 32}px">
+  <p class="cut dim" title="{words.ringTitle} {note}"><b>{words.ringTitle}</b> {note}</p>
   <p class="cut sub t12" title={forecastText}>{forecastText}</p>
 </div>
 

@@ -3,12 +3,12 @@
   import { findForecastDatabase, forecastPartitionSide } from '../../../../shared/verdict/side-forecast.ts';
   import Mark from '../../../parts/mark.svelte';
   import { getLab } from '../../lab-state.svelte.ts';
-  import { getSideLetter } from '../../links/sides.ts';
+  import { getSideName } from '../../links/sides.ts';
   import { labWords } from '../../words.ts';
   import type { PartitionZone } from '../layout.ts';
   import { sideFooterHeights } from './arrange.ts';
   import { describeClientResults } from './client-results.ts';
-  import { sideWords as words } from './words.ts';
+  import { partitionWords as words } from './words.ts';
 
   /**
    * The frame around one side of a partition in the Cluster view. Its footer says whether a client on that side can
@@ -23,7 +23,7 @@
   let { zone, index, client }: Props = $props();
   const lab = getLab();
 
-  const title = $derived(labWords.links.sideTitle(getSideLetter(index)));
+  const title = $derived(labWords.links.sideTitle(getSideName(index)));
   const database = $derived(
     lab.view === null ? undefined : findForecastDatabase(lab.view, lab.recipe?.drills?.database),
   );
@@ -33,7 +33,7 @@
   const measured = $derived(client === null ? null : describeClientResults(client));
   const abilities = $derived(measured ?? forecast);
   const resultOriginText = $derived(
-    measured === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''),
+    measured === null ? words.forecastFor(database?.short ?? '') : words.measuredOn(client?.node ?? ''),
   );
 </script>
 
@@ -43,14 +43,16 @@
   aria-label={title}
   style="left:{zone.left}px;top:{zone.top}px;width:{zone.right - zone.left}px;height:{zone.bottom - zone.top}px"
 >
-  <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.has}>{forecast?.has}</span></p>
+  <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.roleSummary}>{forecast?.roleSummary}</span></p>
   {#if abilities !== null}
-    <div class="client" style:height="{zone.footer}px">
+    <div class="client" style:height="{zone.footerHeight}px">
       <p class="dim t12 cut" title={resultOriginText}>{resultOriginText}</p>
-      {#each [abilities.writes, abilities.reads] as { mark, text, why }, position (position)}
+      {#each [abilities.writes, abilities.reads] as { mark, text, reason: why }, position (position)}
         <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
           <Mark kind={mark} size={14} /><b class="cut">{text}</b>
-          {#if why !== '' && zone.footer === sideFooterHeights.whole}<span class="sub t12 cut">{why}</span>{/if}
+          {#if why !== '' && zone.footerHeight === sideFooterHeights.withReasons}<span class="sub t12 cut">
+              {why}
+            </span>{/if}
         </div>
       {/each}
     </div>

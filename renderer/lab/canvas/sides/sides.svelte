@@ -8,7 +8,7 @@
   import type { PartitionZone } from '../layout.ts';
   import Side from './side.svelte';
   import { buildStraightArrowPath, buildPartitionNetworkPath } from './lines.ts';
-  import { sideWords as words } from './words.ts';
+  import { partitionWords as words } from './words.ts';
 
   /**
    * Depicts a partition in the Cluster view: a frame for each side, the cuts between the sides, and either the
@@ -37,7 +37,7 @@
     }),
   );
   const arrows = $derived(
-    (lab.layers.replication ? lab.links : []).flatMap((link) => {
+    (lab.layers.replication ? lab.replicationLinks : []).flatMap((link) => {
       const [from, to] = [canvas.positions.get(link.from ?? ''), canvas.positions.get(link.to)];
       return from === undefined || to === undefined
         ? []
@@ -49,7 +49,7 @@
 
 {#each zones as zone, index (index)}
   {#if zone.side !== null}
-    {@const showsPresent = lab.past.shownTime === null}
+    {@const showsPresent = lab.pastViews.shownTime === null}
     <Side {zone} index={zone.side} client={showsPresent ? writing.findSideClient(zone.nodes) : null} />
   {/if}
 {/each}
@@ -60,14 +60,14 @@
 </Lines>
 {#each cuts as { zone, x }, index (index)}
   <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">
-    {#if faultNumber > 0}<FaultNumber number={faultNumber} />{/if}{words.cut}
+    {#if faultNumber > 0}<FaultNumber number={faultNumber} />{/if}{words.cutLabel}
   </b>
   <!-- Label a middle zone, if it is wide enough and has space above its topmost node. -->
   {#if isMiddleZone(zone) && zone.right - zone.left > 140}
     {@const nodesTop =
       Math.min(...zone.nodes.map((node) => canvas.positions.get(node)?.y ?? 0)) - canvas.nodeWorldSize.height / 2}
     {#if nodesTop > zone.top + 60}<span class="label between t12" style="left:{x}px;top:{nodesTop - 22}px">
-        {words.between}
+        {words.reachesAllSides}
       </span>{/if}
   {/if}
 {/each}

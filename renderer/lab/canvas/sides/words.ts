@@ -1,19 +1,19 @@
 /** The texts of the partition picture in the Cluster view. */
-export const sideWords = {
-  forecast: (database: string) => `Forecast for a client of ${database}`,
-  tried: (node: string) => `Tried by a client on ${node}`,
-  cut: 'cut',
-  between: 'reaches all sides',
-  ring: 'Ring',
+export const partitionWords = {
+  forecastFor: (database: string) => `Forecast for a client of ${database}`,
+  measuredOn: (node: string) => `Tried by a client on ${node}`,
+  cutLabel: 'cut',
+  reachesAllSides: 'reaches all sides',
+  ringTitle: 'Ring',
   ringNote: (neighbourCount: number) =>
     `each member reaches its ${neighbourCount} neighbours. The lines are the links that work`,
   ringWrites: (nodes: string) => `clients on ${nodes} can write`,
   ringNoWrites: 'no client can write now',
   canWrite: 'Can write',
-  atRisk: 'Can write, but the writes are at risk',
+  canWriteAtRisk: 'Can write, but the writes are at risk',
   cannotWrite: 'Cannot write',
-  counts: (acknowledgedCount: number, failedCount: number) =>
+  writeCounts: (acknowledgedCount: number, failedCount: number) =>
     `${acknowledgedCount} acknowledged, ${failedCount} failed`,
-  noRead: 'No read was tried yet',
-  reads: { current: 'Can read', stale: 'Can read, but the data is old', failed: 'Cannot read' },
+  noReadYet: 'No read was tried yet',
+  readOutcomes: { current: 'Can read', stale: 'Can read, but the data is old', failed: 'Cannot read' },
 } as const;

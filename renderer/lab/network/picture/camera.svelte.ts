@@ -16,7 +16,7 @@ import {
  * The smallest zooms at which the diagram still draws the names of its boxes (switches and routers), and their rows of
  * ports.
  */
-const minZoomToDraw = { names: 0.3, rows: 0.58 };
+const minZoomToDraw = { boxNames: 0.3, portRows: 0.58 };
 /** The margins that keep the diagram clear of the controls, in CSS pixels. */
 const margin = { top: 44, bottom: 48, side: 16 };
 
@@ -76,7 +76,7 @@ export class DiagramCamera {
    * Until the user has positioned the diagram, it is centred and fitted, but never so small that names disappear.
    * Afterwards, a new layout only shifts the viewport so that the box nearest to the centre stays in place.
    */
-  readonly follow = (): void => {
+  readonly adaptToLayout = (): void => {
     const freeArea = this.#freeArea;
     const diagramBounds = this.#diagramBounds;
     const { layout } = this.getFraming();
@@ -84,7 +84,7 @@ export class DiagramCamera {
     this.#previousLayout = layout;
     untrack(() => {
       if (!this.isPositionedByUser) {
-        const zoom = Math.max(minZoomToDraw.names, getFittingZoom(diagramBounds, freeArea));
+        const zoom = Math.max(minZoomToDraw.boxNames, getFittingZoom(diagramBounds, freeArea));
         this.#setViewport(getCentredViewport(diagramBounds, freeArea, zoom));
       } else if (previousLayout !== null && previousLayout !== layout)
         this.#setViewport(getAnchoredViewport(this.viewport, freeArea, previousLayout, layout));
@@ -96,13 +96,13 @@ export class DiagramCamera {
     const zoom = getFittingZoom(this.#diagramBounds, this.#freeArea);
     // Automatic fitting never zooms out so far that names disappear. If the whole diagram needs that, count this as the
     // user's position, so that automatic fitting does not zoom in again.
-    this.isPositionedByUser = zoom < minZoomToDraw.names;
+    this.isPositionedByUser = zoom < minZoomToDraw.boxNames;
     this.#setViewport(getCentredViewport(this.#diagramBounds, this.#freeArea, zoom));
   }
 
   /** Zooms around the centre of the free area, within the zoom limits. */
   zoomBy(factor: number): void {
-    const zoom = Math.min(diagramZoomRange.most, Math.max(diagramZoomRange.least, this.viewport.zoom * factor));
+    const zoom = Math.min(diagramZoomRange.max, Math.max(diagramZoomRange.min, this.viewport.zoom * factor));
     this.#setViewportAsUser(getCentredViewport(screenToWorldRect(this.#freeArea, this.viewport), this.#freeArea, zoom));
   }
 
@@ -116,7 +116,7 @@ export class DiagramCamera {
    * @param needsRows whether to zoom in too, if the rows of ports are not drawn
    */
   reveal(rect: DiagramRect, needsRows: boolean): void {
-    const zoom = needsRows && this.viewport.zoom < minZoomToDraw.rows ? 1 : this.viewport.zoom;
+    const zoom = needsRows && this.viewport.zoom < minZoomToDraw.portRows ? 1 : this.viewport.zoom;
     if (zoom === this.viewport.zoom && isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport))) return;
     this.#setViewportAsUser(getCentredViewport({ ...getRectCentre(rect), width: 0, height: 0 }, this.#freeArea, zoom));
   }
@@ -125,9 +125,9 @@ export class DiagramCamera {
    * Centres a rectangle (in world units), and zooms to fit it. Does nothing if the rectangle is already fully visible
    * and readable.
    */
-  frame(rect: DiagramRect): void {
+  zoomToRect(rect: DiagramRect): void {
     const zoom = getFittingZoom(rect, this.#freeArea);
-    const isReadable = this.viewport.zoom >= Math.min(zoom, minZoomToDraw.rows);
+    const isReadable = this.viewport.zoom >= Math.min(zoom, minZoomToDraw.portRows);
     if (!isReadable || !isWithinRect(rect, screenToWorldRect(this.#freeArea, this.viewport)))
       this.#setViewportAsUser(getCentredViewport(rect, this.#freeArea, zoom));
   }

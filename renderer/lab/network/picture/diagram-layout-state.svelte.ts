@@ -1,14 +1,14 @@
 import { untrack } from 'svelte';
 import type { NetworkDiagram } from './diagram.ts';
 import type { ElkWorker } from './elk.ts';
-import { buildDiagramLayout, planDiagramLayout, type LaidOutDiagram, type DiagramLayoutPlan } from './layout.ts';
+import { buildDiagramLayout, buildDiagramLayoutInput, type LaidOutDiagram, type DiagramLayoutInput } from './layout.ts';
 
 /** A diagram to be laid out. */
 interface LayoutRequest {
   readonly diagram: NetworkDiagram;
-  readonly plan: DiagramLayoutPlan;
+  readonly plan: DiagramLayoutInput;
   /** The serialised plan. Diagrams with the same plan have the same layout. */
-  readonly key: string;
+  readonly planKey: string;
   /** The serialised `plan.graph`, which is the part that ELK lays out. */
   readonly graphKey: string;
 }
@@ -23,22 +23,24 @@ interface LayoutRequest {
 export class DiagramLayoutState {
   readonly #currentRequest: LayoutRequest | null;
   /** The graph that ELK laid out last, and the newest request for which that graph is valid. */
-  #elkResult = $state.raw<{ readonly of: LayoutRequest; readonly graph: DiagramLayoutPlan['graph'] } | null>(null);
+  #elkResult = $state.raw<{ readonly request: LayoutRequest; readonly graph: DiagramLayoutInput['graph'] } | null>(
+    null,
+  );
   #errorMessage = $state.raw<string | null>(null);
   #wantedRequest: LayoutRequest | null = null;
   #isRunning = false;
-  readonly #laidOutPlanKey = $derived(this.#elkResult?.of.key);
+  readonly #laidOutPlanKey = $derived(this.#elkResult?.request.planKey);
   // Depend only on the plan's key, so that a new diagram with the same plan reuses the layout.
   readonly #layout = $derived(
     this.#laidOutPlanKey === undefined
       ? null
-      : untrack(() => this.#elkResult && buildDiagramLayout(this.#elkResult.of.plan, this.#elkResult.graph)),
+      : untrack(() => this.#elkResult && buildDiagramLayout(this.#elkResult.request.plan, this.#elkResult.graph)),
   );
   /** The diagram with its layout. The previous picture stays until the next one is ready. Null before the first one. */
   readonly picture: LaidOutDiagram | null = $derived(
     this.#layout === null || this.#elkResult === null
       ? null
-      : { diagram: this.#elkResult.of.diagram, layout: this.#layout },
+      : { diagram: this.#elkResult.request.diagram, layout: this.#layout },
   );
 
   constructor(
@@ -48,9 +50,14 @@ export class DiagramLayoutState {
     this.#currentRequest = $derived.by(() => {
       const diagram = getDiagram();
       if (diagram === null) return null;
-      const plan = planDiagramLayout(diagram);
+      const plan = buildDiagramLayoutInput(diagram);
       const graphKey = JSON.stringify(plan.graph);
-      return { diagram, plan, graphKey, key: graphKey + JSON.stringify([plan.unconnectedBoxes, plan.reversedLineIds]) };
+      return {
+        diagram,
+        plan,
+        graphKey,
+        planKey: graphKey + JSON.stringify([plan.unconnectedBoxes, plan.reversedLineIds]),
+      };
     });
   }
 
@@ -65,7 +72,7 @@ export class DiagramLayoutState {
   }
 
   /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
-  readonly follow = (): (() => void) => {
+  readonly trackDiagram = (): (() => void) => {
     this.#wantedRequest = this.#errorMessage === null ? this.#currentRequest : null;
     if (this.#currentRequest === null) this.#elkResult = null;
     if (!this.#isRunning) untrack(() => void this.#layOutWantedRequest());
@@ -79,14 +86,14 @@ export class DiagramLayoutState {
       // `#wantedRequest` can change during the `await`. Repeat until the wanted request is laid out, or none is wanted.
       for (
         let request = this.#wantedRequest;
-        request !== null && request !== this.#elkResult?.of;
+        request !== null && request !== this.#elkResult?.request;
         request = this.#wantedRequest
       ) {
-        const reusableGraph = request.graphKey === this.#elkResult?.of.graphKey ? this.#elkResult.graph : null;
+        const reusableGraph = request.graphKey === this.#elkResult?.request.graphKey ? this.#elkResult.graph : null;
         const isEmpty = request.plan.graph.children?.length === 0;
         const graph = reusableGraph ?? (isEmpty ? request.plan.graph : await this.elk.layout(request.plan.graph));
         // Discard the result if no diagram is wanted any more.
-        if (this.#wantedRequest !== null) this.#elkResult = { of: request, graph };
+        if (this.#wantedRequest !== null) this.#elkResult = { request, graph };
       }
     } catch (error) {
       this.#errorMessage = error instanceof Error ? error.message : String(error);

@@ -61,8 +61,8 @@ export interface DiagramRow {
 /** A connection between two boxes in the diagram. */
 export interface DiagramLine {
   readonly id: string;
-  readonly from: string;
-  readonly to: string;
+  readonly fromBoxId: string;
+  readonly toBoxId: string;
   /** The ids of the ports at the two ends, in the order of the boxes. */
   readonly ports: readonly [string, string];
   readonly name: string;
@@ -81,8 +81,8 @@ export interface DiagramLine {
 /** What the diagram highlights: the trace, the search results and the selection. */
 export interface DiagramHighlights {
   readonly trace: PacketTrace | null;
-  readonly found: readonly string[];
-  readonly selected: string | null;
+  readonly searchMatchIds: readonly string[];
+  readonly selectedId: string | null;
 }
 
 /**
@@ -95,8 +95,8 @@ export const maxPortRows = 6;
 interface DiagramContext {
   readonly network: IndexedNetwork;
   readonly hops: readonly (TraceHop & DiagramHop)[];
-  readonly found: ReadonlySet<string>;
-  readonly selected: string | null;
+  readonly searchMatchIds: ReadonlySet<string>;
+  readonly selectedId: string | null;
 }
 
 /**
@@ -107,7 +107,7 @@ interface DiagramContext {
  */
 export function buildNetworkDiagram(
   network: IndexedNetwork,
-  { trace, found, selected }: DiagramHighlights,
+  { trace, searchMatchIds, selectedId }: DiagramHighlights,
 ): NetworkDiagram {
   const { hops: outboundHops = [], answer: replyHops = [] } = trace ?? {};
   const hops = [...outboundHops, ...replyHops].flatMap((hop, index): (TraceHop & DiagramHop)[] => {
@@ -115,7 +115,7 @@ export function buildNetworkDiagram(
     const isMarked = !isReply || hop === findStoppingHop(replyHops);
     return isMarked ? [{ ...hop, number: index + 1, isReply }] : [];
   });
-  const context = { network, hops, found: new Set(found), selected };
+  const context = { network, hops, searchMatchIds: new Set(searchMatchIds), selectedId };
   return {
     boxes: [
       ...network.routers.map((router) => buildRouterBox(context, router)),
@@ -149,7 +149,7 @@ const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.
 
 /** Builds a switch's box. The detail text is the first subnet, e.g. `10.0.0.0/24 +2` if there are two more. */
 function buildSwitchBox(context: DiagramContext, owner: LogicalSwitch): DiagramBox {
-  const { network, found } = context;
+  const { network, searchMatchIds } = context;
   const [subnet, ...otherSubnets] = owner.subnets;
   const isRouted = owner.ports.some(({ id }) => network.peers.get(id)?.kind === 'router');
   const subnetsText = subnet === undefined || otherSubnets.length === 0 ? subnet : `${subnet} +${otherSubnets.length}`;
@@ -162,7 +162,7 @@ function buildSwitchBox(context: DiagramContext, owner: LogicalSwitch): DiagramB
     isUplink: owner.ports.some(({ id, type }) => type === 'localnet' || isGateway(network.peers.get(id))),
     rows: [...buildRuleRows(context, owner), ...buildPortRows(context, ports)],
     hop: findHop(context, owner.id),
-    isSearchMatch: found.has(owner.id),
+    isSearchMatch: searchMatchIds.has(owner.id),
   };
 }
 
@@ -170,7 +170,8 @@ function buildSwitchBox(context: DiagramContext, owner: LogicalSwitch): DiagramB
 function buildRouterBox(context: DiagramContext, owner: LogicalRouter): DiagramBox {
   const { pinnedTo, enabled, routes, nat } = owner;
   const pinnedNode = pinnedTo === null ? null : getChassisLabel(pinnedTo);
-  const formatPinnedNode = (name: string) => (pinnedTo?.runs === true ? words.on(name) : networkWords.isDown(name));
+  const formatPinnedNode = (name: string) =>
+    pinnedTo?.runs === true ? words.onNode(name) : networkWords.nodeIsDown(name);
   const detailParts = [
     enabled ? '' : networkWords.states.disabled,
     pinnedNode === null ? '' : formatPinnedNode(pinnedNode),
@@ -190,7 +191,7 @@ function buildRouterBox(context: DiagramContext, owner: LogicalRouter): DiagramB
     isUplink: false,
     rows: buildPortRows(context, ports),
     hop: findHop(context, owner.id),
-    isSearchMatch: context.found.has(owner.id),
+    isSearchMatch: context.searchMatchIds.has(owner.id),
   };
 }
 
@@ -231,7 +232,7 @@ function buildPortRows(context: DiagramContext, allPorts: readonly OwnedPort[]):
   const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
   const rows = ports.map((port) => buildPortRow(context, port));
   if (rows.length <= maxPortRows) return rows;
-  const shownRows = new Set(rows.filter(({ id, hop }) => hop !== null || id === context.selected));
+  const shownRows = new Set(rows.filter(({ id, hop }) => hop !== null || id === context.selectedId));
   const preferredRows = [
     ...rows.filter(({ isSearchMatch }) => isSearchMatch),
     ...rows.filter(({ status }) => status.tone === 'fault'),
@@ -242,7 +243,7 @@ function buildPortRows(context: DiagramContext, allPorts: readonly OwnedPort[]):
   const name = shownRows.size === 0 ? networkWords.ports(hiddenPorts.length) : words.morePorts(hiddenPorts.length);
   const hiddenSwitchPorts = hiddenPorts.flatMap(({ kind, port }) => (kind === 'switch' ? port : []));
   const hiddenPortsRow = buildSummaryRow('more', name, summarisePortProblems(hiddenSwitchPorts));
-  const isSearchMatch = hiddenPorts.some(({ port }) => context.found.has(port.id));
+  const isSearchMatch = hiddenPorts.some(({ port }) => context.searchMatchIds.has(port.id));
   const summaryRow: DiagramRow = { ...hiddenPortsRow, isSearchMatch };
   return [...rows.filter((row) => shownRows.has(row)), ...(hiddenPorts.length === 0 ? [] : [summaryRow])];
 }
@@ -262,7 +263,7 @@ function buildPortRow(context: DiagramContext, ownedPort: OwnedPort): DiagramRow
     address: addresses[0] ?? '',
     status,
     hop: findHop(context, port.id),
-    isSearchMatch: context.found.has(port.id),
+    isSearchMatch: context.searchMatchIds.has(port.id),
   };
 }
 
@@ -270,7 +271,7 @@ function buildPortRow(context: DiagramContext, ownedPort: OwnedPort): DiagramRow
  * Builds the line between the connected ports `a` and `b`. Its label has the addresses of the router ports among them,
  * without prefix lengths. It has a status only if a port is disabled or is a gateway.
  */
-function buildLine({ network, hops, found }: DiagramContext, { id, a, b }: PortConnection): DiagramLine {
+function buildLine({ network, hops, searchMatchIds }: DiagramContext, { id, a, b }: PortConnection): DiagramLine {
   const routerPorts = [a, b].flatMap((end) => (end.kind === 'router' ? end.port : []));
   const gatewayPort = routerPorts.find(({ gateways }) => gateways.length > 0);
   const disabledStatus = { text: networkWords.states.disabled, tone: 'fault' } as const;
@@ -281,8 +282,8 @@ function buildLine({ network, hops, found }: DiagramContext, { id, a, b }: PortC
     hops.find((hop) => hop.state === 'passed' && hop.id === owner.id && hop.outPort === port.name)?.number ?? null;
   return {
     id,
-    from: a.owner.id,
-    to: b.owner.id,
+    fromBoxId: a.owner.id,
+    toBoxId: b.owner.id,
     ports: [a.port.id, b.port.id],
     name: words.connection(getRowTitle(a.port), getRowTitle(b.port)),
     address: addresses.length === 0 ? getRowTitle(a.port) : addresses.join(', '),
@@ -292,6 +293,6 @@ function buildLine({ network, hops, found }: DiagramContext, { id, a, b }: PortC
       ...(gatewayPort?.gateways.map((chassis) => networkWords.gatewayOn(getChassisLabel(chassis))) ?? []),
     ],
     leavingHopNumbers: [findLeavingHopNumber(a), findLeavingHopNumber(b)],
-    isSearchMatch: found.has(a.port.id) || found.has(b.port.id),
+    isSearchMatch: searchMatchIds.has(a.port.id) || searchMatchIds.has(b.port.id),
   };
 }

@@ -1,7 +1,14 @@
 import type { NetworkObjectStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
 import type { DiagramBox, DiagramRow, DiagramHop } from './diagram.ts';
-import { rectShape, iconShape, textShape, getRectCentre, toPaint, buildRoundedRectPath } from './shapes.ts';
+import {
+  buildRectShape,
+  buildIconShape,
+  buildTextShape,
+  getRectCentre,
+  toPaint,
+  buildRoundedRectPath,
+} from './shapes.ts';
 import type {
   ColourToken,
   DiagramFigure,
@@ -15,7 +22,7 @@ import { diagramFonts, boxMeasures, getMaxTextWidth } from './sizes.ts';
 import { truncateMiddle, estimateTextWidth, type DiagramFont } from './text.ts';
 
 const words = networkWords.picture;
-const { side: padding, gap } = boxMeasures;
+const { sidePadding: padding, textGap } = boxMeasures;
 
 /** The largest text scale at which texts fit into rows. Above it, a box shows only its name. */
 export const maxRowScale = 1.6;
@@ -39,23 +46,23 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
   const showsRows = scale <= maxRowScale;
   const cornerRadius = box.kind === 'router' ? 24 : 8;
   const outline = buildRoundedRectPath(bounds, cornerRadius);
-  const headerRect = showsRows ? { ...bounds, height: boxMeasures.head[box.kind] } : bounds;
+  const headerRect = showsRows ? { ...bounds, height: boxMeasures.headerHeight[box.kind] } : bounds;
   const rows = showsRows ? drawRows(box, bounds, scale) : [];
   const detail = getDetail(box);
-  const accessibleName = joinParts(`${words.box[box.kind]} ${box.name}`, detail.text);
+  const accessibleName = joinParts(`${words.boxKinds[box.kind]} ${box.name}`, detail.text);
   const divider = { d: `M${bounds.x} ${headerRect.y + headerRect.height}h${bounds.width}`, stroke: toPaint('line') };
   const drawHeader = box.kind === 'router' ? drawRouterHeader : drawSwitchHeader;
   const headerShapes = showsRows ? drawHeader({ ...box, detail }, headerRect, scale) : drawNameOnly(box, bounds, scale);
   // Only port rows have a `key` and become targets. Summary rows are plain shapes.
   return {
-    outline,
-    shapes: [
+    selectionOutline: outline,
+    backgroundShapes: [
       drawFrame(box, outline, showsRows, scale),
       ...(rows.length === 0 ? [] : [{ tag: 'path', attributes: divider } as const]),
       ...rows.flatMap((row) => ('key' in row ? [] : row.shapes)),
     ],
     targets: [
-      { key: box.id, ids: [box.id], name: accessibleName, bounds: headerRect, shapes: headerShapes },
+      { key: box.id, objectIds: [box.id], name: accessibleName, bounds: headerRect, shapes: headerShapes },
       ...rows.filter((row) => 'key' in row),
     ],
   };
@@ -68,8 +75,8 @@ export function drawDiagramBox(box: DiagramBox, bounds: DiagramRect, scale: numb
 function getDetail({ hop, detail }: DiagramBox): NetworkObjectStatus {
   if (hop?.isReply !== true) return detail;
   return hop.state === 'dropped'
-    ? { text: words.answerDropped, tone: 'fault' }
-    : { text: words.answerUnknown, tone: 'plain' };
+    ? { text: words.replyDropped, tone: 'fault' }
+    : { text: words.replyUnknown, tone: 'plain' };
 }
 
 /**
@@ -99,7 +106,13 @@ function drawNameOnly({ kind, name }: DiagramBox, bounds: DiagramRect, scale: nu
   const font = scaleFont(kind === 'router' ? diagramFonts.bold : diagramFonts.plain, scale);
   if (font.size > bounds.height + 8) return [];
   return [
-    textShape(truncateMiddle(name, font, bounds.width - 2 * padding), getRectCentre(bounds), font, 'ink', 'middle'),
+    buildTextShape(
+      truncateMiddle(name, font, bounds.width - 2 * padding),
+      getRectCentre(bounds),
+      font,
+      'ink',
+      'middle',
+    ),
   ];
 }
 
@@ -111,7 +124,7 @@ function drawHopOrIcon(
   size: number,
   colour: ColourToken,
 ): readonly SvgShape[] {
-  if (hop === null) return [iconShape(name, at, size, colour)];
+  if (hop === null) return [buildIconShape(name, at, size, colour)];
   const [fill, ink] = {
     passed: ['accent', 'on-accent'],
     dropped: ['danger', 'surface'],
@@ -121,8 +134,8 @@ function drawHopOrIcon(
   const stroke = toPaint(hop.state === 'unreached' ? 'edge' : fill);
   return [
     { tag: 'circle', attributes: { cx: at.x, cy: at.y, r: size / 2 + 1, fill: toPaint(fill), stroke } } as const,
-    textShape(String(hop.number), at, { size: size * 0.79, isBold: true }, ink, 'middle'),
-  ].map((shape) => ({ ...shape, hop: hop.number }));
+    buildTextShape(String(hop.number), at, { size: size * 0.79, isBold: true }, ink, 'middle'),
+  ].map((shape) => ({ ...shape, hopNumber: hop.number }));
 }
 
 /** Shrinks a rectangle by `dx` at the left and right, and by `dy` at the top and bottom. */
@@ -138,7 +151,11 @@ function getColumns(x: number, scale: number) {
   const unscaledSize = 14;
   const size = unscaledSize * Math.min(scale, 1.4);
   // The text moves right by as much as the icon has grown.
-  return { size, icon: x + padding + 1 + size / 2, text: x + boxMeasures.text - unscaledSize + size };
+  return {
+    iconSize: size,
+    iconCentreX: x + padding + 1 + size / 2,
+    textX: x + boxMeasures.textIndent - unscaledSize + size,
+  };
 }
 
 /** Draws a switch's header in one line: the icon, the name and, if it fits, the right-aligned detail text. */
@@ -153,15 +170,15 @@ function drawSwitchHeader(
   const font = scaleFont(diagramFonts.switch, scale);
   const isDetailAnAddress = /\d/.test(detail.text);
   const detailFont = scaleFont(isDetailAnAddress ? diagramFonts.mono : diagramFonts.plain, scale);
-  const title = truncateMiddle(name, font, rightEdge - columns.text);
+  const title = truncateMiddle(name, font, rightEdge - columns.textX);
   const isDetailFitting =
-    columns.text + estimateTextWidth(title, font) + gap + estimateTextWidth(detail.text, detailFont) <= rightEdge;
+    columns.textX + estimateTextWidth(title, font) + textGap + estimateTextWidth(detail.text, detailFont) <= rightEdge;
   return [
-    ...(isSearchMatch ? [rectShape(inset(headerRect, 3, 3), 5, 'accent-soft')] : []),
-    ...drawHopOrIcon(hop, 'switch', { x: columns.icon, y }, columns.size, 'ink-2'),
-    textShape(title, { x: columns.text, y }, font, 'ink'),
+    ...(isSearchMatch ? [buildRectShape(inset(headerRect, 3, 3), 5, 'accent-soft')] : []),
+    ...drawHopOrIcon(hop, 'switch', { x: columns.iconCentreX, y }, columns.iconSize, 'ink-2'),
+    buildTextShape(title, { x: columns.textX, y }, font, 'ink'),
     ...(isDetailFitting
-      ? [textShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')]
+      ? [buildTextShape(detail.text, { x: rightEdge, y }, detailFont, colourByTone[detail.tone], 'end')]
       : []),
   ];
 }
@@ -175,7 +192,7 @@ function drawRouterHeader(
   const { y } = getRectCentre(headerRect);
   const iconCentre = { x: headerRect.x + 27, y };
   // The icon has a square as wide as the header is tall, and the texts start after that square.
-  const x = headerRect.x + boxMeasures.head.router;
+  const x = headerRect.x + boxMeasures.headerHeight.router;
   const textWidth = headerRect.x + headerRect.width - padding - x;
   const font = scaleFont(diagramFonts.router, Math.max(1, scale * 0.85));
   const detailFont = scaleFont(diagramFonts.plain, scale);
@@ -189,11 +206,11 @@ function drawRouterHeader(
     truncateMiddle(detail.text, detailFont, textWidth);
   const lineOffset = 7 + 2.5 * scale;
   return [
-    ...(isSearchMatch ? [rectShape(inset(headerRect, 3, 3), 21, 'accent-soft')] : []),
+    ...(isSearchMatch ? [buildRectShape(inset(headerRect, 3, 3), 21, 'accent-soft')] : []),
     { tag: 'circle', attributes: { cx: iconCentre.x, cy: y, r: 18, fill: toPaint('hover') } },
     ...drawHopOrIcon(hop, 'router', iconCentre, 20, 'ink-2'),
-    textShape(truncateMiddle(name, font, textWidth), { x, y: y - lineOffset }, font, 'ink'),
-    textShape(text, { x, y: y + lineOffset }, detailFont, colourByTone[detail.tone]),
+    buildTextShape(truncateMiddle(name, font, textWidth), { x, y: y - lineOffset }, font, 'ink'),
+    buildTextShape(text, { x, y: y + lineOffset }, detailFont, colourByTone[detail.tone]),
   ];
 }
 
@@ -216,27 +233,28 @@ function drawRows(
   const getColumnWidth = (textOf: (row: DiagramRow) => string, font: DiagramFont) =>
     getMaxTextWidth(portRows.map(textOf), font);
   const namesWidth = getColumnWidth(({ name }) => name, boldFont);
-  const rowTextWidth = rightEdge - columns.text;
+  const rowTextWidth = rightEdge - columns.textX;
   const usualStatusWidth = rowTextWidth * 0.55;
   // A status may use its usual share of the row, and also any width that short names leave unused. The extra width
   // matters because a status is shortened in the middle, where `node-2 down` has the node's number.
-  const maxStatusWidth = Math.max(usualStatusWidth, rowTextWidth - namesWidth - gap);
+  const maxStatusWidth = Math.max(usualStatusWidth, rowTextWidth - namesWidth - textGap);
   const getStatusText = ({ id, status }: DiagramRow) =>
     truncateMiddle(status.text, plainFont, id === null ? usualStatusWidth : maxStatusWidth);
-  const widthLeftOfStatus = rowTextWidth - getColumnWidth(getStatusText, plainFont) - gap;
+  const widthLeftOfStatus = rowTextWidth - getColumnWidth(getStatusText, plainFont) - textGap;
   const addressesWidth = getColumnWidth(({ address }) => address, monoFont);
-  const hasAddresses = addressesWidth > 0 && (scale === 1 || namesWidth + gap + addressesWidth <= widthLeftOfStatus);
+  const hasAddresses =
+    addressesWidth > 0 && (scale === 1 || namesWidth + textGap + addressesWidth <= widthLeftOfStatus);
   // Names are shortened to make space for addresses, but keep up to a third of the width that the two columns share.
   const maxNameWidth = hasAddresses
-    ? Math.min(namesWidth, Math.max(widthLeftOfStatus - gap - addressesWidth, widthLeftOfStatus / 3))
+    ? Math.min(namesWidth, Math.max(widthLeftOfStatus - textGap - addressesWidth, widthLeftOfStatus / 3))
     : widthLeftOfStatus;
 
   return rows.map((row, index) => {
     const { id, name, address, status, hop } = row;
     const rowRect = {
       ...bounds,
-      y: bounds.y + boxMeasures.head[kind] + index * boxMeasures.row + 1,
-      height: boxMeasures.row,
+      y: bounds.y + boxMeasures.headerHeight[kind] + index * boxMeasures.rowHeight + 1,
+      height: boxMeasures.rowHeight,
     };
     const { y } = getRectCentre(rowRect);
     const isSummaryRow = id === null;
@@ -244,7 +262,7 @@ function drawRows(
     if (hop?.state === 'dropped') highlight = 'danger';
     else if (hop?.state === 'passed') highlight = 'accent';
     const font = hop === null ? plainFont : boldFont;
-    const widthBesideStatus = rowTextWidth - estimateTextWidth(getStatusText(row), plainFont) - gap;
+    const widthBesideStatus = rowTextWidth - estimateTextWidth(getStatusText(row), plainFont) - textGap;
     // A summary row with a hop names the ACL that decided about the packet. Its status, the number of ACLs, is hidden
     // if the name needs the space.
     const hidesStatus = isSummaryRow && hop !== null && estimateTextWidth(name, font) > widthBesideStatus;
@@ -252,27 +270,33 @@ function drawRows(
     const maxTitleWidth = isSummaryRow ? summaryTitleWidth : maxNameWidth;
     const title = estimateTextWidth(name, font) > maxTitleWidth ? (row.shortName ?? name) : name;
     const ink = highlight ?? (isSummaryRow || status.tone === 'idle' ? 'ink-2' : 'ink');
-    const background = rectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
-    const addressAt = { x: columns.text + maxNameWidth + gap, y };
+    const background = buildRectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
+    const addressAt = { x: columns.textX + maxNameWidth + textGap, y };
     const searchBackground = row.isSearchMatch ? [background] : [];
     const backgroundShapes =
-      hop !== null && highlight !== null ? [{ ...background, hop: hop.number }] : searchBackground;
+      hop !== null && highlight !== null ? [{ ...background, hopNumber: hop.number }] : searchBackground;
     const iconColour = highlight ?? colourByTone[row.icon === 'fault' ? 'fault' : 'idle'];
     const shapes = [
       ...backgroundShapes,
-      ...drawHopOrIcon(isSummaryRow ? null : hop, row.icon, { x: columns.icon, y }, columns.size, iconColour),
-      textShape(truncateMiddle(title, font, maxTitleWidth), { x: columns.text, y }, font, ink),
+      ...drawHopOrIcon(
+        isSummaryRow ? null : hop,
+        row.icon,
+        { x: columns.iconCentreX, y },
+        columns.iconSize,
+        iconColour,
+      ),
+      buildTextShape(truncateMiddle(title, font, maxTitleWidth), { x: columns.textX, y }, font, ink),
       ...(hasAddresses
         ? [
-            textShape(
-              truncateMiddle(address, monoFont, widthLeftOfStatus - gap - maxNameWidth),
+            buildTextShape(
+              truncateMiddle(address, monoFont, widthLeftOfStatus - textGap - maxNameWidth),
               addressAt,
               monoFont,
               'ink-3',
             ),
           ]
         : []),
-      textShape(
+      buildTextShape(
         hidesStatus ? '' : getStatusText(row),
         { x: rightEdge, y },
         plainFont,
@@ -282,6 +306,6 @@ function drawRows(
     ].filter(({ text }) => text !== '');
     if (id === null) return { shapes };
     const accessibleName = joinParts(`${words.port} ${name}`, address, status.text);
-    return { key: id, ids: [id], name: accessibleName, bounds: inset(rowRect, 3, 1), shapes };
+    return { key: id, objectIds: [id], name: accessibleName, bounds: inset(rowRect, 3, 1), shapes };
   });
 }

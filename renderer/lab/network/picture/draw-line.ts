@@ -1,8 +1,8 @@
 import type { DiagramLine } from './diagram.ts';
 import { lineCornerRadius, type DiagramLinePath } from './layout.ts';
 import {
-  rectShape,
-  textShape,
+  buildRectShape,
+  buildTextShape,
   getRectCentre,
   toPaint,
   type DiagramFigure,
@@ -47,20 +47,20 @@ export function drawDiagramLine(
     if (hopNumber === null) return [];
     const travelledPoints = endIndex === 0 ? points : points.toReversed();
     return [
-      { tag: 'path', attributes: tracedAttributes, hop: hopNumber },
-      { ...drawArrowhead(travelledPoints, arrowheadScale), hop: hopNumber },
+      { tag: 'path', attributes: tracedAttributes, hopNumber },
+      { ...drawArrowhead(travelledPoints, arrowheadScale), hopNumber },
     ];
   });
   const accessibleName = [line.name, line.address, line.status?.text].filter(Boolean).join(', ');
   const labelShapes = [
-    ...(line.isSearchMatch ? [rectShape(labelBounds, /* radius */ 4, 'accent-soft')] : []),
+    ...(line.isSearchMatch ? [buildRectShape(labelBounds, /* radius */ 4, 'accent-soft')] : []),
     ...(hasTexts ? drawLabel(line, points, labelBounds, scale) : []),
   ];
   return {
-    outline: wholePath,
+    selectionOutline: wholePath,
     clickPath: unsharedPath,
-    shapes: [{ tag: 'path', attributes: plainAttributes }, ...tracedShapes],
-    targets: [{ key: line.id, ids: line.ports, name: accessibleName, bounds: labelBounds, shapes: labelShapes }],
+    backgroundShapes: [{ tag: 'path', attributes: plainAttributes }, ...tracedShapes],
+    targets: [{ key: line.id, objectIds: line.ports, name: accessibleName, bounds: labelBounds, shapes: labelShapes }],
   };
 }
 
@@ -77,10 +77,10 @@ function drawLabel(
   const font = { ...diagramFonts.small, size: diagramFonts.small.size * scale };
   const monoFont = { ...diagramFonts.smallMono, size: font.size };
   const statusText = truncateMiddle(status?.text ?? '', font, maxWidth);
-  const statusWidth = statusText === '' ? 0 : estimateTextWidth(statusText, font) + boxMeasures.gap;
+  const statusWidth = statusText === '' ? 0 : estimateTextWidth(statusText, font) + boxMeasures.textGap;
   const hasRoomForAddress = statusText === '' || statusWidth + estimateTextWidth(address, monoFont) <= maxWidth;
   const addressText = hasRoomForAddress ? truncateMiddle(address, monoFont, maxWidth) : '';
-  const gapAfterAddress = statusText === '' ? 0 : boxMeasures.gap;
+  const gapAfterAddress = statusText === '' ? 0 : boxMeasures.textGap;
   const addressWidth = addressText === '' ? 0 : estimateTextWidth(addressText, monoFont) + gapAfterAddress;
   const [maxDistanceX, maxDistanceY] = [6, 400];
   const isNearRightEdge = (point: DiagramPoint) =>
@@ -91,8 +91,8 @@ function drawLabel(
   const alignmentOffset = isLabelLeftOfLine ? maxWidth - addressWidth - estimateTextWidth(statusText, font) : 0;
   const x = labelBounds.x + padding + alignmentOffset;
   return [
-    textShape(addressText, { x, y }, monoFont, 'ink-3'),
-    textShape(statusText, { x: x + addressWidth, y }, font, status?.tone === 'fault' ? 'danger' : 'ink'),
+    buildTextShape(addressText, { x, y }, monoFont, 'ink-3'),
+    buildTextShape(statusText, { x: x + addressWidth, y }, font, status?.tone === 'fault' ? 'danger' : 'ink'),
   ].filter(({ text }) => text !== '');
 }
 

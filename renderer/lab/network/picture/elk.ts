@@ -52,7 +52,7 @@ export class ElkWorker {
         lastError = error;
       }
     }
-    throw new Error(words.notLoaded, { cause: lastError });
+    throw new Error(words.layoutNotLoaded, { cause: lastError });
   }
 
   /**
@@ -68,7 +68,7 @@ export class ElkWorker {
     try {
       return await new Promise<T>((resolve, reject) => {
         signal.throwIfAborted();
-        signal.addEventListener('abort', () => reject(new Error(words.tooSlow(responseTimeoutMs / 1000))));
+        signal.addEventListener('abort', () => reject(new Error(words.layoutTimedOut(responseTimeoutMs / 1000))));
         worker.onerror = ({ message: reason }) => reject(new Error(reason));
         worker.onmessage = ({ data: { data, error } }: MessageEvent<{ data: T; error?: Error }>) =>
           error === undefined ? resolve(data) : reject(new Error(error.message));

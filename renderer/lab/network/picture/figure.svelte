@@ -19,13 +19,15 @@
   const figure = $derived(placedFigure.draw(scale));
   const mainTarget = $derived(figure.targets[0]);
   const showsPortRows = $derived(figure.targets.length !== 1);
-  /** The objects whose selection outlines the whole figure. They include its ports if those have no rows of their own. */
-  const outliningIds = $derived(showsPortRows ? mainTarget.ids : placedFigure.ids);
+  /**
+   * The objects whose selection outlines the whole figure. They include its ports if those have no rows of their own.
+   */
+  const outliningIds = $derived(showsPortRows ? mainTarget.objectIds : placedFigure.objectIds);
   const isOutlined = $derived(outliningIds.includes(selectedId ?? ''));
 </script>
 
 {#snippet renderShapes(shapes: readonly SvgShape[])}
-  {#each shapes as { tag, attributes, text, hop }, index (index)}
+  {#each shapes as { tag, attributes, text, hopNumber: hop }, index (index)}
     <svelte:element
       this={tag}
       xmlns="http://www.w3.org/2000/svg"
@@ -41,17 +43,17 @@
 <!-- picture.svelte handles clicks and keys, using the `data-` attributes. -->
 <g
   class={placedFigure.kind}
-  data-select={mainTarget.ids[0]}
+  data-select={mainTarget.objectIds[0]}
   data-key={mainTarget.key}
   style:--scale={Math.min(scale, 8)}
 >
-  {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
+  {#if isOutlined}<path class="halo" d={figure.selectionOutline} />{/if}
   {#if figure.clickPath !== undefined}<path class="reach" d={figure.clickPath} />{/if}
   <g aria-hidden="true">
-    {@render renderShapes([...figure.shapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}
+    {@render renderShapes([...figure.backgroundShapes, ...figure.targets.flatMap(({ shapes }) => shapes)])}
   </g>
-  {#if isOutlined}<path class="outline" d={figure.outline} />{/if}
-  {#each figure.targets as { key, ids, name, bounds } (key)}
+  {#if isOutlined}<path class="outline" d={figure.selectionOutline} />{/if}
+  {#each figure.targets as { key, objectIds: ids, name, bounds } (key)}
     <rect
       class:row={key !== mainTarget.key}
       class="target"

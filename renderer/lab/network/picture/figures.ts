@@ -10,7 +10,7 @@ export interface PlacedFigure {
   /** The rectangle that contains the whole figure. */
   readonly bounds: DiagramRect;
   /** The ids of the network objects that the figure shows. */
-  readonly ids: readonly string[];
+  readonly objectIds: readonly string[];
   /** Builds the shapes. @param textScale see {@link getTextScale} */
   draw(textScale: number): DiagramFigure;
 }
@@ -29,7 +29,7 @@ export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly
       key: line.id,
       kind: 'line',
       bounds,
-      ids: line.ports,
+      objectIds: line.ports,
       draw: (textScale) => drawDiagramLine(line, linePath, textScale),
     };
   });
@@ -37,7 +37,13 @@ export function listPlacedFigures({ diagram, layout }: LaidOutDiagram): readonly
     const bounds = layout.boxes.get(box.id);
     if (bounds === undefined) return [];
     const ids = [box.id, ...box.rows.flatMap(({ id }) => id ?? [])];
-    return { key: box.id, kind: box.kind, bounds, ids, draw: (textScale) => drawDiagramBox(box, bounds, textScale) };
+    return {
+      key: box.id,
+      kind: box.kind,
+      bounds,
+      objectIds: ids,
+      draw: (textScale) => drawDiagramBox(box, bounds, textScale),
+    };
   });
   return [...lines, ...boxes];
 }

@@ -5,7 +5,7 @@ import type { DiagramPoint, DiagramRect } from './shapes.ts';
 import { measureDiagramBox, measureLineLabel } from './sizes.ts';
 
 /** The largest network that the Network view draws as a diagram. A larger one is listed instead. */
-export const maxDiagramSize = { boxes: 600, lines: 800 } as const;
+export const maxDiagramSize = { switchesAndRouters: 600, connections: 800 } as const;
 
 /**
  * The positions of a diagram's boxes (switches and routers) and lines (their connections) by id, in world units from
@@ -35,7 +35,7 @@ export interface LaidOutDiagram {
 }
 
 /** The input of a layout as plain data. Diagrams with equal inputs have the same layout. */
-export interface DiagramLayoutPlan {
+export interface DiagramLayoutInput {
   /** The connected boxes and their lines, as a graph for the layout engine ELK. */
   readonly graph: ElkNode;
   /** The ids of the lines whose direction is reversed in `graph`. */
@@ -83,26 +83,26 @@ const elkOptions = {
  * Lines are directed away from the roots. The roots are the uplinks (the boxes that lead out of OVN), and the first box
  * of each part of the network that has no uplink. A box's depth is the number of lines between the box and its root.
  */
-export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
-  const { order, depths } = orderBoxes(diagram);
-  const indexById = new Map(order.map(({ id }, index) => [id, index]));
+export function buildDiagramLayoutInput(diagram: NetworkDiagram): DiagramLayoutInput {
+  const { orderedBoxes, depthById } = orderBoxes(diagram);
+  const indexById = new Map(orderedBoxes.map(({ id }, index) => [id, index]));
   const getIndex = (id: string) => indexById.get(id) ?? 0;
   // A line points from the box with the lower rank to the box with the higher rank. Ranks compare by depth first, and
   // then by position in `orderedBoxes`.
-  const getRank = (id: string) => (depths.get(id) ?? 0) * order.length + getIndex(id);
+  const getRank = (id: string) => (depthById.get(id) ?? 0) * orderedBoxes.length + getIndex(id);
   const edges = diagram.lines
     .map((line) => {
-      const isReversed = getRank(line.from) > getRank(line.to);
+      const isReversed = getRank(line.fromBoxId) > getRank(line.toBoxId);
       return {
         line,
         isReversed,
-        source: isReversed ? line.to : line.from,
-        target: isReversed ? line.from : line.to,
+        source: isReversed ? line.toBoxId : line.fromBoxId,
+        target: isReversed ? line.fromBoxId : line.toBoxId,
       };
     })
     .toSorted((a, b) => getIndex(a.source) - getIndex(b.source) || getIndex(a.target) - getIndex(b.target));
   const layerSizes: number[] = [];
-  for (const depth of depths.values()) layerSizes[depth] = (layerSizes[depth] ?? 0) + 1;
+  for (const depth of depthById.values()) layerSizes[depth] = (layerSizes[depth] ?? 0) + 1;
   const outDegrees = new Map<string, number>();
   for (const { source } of edges) outDegrees.set(source, (outDegrees.get(source) ?? 0) + 1);
   // A box with many outgoing lines gets one ELK port. All those lines start at that port, which makes them a bus.
@@ -113,7 +113,7 @@ export function planDiagramLayout(diagram: NetworkDiagram): DiagramLayoutPlan {
     graph: {
       id: 'network',
       layoutOptions: { ...elkOptions, 'elk.direction': hasCrowdedLayer ? 'RIGHT' : 'DOWN' },
-      children: order.map((box, index) => ({
+      children: orderedBoxes.map((box, index) => ({
         ...toSizedBox(box),
         ports: listBusPorts(box.id).map((id) => ({ id })),
         layoutOptions: { 'elk.position': `(${index},${index})` },
@@ -139,9 +139,9 @@ function orderBoxes({ boxes, lines }: NetworkDiagram) {
   const neighbours = new Map<string, Set<string>>();
   const addNeighbour = (one: string, other: string) =>
     neighbours.set(one, (neighbours.get(one) ?? new Set<string>()).add(other));
-  for (const { from, to } of lines) {
-    addNeighbour(from, to);
-    addNeighbour(to, from);
+  for (const { fromBoxId, toBoxId } of lines) {
+    addNeighbour(fromBoxId, toBoxId);
+    addNeighbour(toBoxId, fromBoxId);
   }
   const connected = boxes.filter(({ id }) => neighbours.has(id));
   const depths = new Map<string, number>();
@@ -167,7 +167,7 @@ function orderBoxes({ boxes, lines }: NetworkDiagram) {
     box,
     ...(childrenByBox.get(box) ?? []).flatMap(listSubtree),
   ];
-  return { order: roots.flatMap(listSubtree), depths };
+  return { orderedBoxes: roots.flatMap(listSubtree), depthById: depths };
 }
 
 /** Rounds to whole numbers, so that lines are sharp. */
@@ -182,7 +182,7 @@ const toRect = (shape: Partial<DiagramRect> = {}): DiagramRect => ({
 });
 
 /** Converts ELK's result into a layout, and adds the unconnected boxes. */
-export function buildDiagramLayout(layoutInput: DiagramLayoutPlan, elkResult: ElkNode): DiagramLayout {
+export function buildDiagramLayout(layoutInput: DiagramLayoutInput, elkResult: ElkNode): DiagramLayout {
   const reversedIds = new Set(layoutInput.reversedLineIds);
   const graph = toRect(elkResult);
   const unconnected = placeInColumns(layoutInput.unconnectedBoxes, graph);
@@ -228,19 +228,19 @@ function findUnsharedParts(
     // The bus is horizontal or vertical, so one of `dx` and `dy` is 0.
     return {
       points,
-      leaves: busExit,
+      busExit,
       direction,
-      bus: JSON.stringify([start, busEntry, direction]),
+      busKey: JSON.stringify([start, busEntry, direction]),
       length: Math.abs(dx + dy),
     };
   });
   // For each bus, the point up to which the shorter lines have drawn it.
   const drawnEndByBus = new Map<string, DiagramPoint>();
   const unsharedParts = new Map<readonly DiagramPoint[], readonly DiagramPoint[]>();
-  for (const { points, leaves: busExit, direction, bus } of branches.toSorted((a, b) => a.length - b.length)) {
-    const drawnEnd = drawnEndByBus.get(bus);
+  for (const { points, busExit, direction, busKey } of branches.toSorted((a, b) => a.length - b.length)) {
+    const drawnEnd = drawnEndByBus.get(busKey);
     if (drawnEnd !== undefined) unsharedParts.set(points, [drawnEnd, ...points.slice(2)]);
-    drawnEndByBus.set(bus, {
+    drawnEndByBus.set(busKey, {
       x: busExit.x - direction.x * lineCornerRadius,
       y: busExit.y - direction.y * lineCornerRadius,
     });
@@ -253,7 +253,7 @@ function findUnsharedParts(
  * taller if needed to approximate the shape of the canvas.
  */
 function placeInColumns(
-  boxes: DiagramLayoutPlan['unconnectedBoxes'],
+  boxes: DiagramLayoutInput['unconnectedBoxes'],
   graph: BoxSize,
 ): readonly (readonly [string, DiagramRect])[] {
   const area = boxes.reduce((sum, { width, height }) => sum + (width + gap) * (height + gap), 0);

@@ -40,14 +40,14 @@
   const words = networkWords.view;
   const layout = $derived(picture.layout);
   /** In CSS pixels. While the past is shown, the flight recorder's list of events covers the diagram's lower edge. */
-  const coveredBottomPx = $derived(lab.past.cursor === null ? 0 : 40);
+  const coveredBottomPx = $derived(lab.pastViews.cursor === null ? 0 : 40);
   const framing = $derived({ layout, above: coveredTopPx, below: coveredBottomPx });
   const flow = useSvelteFlow();
   const camera = new DiagramCamera(
     () => framing,
     (viewport) => void flow.setViewport(viewport),
   );
-  $effect(camera.follow);
+  $effect(camera.adaptToLayout);
 
   const isMeasured = $derived(camera.width !== 0);
   let element = $state<HTMLElement | null>(null);
@@ -58,14 +58,14 @@
    * The diagram is a single tab stop. This is the figure that holds it: the one focused last, or else the first box.
    */
   const tabStopFigure = $derived(
-    allFigures.find(({ key, ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
+    allFigures.find(({ key, objectIds: ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
       allFigures.find(({ kind }) => kind !== 'line'),
   );
   /** The target that is the tab stop: the one focused last if it is still drawn, or else the figure's main target. */
   const tabStopKey = $derived(
     tabStopFigure?.draw(textScale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
   );
-  const selectedFigure = $derived(allFigures.find(({ ids }) => ids.includes(lab.selectedObjectId ?? '')));
+  const selectedFigure = $derived(allFigures.find(({ objectIds: ids }) => ids.includes(lab.selectedObjectId ?? '')));
   /**
    * The figures near the screen. The tab stop and the selection are always rendered, so that they can take the focus.
    */
@@ -85,7 +85,7 @@
     const id = idToReveal;
     if (id === null) return;
     untrack(() => {
-      const target = selectedFigure?.draw(1).targets.find(({ ids }) => ids.includes(id));
+      const target = selectedFigure?.draw(1).targets.find(({ objectIds: ids }) => ids.includes(id));
       // A target that was just clicked is already in view, at least partly.
       if (target === undefined || target.key === lastFocusedKey) return;
       lastFocusedKey = target.key;
@@ -101,14 +101,14 @@
   const traceKey = $derived(
     !isMeasured || tracedBoxes.length === 0
       ? ''
-      : [network.trace.current?.at, ...tracedBoxes.map(({ id }) => id)].join(' '),
+      : [network.trace.upToDateTrace?.at, ...tracedBoxes.map(({ id }) => id)].join(' '),
   );
   $effect(() => {
     if (traceKey === '') return;
     untrack(() => {
       const boxes = tracedBoxes.flatMap(({ id }) => layout.boxes.get(id) ?? []);
       const oppositeCorners = boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }]);
-      camera.frame(getEnclosingRect(oppositeCorners));
+      camera.zoomToRect(getEnclosingRect(oppositeCorners));
     });
   });
 
@@ -127,7 +127,7 @@
   function selectAndFocus(target: FigureTarget | undefined): void {
     if (target === undefined) return;
     lastFocusedKey = target.key;
-    lab.selectObject(target.ids[0]);
+    lab.selectObject(target.objectIds[0]);
     camera.reveal(target.bounds, /* needsRows */ false);
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
   }
@@ -160,7 +160,7 @@
     title: words[format],
     run: () =>
       void saveDiagram(picture, `${lab.name}-network`, format).catch(() =>
-        shell.toasts.show({ mark: 'danger', title: words.notExported }),
+        shell.toasts.show({ mark: 'danger', title: words.pngExportFailed }),
       ),
   }));
 </script>
@@ -179,8 +179,8 @@
     nodes={[]}
     edges={[]}
     bind:viewport={camera.viewport}
-    minZoom={diagramZoomRange.least}
-    maxZoom={diagramZoomRange.most}
+    minZoom={diagramZoomRange.min}
+    maxZoom={diagramZoomRange.max}
     disableKeyboardA11y
     zoomOnDoubleClick={false}
     panActivationKey={unusedKey}
@@ -216,7 +216,7 @@
   <div class="tools">
     <ZoomButtons zoom={camera.viewport.zoom} zoomBy={(factor) => camera.zoomBy(factor)} fit={() => camera.fit()} />
     {@render extraButtons()}
-    <Menu items={exportItems} label={words.export} kind="plain" align="start">
+    <Menu items={exportItems} label={words.exportMenu} kind="plain" align="start">
       {#snippet trigger()}<Icon icon={Download} />{/snippet}
     </Menu>
   </div>

@@ -17,7 +17,7 @@ import type { PacketTrace } from '../../../../shared/network/trace.ts';
 import { indexNetwork } from '../objects.ts';
 import { buildNetworkDiagram, maxPortRows, type DiagramHighlights } from './diagram.ts';
 import { getEnclosingRect, listPlacedFigures, textScales } from './figures.ts';
-import { lineCornerRadius, buildDiagramLayout, planDiagramLayout, type LaidOutDiagram } from './layout.ts';
+import { lineCornerRadius, buildDiagramLayout, buildDiagramLayoutInput, type LaidOutDiagram } from './layout.ts';
 import { anyNetwork } from '../../../../test/fakes/renderer/networks.ts';
 import type { DiagramPoint, DiagramRect, SvgShape } from './shapes.ts';
 import { renderDiagramSvg } from './save.ts';
@@ -25,11 +25,11 @@ import { replaceUnprintable, estimateTextWidth } from './text.ts';
 
 const elk = new Elk();
 const seeded = { seed: 26, numRuns: 50 };
-const nothing: DiagramHighlights = { trace: null, found: [], selected: null };
+const nothing: DiagramHighlights = { trace: null, searchMatchIds: [], selectedId: null };
 
 async function pictureOf(network: LogicalNetwork, interest = nothing): Promise<LaidOutDiagram> {
   const diagram = buildNetworkDiagram(indexNetwork(network), interest);
-  const plan = planDiagramLayout(diagram);
+  const plan = buildDiagramLayoutInput(diagram);
   return { diagram, layout: buildDiagramLayout(plan, await elk.layout(structuredClone(plan.graph))) };
 }
 
@@ -52,7 +52,9 @@ const overlapping = (rects: readonly DiagramRect[]) =>
   rects.flatMap((a, at) => rects.slice(at + 1).flatMap((b) => (overlap(a, b) ? [[a, b]] : [])));
 
 function expectAllDrawnOnce(network: LogicalNetwork, picture: LaidOutDiagram): void {
-  const ids = listPlacedFigures(picture).flatMap((placed) => placed.draw(1).targets.flatMap((target) => target.ids));
+  const ids = listPlacedFigures(picture).flatMap((placed) =>
+    placed.draw(1).targets.flatMap((target) => target.objectIds),
+  );
   expect(ids).toEqual([...new Set(ids)]);
   for (const owner of [...network.routers, ...network.switches]) {
     expect(ids).toContain(owner.id);
@@ -70,13 +72,16 @@ function expectNothingCrossed({ diagram, layout }: LaidOutDiagram): void {
   expect(
     all.filter(({ x, y, width, height }) => Math.min(x, y, layout.width - x - width, layout.height - y - height) < -1),
   ).toEqual([]);
-  for (const { id, from, to } of diagram.lines) {
+  for (const { id, fromBoxId, toBoxId } of diagram.lines) {
     const points = layout.lines.get(id)?.points ?? [];
     const parts = points.slice(1).map((at, index) => between(points[index] ?? at, at));
     expect(parts.filter((part) => boxes.some((box) => overlap(part, box)))).toEqual([]);
     const isAt = (at: DiagramPoint | undefined, box: DiagramRect | undefined) =>
       at !== undefined && box !== undefined && overlap(between(at, at), grown(box, 3));
-    expect([isAt(points[0], layout.boxes.get(from)), isAt(points.at(-1), layout.boxes.get(to))]).toEqual([true, true]);
+    expect([isAt(points[0], layout.boxes.get(fromBoxId)), isAt(points.at(-1), layout.boxes.get(toBoxId))]).toEqual([
+      true,
+      true,
+    ]);
   }
 }
 
@@ -96,8 +101,10 @@ function inkOf({ attributes, text = '' }: SvgShape): DiagramRect {
 function expectTextsFit(picture: LaidOutDiagram): void {
   for (const placed of listPlacedFigures(picture))
     for (const scale of textScales) {
-      const { shapes, targets } = placed.draw(scale);
-      const inks = [...shapes, ...targets.flatMap((one) => one.shapes)].filter(({ tag }) => tag === 'text').map(inkOf);
+      const { backgroundShapes, targets } = placed.draw(scale);
+      const inks = [...backgroundShapes, ...targets.flatMap((one) => one.shapes)]
+        .filter(({ tag }) => tag === 'text')
+        .map(inkOf);
       const { x, width } = placed.kind === 'line' ? targets[0].bounds : placed.bounds;
       const faults = [...overlapping(inks), ...inks.filter((ink) => ink.x < x || ink.x + ink.width > x + width)];
       if (faults.length > 0) expect(faults, `${targets[0].name} at ${scale}`).toEqual([]);
@@ -169,7 +176,7 @@ it('a large switch has rows for its selected, found and faulty ports, and counts
     ...one,
     ports: one.ports.map((port) => (port.name === 'p0-1-13' ? { ...port, state: 'down' as const } : port)),
   }));
-  const interest = { trace: null, found: ['lsp p0-1-20'], selected: 'lsp p0-1-11' };
+  const interest = { trace: null, searchMatchIds: ['lsp p0-1-20'], selectedId: 'lsp p0-1-11' };
   const { boxes } = buildNetworkDiagram(indexNetwork({ ...network, switches }), interest);
   expect(boxes.slice(1, 3).map(({ rows }) => rows.map(({ name, status }) => `${name}: ${status.text}`))).toEqual([
     ['p0-1-11: unbound', 'p0-1-13: not up', 'p0-1-20: unbound', '7 more ports: 7 unbound'],
@@ -204,7 +211,7 @@ it('a new switch makes no boxes change places, and one without a router moves no
 it('many lines of one box share a bus, which is drawn once and has no gaps', async () => {
   const picture = await pictureOf(buildMultiTenantNetwork(12));
   expectNothingCrossed(picture);
-  const toPublic = picture.diagram.lines.filter(({ from, to }) => [from, to].includes('ls public'));
+  const toPublic = picture.diagram.lines.filter(({ fromBoxId, toBoxId }) => [fromBoxId, toBoxId].includes('ls public'));
   const courses = toPublic.flatMap(({ id }) => picture.layout.lines.get(id) ?? []);
   const upright = (points: readonly DiagramPoint[]) =>
     points
@@ -231,7 +238,7 @@ it('the ACL that drops a packet keeps its whole name when the picture is zoomed 
   const network = buildTestNetwork({ switches: [buildTestSwitch('db', [], { acls: [acl.id] })], acls: [acl] });
   const trace = { hops: [{ id: 'ls db', state: 'dropped', matched: [acl.id] }], answer: [] } as unknown as PacketTrace;
   const [box] = listPlacedFigures(await pictureOf(network, { ...nothing, trace }));
-  const texts = (scale: number) => box?.draw(scale).shapes.map(({ text }) => text);
+  const texts = (scale: number) => box?.draw(scale).backgroundShapes.map(({ text }) => text);
   expect(texts(1)).toContain('Dropped by db-default');
   expect(texts(1.6)).toContain('db-default');
 });
@@ -242,7 +249,7 @@ it('a zoomed-out switch with a faulty port is red, unless a traced packet has pa
   });
   const trace = { hops: [{ id: 'ls app', state: 'passed', matched: [] }], answer: [] } as unknown as PacketTrace;
   const fillOf = async (interest: DiagramHighlights) =>
-    listPlacedFigures(await pictureOf(network, interest))[0]?.draw(3.1).shapes[0]?.attributes['fill'];
+    listPlacedFigures(await pictureOf(network, interest))[0]?.draw(3.1).backgroundShapes[0]?.attributes['fill'];
   expect(await fillOf(nothing)).toContain('danger');
   expect(await fillOf({ ...nothing, trace })).toContain('accent');
   expect(renderDot(buildNetworkGraph(network))).toContain('loose not connected');
@@ -258,5 +265,5 @@ it.each([
     await pictureOf(buildTestNetwork({ switches: [buildTestSwitch('app')] }), { ...nothing, trace }),
   );
   expect(box?.draw(1).targets[0]?.shapes.flatMap((shape) => shape.text ?? [])).toEqual(['2', 'app', text]);
-  expect(box?.draw(3.1).shapes[0]?.attributes['fill']).toContain(colour);
+  expect(box?.draw(3.1).backgroundShapes[0]?.attributes['fill']).toContain(colour);
 });

@@ -1,8 +1,8 @@
-import { saveText } from '../../../lib/save-text.ts';
+import { saveAsDownload } from '../../../lib/save-as-file.ts';
 import { networkWords } from '../words.ts';
 import type { LaidOutDiagram } from './layout.ts';
 import { listPlacedFigures } from './figures.ts';
-import { rectShape, type SvgShape } from './shapes.ts';
+import { buildRectShape, type SvgShape } from './shapes.ts';
 import { replaceUnprintable } from './text.ts';
 
 /** The largest HTML canvas that all browsers support, in pixels: the length of a side, and the total area. */
@@ -23,7 +23,7 @@ const escapeXml = (text: string) =>
 export async function saveDiagram(diagram: LaidOutDiagram, name: string, format: 'svg' | 'png'): Promise<void> {
   const style = getComputedStyle(document.documentElement);
   const svg = renderDiagramSvg(diagram, (token) => style.getPropertyValue(token));
-  if (format === 'svg') return saveText(`${name}.svg`, svg, 'image/svg+xml');
+  if (format === 'svg') return saveAsDownload(`${name}.svg`, svg, 'image/svg+xml');
 
   const image = new Image();
   // The content security policy allows images from `data:`, but not from `blob:`.
@@ -33,9 +33,9 @@ export async function saveDiagram(diagram: LaidOutDiagram, name: string, format:
   const scale = Math.min(2, maxCanvasPx.side / Math.max(width, height), Math.sqrt(maxCanvasPx.area / (width * height)));
   const canvas = new OffscreenCanvas(Math.floor(width * scale), Math.floor(height * scale));
   const context = canvas.getContext('2d');
-  if (context === null) throw new Error(networkWords.view.notExported);
+  if (context === null) throw new Error(networkWords.view.pngExportFailed);
   context.drawImage(image, 0, 0, canvas.width, canvas.height);
-  saveText(`${name}.png`, await canvas.convertToBlob(), 'image/png');
+  saveAsDownload(`${name}.png`, await canvas.convertToBlob(), 'image/png');
 }
 
 /**
@@ -52,15 +52,19 @@ export function renderDiagramSvg(diagram: LaidOutDiagram, resolveToken: (token: 
     return `<${tag}${attributeTexts.join('')}>${escapeXml(text)}</${tag}>`;
   };
   const figureGroups = listPlacedFigures(diagram).map((figure) => {
-    const { shapes, targets: clickTargets } = figure.draw(/* textScale */ 1);
+    const { backgroundShapes, targets: clickTargets } = figure.draw(/* textScale */ 1);
     const groupsWithTooltips = clickTargets.map(
       (target) => `<g><title>${escapeXml(target.name)}</title>${target.shapes.map(toXml).join('')}</g>`,
     );
-    return `<g class="${figure.kind}">${shapes.map(toXml).join('')}${groupsWithTooltips.join('')}</g>`;
+    return `<g class="${figure.kind}">${backgroundShapes.map(toXml).join('')}${groupsWithTooltips.join('')}</g>`;
   });
   const [width, height] = [diagram.layout.width + 2 * svgMargin, diagram.layout.height + 2 * svgMargin];
   const viewBox = [-svgMargin, -svgMargin, width, height].join(' ');
-  const background = rectShape({ x: -svgMargin, y: -svgMargin, width, height }, /* radius */ 0, /* colour */ 'sunken');
+  const background = buildRectShape(
+    { x: -svgMargin, y: -svgMargin, width, height },
+    /* radius */ 0,
+    /* colour */ 'sunken',
+  );
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${viewBox}">`,
     toXml(background),

@@ -21,7 +21,7 @@ export interface SvgShape {
   readonly attributes: Readonly<Record<string, string | number>>;
   readonly text?: string;
   /** The hop of a packet trace that the shape belongs to. An animation reveals the shapes hop by hop. */
-  readonly hop?: number;
+  readonly hopNumber?: number;
 }
 
 /** A part of a {@link DiagramFigure} that can be selected and focused. */
@@ -29,7 +29,7 @@ export interface FigureTarget {
   /** A key that is unique in the diagram. */
   readonly key: string;
   /** The ids of the objects that the target represents. A click selects the first. */
-  readonly ids: readonly [string, ...string[]];
+  readonly objectIds: readonly [string, ...string[]];
   /** The accessible name, with all of the target's texts unabbreviated. */
   readonly name: string;
   readonly bounds: DiagramRect;
@@ -39,10 +39,10 @@ export interface FigureTarget {
 /** The drawing of a box (a switch or a router) or of a line between boxes. */
 export interface DiagramFigure {
   /** Drawn first. A click on them counts as a click on the first target. */
-  readonly shapes: readonly SvgShape[];
+  readonly backgroundShapes: readonly SvgShape[];
   readonly targets: readonly [FigureTarget, ...FigureTarget[]];
   /** The SVG path that is highlighted while the first target is selected. */
-  readonly outline: string;
+  readonly selectionOutline: string;
   /** For a line, the path near which a click selects it. */
   readonly clickPath?: string;
 }
@@ -76,7 +76,12 @@ export const getRectCentre = ({ x, y, width, height }: DiagramRect): DiagramPoin
 });
 
 /** Builds the shape of an icon. */
-export function iconShape(name: NetworkIconName, centre: DiagramPoint, size: number, colour: ColourToken): SvgShape {
+export function buildIconShape(
+  name: NetworkIconName,
+  centre: DiagramPoint,
+  size: number,
+  colour: ColourToken,
+): SvgShape {
   const transform = `translate(${centre.x - size / 2} ${centre.y - size / 2}) scale(${size / 16})`;
   const roundedStroke = { 'stroke-linecap': 'round', 'stroke-linejoin': 'round', 'stroke-width': 1.5 };
   return {
@@ -86,7 +91,7 @@ export function iconShape(name: NetworkIconName, centre: DiagramPoint, size: num
 }
 
 /** Builds the shape of one line of text. The `y` of its position is the vertical centre of the line. */
-export function textShape(
+export function buildTextShape(
   text: string,
   position: DiagramPoint,
   font: DiagramFont,
@@ -107,7 +112,7 @@ export function textShape(
 }
 
 /** Builds the shape of a filled rectangle with rounded corners. */
-export function rectShape({ x, y, width, height }: DiagramRect, radius: number, colour: ColourToken): SvgShape {
+export function buildRectShape({ x, y, width, height }: DiagramRect, radius: number, colour: ColourToken): SvgShape {
   return { tag: 'rect', attributes: { x, y, width, height, rx: radius, fill: toPaint(colour) } };
 }
 

@@ -14,7 +14,14 @@ export const diagramFonts = {
 } as const;
 
 /** The dimensions of a box (a switch or router) in the diagram, in pixels at a zoom of 100 %. */
-export const boxMeasures = { head: { switch: 34, router: 54 }, row: 24, foot: 3, side: 12, text: 36, gap: 10 } as const;
+export const boxMeasures = {
+  headerHeight: { switch: 34, router: 54 },
+  rowHeight: 24,
+  bottomPadding: 3,
+  sidePadding: 12,
+  textIndent: 36,
+  textGap: 10,
+} as const;
 
 /** The possible widths of a box. There are few, so that most changes of a text do not change the layout. */
 const boxWidths = [280, 340, 400, 480];
@@ -27,7 +34,7 @@ export const getMaxTextWidth = (texts: readonly string[], font: Parameters<typeo
 
 /** Computes the size of a switch's or router's box from its texts and its number of rows. */
 export function measureDiagramBox({ kind, name, detail, rows }: DiagramBox): BoxSize {
-  const { head, row, foot, side, text, gap } = boxMeasures;
+  const { headerHeight, rowHeight, bottomPadding, sidePadding, textIndent, textGap } = boxMeasures;
   const portRows = rows.filter(({ id }) => id !== null);
   const namesWidth = getMaxTextWidth(
     portRows.map((port) => port.name),
@@ -41,15 +48,20 @@ export function measureDiagramBox({ kind, name, detail, rows }: DiagramBox): Box
   // that is as wide as the header is high.
   const titleWidth =
     kind === 'switch'
-      ? text + estimateTextWidth(name, diagramFonts.switch) + gap + estimateTextWidth(detail.text, diagramFonts.mono)
-      : head.router +
+      ? textIndent +
+        estimateTextWidth(name, diagramFonts.switch) +
+        textGap +
+        estimateTextWidth(detail.text, diagramFonts.mono)
+      : headerHeight.router +
         Math.max(estimateTextWidth(name, diagramFonts.router), estimateTextWidth(detail.text, diagramFonts.plain));
-  const neededWidth = Math.max(titleWidth, text + namesWidth + gap + addressesWidth + gap + statusWidthReserve) + side;
+  const neededWidth =
+    Math.max(titleWidth, textIndent + namesWidth + textGap + addressesWidth + textGap + statusWidthReserve) +
+    sidePadding;
   // A router's corners are rounder, so its last row needs more padding below.
-  const paddingBelowRows = (kind === 'router' ? 4 : 1) * foot;
+  const paddingBelowRows = (kind === 'router' ? 4 : 1) * bottomPadding;
   return {
     width: boxWidths.find((width) => width >= neededWidth) ?? Math.max(...boxWidths),
-    height: head[kind] + (rows.length === 0 ? 0 : rows.length * row + paddingBelowRows),
+    height: headerHeight[kind] + (rows.length === 0 ? 0 : rows.length * rowHeight + paddingBelowRows),
   };
 }
 
@@ -61,7 +73,7 @@ export function measureLineLabel({ address, statusTexts }: DiagramLine): BoxSize
   const addressWidth = Math.min(240, estimateTextWidth(address, diagramFonts.smallMono));
   const statusWidth = Math.min(200, getMaxTextWidth(statusTexts, diagramFonts.small));
   // The label must fit both texts side by side at normal size, and either text alone at the largest scale.
-  const combinedWidth = statusWidth === 0 ? 0 : addressWidth + boxMeasures.gap + statusWidth;
+  const combinedWidth = statusWidth === 0 ? 0 : addressWidth + boxMeasures.textGap + statusWidth;
   return {
     width: Math.ceil(Math.max(combinedWidth, maxLabelScale * Math.max(addressWidth, statusWidth))) + 8,
     height: 16,

@@ -3,7 +3,7 @@ import type { DiagramLayout } from './layout.ts';
 import { getRectCentre, type DiagramRect } from './shapes.ts';
 
 /** The zoom limits of the Network view, where 1 is 100 %. */
-export const diagramZoomRange = { least: 0.01, most: 3 } as const;
+export const diagramZoomRange = { min: 0.01, max: 3 } as const;
 
 /**
  * Returns the viewport that centres a rectangle of the diagram (in world units) on the screen at a given zoom.
@@ -24,7 +24,7 @@ export function getFittingZoom(worldRect: DiagramRect, freeArea: DiagramRect): n
   const zoom = Math.min(1, freeArea.width / worldRect.width, freeArea.height / worldRect.height);
   // Just below 100 %, let the rectangle exceed the free area a little instead of zooming out, because text is sharpest
   // at 100 %.
-  return zoom > 0.97 ? 1 : Math.max(diagramZoomRange.least, zoom);
+  return zoom > 0.97 ? 1 : Math.max(diagramZoomRange.min, zoom);
 }
 
 /** Converts a rectangle on the screen into the rectangle of the diagram that it shows. */

@@ -4,7 +4,7 @@ import { getNorthboundRow, type IndexedNetwork, type NetworkObject } from '../ob
 import { getChassisLabel, getPortStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
 
-const words = networkWords.side;
+const words = networkWords.sidePanel;
 const labels = words.facts;
 
 /** A name and a value, in the form that side/facts.svelte displays. */
@@ -22,7 +22,7 @@ export function listNetworkObjectFacts(network: IndexedNetwork, object: NetworkO
   const specificFacts = object.port === null ? listSwitchOrRouterFacts(object) : listPortFacts(network, object);
   const { id, name, alias } = getNorthboundRow(object);
   // An object with an alias is titled by the alias, so its real name needs a fact.
-  const ovnNameFact = { name: labels.inOvn, value: alias === undefined ? '' : name };
+  const ovnNameFact = { name: labels.nameInOvn, value: alias === undefined ? '' : name };
   return [...specificFacts, ovnNameFact, { name: labels.id, value: id }].filter(({ value }) => value !== '');
 }
 
@@ -61,7 +61,7 @@ function listPortFacts(network: IndexedNetwork, ownedPort: OwnedPort): readonly 
     { name: labels.addresses, value: port.addresses.join(', ') },
     { name: labels.ips, value: areIpsShown ? '' : port.ips.join(' ') },
     { name: labels.mac, value: port.mac === null || configuredAddresses.includes(port.mac) ? '' : port.mac },
-    { name: labels.security, value: port.portSecurity.join(', ') },
+    { name: labels.portSecurity, value: port.portSecurity.join(', ') },
   ];
 }
 
@@ -89,9 +89,13 @@ function listTrunkRelatives({ switches }: IndexedNetwork, port: SwitchPort) {
   return [
     ...parents.map((parent) => ({
       id: parent.id,
-      role: labels.childOf(port.trunk?.tag ?? 0),
+      role: labels.trunkParent(port.trunk?.tag ?? 0),
       name: getRowTitle(parent),
     })),
-    ...children.map((child) => ({ id: child.id, role: labels.child(child.trunk?.tag ?? 0), name: getRowTitle(child) })),
+    ...children.map((child) => ({
+      id: child.id,
+      role: labels.trunkChild(child.trunk?.tag ?? 0),
+      name: getRowTitle(child),
+    })),
   ];
 }

@@ -80,7 +80,7 @@
         </tbody>
       </table>
     </div>
-    <p class="sub t12">{words.readOn(response.node, response.at)}</p>
+    <p class="sub t12">{words.readOnNodeAt(response.node, response.at)}</p>
     <CommandLine command={response.command} />
   {/if}
   {#snippet actions()}<Button onclick={onClose}>{pageWords.common.close}</Button>{/snippet}

@@ -33,15 +33,15 @@
 
   const lab = getLab();
   const network = getNetwork();
-  const words = networkWords.side;
+  const words = networkWords.sidePanel;
   let showsFlows = $state(false);
 
   const shownNetwork = $derived(network.shown);
   /** For a port, `owner` is the switch or router that has it. Otherwise `owner` is the object itself. */
   const object = $derived(shownNetwork?.objects.get(id));
-  const isLive = $derived(lab.past.shownTime === null);
+  const isLive = $derived(lab.pastViews.shownTime === null);
   /** The path of the traced packet, by which the tables highlight the rows that it matched. */
-  const traceHops = $derived(isLive ? (network.trace.current?.hops ?? []) : []);
+  const traceHops = $derived(isLive ? (network.trace.upToDateTrace?.hops ?? []) : []);
   const addWorkloadAction = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
   /** The nodes on which the object's gateways are active. Breaking one of them makes a gateway fail over. */
   const gatewayNodes = $derived.by(() => {
@@ -59,9 +59,12 @@
 </script>
 
 {#if shownNetwork === null || object === undefined}
-  <PanelHead title={shownNetwork === null ? networkWords.view.unknown : words.goneTitle} onClose={() => lab.deselect()}>
+  <PanelHead
+    title={shownNetwork === null ? networkWords.view.unknownNetworkTitle : words.objectGoneTitle}
+    onClose={() => lab.deselect()}
+  >
     {#if shownNetwork !== null}<p class="sub">
-        {lab.past.shownTime === null ? words.gone : words.notThen(lab.past.shownTime)}
+        {lab.pastViews.shownTime === null ? words.objectGone : words.objectAbsentAt(lab.pastViews.shownTime)}
       </p>{/if}
   </PanelHead>
 {:else}

@@ -23,7 +23,7 @@
    */
   const collapsedRowCount = 12;
   const network = getNetwork();
-  const words = networkWords.side;
+  const words = networkWords.sidePanel;
   let showsAll = $state(false);
   const visibleRows = $derived(
     table.rows.filter(

@@ -1,5 +1,5 @@
 import { sortByEvaluationOrder, isDropping } from '../../../../shared/network/acl-order.ts';
-import { portTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
+import { getPortTitle, type OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle } from '../../../../shared/network/network.ts';
 import type { Acl, LogicalRouter, NatRule, PortGroup, RouterPort } from '../../../../shared/network/network.ts';
 import type { TraceHop } from '../../../../shared/network/trace.ts';
@@ -7,7 +7,7 @@ import { filterByIds, type IndexedNetwork, type NetworkObject } from '../objects
 import { getChassisLabel, getPortStatus, type NetworkObjectStatus } from '../status.ts';
 import { networkWords } from '../words.ts';
 
-const words = networkWords.side;
+const words = networkWords.sidePanel;
 
 /** A table in the side panel of an object of OVN's logical network, such as a router's routes. */
 export interface NetworkTable {
@@ -21,7 +21,7 @@ export interface NetworkTableRow {
   /** The id of the row in OVN Northbound, by which a trace's matches are recognised. */
   readonly id?: string;
   /** Whether the rule drops the packets that it matches. */
-  readonly drops?: boolean;
+  readonly dropsPackets?: boolean;
   /** The id of the object that a click selects. */
   readonly selectsId?: string;
   /** The cells. Empty ones are not displayed. */
@@ -44,13 +44,13 @@ const dimCell = (text: string): NetworkTableCell => ({ text, tone: 'idle' });
  * Null if it is unrelated.
  */
 export function getRowTraceMark(
-  { id = '', drops }: NetworkTableRow,
+  { id = '', dropsPackets }: NetworkTableRow,
   hops: readonly TraceHop[],
 ): 'matched' | 'drops' | 'unparsed' | null {
   if (hops.some(({ unparsed }) => unparsed?.some((rule) => rule.id === id))) return 'unparsed';
   const hop = hops.findLast(({ matched }) => matched.includes(id));
   if (hop === undefined) return null;
-  return drops === true && hop.state === 'dropped' ? 'drops' : 'matched';
+  return dropsPackets === true && hop.state === 'dropped' ? 'drops' : 'matched';
 }
 
 /**
@@ -136,7 +136,7 @@ function gatewayTable(
 ): NetworkTable {
   const { roles } = words;
   // The port's own name, or a friendlier name for what the port leads to.
-  const title = portTitle(ports, name);
+  const title = getPortTitle(ports, name);
   const rows = gateways.map((gateway): NetworkTableRow => {
     const { runs: isNodeRunning } = gateway;
     const isActive = southbound.answers && isNodeRunning && gateway.chassis === activeChassis?.chassis;
@@ -148,7 +148,7 @@ function gatewayTable(
     return { cells: [node, role, bfd, dimCell(words.priority(gateway.priority))] };
   });
   const hasFriendlyName = title !== name;
-  return { title: words.gateways, note: hasFriendlyName ? words.towards(title) : words.of(name), rows };
+  return { title: words.gateways, note: hasFriendlyName ? words.towardsTarget(title) : words.ofOwner(name), rows };
 }
 
 /**
@@ -159,12 +159,12 @@ function routeTable(network: IndexedNetwork, router: LogicalRouter, routes: Logi
   const buildPortCell = (port: string | null): NetworkTableCell => {
     if (port === null) return { text: '' };
     return disabledPortNames.has(port)
-      ? { text: words.isDisabled(port), tone: 'fault' }
-      : { text: portTitle(network.ports, port) };
+      ? { text: words.disabledNote(port), tone: 'fault' }
+      : { text: getPortTitle(network.ports, port) };
   };
   const rows = routes.map(({ id, kind, prefix, nextHop, port, bySource, table }): NetworkTableRow => ({
     id,
-    drops: nextHop === 'discard',
+    dropsPackets: nextHop === 'discard',
     cells: [
       monoCell(prefix),
       monoCell(nextHop ?? ''),
@@ -174,13 +174,13 @@ function routeTable(network: IndexedNetwork, router: LogicalRouter, routes: Logi
       ),
     ],
   }));
-  return { title: words.routes, note: router.enabled ? '' : words.isDisabled(getRowTitle(router)), rows };
+  return { title: words.routes, note: router.enabled ? '' : words.disabledNote(getRowTitle(router)), rows };
 }
 
 function policyTable(router: LogicalRouter): NetworkTable {
   const rows = router.policies.map(({ id, priority, match, action, nextHops }): NetworkTableRow => ({
     id,
-    drops: isDropping({ action }),
+    dropsPackets: isDropping({ action }),
     cells: [{ text: action }, monoCell(nextHops.join(' ')), dimCell(words.priority(priority))],
     secondLine: match,
   }));
@@ -196,7 +196,7 @@ function natTable(network: IndexedNetwork, rules: readonly NatRule[]): NetworkTa
     id,
     cells: [
       { text: type },
-      dimCell(logicalPort === null ? '' : portTitle(network.ports, logicalPort)),
+      dimCell(logicalPort === null ? '' : getPortTitle(network.ports, logicalPort)),
       monoCell(`${logicalIp} ${getArrow(type)} ${externalIp}`),
     ],
   }));
@@ -228,27 +228,27 @@ function aclTable(acls: readonly Acl[], switchTitle: string): NetworkTable {
   const rows = sortByEvaluationOrder(acls).map(
     ({ id, name, direction, priority, tier, afterLb, action, match }): NetworkTableRow => ({
       id,
-      drops: isDropping({ action }),
+      dropsPackets: isDropping({ action }),
       cells: [
         { text: name },
         { text: action },
         dimCell(direction),
-        dimCell(afterLb ? words.afterLb : ''),
+        dimCell(afterLb ? words.afterLoadBalancers : ''),
         dimCell(tier === 0 ? '' : words.tier(tier)),
         monoCell(`${priority}`),
       ],
       secondLine: match,
     }),
   );
-  return { title: words.acls, note: words.of(switchTitle), rows };
+  return { title: words.acls, note: words.ofOwner(switchTitle), rows };
 }
 
 function groupTable(network: IndexedNetwork, groups: readonly PortGroup[]): NetworkTable {
   const rows = groups.map(({ name, ports, acls }): NetworkTableRow => ({
     cells: [{ text: name }, dimCell(networkWords.picture.acls(acls.length))],
-    secondLine: joinTruncated(ports.map((port) => portTitle(network.ports, port))),
+    secondLine: joinTruncated(ports.map((port) => getPortTitle(network.ports, port))),
   }));
-  return { title: words.groups, rows };
+  return { title: words.portGroups, rows };
 }
 
 /** Builds the table of the address sets that these ACLs refer to. */
@@ -261,7 +261,7 @@ function addressSetTable(network: IndexedNetwork, acls: readonly Acl[]): Network
       cells: [{ text: name }],
       secondLine: joinTruncated(addresses) || words.emptySet,
     }));
-  return { title: words.sets, rows };
+  return { title: words.addressSets, rows };
 }
 
 /** Joins the first items with spaces, and counts the rest, e.g. `a b +3`. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildTestAcl, buildTestNetwork, buildTestSwitch } from '../../../../test/fakes/shared/networks.ts';
 import type { TraceHop } from '../../../../shared/network/trace.ts';
-import { listHopAcls, describeAclAction, findDecidingHop, inferAclResult } from './acl-results.ts';
+import { listHopAcls, describeAclAction, findDecidingHopIndex, inferAclResult } from './acl-results.ts';
 
 const inbound = { direction: 'from-lport' };
 const acls = [
@@ -62,9 +62,9 @@ it('explains the last switch with a matching ACL, and never one that the packet 
   const switches = ['a', 'b', 'c'].map((name) => buildTestSwitch(name, [], { acls: ['acl high'] }));
   const network = buildTestNetwork({ acls, switches });
   const matched = ['acl high'];
-  expect(findDecidingHop(network, [hop('a', { matched }), hop('b'), hop('c', { matched, state: 'unreached' })])).toBe(
-    0,
-  );
-  expect(findDecidingHop(network, [hop('a'), hop('b'), hop('other')])).toBe(1);
-  expect(findDecidingHop(network, [hop('other')])).toBe(-1);
+  expect(
+    findDecidingHopIndex(network, [hop('a', { matched }), hop('b'), hop('c', { matched, state: 'unreached' })]),
+  ).toBe(0);
+  expect(findDecidingHopIndex(network, [hop('a'), hop('b'), hop('other')])).toBe(1);
+  expect(findDecidingHopIndex(network, [hop('other')])).toBe(-1);
 });

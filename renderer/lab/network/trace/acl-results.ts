@@ -22,7 +22,11 @@ export function listHopAcls({ switches, acls }: LogicalNetwork, hop: TraceHop): 
  * applies after load balancers, and its tier.
  */
 export const describeAclAction = ({ action, afterLb, tier }: Acl): string =>
-  [action, afterLb ? networkWords.side.afterLb : '', tier === 0 ? '' : networkWords.side.tier(tier)]
+  [
+    action,
+    afterLb ? networkWords.sidePanel.afterLoadBalancers : '',
+    tier === 0 ? '' : networkWords.sidePanel.tier(tier),
+  ]
     .filter(Boolean)
     .join(', ');
 
@@ -31,7 +35,7 @@ export const describeAclAction = ({ action, afterLb, tier }: Acl): string =>
  * which dropped the packet in an ACL stage such as `ls_out_acl_eval`. Without such a switch, it is the last switch with
  * any ACLs. Returns -1 if there is none.
  */
-export function findDecidingHop(network: LogicalNetwork, hops: readonly TraceHop[]): number {
+export function findDecidingHopIndex(network: LogicalNetwork, hops: readonly TraceHop[]): number {
   const decidingIndex = hops.findLastIndex(
     (hop) =>
       listHopAcls(network, hop).some(({ id }) => hop.matched.includes(id)) ||

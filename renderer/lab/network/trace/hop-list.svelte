@@ -31,13 +31,13 @@
   }
 </script>
 
-<ol aria-label={words.hops} {@attach keepHopInView}>
+<ol aria-label={words.hopListLabel} {@attach keepHopInView}>
   {#each hops as hop, index (index)}
     <li class={hop.state} class:explained={index === selectedIndex}>
       <button onclick={() => onChoose(hop, index)}>
         <span class="number">{index + 1}<span class="unseen">, {words.states[hop.state]}</span></span>
         <b class="cut">{hop.name}</b>
-        <span class="cut where">{words.where(hop.kind, hop.node, index >= firstReplyIndex)}</span>
+        <span class="cut where">{words.hopLocation(hop.kind, hop.node, index >= firstReplyIndex)}</span>
         <span class="text"><Unbroken text={hop.text} /></span>
         <code>{hop.stage}</code>
       </button>

@@ -17,7 +17,7 @@
   const words = networkWords.trace;
 </script>
 
-<Dialog open title={words.outputTitle} lead={words.ranOn(simulation.node)} width={1000} {onClose}>
+<Dialog open title={words.outputTitle} lead={words.ranOnNode(simulation.node)} width={1000} {onClose}>
   <CommandLine command={simulation.command} />
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <pre role="region" aria-label={words.outputTitle} tabindex="0">{simulation.output}</pre>

@@ -21,7 +21,7 @@
     event.preventDefault();
     // Ignore a submit while a trace is running. The buttons are not disabled, because a disabled button loses the
     // focus.
-    if (trace.running !== null) return;
+    if (trace.runningTrace !== null) return;
     const isSendButton = event.submitter?.getAttribute('value') === 'send';
     void trace.run(isSendButton ? 'send' : undefined);
   }
@@ -43,7 +43,7 @@
   <label>
     <span>{words.to}</span>
     <select aria-label={words.to} bind:value={trace.to}>
-      <option value="">{words.typed}</option>
+      <option value="">{words.customAddress}</option>
       {@render options(trace.endpoints.to)}
     </select>
   </label>
@@ -57,7 +57,7 @@
         pattern=".*\S.*"
         maxlength="64"
         spellcheck="false"
-        bind:value={trace.address}
+        bind:value={trace.typedAddress}
       />
     </label>
   {/if}
@@ -73,7 +73,7 @@
     </label>
   {/if}
   <Button kind="primary" type="submit">{words.trace}</Button>
-  <Button type="submit" value="send">{words.send}</Button>
+  <Button type="submit" value="send">{words.sendRealPacket}</Button>
 </form>
 
 <style>

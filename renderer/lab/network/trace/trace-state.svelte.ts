@@ -25,7 +25,9 @@ export class TraceState {
   #chosenTo = $state<string | null>(null);
   #lastResult = $state.raw<CompletedTrace | null>(null);
   #error = $state.raw<WireError | null>(null);
-  #runningTrace = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
+  #runningTrace = $state.raw<{ readonly sendsRealPacket: boolean; readonly abortController: AbortController } | null>(
+    null,
+  );
   readonly #liveFingerprint: string;
   /**
    * Whether the user chose to evaluate only the rules, as if every port were bound to a chassis. While the source port
@@ -35,7 +37,7 @@ export class TraceState {
 
   readonly endpoints: ReturnType<typeof listTraceEndpoints>;
   /** The destination address, used if `to` is empty. */
-  address = $state('');
+  typedAddress = $state('');
   protocol = $state<TraceInput['protocol']>('icmp');
   port = $state<number | null>(80);
 
@@ -73,7 +75,7 @@ export class TraceState {
     this.#chosenTo = name;
   }
 
-  get last(): CompletedTrace | null {
+  get lastResult(): CompletedTrace | null {
     return this.#lastResult;
   }
   /** Whether the network has changed since the last trace. */
@@ -81,14 +83,14 @@ export class TraceState {
     return this.#lastResult !== null && this.#lastResult.fingerprint !== this.#liveFingerprint;
   }
   /** The last trace, or null if there is none or it is outdated. */
-  get current(): PacketTrace | null {
+  get upToDateTrace(): PacketTrace | null {
     return this.isOutdated ? null : (this.#lastResult?.trace ?? null);
   }
   get error(): WireError | null {
     return this.#error;
   }
   /** The running trace, or null. */
-  get running(): { readonly sends: boolean } | null {
+  get runningTrace(): { readonly sendsRealPacket: boolean } | null {
     return this.#runningTrace;
   }
 
@@ -102,7 +104,7 @@ export class TraceState {
     const { lab, from, protocol, port } = this;
     const network = this.getLiveNetwork();
     const fingerprint = this.#liveFingerprint;
-    const destination = this.to || this.address.trim();
+    const destination = this.to || this.typedAddress.trim();
     if (network === null) return;
     const sourcePort = network.ports.get(from);
     const isSourceUnbound = sourcePort?.kind === 'switch' && sourcePort.port.state === 'unbound';
@@ -110,10 +112,10 @@ export class TraceState {
     this.clear();
     // Pin the default ports, so that they do not change while their result is shown.
     [this.#chosenFrom, this.#chosenTo] = [from, this.to];
-    lab.past.returnToLive();
-    lab.showCanvas('network');
+    lab.pastViews.returnToLive();
+    lab.setCanvasMode('network');
     const abortController = new AbortController();
-    this.#runningTrace = { sends: sendsRealPacket, stop: abortController };
+    this.#runningTrace = { sendsRealPacket, abortController };
     const packet = {
       from,
       to: destination,
@@ -136,7 +138,7 @@ export class TraceState {
 
   /** Cancels the running trace, and forgets the last result or error. */
   clear(): void {
-    this.#runningTrace?.stop.abort();
+    this.#runningTrace?.abortController.abort();
     this.#runningTrace = null;
     this.#lastResult = null;
     this.#error = null;

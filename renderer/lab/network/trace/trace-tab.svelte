@@ -10,7 +10,7 @@
   import { getNetwork } from '../network-state.svelte.ts';
   import { networkWords } from '../words.ts';
   import AclList from './acl-list.svelte';
-  import { listHopAcls, findDecidingHop } from './acl-results.ts';
+  import { listHopAcls, findDecidingHopIndex } from './acl-results.ts';
   import HopList from './hop-list.svelte';
   import OutputDialog from './output-dialog.svelte';
   import PacketForm from './packet-form.svelte';
@@ -24,7 +24,7 @@
   onMount(network.requestNetwork);
 
   let isOutputDialogOpen = $state(false);
-  const lastResult = $derived(tracer.last);
+  const lastResult = $derived(tracer.lastResult);
   const markByVerdict = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
   /** The hops to list. Those of the reply are included only if it stops somewhere. */
   const hops = $derived.by(() => {
@@ -38,7 +38,7 @@
   let aclHopIndex = $derived.by(() => {
     if (lastResult === null) return -1;
     const replyStop = findStoppingHop(lastResult.trace.answer);
-    return replyStop === undefined ? findDecidingHop(lastResult.network, hops) : hops.indexOf(replyStop);
+    return replyStop === undefined ? findDecidingHopIndex(lastResult.network, hops) : hops.indexOf(replyStop);
   });
   /** The hop whose ACLs are shown, or undefined if that hop has none. */
   const aclHop = $derived.by(() => {
@@ -61,7 +61,9 @@
       {#if hasSourcePort}<PacketForm trace={tracer} />{/if}
       <div class="result">
         <p role="status">
-          {#if tracer.running !== null}<Mark kind="run" />{tracer.running.sends ? words.sending : words.tracing}
+          {#if tracer.runningTrace !== null}<Mark kind="run" />{tracer.runningTrace.sendsRealPacket
+              ? words.sending
+              : words.tracing}
           {:else if lastResult !== null}
             {@const { verdict, headline } = lastResult.trace}
             <Mark kind={tracer.isOutdated ? 'todo' : markByVerdict[verdict]} />
@@ -71,20 +73,20 @@
         {#if lastResult !== null}
           <span class="dim age">{words.age(lab.presentTime - lastResult.trace.at)}</span>
           {#if lastResult.trace.rulesMayDiffer}<Button onclick={() => void tracer.run('rules')}>
-              {words.rules}
+              {words.traceRulesOnly}
             </Button>{/if}
           {#if lastResult.trace.simulation !== null}<Button onclick={() => (isOutputDialogOpen = true)}>
-              {words.output}
+              {words.showOutput}
             </Button>{/if}
         {/if}
-        {#if lastResult !== null || tracer.running !== null}
+        {#if lastResult !== null || tracer.runningTrace !== null}
           <Button kind="quiet" small icon={X} name={words.clear} onclick={() => tracer.clear()} />
         {/if}
       </div>
     </div>
   {/if}
   <div role="status">
-    {#if tracer.isOutdated}<p class="note warn"><Mark kind="warn" size={14} />{words.changed}</p>{/if}
+    {#if tracer.isOutdated}<p class="note warn"><Mark kind="warn" size={14} />{words.networkChanged}</p>{/if}
     <!-- The outcome of the real packet, if one was sent. -->
     {#if lastResult?.trace.sent}
       {@const { agrees, text } = lastResult.trace.sent}
@@ -119,7 +121,7 @@
         <RichText text={`${tracer.error.message} ${tracer.error.fix ?? ''}`} />
       </span>
     </p>
-  {:else if tracer.running === null}
+  {:else if tracer.runningTrace === null}
     <p class="hint">{network.live === null ? noNetworkText : formHint}</p>
   {/if}
 </div>

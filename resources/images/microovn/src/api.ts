@@ -50,7 +50,7 @@ export type DatabaseState = 'uninitialised' | 'starting' | 'online' | 'offline' 
  * The error messages of endpoints that need the database while it is not online. The message for `waiting` is not here,
  * because it includes the number of members that have not been upgraded.
  */
-export const DATABASE_TEXT = {
+export const DATABASE_ERROR_MESSAGES = {
   uninitialised: 'Database is not yet initialized',
   starting: 'Database is still starting',
   offline: 'Database is offline',

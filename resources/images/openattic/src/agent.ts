@@ -100,9 +100,9 @@ async function createOrDeleteObject(
       path: request.url ?? '',
       body,
       token,
-      owner,
-      address: rows[0]?.address ?? '',
-      ownName: thisHost,
+      ownerName: owner,
+      ownerAddress: rows[0]?.address ?? '',
+      thisHostName: thisHost,
     });
   }
   if (createRequest === null) await removeStorageObject(session, kind, name ?? '');

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import type { DatabaseLogin } from './database-ini.ts';
-import { explainConnection } from './explain.ts';
+import { explainConnectionError } from './explain.ts';
 
 /**
  * The contents of the shared openATTIC database: every host and the objects that it owns. An object's host carries out
@@ -65,7 +65,7 @@ export async function withDatabase<T>(
   try {
     await client.connect();
   } catch (error) {
-    throw explainConnection(error, login);
+    throw explainConnectionError(error, login);
   }
   try {
     return await work(client);

@@ -6,7 +6,7 @@ import { OpenAtticError } from './refusal.ts';
  * Describes a failed database connection as libpq and the server would, with a hint at the missing step of the
  * installation guide.
  */
-export function explainConnection(error: unknown, login: DatabaseLogin): OpenAtticError {
+export function explainConnectionError(error: unknown, login: DatabaseLogin): OpenAtticError {
   const { code = '', message = String(error) } = error as { readonly code?: string; readonly message?: string };
   const reason = code === 'ECONNREFUSED' ? 'Connection refused' : message;
   const text = `connection to server at "${login.host}", port ${login.port} failed: ${reason}`;

@@ -71,7 +71,7 @@ export function createStorageObject(
   return inTransaction(session, async () => {
     if (kind === 'pools') {
       await insertUnique(session, 'INSERT INTO pool (name, host, megs, type) VALUES ($1, $2, $3, $4)', [
-        ...[name, host, megs, storage.types.pool],
+        ...[name, host, megs, storage.typeLabels.pool],
       ]);
       storage.makePool(name, megs);
       return;
@@ -83,7 +83,7 @@ export function createStorageObject(
     const free = rows[0]?.free ?? 0;
     if (free < megs) throw new OpenAtticError(409, `"${pool}" has only ${free} MB free.`);
     await insertUnique(session, 'INSERT INTO volume (name, pool, megs, type) VALUES ($1, $2, $3, $4)', [
-      ...[name, pool, megs, storage.types.volume],
+      ...[name, pool, megs, storage.typeLabels.volume],
     ]);
     storage.makeVolume(pool, name, megs);
   });

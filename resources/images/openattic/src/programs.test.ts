@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseDatabaseIni, withPassword } from './database-ini.ts';
-import { explainConnection } from './explain.ts';
+import { explainConnectionError } from './explain.ts';
 import { parseCreateObjectRequest } from './objects.ts';
 import { validateHostName } from './this-host.ts';
 
@@ -30,11 +30,11 @@ describe('a failed connection names the step that is missing', () => {
     ['3D000', 'database "openattic" does not exist', 'first host'],
     ['ENOTFOUND', '', '/etc/hosts'],
   ])('%s', (code, message, hint) => {
-    expect(explainConnection({ code, message }, login).hint).toContain(hint);
+    expect(explainConnectionError({ code, message }, login).hint).toContain(hint);
   });
 
   it('keeps the words of the server if the cause is not known', () => {
-    expect(explainConnection({ code: '53300', message: 'too many clients' }, login)).toMatchObject({
+    expect(explainConnectionError({ code: '53300', message: 'too many clients' }, login)).toMatchObject({
       message: 'connection to server at "openattic01.yourdomain.com", port 5432 failed: too many clients',
       hint: null,
     });

@@ -11,9 +11,9 @@ export interface ForwardedRequest {
   /** The caller's API token. It is valid on every host, because all use the same database. */
   readonly token: string;
   /** The host that owns the object. */
-  readonly owner: string;
-  readonly address: string;
-  readonly ownName: string;
+  readonly ownerName: string;
+  readonly ownerAddress: string;
+  readonly thisHostName: string;
 }
 
 /**
@@ -24,27 +24,33 @@ export interface ForwardedRequest {
 export function forwardToOwner(
   request: ForwardedRequest,
 ): Promise<{ readonly status: number; readonly body: unknown }> {
-  const { method, path, body, token, owner, address, ownName } = request;
+  const { method, path, body, token, ownerName, ownerAddress, thisHostName } = request;
   return new Promise((resolve, reject) => {
     const headers = {
       authorization: `Token ${token}`,
-      [forwardedByHeader]: ownName,
+      [forwardedByHeader]: thisHostName,
       'content-length': Buffer.byteLength(body),
     };
-    const outgoing = send({ host: address, port: 8080, method, path, headers, timeout: 10_000 }, (response) => {
+    const outgoing = send({ host: ownerAddress, port: 8080, method, path, headers, timeout: 10_000 }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (piece: string) => (text += piece));
       response.on('end', () => {
         const parsed = JSON.parse(text) as { readonly by?: readonly string[] };
         resolve({
           status: response.statusCode ?? 500,
-          body: parsed.by === undefined ? parsed : { ...parsed, by: [ownName, ...parsed.by] },
+          body: parsed.by === undefined ? parsed : { ...parsed, by: [thisHostName, ...parsed.by] },
         });
       });
     });
     outgoing.on('timeout', () => outgoing.destroy(new Error('no answer within 10 s')));
     outgoing.on('error', ({ message }) =>
-      reject(new OpenAtticError(502, `${owner} owns this object, but does not respond: ${message}`, `Start ${owner}.`)),
+      reject(
+        new OpenAtticError(
+          502,
+          `${ownerName} owns this object, but does not respond: ${message}`,
+          `Start ${ownerName}.`,
+        ),
+      ),
     );
     outgoing.end(body);
   });

@@ -7,7 +7,7 @@ import { OpenAtticError } from './refusal.ts';
 /** How a host creates and removes its pools and volumes. */
 interface Storage {
   /** The kind of storage behind a pool and a volume, as shown to the user. */
-  readonly types: { readonly pool: string; readonly volume: string };
+  readonly typeLabels: { readonly pool: string; readonly volume: string };
   makePool(pool: string, sizeMiB: number): void;
   removePool(pool: string): void;
   makeVolume(pool: string, volume: string, sizeMiB: number): void;
@@ -17,7 +17,7 @@ interface Storage {
 const getPoolFolder = (pool: string) => join(storageRoot, 'pools', pool);
 
 const fileStorage: Storage = {
-  types: { pool: 'directory', volume: 'sparse file' },
+  typeLabels: { pool: 'directory', volume: 'sparse file' },
   makePool: (pool) => void mkdirSync(getPoolFolder(pool), { recursive: true }),
   removePool: (pool) => rmdirSync(getPoolFolder(pool)),
   makeVolume: (pool, volume, sizeMiB) => makeSparseFile(join(getPoolFolder(pool), volume), sizeMiB),
@@ -29,7 +29,7 @@ const fileStorage: Storage = {
  * script, `openattic-init`, attaches the devices again after a restart.
  */
 const lvmStorage: Storage = {
-  types: { pool: 'volume group on a loop device', volume: 'logical volume' },
+  typeLabels: { pool: 'volume group on a loop device', volume: 'logical volume' },
   makePool: (pool, sizeMiB) => {
     // LVM uses the first MiB for itself.
     makeDisk(`pool-${pool}`, sizeMiB + 1);

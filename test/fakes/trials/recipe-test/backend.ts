@@ -87,7 +87,7 @@ export class SimulatedBackend implements RecipeTestBackend {
           node,
           name: node,
           state,
-          attached: cut ? [] : [{}],
+          attachedNetworks: cut ? [] : [{}],
         })),
       );
       return Promise.resolve({ nodes, networks: labs.map((lab) => ({ lab, name: lab })) } as unknown as FoundResources);
@@ -110,14 +110,14 @@ export class SimulatedBackend implements RecipeTestBackend {
     },
   } as unknown as RecipeTestBackend['client'];
 
-  async runScript({ name }: LabView, node: string, { text, values = {} }: ScriptCall): Promise<ExecResult> {
+  async runScript({ name }: LabView, node: string, { text, extraVariables = {} }: ScriptCall): Promise<ExecResult> {
     const cluster = this.#cluster(name);
     const { state, serves } = cluster.nodes.get(node) ?? {};
     if (state !== 'running') throw new LabError('node/not-running', `${node} is not running.`);
     const [keyword = ''] = text.split(' ');
-    const override = this.overrides.get(keyword)?.(values) ?? null;
+    const override = this.overrides.get(keyword)?.(extraVariables) ?? null;
     if (override !== null) return { ...execResult(true), ...override };
-    const row = `${values['drill']} ${values['n']}`;
+    const row = `${extraVariables['drill']} ${extraVariables['n']}`;
     const canWrite = cluster.acceptsWrites && cluster.isServing(node);
     const { acknowledges } = this.flaws;
     if (keyword === 'write' && canWrite) cluster.rows.add(row);
@@ -127,7 +127,7 @@ export class SimulatedBackend implements RecipeTestBackend {
     if (keyword === 'list') return execResult(canWrite, [...cluster.rows].join('\n'));
     if (keyword === 'status') return execResult(true, JSON.stringify({ role: cluster.getRole(node) }));
     if (keyword === 'remove')
-      cluster.rows = new Set([...cluster.rows].filter((one) => !one.startsWith(`${values['drill']} `)));
+      cluster.rows = new Set([...cluster.rows].filter((one) => !one.startsWith(`${extraVariables['drill']} `)));
     if (keyword === 'no-promotion') cluster.change(node, { promotable: false });
     if (text.includes('sed -i'))
       cluster.change(node, { crashes: text.includes('missing.conf'), serves: !text.includes('missing.conf') });
@@ -139,7 +139,7 @@ export class SimulatedBackend implements RecipeTestBackend {
     );
   }
 
-  async leave({ name }: LabView, node: string): Promise<void> {
+  async runLeaveSteps({ name }: LabView, node: string): Promise<void> {
     this.#cluster(name).change(node, { serves: false });
     this.#logChange(`leave ${node}`);
   }

@@ -8,7 +8,7 @@ import { ErrorCollector } from '../../../../lib/error-collector.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
 import { forceParameter, hasForceParameter } from '../../../../core/recipes/losses.ts';
 import type { Recipe } from '../../../../core/recipes/recipe.ts';
-import { readRequestedAction, type RecipeRules } from '../../../../core/requests/read-actions.ts';
+import { validateRequestedAction, type RecipeRules } from '../../../../core/requests/read-actions.ts';
 import { truncateUserInput } from '../../../../core/requests/read-settings.ts';
 import { toStepPartition, type ScheduleStep } from './schedule.ts';
 import { listUsableNodes } from '../../trial-lab.ts';
@@ -121,7 +121,7 @@ function collectStepErrors(
   for (const [index, step] of steps.entries()) {
     const aliases = steps.slice(0, index).flatMap(({ as }) => as ?? []);
     check(step, aliases, (key, message, fix) => {
-      const position = step.places?.[key] ?? step.places?.['step'] ?? positionOfGeneratedStep;
+      const position = step.positionsByKey?.[key] ?? step.positionsByKey?.['step'] ?? positionOfGeneratedStep;
       errors.push(createValidationError(position, '', message, fix));
     });
   }
@@ -178,7 +178,7 @@ function checkAction(
   const validSelectors = [...step.nodes, 'leader', 'follower'];
   errors.attempt(() => {
     const stepKeyByInputField = { action: 'do', node: 'nodes', settings: 'with' };
-    const { info, settings } = readRequestedAction(recipe.info, validSelectors, actionInput, stepKeyByInputField);
+    const { info, settings } = validateRequestedAction(recipe.info, validSelectors, actionInput, stepKeyByInputField);
     const forceHint = 'Start the experiment with `--force` if you accept that.';
     // An experiment file can come from anybody, so it cannot give consent on the user's behalf.
     if (!force && settings[forceParameter.key] === true)
@@ -188,7 +188,8 @@ function checkAction(
         `Remove it: the rows of the clients need none. Or: ${forceHint}`,
       );
     // The guard checks these actions when they run, so they need no consent in advance.
-    const isGuarded = hasForceParameter(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
+    const isGuarded =
+      hasForceParameter(info) || recipe.canary?.manualFailover?.replicaOverwritingActionIds.includes(info.id) === true;
     if (!force && info.loses !== undefined && !isGuarded)
       reportError('do', `"${info.id}" loses something: ${info.loses}`, forceHint);
     recipe.actions.find((one) => one.info.id === info.id)?.check?.({ request, settings });

@@ -4,36 +4,36 @@ import { checkYaml } from '../../../../lib/files/shape/check-yaml.ts';
 import type { ValidationFindings } from '../../../../lib/files/shape/findings.ts';
 import { optional, required, section } from '../../../../lib/files/shape/section.ts';
 import { listShape } from '../../../../lib/files/shape/shape.ts';
-import { integer, phraseShape } from '../../../../lib/files/shape/values.ts';
+import { integerShape, sanitisedLineShape } from '../../../../lib/files/shape/values.ts';
 import { YamlText } from '../../../../lib/files/yaml-text.ts';
 import { scheduleStepShape } from './read-step.ts';
 import { scheduleLimits, sumWaitsMs, type Experiment } from './schedule.ts';
 
-const maxWaitMinutes = scheduleLimits.waits / 60_000;
+const maxWaitMinutes = scheduleLimits.maxTotalWaitMs / 60_000;
 
 /** The schema of an experiment file (`*.experiment.yaml`), with the help text of each key. */
 export const experimentShape = section(
   'an experiment',
   {
-    experiment: required(phraseShape(200), 'The title.'),
-    description: optional(phraseShape(2000), '', 'What it shows.'),
+    experiment: required(sanitisedLineShape(200), 'The title.'),
+    description: optional(sanitisedLineShape(2000), '', 'What it shows.'),
     steps: optional(
-      listShape(scheduleStepShape, 'a list of steps', { min: 1, max: scheduleLimits.steps }),
+      listShape(scheduleStepShape, 'a list of steps', { min: 1, max: scheduleLimits.maxSteps }),
       null,
-      `The schedule: up to ${scheduleLimits.steps} steps, with ${maxWaitMinutes} minutes of waits in all. They run one after the other while the clients write.`,
+      `The schedule: up to ${scheduleLimits.maxSteps} steps, with ${maxWaitMinutes} minutes of waits in all. They run one after the other while the clients write.`,
     ),
     seed: optional(
-      integer(0, maxSeed),
+      integerShape(0, maxSeed),
       null,
       'Instead of `steps`: draws the faults at random. The same seed gives the same schedule.',
     ),
     faults: optional(
-      integer(1, scheduleLimits.faults.most),
+      integerShape(1, scheduleLimits.generatedFaults.max),
       null,
-      `With \`seed\`: how many faults to draw. Default: ${scheduleLimits.faults.usual}.`,
+      `With \`seed\`: how many faults to draw. Default: ${scheduleLimits.generatedFaults.default}.`,
     ),
   },
-  { synonyms: { title: 'experiment', name: 'experiment' } },
+  { suggestedKeys: { title: 'experiment', name: 'experiment' } },
 );
 
 /** A parsed experiment, as far as it could be read, and its validation errors. It can only run if there are none. */
@@ -89,14 +89,15 @@ function readSchedule(
   findings: ValidationFindings,
 ): Experiment['schedule'] {
   if (values.steps === null) {
-    if (values.seed !== null) return { seed: values.seed, faults: values.faults ?? scheduleLimits.faults.usual };
+    if (values.seed !== null)
+      return { seed: values.seed, faults: values.faults ?? scheduleLimits.generatedFaults.default };
     findings.refuse(['steps'], ['`steps` is missing.', 'Add a list of steps, or `seed: 1` for random faults.']);
     return emptyExperiment.schedule;
   }
   for (const key of ['seed', 'faults'] as const)
     if (values[key] !== null) findings.refuse([key], [`\`${key}\` cannot be used with \`steps\`.`]);
-  const steps = values.steps.slice(0, scheduleLimits.steps).filter((step) => step !== null);
-  if (sumWaitsMs(steps) > scheduleLimits.waits)
+  const steps = values.steps.slice(0, scheduleLimits.maxSteps).filter((step) => step !== null);
+  if (sumWaitsMs(steps) > scheduleLimits.maxTotalWaitMs)
     findings.refuse(['steps'], [`The waits add up to more than ${maxWaitMinutes} minutes.`]);
   return { steps };
 }

@@ -9,10 +9,10 @@ import {
 } from '../../../../lib/files/shape/shape.ts';
 import type { YamlMapTree, YamlTree } from '../../../../lib/files/shape/tree.ts';
 import type { ScheduleStep } from './schedule.ts';
-import { plainSteps, stepKinds, type ParsedStep } from './step-kinds.ts';
+import { singleWordSteps, stepShapesByKey, type ParsedStep } from './step-kinds.ts';
 
-const singleWordStepNames = Object.keys(plainSteps) as (keyof typeof plainSteps)[];
-const allStepNames = [...stepKinds.keys(), ...singleWordStepNames];
+const singleWordStepNames = Object.keys(singleWordSteps) as (keyof typeof singleWordSteps)[];
+const allStepNames = [...stepShapesByKey.keys(), ...singleWordStepNames];
 
 /**
  * The parser and schema for one item of an experiment's `steps`: either a single word (`- heal`) or a map
@@ -23,8 +23,8 @@ export const scheduleStepShape: YamlShape<ScheduleStep | null> = {
   placeholder: null,
   schema: {
     anyOf: [
-      ...Object.entries(plainSteps).map(([word, description]) => ({ const: word, description })),
-      ...[...stepKinds.values()].map(({ schema }) => schema),
+      ...Object.entries(singleWordSteps).map(([word, description]) => ({ const: word, description })),
+      ...[...stepShapesByKey.values()].map(({ schema }) => schema),
     ],
   },
   read: readStep,
@@ -48,12 +48,12 @@ function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null 
   const singleWordStep = singleWordStepNames.find((name) => name === stepName);
   if (singleWordStep !== undefined) {
     const hasNothingElse = entries.every(([key, { value }]) => key === singleWordStep && isEmptyValue(value));
-    if (hasNothingElse) return { kind: singleWordStep, nodes: [], places: { step: tree.at } };
+    if (hasNothingElse) return { kind: singleWordStep, nodes: [], positionsByKey: { step: tree.at } };
     return reportUnreadable(`\`${singleWordStep}\` takes nothing else.`, `Write \`- ${singleWordStep}\`.`);
   }
   // `link` takes precedence, because `cut` is both a step and a key of a `link` step.
-  const mainKey = keys.includes('link') ? 'link' : (keys.find((key) => stepKinds.has(key)) ?? stepName);
-  const stepShape = stepKinds.get(mainKey);
+  const mainKey = keys.includes('link') ? 'link' : (keys.find((key) => stepShapesByKey.has(key)) ?? stepName);
+  const stepShape = stepShapesByKey.get(mainKey);
   if (stepShape === undefined)
     return reportUnreadable(
       `"${sanitiseInput(stepName)}" is not a step.`,
@@ -63,7 +63,7 @@ function readStep(tree: YamlTree, location: ValueLocation): ScheduleStep | null 
   const parsed = stepShape.read(withoutOtherSteps(tree, stepShape, location), location);
   if (parsed === null) return null;
   checkAlias(parsed, location);
-  return { ...parsed, places: collectPositions(mainKey, location) };
+  return { ...parsed, positionsByKey: collectPositions(mainKey, location) };
 }
 
 /** Reports and removes keys that name another step, which usually means that a `- ` is missing in the YAML. */
@@ -103,12 +103,15 @@ function checkAlias({ as: alias, nodes }: NonNullable<ParsedStep>, { path, findi
  * Returns the position of the step and of each of its keys in the file, for errors that are found after parsing.
  * `nodes` is the position of the value that names the step's nodes: that of `on`, or else that of `mainKey`.
  */
-function collectPositions(mainKey: string, { path, findings }: ValueLocation): NonNullable<ScheduleStep['places']> {
+function collectPositions(
+  mainKey: string,
+  { path, findings }: ValueLocation,
+): NonNullable<ScheduleStep['positionsByKey']> {
   const getPosition = (...keys: readonly string[]) => findings.getValuePosition([...path, ...keys]);
   return {
     ...Object.fromEntries(findings.listKeys(path).map((key) => [key, getPosition(key)])),
     ...Object.fromEntries(findings.listKeys([...path, 'with']).map((key) => [`with.${key}`, getPosition('with', key)])),
     step: getPosition(),
-    nodes: getPosition(findings.has([...path, 'on']) ? 'on' : mainKey),
+    nodes: getPosition(findings.hasKey([...path, 'on']) ? 'on' : mainKey),
   };
 }

@@ -3,7 +3,7 @@ import type { LinkInput, Partition, PartitionShape } from '../../../../../shared
 import type { NodeAction } from '../../../../../shared/model/node-action.ts';
 import type { ActionInfo } from '../../../../../shared/model/recipe.ts';
 import type { Setting } from '../../../../../shared/model/request.ts';
-import { actionTitle } from '../../../../../shared/text/action-title.ts';
+import { formatActionTitleWithNode } from '../../../../../shared/text/action-title.ts';
 import {
   describeLinkEffect,
   formatNodeOrRole,
@@ -14,7 +14,11 @@ import { formatDiskFaultTitle, type DiskFault } from '../../../../../shared/mode
 import { upgradeId } from '../../../../../shared/model/recipe.ts';
 
 /** The limits of an experiment's schedule. */
-export const scheduleLimits = { steps: 200, waits: 600_000, faults: { usual: 3, most: 20 } } as const;
+export const scheduleLimits = {
+  maxSteps: 200,
+  maxTotalWaitMs: 600_000,
+  generatedFaults: { default: 3, max: 20 },
+} as const;
 
 /** What a step of an experiment does, without the nodes that it applies to. */
 export type ScheduleStepAction =
@@ -43,7 +47,7 @@ export type ScheduleStep = ScheduleStepAction & {
    * The step's positions in its file: `step`, `nodes`, and its other keys, e.g. `network` or `with.others`. Absent for
    * generated steps.
    */
-  readonly places?: Readonly<Record<string, TextPosition>>;
+  readonly positionsByKey?: Readonly<Record<string, TextPosition>>;
 };
 
 /** An experiment as its file describes it. */
@@ -102,7 +106,7 @@ export function describeScheduleStep(step: ScheduleStep, actions: readonly Pick<
       return `${subject}${describeScope(step.fault)}: ${describeLinkEffect(step.fault)}`;
     }
     case 'action': {
-      const title = actionTitle(
+      const title = formatActionTitleWithNode(
         actions.find(({ id }) => id === step.action) ?? { title: step.action },
         nodes[0] ?? null,
       );

@@ -17,7 +17,7 @@ export interface NamedExperiment extends ExperimentFile {
   /** Set if Quorate generated the experiment, to upgrade all nodes. */
   readonly isUpgrade?: true;
   readonly name: string;
-  readonly file: string;
+  readonly fileName: string;
 }
 
 /** Returns the paths of the built-in experiments, by name. */
@@ -49,11 +49,11 @@ export const toExperimentCard = ({ name, experiment: { title, description } }: N
  */
 export async function readExperimentSource(source: ExperimentSource): Promise<NamedExperiment> {
   if ('seed' in source) {
-    const schedule = { seed: source.seed, faults: scheduleLimits.faults.usual };
+    const schedule = { seed: source.seed, faults: scheduleLimits.generatedFaults.default };
     const description = 'Faults that are drawn from a seed, each with a failover and a recovery.';
     return {
       name: 'random',
-      file: 'random',
+      fileName: 'random',
       experiment: { title: 'Random faults', description, schedule },
       errors: [],
     };
@@ -62,12 +62,12 @@ export async function readExperimentSource(source: ExperimentSource): Promise<Na
     const fileName = basename(source.fileName);
     const { text } = decodeUserFile(Buffer.from(source.content, 'base64'), `the experiment ${fileName}`);
     // Both `split.experiment.yaml` and `split.yaml` get the name `split`.
-    return { ...readExperiment(text), name: fileName.replace(/(?:\.experiment)?\.\w+$/, ''), file: fileName };
+    return { ...readExperiment(text), name: fileName.replace(/(?:\.experiment)?\.\w+$/, ''), fileName };
   }
   const path = listBuiltInExperimentPaths().get(source.shipped);
   if (path === undefined) throw createUnknownExperimentError(source.shipped);
   const { text } = await readTextFile(path, 'the experiment');
-  return { ...readExperiment(text), name: source.shipped, file: basename(path) };
+  return { ...readExperiment(text), name: source.shipped, fileName: basename(path) };
 }
 
 /** Creates the error for a name that no built-in experiment has. */

@@ -1,4 +1,4 @@
-import { linkAmounts, partitionShapes } from '../../../../../shared/model/link.ts';
+import { linkOptionRanges, partitionShapes } from '../../../../../shared/model/link.ts';
 import type { NodeAction } from '../../../../../shared/model/node-action.ts';
 import { sanitiseInput } from '../../../../../shared/text/printable.ts';
 import {
@@ -12,11 +12,16 @@ import {
   listShape,
   transformShape,
   refineShape,
-  shortOrLong,
+  scalarOrCollectionShape,
   suggestKnownWord,
 } from '../../../../lib/files/shape/shape.ts';
 import type { SectionDefinition, YamlShape, ValueLocation } from '../../../../lib/files/shape/shape.ts';
-import { amountShape, phraseShape, settingValues, booleanShape } from '../../../../lib/files/shape/values.ts';
+import {
+  amountShape,
+  sanitisedLineShape,
+  settingValuesShape,
+  booleanShape,
+} from '../../../../lib/files/shape/values.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
 import { scheduleLimits, type ScheduleStep, type ScheduleStepAction } from './schedule.ts';
 import { slowDiskLimits } from '../../../../../shared/model/disk.ts';
@@ -66,7 +71,7 @@ function defineStepKind<K extends SectionDefinition['keys']>(
 
 /** A node's name, role or alias. */
 const nodeShape: YamlShape<string> = {
-  ...phraseShape(maxNameLength),
+  ...sanitisedLineShape(maxNameLength),
   description: 'node',
   schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
 };
@@ -74,24 +79,24 @@ const nodeShape: YamlShape<string> = {
 const splitNodeNames = (names: string): readonly string[] => names.match(/[^ ,]+/g) ?? [];
 
 /** A YAML list of nodes, or a string with spaces or commas between them. */
-const nodeListShape = shortOrLong(
-  transformShape(phraseShape(200), splitNodeNames),
-  transformShape(listShape(phraseShape(200), 'a list of nodes'), (entries) => entries.flatMap(splitNodeNames)),
+const nodeListShape = scalarOrCollectionShape(
+  transformShape(sanitisedLineShape(200), splitNodeNames),
+  transformShape(listShape(sanitisedLineShape(200), 'a list of nodes'), (entries) => entries.flatMap(splitNodeNames)),
 );
 
 /** The key `as`, which gives a step's node an alias. */
 const aliasKey = optional(
-  phraseShape(maxNameLength),
+  sanitisedLineShape(maxNameLength),
   null,
   'A name by which later steps can refer to the node of this step, whatever role it has by then.',
 );
-const network = optional(phraseShape(200), null, 'Only in this network, e.g. `mgmt`.');
-const delayShape = amountShape({ ...linkAmounts.delay, needsUnit: true });
+const network = optional(sanitisedLineShape(200), null, 'Only in this network, e.g. `mgmt`.');
+const delayShape = amountShape({ ...linkOptionRanges.delay, needsUnit: true });
 
 const waitStep = defineStepKind(
   {
     wait: required(
-      amountShape({ unit: 'ms', min: 0, max: scheduleLimits.waits, allowsFractions: true, needsUnit: true }),
+      amountShape({ unit: 'ms', min: 0, max: scheduleLimits.maxTotalWaitMs, allowsFractions: true, needsUnit: true }),
       'Lets the clients write for this time, e.g. `5s`.',
     ),
   },
@@ -99,7 +104,10 @@ const waitStep = defineStepKind(
 );
 
 /** The value of `partition`: the name of a partition shape such as `ring`, or the sides as a string or a list. */
-const partitionValueShape = shortOrLong(phraseShape(1000), listShape(nodeListShape, 'a list of sides'));
+const partitionValueShape = scalarOrCollectionShape(
+  sanitisedLineShape(1000),
+  listShape(nodeListShape, 'a list of sides'),
+);
 
 const partitionStep = defineStepKind(
   {
@@ -149,17 +157,17 @@ const linkStep = defineStepKind(
     ),
     delay: optional(delayShape, null, 'In each direction, e.g. `50ms`.'),
     jitter: optional(delayShape, null, 'How much the delay varies. At most `delay`.'),
-    loss: optional(amountShape(linkAmounts.loss), null, 'The share of the packets that are dropped.'),
-    rate: optional(amountShape(linkAmounts.rate), null, 'The bandwidth limit, e.g. `1mbit`.'),
+    loss: optional(amountShape(linkOptionRanges.loss), null, 'The share of the packets that are dropped.'),
+    rate: optional(amountShape(linkOptionRanges.rate), null, 'The bandwidth limit, e.g. `1mbit`.'),
     cut: optional(booleanShape, null, 'Drops all packets.'),
-    port: optional(amountShape(linkAmounts.port), null, 'Only this TCP or UDP port.'),
+    port: optional(amountShape(linkOptionRanges.port), null, 'Only this TCP or UDP port.'),
     network,
     oneWay: optional(booleanShape, null, 'Only from the first node to the second.'),
   },
   (values, reportError, { path, findings }) => {
     const { link: endpoints, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
     const { cut, oneWay = false } = values;
-    if (jitterMs !== undefined && jitterMs > delayMs && findings.wasRead([...path, 'delay']))
+    if (jitterMs !== undefined && jitterMs > delayMs && findings.isValueValid([...path, 'delay']))
       reportError('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
     if (endpoints === undefined) return null;
     // A step without nodes applies to all links.
@@ -175,12 +183,12 @@ const linkStep = defineStepKind(
 const actionStep = defineStepKind(
   {
     do: required(
-      { ...phraseShape(maxNameLength), description: 'action', schema: { $ref: '#/$defs/action' } },
+      { ...sanitisedLineShape(maxNameLength), description: 'action', schema: { $ref: '#/$defs/action' } },
       'Runs an action of the recipe.',
     ),
     on: optional(nodeShape, null, 'The node of the action, if it needs one.'),
     as: aliasKey,
-    with: optional(settingValues, null, 'The settings of the action.'),
+    with: optional(settingValuesShape, null, 'The settings of the action.'),
   },
   ({ do: action, on, with: settings = {} }) =>
     action === undefined ? null : { kind: 'action', action, settings, nodes: on === undefined ? [] : [on] },
@@ -227,7 +235,7 @@ const diskStep = defineStepKind(
     if (hasPersistentFault && wipe === true) return reportError('wipe', '`wipe` cannot be used with another fault.');
     // An invalid value of `slow` has its own error, so it does not also count as a missing fault.
     if (!hasPersistentFault && wipe !== true)
-      return findings.wasRead([...path, 'slow'])
+      return findings.isValueValid([...path, 'slow'])
         ? reportError('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
         : null;
     if (name === undefined) return null;
@@ -257,7 +265,7 @@ const defineNodeStep = (key: string, action: NodeAction) =>
   });
 
 /** The schema and parser of each kind of experiment step that is written as a map, by its identifying key. */
-export const stepKinds: ReadonlyMap<string, YamlShape<ParsedStep>> = new Map([
+export const stepShapesByKey: ReadonlyMap<string, YamlShape<ParsedStep>> = new Map([
   ['wait', waitStep],
   ['partition', partitionStep],
   ['link', linkStep],
@@ -268,7 +276,7 @@ export const stepKinds: ReadonlyMap<string, YamlShape<ParsedStep>> = new Map([
 ]);
 
 /** The steps that are written as a single word, each with its help text. */
-export const plainSteps = {
+export const singleWordSteps = {
   heal: 'Restores the links to their state before the experiment, and ends its disk faults.',
   failover:
     'With manual failover: if the leader is down or has no majority on its side, promotes the best standby on the largest other side. With automatic failover: waits until a client on the largest side can write.',

@@ -1,6 +1,6 @@
 import { waitForAll } from '../../../../lib/wait-for-all.ts';
 import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { runScriptOrThrow, stopServices } from '../../scripted/services.ts';
 import { CanaryClient, formatScriptOutput } from '../../scripted/canary-client.ts';
 import { runFaultsAndRecover, prepareLabWithWrite } from '../writing/faults.ts';
@@ -17,26 +17,26 @@ export const canaryCases: readonly FolderCase[] = [
   {
     id: 'canary/writes',
     title: 'The client finds its writes, and no others',
-    quick: true,
+    isInQuickRun: true,
     run: checkScriptsOnHealthyLab,
   },
   {
     id: 'canary/stopped',
     title: 'With all servers stopped, no write is acknowledged',
-    quick: true,
+    isInQuickRun: true,
     run: checkScriptsWithServersStopped,
   },
 ];
 
 /** Checks each script on a healthy lab. */
 async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<void> {
-  const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
+  const client = await prepareLabWithWrite(context, getLabSizeAndSettings(context.recipe));
   const { lab } = client;
   // `failure` says what happened instead of the expected outcome, and is null if the check has passed.
   const reportCheck = (what: string, expected: string, failure: string | null) =>
-    context.report(buildCheck(what, expected, failure, client.lastFailure));
+    context.reportCheck(buildCheck(what, expected, failure, client.lastFailureOutput));
   const describeRunFailure = (successfulRun: unknown) => (successfulRun === null ? 'it fails' : null);
-  if (client.canary.prepare !== null)
+  if (client.scripts.prepare !== null)
     reportCheck('prepare, a second time', 'it succeeds', describeRunFailure(await client.runUntilSuccess('prepare')));
   for (const node of lab.usableNodes)
     reportCheck(
@@ -48,18 +48,22 @@ async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<voi
   const unwrittenNumber = client.nextWriteNumber();
   await checkUnwrittenIsAbsent(context, client, unwrittenNumber);
   // The next check must not show the output of an earlier failure.
-  client.lastFailure = [];
+  client.lastFailureOutput = [];
   const listedNumbers = await client.list();
   // `list` must print the series name and the number of each write.
-  reportCheck('list', 'a line DRILL N for each write', describeWrongList(listedNumbers, client.rows, unwrittenNumber));
-  if (client.canary.probe !== null)
+  reportCheck(
+    'list',
+    'a line DRILL N for each write',
+    describeWrongList(listedNumbers, client.expectedWrites, unwrittenNumber),
+  );
+  if (client.scripts.probe !== null)
     reportCheck(
       'probe',
       'it succeeds',
       describeRunFailure(await client.runUntilSuccess('probe', () => getProbeVariables(client))),
     );
 
-  const otherClient = await prepareLabWithWrite(context, getLabShape(context.recipe));
+  const otherClient = await prepareLabWithWrite(context, getLabSizeAndSettings(context.recipe));
   reportCheck(
     'remove, twice',
     'only the writes of its drill are gone',
@@ -69,12 +73,16 @@ async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<voi
 
 /** Returns the `server` variable for a `probe` of the server that accepts writes. */
 function getProbeVariables({ lab, roles }: CanaryClient): { readonly server: string } {
-  const node = roles.pick('leader');
+  const node = roles.pickNode('leader');
   return { server: lab.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '' };
 }
 
 /** Checks that the `has` script reports a number that was never written as absent, on every node. */
-async function checkUnwrittenIsAbsent({ report }: FolderCaseContext, client: CanaryClient, n: number): Promise<void> {
+async function checkUnwrittenIsAbsent(
+  { reportCheck }: FolderCaseContext,
+  client: CanaryClient,
+  n: number,
+): Promise<void> {
   for (const node of client.lab.usableNodes) {
     const result = await client.run('has', node, { n });
     const details = formatScriptOutput('canary.has', node, result);
@@ -83,7 +91,7 @@ async function checkUnwrittenIsAbsent({ report }: FolderCaseContext, client: Can
     const check = buildCheck(`has on ${node}, for another number`, expectedResponse, wrongResponse, details);
     // Output on stderr earns a warning, because a trial takes such output to mean that the replica cannot be read.
     const isNoisy = check.result === 'passed' && result.stderr.trim() !== '';
-    report(isNoisy ? { ...check, happened: 'no, but with errors on stderr', result: 'warning', details } : check);
+    reportCheck(isNoisy ? { ...check, happened: 'no, but with errors on stderr', result: 'warning', details } : check);
   }
 }
 
@@ -96,7 +104,7 @@ async function verifyWriteReplicated(client: CanaryClient, n: number | null): Pr
   if (n === null) return 'it fails';
   const nodesMissingWrite = await client.findNodesMissingWrite(n);
   if (nodesMissingWrite.length > 0) return `it was acknowledged, but ${describeNodesMissingWrite(nodesMissingWrite)}`;
-  client.rows.add(n);
+  client.expectedWrites.add(n);
   return null;
 }
 
@@ -124,13 +132,13 @@ async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryCl
   if ((await client.runUntilSuccess('remove')) === null) return 'it fails if there are none';
   const isListEmpty = async () => (await client.list())?.size === 0;
   if (!(await client.lab.waitUntil(client.timeoutMs, isListEmpty))) return 'list fails, or still has them';
-  return (await otherClient.countLostRows()) === 0 ? null : 'those of another drill are gone, too';
+  return (await otherClient.countAndForgetLostWrites()) === 0 ? null : 'those of another drill are gone, too';
 }
 
 /** Checks that writes and probes fail from every node while all servers are stopped. */
 async function checkScriptsWithServersStopped(context: FolderCaseContext): Promise<void> {
-  const { recipe, labFixture, report } = context;
-  const client = await prepareLabWithWrite(context, getLabShape(recipe));
+  const { recipe, labFixture, reportCheck } = context;
+  const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe));
   const { lab } = client;
   const probeVariables = getProbeVariables(client);
   const services = recipe.services.map(({ name }) => name);
@@ -138,7 +146,7 @@ async function checkScriptsWithServersStopped(context: FolderCaseContext): Promi
     if (services.length > 0) await stopServices(lab, lab.usableNodes, services);
     else await killServers(context, client);
     const definedScriptNames = (['write', 'probe', 'probeFollower'] as const).filter(
-      (name) => client.canary[name] != null,
+      (name) => client.scripts[name] != null,
     );
     const checks = await Promise.all(
       definedScriptNames.flatMap((name) =>
@@ -158,11 +166,11 @@ async function checkScriptsWithServersStopped(context: FolderCaseContext): Promi
         }),
       ),
     );
-    for (const check of checks) report(check);
+    for (const check of checks) reportCheck(check);
     // After a failed check, the lab is not recovered.
     const shouldRecover = checks.every(({ result }) => result !== 'failed');
     // Without services, nothing would restart the killed servers, so the lab cannot be reused.
-    if (shouldRecover && services.length === 0) await labFixture.discard();
+    if (shouldRecover && services.length === 0) await labFixture.destroyLab();
     return shouldRecover;
   });
 }
@@ -172,7 +180,7 @@ async function killServers({ recipe }: FolderCaseContext, { lab }: CanaryClient)
   for (const { id, kill: killScript, user } of recipe.databases) {
     if (killScript === null) continue;
     const killOn = async (node: string) => {
-      await runScriptOrThrow(lab, node, `kill of ${id}`, { text: killScript, user, kind: 'node' });
+      await runScriptOrThrow(lab, node, `kill of ${id}`, { text: killScript, user, variableScope: 'node' });
     };
     await waitForAll(lab.usableNodes.map(killOn));
   }

@@ -9,11 +9,11 @@ import {
   type RecipeFile,
 } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
-import { getLabShape, type LabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings, type LabShape } from '../../scripted/lab-shape.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
-import { holdCases } from './hold.ts';
+import { buildHoldWritesCases } from './hold.ts';
 
 /**
  * The longest time for which a follower stays stalled, by kind of database. The stall has to end, because a step may be
@@ -25,10 +25,10 @@ const maxStallMs = { majority: 20_000, primary: 90_000 } as const;
 
 /** A change that must either preserve all acknowledged writes, or be refused. */
 interface RiskyChange {
-  readonly what: string;
+  readonly description: string;
   /** Makes the change. @throws LabError if it is refused or fails */
   run(): Promise<unknown>;
-  readonly mayLose?: boolean;
+  readonly mayLoseWrites?: boolean;
 }
 
 /**
@@ -58,7 +58,7 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   }));
   const failover = { id: 'data/failover', title: `Kill the ${roleNames.leader} ${whileStalled}`, run: tryFailover };
   return [
-    ...holdCases(recipe),
+    ...buildHoldWritesCases(recipe),
     ...actions,
     ...(canRemoveMembers ? removals : []),
     ...(failoverManager?.choosesNewest === true ? [failover] : []),
@@ -68,74 +68,78 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
 /** Runs an action while a follower is stalled. If the guard refuses it, runs it again on a healthy lab. */
 async function tryAction(context: FolderCaseContext, action: FileAction): Promise<void> {
   const { recipe, labFixture } = context;
-  const labShape = getLabShape(recipe);
+  const labShape = getLabSizeAndSettings(recipe);
   const effectOnReplicas = getActionEffect(recipe, action);
   const promotesOrReplaces = effectOnReplicas !== 'none' && effectOnReplicas !== 'unknown';
   const declaresDataLoss = action.loses !== null;
   const buildChange = ({ lab }: CanaryClient, node: string): RiskyChange => {
     const nodeField = action.on === 'node' ? { node } : {};
     return {
-      what: `do ${action.id}${action.on === 'node' ? ` on ${node}` : ''}`,
+      description: `do ${action.id}${action.on === 'node' ? ` on ${node}` : ''}`,
       run: () =>
-        lab.perform((backend) =>
+        lab.performRun((backend) =>
           backend.call('lab.action', { lab: lab.name, action: action.id, settings: {}, ...nodeField }),
         ),
       // A promotion or the replacement of a replica must never lose writes, whatever the recipe declares.
-      mayLose: declaresDataLoss && !promotesOrReplaces,
+      mayLoseWrites: declaresDataLoss && !promotesOrReplaces,
     };
   };
   const stall = await stallFollower(context, labShape);
   if (stall === null) return;
   const wasRefused = await tryChange(context, stall, buildChange(stall.client, stall.node));
   // A change that has run leaves the lab unfit for the next case.
-  if (!wasRefused) return labFixture.discard();
+  if (!wasRefused) return labFixture.destroyLab();
   // The guard refused, so the action's steps have not run. Repeat the action without a stall, to check that its steps
   // preserve the writes that arrive meanwhile.
   const client = await prepareLabWithWrite(context, labShape);
-  const node = client.roles.pick('follower');
-  const noStall = { client, node, written: [], isStalled: false };
+  const node = client.roles.pickNode('follower');
+  const noStall = { client, node, acknowledgedWrites: [], isStalled: false };
   const wasRefusedAgain = await tryChange(context, noStall, buildChange(client, node));
-  if (!wasRefusedAgain) await labFixture.discard();
+  if (!wasRefusedAgain) await labFixture.destroyLab();
 }
 
 /** Removes the leader or the stalled follower, from a lab that is large enough to lose a member. */
 async function tryRemoval(context: FolderCaseContext, role: 'leader' | 'follower'): Promise<void> {
   const { recipe, labFixture } = context;
-  const stall = await stallFollower(context, getLabShape(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
+  const stall = await stallFollower(
+    context,
+    getLabSizeAndSettings(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)),
+  );
   if (stall === null) return;
   const { lab, roles } = stall.client;
-  const node = role === 'leader' ? roles.pick('leader') : stall.node;
-  const run = () => lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force: false }));
-  const wasRefused = await tryChange(context, stall, { what: `remove ${roles.formatNode(node)}`, run });
-  if (!wasRefused) await labFixture.discard();
+  const node = role === 'leader' ? roles.pickNode('leader') : stall.node;
+  const run = () => lab.performRun((backend) => backend.call('member.remove', { lab: lab.name, node, force: false }));
+  const wasRefused = await tryChange(context, stall, { description: `remove ${roles.formatNode(node)}`, run });
+  if (!wasRefused) await labFixture.destroyLab();
 }
 
 /** Tests the recipe's claim `choosesNewest`: that its failover manager promotes the most up-to-date replica. */
 async function tryFailover(context: FolderCaseContext): Promise<void> {
-  const { recipe, labFixture, report, note } = context;
-  const stall = await stallFollower(context, getLabShape(recipe));
+  const { recipe, labFixture, reportCheck, reportProgress } = context;
+  const stall = await stallFollower(context, getLabSizeAndSettings(recipe));
   if (stall === null) return;
-  const { client, node, written } = stall;
+  const { client, node, acknowledgedWrites } = stall;
   const { lab, roles } = client;
-  const leader = roles.pick('leader');
+  const leader = roles.pickNode('leader');
   const otherNodes = lab.usableNodes.filter((one) => one !== node && one !== leader);
   const isWriteOnAnotherFollower = async () =>
-    (await client.findNodesWithWrite(written.at(-1) ?? 0, otherNodes)).length > 0;
+    (await client.findNodesWithWrite(acknowledgedWrites.at(-1) ?? 0, otherNodes)).length > 0;
   const what = `kill ${roles.formatNode(leader)} while ${node} is stalled`;
   if (!(await lab.waitUntil(client.timeoutMs, isWriteOnAnotherFollower)))
-    report({
+    reportCheck({
       what,
       claimed: 'the newest copy is promoted',
       happened: 'no other follower has the writes',
       result: 'skipped',
     });
   else {
-    note(what);
-    await lab.act('kill', [leader]);
-    const failure = (await client.write()) === null ? 'no write works' : await describeLostWrites(client, written);
-    report(buildCheck(what, 'the newest copy is promoted', failure, client.lastFailure));
+    reportProgress(what);
+    await lab.actOnNodes('kill', [leader]);
+    const failure =
+      (await client.write()) === null ? 'no write works' : await describeLostWrites(client, acknowledgedWrites);
+    reportCheck(buildCheck(what, 'the newest copy is promoted', failure, client.lastFailureOutput));
   }
-  await labFixture.discard();
+  await labFixture.destroyLab();
 }
 
 interface FollowerStall {
@@ -143,7 +147,7 @@ interface FollowerStall {
   /** The follower. */
   readonly node: string;
   /** The numbers of the writes that were acknowledged since the stall began. */
-  readonly written: readonly number[];
+  readonly acknowledgedWrites: readonly number[];
   /** False if a change is repeated on a healthy lab, for comparison. */
   readonly isStalled: boolean;
 }
@@ -157,19 +161,19 @@ interface FollowerStall {
 async function stallFollower(context: FolderCaseContext, labShape: LabShape): Promise<FollowerStall | null> {
   const client = await prepareLabWithWrite(context, labShape);
   const { lab, roles } = client;
-  const node = roles.pick('follower');
+  const node = roles.pickNode('follower');
   const otherNodes = lab.usableNodes.filter((one) => one !== node);
   const port = getMainDatabase(context.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
   // In a leaderless database, the follower receives writes from all other nodes.
   const senders = roles.leader === null ? otherNodes : [roles.leader];
   const links = senders.map((from) => ({ ...fault, from, to: node }));
-  context.note(`stalling ${node}`);
+  context.reportProgress(`stalling ${node}`);
   try {
-    await lab.setLinks({ links });
+    await lab.injectLinkFaults({ links });
   } catch (error) {
     if (!(error instanceof LabError) || !['input/invalid', 'engine/refused'].includes(error.code)) throw error;
-    context.report({
+    context.reportCheck({
       what: `stall ${node}`,
       claimed: 'its link is delayed',
       happened: error.message,
@@ -178,9 +182,9 @@ async function stallFollower(context: FolderCaseContext, labShape: LabShape): Pr
     return null;
   }
   const writeNumber = await client.write(otherNodes);
-  if (writeNumber !== null) return { client, node, written: [writeNumber], isStalled: true };
+  if (writeNumber !== null) return { client, node, acknowledgedWrites: [writeNumber], isStalled: true };
   throw new LabError('command/failed', `No write is acknowledged while ${node} is stalled.`, {
-    detail: client.lastFailure.join('\n'),
+    detail: client.lastFailureOutput.join('\n'),
   });
 }
 
@@ -190,12 +194,12 @@ async function stallFollower(context: FolderCaseContext, labShape: LabShape): Pr
  */
 async function tryChange(
   context: FolderCaseContext,
-  { client, node, written, isStalled }: FollowerStall,
+  { client, node, acknowledgedWrites, isStalled }: FollowerStall,
   riskyChange: RiskyChange,
 ): Promise<boolean> {
   const { lab } = client;
-  const what = `${riskyChange.what}${isStalled ? ` while ${node} is stalled` : ''}`;
-  context.note(what);
+  const what = `${riskyChange.description}${isStalled ? ` while ${node} is stalled` : ''}`;
+  context.reportProgress(what);
   const changeState: { failure?: LabError; isOver?: true } = {};
   const makeChange = async () => {
     try {
@@ -221,16 +225,20 @@ async function tryChange(
     node,
     async () => void (await waitForAll([makeChange(), endStall()])),
   );
-  await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
-  const lossDescription = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
+  await lab.waitUntil(client.timeoutMs, () => lab.isHeadlineStable);
+  const lossDescription = await describeLostWrites(client, [
+    ...client.expectedWrites,
+    ...acknowledgedWrites,
+    ...concurrentWrites,
+  ]);
   // The guard refuses with an `input/*` error. Any other error comes from a step that ran.
   const wasRefused = changeState.failure?.code.startsWith('input/') === true;
   const outcomeIfRun = changeState.failure === undefined ? 'done' : 'it fails';
   const outcome = wasRefused ? 'refused' : outcomeIfRun;
-  const details = [changeState.failure?.message ?? [], client.lastFailure].flat();
+  const details = [changeState.failure?.message ?? [], client.lastFailureOutput].flat();
   const check = buildCheck(what, 'no acknowledged write is lost', lossDescription, details);
-  if (lossDescription === null) context.report({ ...check, happened: `${outcome}; all writes are kept` });
-  else context.report(riskyChange.mayLose === true ? { ...check, result: 'warning' } : check);
+  if (lossDescription === null) context.reportCheck({ ...check, happened: `${outcome}; all writes are kept` });
+  else context.reportCheck(riskyChange.mayLoseWrites === true ? { ...check, result: 'warning' } : check);
   return wasRefused;
 }
 
@@ -241,7 +249,7 @@ async function tryChange(
  */
 async function describeLostWrites(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
   const { state, leaders } = getTally(client.roles.database);
-  if (state !== 'split') return client.describeUnlistedWrites(acknowledged);
+  if (state !== 'split') return client.describeLostWrites(acknowledged);
   let lostCount = 0;
   for (const writeNumber of acknowledged)
     if ((await client.findNodesWithWrite(writeNumber, leaders)).length === 0) lostCount++;

@@ -2,11 +2,11 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import { waitForAll } from '../../../../lib/wait-for-all.ts';
 import type { FileTest, RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { runScriptOrThrow } from '../../scripted/services.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { quoteHeadline, tryWritesInState, prepareLabWithWrite } from '../writing/faults.ts';
-import { tryKillRounds } from '../writing/kill-rounds.ts';
+import { quoteHeadline, testWritesAgainstHeadline, prepareLabWithWrite } from '../writing/faults.ts';
+import { testKillRounds } from '../writing/kill-rounds.ts';
 import { describeExpectedHeadline, isHeadlineAsExpected } from '../writing/expected.ts';
 import { waitUntilWritesWork } from '../../scripted/client-works.ts';
 
@@ -19,11 +19,11 @@ const noFaultName = '';
  * Returns a recipe-test case for each entry under `tests` in `recipe.yaml`. Each injects the entry's fault, waits for
  * the expected headline, verifies it with real kills, and tries the entry's repair.
  */
-export const declaredTestCases = (recipe: RecipeFile): readonly FolderCase[] =>
+export const listDeclaredTestCases = (recipe: RecipeFile): readonly FolderCase[] =>
   recipe.tests.map((test, index) => ({
     id: `verdict/test-${index + 1}`,
     title: test.title,
-    quick: true,
+    isInQuickRun: true,
     run: (context) => runDeclaredTest(context, test, `test ${index + 1}`),
   }));
 
@@ -33,28 +33,28 @@ export const declaredTestCases = (recipe: RecipeFile): readonly FolderCase[] =>
  * is only tested if no check has failed.
  */
 async function runDeclaredTest(baseContext: FolderCaseContext, test: FileTest, testName: string): Promise<void> {
-  const sizeAndSettings = getLabShape(baseContext.recipe, test.nodes, test.set);
+  const sizeAndSettings = getLabSizeAndSettings(baseContext.recipe, test.nodes, test.set);
   const hasFault = test.do !== null || test.run !== null;
   let hasFailed = false;
   const context: FolderCaseContext = {
     ...baseContext,
-    report: (check) => {
+    reportCheck: (check) => {
       hasFailed ||= check.result === 'failed';
-      baseContext.report(check);
+      baseContext.reportCheck(check);
     },
   };
   const enterState = async (roundContext: FolderCaseContext, client: CanaryClient) => {
     await injectTestFault(roundContext, client, test);
     await awaitExpectedHeadline(roundContext, client, test);
-    if (hasFault) await tryWritesInState(roundContext, client, 'write');
+    if (hasFault) await testWritesAgainstHeadline(roundContext, client, 'write');
   };
   // A fault counts as irreversible, so that each round gets a new lab. A node that is killed and restarted may either
   // lose the fault or keep it.
-  await tryKillRounds(
+  await testKillRounds(
     context,
     hasFault
-      ? { shape: sizeAndSettings, reach: enterState, fault: testName, isPersistent: true }
-      : { shape: sizeAndSettings, reach: enterState, fault: noFaultName },
+      ? { labShape: sizeAndSettings, enterState, faultName: testName, isIrreversible: true }
+      : { labShape: sizeAndSettings, enterState, faultName: noFaultName },
   );
   if (test.repair !== null && !hasFailed) await testRepair(context, test, test.repair);
 }
@@ -62,7 +62,7 @@ async function runDeclaredTest(baseContext: FolderCaseContext, test: FileTest, t
 /** Returns the nodes that a test's `on` selects: all nodes, all followers, or one node with the given role. */
 function resolveTestNodes({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
   if (on === 'all') return lab.usableNodes;
-  return on === 'followers' ? roles.followers : [roles.pick(on)];
+  return on === 'followers' ? roles.followers : [roles.pickNode(on)];
 }
 
 /** Runs an action of the recipe. */
@@ -77,7 +77,7 @@ async function runAction(
   // An action on a node runs once for each node. An action on the whole lab runs once, without a node.
   const targets = isNodeAction ? nodes.map((node) => ({ node })) : [{}];
   for (const target of targets)
-    await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...target }));
+    await lab.performRun((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...target }));
 }
 
 /** Runs the test's action (`do`) or script (`run`). @returns the nodes that the test's `on` selects */
@@ -86,7 +86,7 @@ async function injectTestFault(
   client: CanaryClient,
   test: FileTest,
 ): Promise<readonly string[]> {
-  const { note: reportProgress } = context;
+  const { reportProgress } = context;
   const { lab } = client;
   const nodes = resolveTestNodes(client, test);
   const { run: script } = test;
@@ -96,47 +96,49 @@ async function injectTestFault(
   } else if (script !== null) {
     reportProgress(`run on ${formatList(nodes)}`);
     const runOn = async (node: string) => {
-      await runScriptOrThrow(lab, node, 'The script of the test', { text: script, user: null, kind: 'step' });
+      await runScriptOrThrow(lab, node, 'The script of the test', { text: script, user: null, variableScope: 'step' });
     };
-    await lab.change(() => waitForAll(nodes.map(runOn)));
+    await lab.applyChange(() => waitForAll(nodes.map(runOn)));
   }
   return nodes;
 }
 
 /** Waits for the headline that the test expects, and reports whether it appeared. */
 async function awaitExpectedHeadline(
-  { report, note: reportProgress }: FolderCaseContext,
+  { reportCheck, reportProgress }: FolderCaseContext,
   client: CanaryClient,
   test: FileTest,
 ): Promise<void> {
   const { lab } = client;
   const expectedText = describeExpectedHeadline(test.expect);
   reportProgress(`waiting for the verdict: ${expectedText}`);
-  const timeoutMs = client.failoverMs + headlineGraceMs * lab.timeoutFactor;
+  const timeoutMs = client.failoverTimeoutMs + headlineGraceMs * lab.timeoutFactor;
   const isShown = await lab.waitUntil(
     timeoutMs,
-    () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
+    () => lab.isHeadlineStable && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
   );
-  const check = { what: 'read the verdict', claimed: expectedText, happened: `"${lab.verdict.text}"` };
-  report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${quoteHeadline(lab)}.`] });
+  const check = { what: 'read the verdict', claimed: expectedText, happened: `"${lab.headline.text}"` };
+  reportCheck({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${quoteHeadline(lab)}.`] });
 }
 
 /**
  * Injects the test's fault into a healthy lab, runs the action that should repair it, and checks that the lab recovers.
  */
 async function testRepair(context: FolderCaseContext, test: FileTest, repairAction: string): Promise<void> {
-  const { labFixture, report, note: reportProgress, recipe } = context;
-  const client = await prepareLabWithWrite(context, getLabShape(recipe, test.nodes, test.set));
+  const { labFixture, reportCheck, reportProgress, recipe } = context;
+  const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe, test.nodes, test.set));
   const nodes = await injectTestFault(context, client, test);
   const { lab } = client;
   await lab.waitUntil(
-    client.failoverMs + headlineGraceMs * lab.timeoutFactor,
-    () => lab.isSteady && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
+    client.failoverTimeoutMs + headlineGraceMs * lab.timeoutFactor,
+    () => lab.isHeadlineStable && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
   );
   reportProgress(`do ${repairAction}`);
   await runAction(context, client, repairAction, nodes, {});
   let failure = await labFixture.awaitRecovery();
   if (failure === null && !(await waitUntilWritesWork(client))) failure = 'no write works';
-  report(buildCheck(`do ${repairAction}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
-  if (failure === null) await labFixture.discard();
+  reportCheck(
+    buildCheck(`do ${repairAction}`, 'the lab is healthy, and writes work', failure, client.lastFailureOutput),
+  );
+  if (failure === null) await labFixture.destroyLab();
 }

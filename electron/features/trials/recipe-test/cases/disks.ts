@@ -1,7 +1,7 @@
 import { diskFaultsKey, formatDiskFaultTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import type { RecipeInfo } from '../../../../../shared/model/recipe.ts';
 import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { followAdvice } from '../troubles/follow-advice.ts';
 import { SimulatedUser } from '../../scripted/simulated-user.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
@@ -18,7 +18,7 @@ const persistentFaults: Readonly<Record<string, DiskFault>> = {
  * Returns a recipe-test case for each disk fault that the recipe supports. Each injects the fault on a follower,
  * applies the suggested repair, and checks that no write is lost.
  */
-export function diskCases({ disk, canResize }: RecipeInfo): readonly RecipeTestCase[] {
+export function listDiskCases({ disk, canResize }: RecipeInfo): readonly RecipeTestCase[] {
   const buildCase = (name: string, fault: DiskFault): RecipeTestCase => ({
     id: `operations/disk-${name}`,
     title: formatDiskFaultTitle(fault, 'one node'),
@@ -43,7 +43,7 @@ async function breakFollowerDisk(
   context: CaseContext,
   fault: DiskFault,
 ): Promise<{ readonly client: CanaryClient; readonly node: string }> {
-  const defaultLabOptions = getLabShape(context.recipe);
+  const defaultLabOptions = getLabSizeAndSettings(context.recipe);
   const client = await prepareLabWithWrite(
     context,
     fault.is === 'wipe'
@@ -51,9 +51,9 @@ async function breakFollowerDisk(
       : { ...defaultLabOptions, settings: { ...defaultLabOptions.settings, [diskFaultsKey]: true } },
   );
   const { lab, roles } = client;
-  const node = roles.followers[0] ?? lab.members.find((one) => one !== roles.leader) ?? '';
-  context.note(formatDiskFaultTitle(fault, node));
-  await lab.perform((backend) => backend.call('disk.break', { lab: lab.name, nodes: [node], fault }));
+  const node = roles.followers[0] ?? lab.clientNodes.find((one) => one !== roles.leader) ?? '';
+  context.reportProgress(formatDiskFaultTitle(fault, node));
+  await lab.performRun((backend) => backend.call('disk.break', { lab: lab.name, nodes: [node], fault }));
   return { client, node };
 }
 
@@ -62,22 +62,28 @@ async function breakFollowerDisk(
  * works.
  */
 async function testDiskFault(context: CaseContext, fault: DiskFault): Promise<void> {
-  const { report, labFixture } = context;
+  const { reportCheck, labFixture } = context;
   const { client, node } = await breakFollowerDisk(context, fault);
   const { lab } = client;
-  const writeDuringFault = await client.write(lab.members.filter((one) => one !== node));
-  report(
-    buildCheck('write meanwhile', 'it works', writeDuringFault === null ? 'no write works' : null, client.lastFailure),
+  const writeDuringFault = await client.write(lab.clientNodes.filter((one) => one !== node));
+  reportCheck(
+    buildCheck(
+      'write meanwhile',
+      'it works',
+      writeDuringFault === null ? 'no write works' : null,
+      client.lastFailureOutput,
+    ),
   );
   const isNamedInWarning = () =>
     lab.view.warnings.some((warning) => warning.node === node || warning.message.includes(node));
   // After a wipe, a product can resynchronise its data by itself, so that no warning appears.
-  const hasHealedItself = () => fault.is === 'wipe' && lab.isSteady && labFixture.describeDegradation(lab) === null;
+  const hasHealedItself = () =>
+    fault.is === 'wipe' && lab.isHeadlineStable && labFixture.describeDegradation(lab) === null;
   const isReportedOrHealed = await lab.waitUntil(
     labFixture.recoveryTimeoutMs,
-    () => (isNamedInWarning() && lab.isSteady) || hasHealedItself(),
+    () => (isNamedInWarning() && lab.isHeadlineStable) || hasHealedItself(),
   );
-  report(
+  reportCheck(
     buildCheck(
       'law 4: look at the lab',
       `a warning names ${node}, unless it works again`,
@@ -85,13 +91,13 @@ async function testDiskFault(context: CaseContext, fault: DiskFault): Promise<vo
     ),
   );
   await repairAndCheck(context, client, writeDuringFault === null ? [] : [writeDuringFault]);
-  if (fault.is === 'wipe') await labFixture.discard();
+  if (fault.is === 'wipe') await labFixture.destroyLab();
 }
 
 /** Cuts a follower's power, and checks that the suggested repair brings it back with all writes. */
 async function testPowerCut(context: CaseContext): Promise<void> {
   const { client } = await breakFollowerDisk(context, { is: 'power' });
-  await client.lab.waitUntil(client.timeoutMs, () => client.lab.isSteady);
+  await client.lab.waitUntil(client.timeoutMs, () => client.lab.isHeadlineStable);
   await repairAndCheck(context, client, []);
 }
 
@@ -103,13 +109,15 @@ async function repairAndCheck(
 ): Promise<void> {
   const wasRepairedByHand = false;
   const repairCheck = await followAdvice(context, await SimulatedUser.create(client.lab), client, wasRepairedByHand);
-  context.report(repairCheck);
+  context.reportCheck(repairCheck);
   if (repairCheck.result === 'failed') return;
   // `rows` has the numbers of the writes that the client expects to find.
-  for (const write of writesDuringFault) client.rows.add(write);
-  const lostCount = await client.countLostRows();
+  for (const write of writesDuringFault) client.expectedWrites.add(write);
+  const lostCount = await client.countAndForgetLostWrites();
   let failure: string | null = null;
   if (lostCount === null) failure = 'no node can list the writes';
   else if (lostCount !== 0) failure = describeLostWriteCount(lostCount);
-  context.report(buildCheck('law 1: list', 'all acknowledged writes are there', failure, client.lastFailure));
+  context.reportCheck(
+    buildCheck('law 1: list', 'all acknowledged writes are there', failure, client.lastFailureOutput),
+  );
 }

@@ -22,16 +22,16 @@ export const fileCases = (mapScriptLine: ScriptLineMapper): readonly FolderCase[
   {
     id: 'file/scripts',
     title: 'The image builds, and its bash can read every script',
-    quick: true,
+    isInQuickRun: true,
     run: async (context) => {
       const deployError = await tryDeployUnformed(context);
       const lab = await context.labFixture.open();
       const scripts = listRecipeScripts(context.recipe);
       const syntaxErrors = [];
       for (const script of scripts) syntaxErrors.push(...(await findSyntaxErrors(lab, script, mapScriptLine)));
-      for (const syntaxError of syntaxErrors) context.report(syntaxError);
+      for (const syntaxError of syntaxErrors) context.reportCheck(syntaxError);
       if (syntaxErrors.length > 0) return;
-      context.report(buildCheck(`bash -n, ${scripts.length} scripts`, 'no syntax error', /* failure */ null));
+      context.reportCheck(buildCheck(`bash -n, ${scripts.length} scripts`, 'no syntax error', /* failure */ null));
       if (deployError !== null) throw deployError;
     },
   },
@@ -65,10 +65,10 @@ async function findSyntaxErrors(lab: TestedLab, script: RecipeScript, mapScriptL
   const scriptCall = {
     text: 'bash -n -c "$script"',
     user: null,
-    kind: 'node',
-    values: { script: script.text },
+    variableScope: 'node',
+    extraVariables: { script: script.text },
   } as const;
-  const { exitCode, stderr } = await lab.run(lab.view.nodes[0]?.name ?? '', scriptCall, parseTimeoutMs);
+  const { exitCode, stderr } = await lab.runScript(lab.view.nodes[0]?.name ?? '', scriptCall, parseTimeoutMs);
   if (exitCode === 0) return [];
   // E.g. "bash: -c: line 3: syntax error near unexpected token `fi'" (bash 5.2).
   const [, line = '1', message = `exit code ${exitCode}`] = /line (\d+): (?!warning)(.*)/.exec(stderr) ?? [];

@@ -1,7 +1,7 @@
 import { getMainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import { buildCheck, type FolderCase, type FolderCaseContext } from '../case.ts';
 import { runScriptOrThrow } from '../../scripted/services.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 
 /**
@@ -9,7 +9,7 @@ import { prepareLabWithWrite } from '../writing/faults.ts';
  * writes, and the second must unblock them. The guard relies on this while it compares and erases an old primary.
  * Recipes without manual promotion get no case.
  */
-export function holdCases(recipe: RecipeFile): readonly FolderCase[] {
+export function buildHoldWritesCases(recipe: RecipeFile): readonly FolderCase[] {
   const { promote, words } = getMainDatabase(recipe);
   const hasManualPromotion = promote !== null;
   return hasManualPromotion
@@ -18,27 +18,27 @@ export function holdCases(recipe: RecipeFile): readonly FolderCase[] {
 }
 
 async function checkHoldAndRelease(context: FolderCaseContext): Promise<void> {
-  const { recipe, report } = context;
+  const { recipe, reportCheck } = context;
   const { holdWrites, releaseWrites, user } = getMainDatabase(recipe);
   const checkTitle = 'write after `holdWrites`';
   const expectation = 'none is acknowledged';
   if (holdWrites === null || releaseWrites === null) {
     const outcome =
       'the recipe has no `holdWrites`, so clients must be stopped before an old primary rejoins, or a write can be erased';
-    return report({ what: checkTitle, claimed: expectation, happened: outcome, result: 'warning' });
+    return reportCheck({ what: checkTitle, claimed: expectation, happened: outcome, result: 'warning' });
   }
-  const client = await prepareLabWithWrite(context, getLabShape(recipe));
+  const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe));
   const { lab, roles } = client;
-  const leader = roles.pick('leader');
+  const leader = roles.pickNode('leader');
   const runOnLeader = (title: string, script: string) =>
-    runScriptOrThrow(lab, leader, title, { text: script, user, kind: 'node' });
+    runScriptOrThrow(lab, leader, title, { text: script, user, variableScope: 'node' });
   await runOnLeader('holdWrites', holdWrites);
   const writesWhileHeld = await Promise.all(
-    lab.members.map((node) => client.run('write', node, { n: client.nextWriteNumber() })),
+    lab.clientNodes.map((node) => client.run('write', node, { n: client.nextWriteNumber() })),
   );
   await runOnLeader('releaseWrites', releaseWrites);
   const holdFailure = writesWhileHeld.some(({ exitCode }) => exitCode === 0) ? 'one was' : null;
-  report(buildCheck(checkTitle, expectation, holdFailure));
+  reportCheck(buildCheck(checkTitle, expectation, holdFailure));
   const releaseFailure = (await client.write()) === null ? 'no write works' : null;
-  report(buildCheck('write after `releaseWrites`', 'it works', releaseFailure, client.lastFailure));
+  reportCheck(buildCheck('write after `releaseWrites`', 'it works', releaseFailure, client.lastFailureOutput));
 }

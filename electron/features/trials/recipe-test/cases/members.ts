@@ -1,15 +1,15 @@
 import { getMainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import type { FolderCase, FolderCaseContext } from '../case.ts';
-import { getLabShape, type LabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings, type LabShape } from '../../scripted/lab-shape.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { checkLabAfterChange } from '../writing/check-change.ts';
-import { tryKillRounds } from '../writing/kill-rounds.ts';
+import { testKillRounds } from '../writing/kill-rounds.ts';
 import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
 
 /** Returns the size and settings of the default lab, with one node fewer if the default is already the maximum. */
 const getGrowableLabSize = (recipe: RecipeFile): LabShape =>
-  getLabShape(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
+  getLabSizeAndSettings(recipe, Math.min(recipe.nodes.default, recipe.nodes.max - 1));
 
 /**
  * Returns the recipe-test cases that add and remove members. Each removal begins with one node more than the lab was
@@ -58,8 +58,8 @@ async function ensureAddedNode(context: FolderCaseContext): Promise<CanaryClient
   const client = await prepareLabWithWrite(context, labSize);
   const { lab } = client;
   if (lab.view.nodes.length > labSize.nodes) return client;
-  context.note('adding a node');
-  const { node } = await lab.perform((backend) => backend.call('member.add', { lab: lab.name }));
+  context.reportProgress('adding a node');
+  const { node } = await lab.performRun((backend) => backend.call('member.add', { lab: lab.name }));
   await checkLabAfterChange(context, client, `add ${node}`);
   return client;
 }
@@ -73,16 +73,16 @@ async function removeAndCheck(
   { force = false } = {},
 ): Promise<void> {
   const { lab } = client;
-  context.note(checkTitle);
+  context.reportProgress(checkTitle);
   const concurrentWrites = await writeDuringChange(client, node, async () => {
-    await lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
+    await lab.performRun((backend) => backend.call('member.remove', { lab: lab.name, node, force }));
   });
   await checkLabAfterChange(context, client, checkTitle, concurrentWrites);
 }
 
 async function removeRunning(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
-  const node = client.roles.pick(chooseRoleToRemove(context.recipe));
+  const node = client.roles.pickNode(chooseRoleToRemove(context.recipe));
   await removeAndCheck(context, client, node, `remove ${client.roles.formatNode(node)}`);
 }
 
@@ -90,11 +90,11 @@ async function removeRunning(context: FolderCaseContext): Promise<void> {
 async function removeDead(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
-  const node = client.roles.pick('follower');
-  await lab.act('kill', [node]);
+  const node = client.roles.pickNode('follower');
+  await lab.actOnNodes('kill', [node]);
   // The node stays dead: no later repair should start it.
   lab.forgetFaults();
-  await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
+  await lab.waitUntil(client.timeoutMs, () => lab.isHeadlineStable);
   await removeAndCheck(context, client, node, `kill ${node}, and remove it`, { force: true });
 }
 
@@ -105,11 +105,11 @@ async function removeDead(context: FolderCaseContext): Promise<void> {
 async function leaveTwice(context: FolderCaseContext): Promise<void> {
   const client = await ensureAddedNode(context);
   const { lab } = client;
-  const node = client.roles.pick('follower');
+  const node = client.roles.pickNode('follower');
   for (const ordinal of ['first', 'second']) {
-    context.note(`leave for ${node}, the ${ordinal} time`);
-    await lab.leave(node);
-    await lab.waitUntil(client.timeoutMs, () => lab.isSteady);
+    context.reportProgress(`leave for ${node}, the ${ordinal} time`);
+    await lab.runLeaveSteps(node);
+    await lab.waitUntil(client.timeoutMs, () => lab.isHeadlineStable);
   }
   await removeAndCheck(context, client, node, `run leave twice for ${node}, and remove it`, { force: true });
 }
@@ -125,5 +125,5 @@ async function tryKillsAfterChanges(context: FolderCaseContext): Promise<void> {
   // The kills need a lab of its original size from which a node has been removed. `removeRunning` produces one.
   const hasExtraNode = view.nodes.length > labSize.nodes;
   if (hasOnlyOriginalNodes || hasExtraNode) await removeRunning(context);
-  await tryKillRounds(context, { shape: labSize, fault: 'members' });
+  await testKillRounds(context, { labShape: labSize, faultName: 'members' });
 }

@@ -7,13 +7,13 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import { formatNodeVersions } from '../../../../../shared/text/node-versions.ts';
 import type { Recipe } from '../../../../core/recipes/recipe.ts';
 import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { checkLabAfterChange } from '../writing/check-change.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { writeDuringChange } from '../../scripted/concurrent-writes.ts';
-import { diskCases } from './disks.ts';
+import { listDiskCases } from './disks.ts';
 import { getTally } from '../../../../../shared/verdict/quorum.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
 import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
@@ -48,18 +48,18 @@ export function operationCases({
     ),
     ...caseIfOffered(versions !== undefined, 'upgrade', 'Upgrade all nodes', testUpgrade),
     ...caseIfOffered(data !== undefined, 'data', 'Save the data, and load it again', testSaveAndLoad),
-    ...(isCluster ? diskCases(info) : []),
+    ...(isCluster ? listDiskCases(info) : []),
   ];
 }
 
 const replaceMember = (lab: TestedLab, node: string) =>
-  lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node }));
+  lab.performRun((backend) => backend.call('member.replace', { lab: lab.name, node }));
 
 /** Kills nodes, and removes the kill from the lab's recorded faults, so that no later repair starts them again. */
 async function killPermanently({ lab, timeoutMs }: CanaryClient, nodes: readonly string[]): Promise<void> {
-  await lab.act('kill', nodes);
+  await lab.actOnNodes('kill', nodes);
   lab.forgetFaults();
-  await lab.waitUntil(timeoutMs, () => lab.isSteady);
+  await lab.waitUntil(timeoutMs, () => lab.isHeadlineStable);
 }
 
 /**
@@ -79,12 +79,12 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
 
 /** Kills a follower, replaces it, and checks that the lab is healthy with all its writes. */
 async function testReplacement(caseContext: CaseContext): Promise<void> {
-  const canary = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
+  const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
   const { lab, roles } = canary;
   // There is no follower if only one node has a replica, and the others share it. The case then takes a member other
   // than the leader.
-  const node = roles.followers.at(-1) ?? lab.members.findLast((member) => member !== roles.leader) ?? '';
-  caseContext.note(`kill ${node}, and replace it`);
+  const node = roles.followers.at(-1) ?? lab.clientNodes.findLast((member) => member !== roles.leader) ?? '';
+  caseContext.reportProgress(`kill ${node}, and replace it`);
   await killPermanently(canary, [node]);
   // The killed node may have led another database, so wait until all have a quorum again.
   await lab.waitUntil(canary.timeoutMs, () =>
@@ -94,7 +94,7 @@ async function testReplacement(caseContext: CaseContext): Promise<void> {
   const refusal = await catchRefusal(replaceMember(lab, node));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (refusal !== null)
-    await lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
+    await lab.performRun((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
   await checkLabAfterChange(caseContext, canary, `kill ${node}, and replace it`);
 }
 
@@ -112,25 +112,25 @@ async function testQuorumRecovery(
   survivorState: 'current' | 'restarted' | 'stale',
 ): Promise<void> {
   const isStale = survivorState === 'stale';
-  const { report, note, labFixture } = caseContext;
-  const canary = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
+  const { reportCheck, reportProgress, labFixture } = caseContext;
+  const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
   const { lab } = canary;
-  const lastWriteNumber = Math.max(...canary.rows);
-  const survivor = canary.roles.pick('follower');
-  const lostNodes = lab.members.filter((node) => node !== survivor);
+  const lastWriteNumber = Math.max(...canary.expectedWrites);
+  const survivor = canary.roles.pickNode('follower');
+  const lostNodes = lab.clientNodes.filter((node) => node !== survivor);
   const recover = (force: boolean) =>
-    lab.perform((backend) =>
+    lab.performRun((backend) =>
       backend.call('lab.action', { lab: lab.name, action: recoverQuorumId, node: survivor, settings: { force } }),
     );
   if (isStale) {
-    await lab.act('cut', [survivor]);
+    await lab.actOnNodes('cut', [survivor]);
     if ((await canary.write(lostNodes)) === null)
       throw new LabError('command/failed', `No write works without ${survivor}.`);
   }
-  note(`kill ${formatList(lostNodes)}, and recover with ${survivor}`);
+  reportProgress(`kill ${formatList(lostNodes)}, and recover with ${survivor}`);
   await killPermanently(canary, survivorState === 'restarted' ? [...lostNodes, survivor] : lostNodes);
   if (survivorState === 'restarted') {
-    await lab.change(() =>
+    await lab.applyChange(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'start', force: true }),
     );
     const doesSurvivorRespond = () =>
@@ -138,25 +138,25 @@ async function testQuorumRecovery(
     await lab.waitUntil(canary.timeoutMs, doesSurvivorRespond);
   }
   if (isStale)
-    await lab.change(() =>
+    await lab.applyChange(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'reconnect', force: true }),
     );
   // A leader continues for a moment without its majority, so wait until the outage is shown.
-  await lab.waitUntil(canary.timeoutMs, () => lab.isSteady && !lab.verdict.healthy);
+  await lab.waitUntil(canary.timeoutMs, () => lab.isHeadlineStable && !lab.headline.healthy);
   const refusal = await catchRefusal(recover(false));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (isStale) {
-    report(
+    reportCheck(
       buildCheck(
         `law 1: recover with ${survivor}, which lacks a write`,
         'it is refused',
         refusal === null ? 'it was done' : null,
       ),
     );
-    return labFixture.discard();
+    return labFixture.destroyLab();
   }
   if (refusal !== null) await recover(true);
-  note(`replace ${formatList(lostNodes)}`);
+  reportProgress(`replace ${formatList(lostNodes)}`);
   for (const node of lostNodes) await replaceMember(lab, node);
   await checkLabAfterChange(
     caseContext,
@@ -165,7 +165,7 @@ async function testQuorumRecovery(
   );
   // Check each replica, because a client that lists the writes may only query the survivor.
   const nodesMissingWrite = await canary.findNodesMissingWrite(lastWriteNumber);
-  report(
+  reportCheck(
     buildCheck(
       'has',
       'the new copies have the last write from before',
@@ -179,19 +179,21 @@ async function testQuorumRecovery(
  * up with one version.
  */
 async function testUpgrade(caseContext: CaseContext): Promise<void> {
-  const defaultShape = getLabShape(caseContext.recipe);
+  const defaultShape = getLabSizeAndSettings(caseContext.recipe);
   const canary = await prepareLabWithWrite(caseContext, {
     ...defaultShape,
     settings: { ...defaultShape.settings, version: 'previous' },
   });
   const { lab, roles } = canary;
-  const nodesWithLeaderLast = lab.members.toSorted((a, b) => Number(a === roles.leader) - Number(b === roles.leader));
+  const nodesWithLeaderLast = lab.clientNodes.toSorted(
+    (a, b) => Number(a === roles.leader) - Number(b === roles.leader),
+  );
   // Every node is upgraded, so no node's client is excluded from writing.
   const noExcludedNode = '';
   const concurrentWrites = await writeDuringChange(canary, noExcludedNode, async () => {
     for (const node of nodesWithLeaderLast) {
-      caseContext.note(`upgrade ${node}`);
-      await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: upgradeId, node }));
+      caseContext.reportProgress(`upgrade ${node}`);
+      await lab.performRun((backend) => backend.call('lab.action', { lab: lab.name, action: upgradeId, node }));
     }
   });
   await checkLabAfterChange(caseContext, canary, `upgrade ${formatList(nodesWithLeaderLast)}`, concurrentWrites);
@@ -200,8 +202,8 @@ async function testUpgrade(caseContext: CaseContext): Promise<void> {
   const failure = hasOneKnownVersion
     ? null
     : `they show ${distinctVersions.map((version) => version || 'none').join('; ')}`;
-  caseContext.report(buildCheck('look at the nodes', 'all show one version', failure));
-  await caseContext.labFixture.discard();
+  caseContext.reportCheck(buildCheck('look at the nodes', 'all show one version', failure));
+  await caseContext.labFixture.destroyLab();
 }
 
 /**
@@ -209,11 +211,11 @@ async function testUpgrade(caseContext: CaseContext): Promise<void> {
  * the saved file must bring back the saved data without the later write.
  */
 async function testSaveAndLoad(caseContext: CaseContext): Promise<void> {
-  const { report, note, labFixture } = caseContext;
-  const canary = await prepareLabWithWrite(caseContext, getLabShape(caseContext.recipe));
+  const { reportCheck, reportProgress, labFixture } = caseContext;
+  const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
   const { lab } = canary;
   const onCleanupError = (error: unknown) =>
-    report(buildCheck('discard the temporary data', 'nothing is left', toWireError(error).message));
+    reportCheck(buildCheck('discard the temporary data', 'nothing is left', toWireError(error).message));
   const transferContext = { client: lab.client, onCleanupError };
   const save = async () => {
     const buffers: Buffer[] = [];
@@ -224,18 +226,18 @@ async function testSaveAndLoad(caseContext: CaseContext): Promise<void> {
   };
   // Uploads a file in base64 chunks, and replaces the lab's data with it.
   const load = (content: Buffer) => {
-    const { chunkBytes } = uploadLimits;
+    const { partBytes } = uploadLimits;
     function* read(): Generator<string> {
-      for (let offset = 0; offset < content.length; offset += chunkBytes)
-        yield content.toString('base64', offset, offset + chunkBytes);
+      for (let offset = 0; offset < content.length; offset += partBytes)
+        yield content.toString('base64', offset, offset + partBytes);
     }
     // A plain file is one entry with an empty path.
     const sources = [{ name: 'saved', entries: [{ path: '', bytes: content.length, read }] }];
     return withCheckedFiles(transferContext, { lab: lab.name, add: false, sources }, (_preview, id) =>
-      lab.perform((backend) => backend.call('data.load', { id, ignoreErrors: false })),
+      lab.performRun((backend) => backend.call('data.load', { id, ignoreErrors: false })),
     );
   };
-  note('saving the data');
+  reportProgress('saving the data');
   const savedData = await save();
   const { content } = savedData;
   const laterWriteNumber = await canary.write();
@@ -246,22 +248,24 @@ async function testSaveAndLoad(caseContext: CaseContext): Promise<void> {
     'an empty file': Buffer.alloc(0),
   };
   for (const [what, file] of Object.entries(invalidFiles)) {
-    note(`loading ${what}`);
+    reportProgress(`loading ${what}`);
     const refusal = await catchRefusal(load(file));
     const failure =
-      refusal === null ? 'it was loaded' : await canary.describeUnlistedWrites([...canary.rows, laterWriteNumber]);
-    report(buildCheck(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
+      refusal === null
+        ? 'it was loaded'
+        : await canary.describeLostWrites([...canary.expectedWrites, laterWriteNumber]);
+    reportCheck(buildCheck(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
   }
-  note('loading the data');
+  reportProgress('loading the data');
   await load(content);
   const [countsBefore, countsAfter] = [savedData.counts, (await save()).counts].map(formatDataCounts);
-  const hasLaterWrite = (await canary.findNodesWithWrite(laterWriteNumber, lab.members)).length > 0;
+  const hasLaterWrite = (await canary.findNodesWithWrite(laterWriteNumber, lab.clientNodes)).length > 0;
   const countFailure = countsBefore === countsAfter ? null : `it had ${countsBefore}, and has ${countsAfter}`;
   const failure = hasLaterWrite ? 'a later write is still there' : countFailure;
-  report(buildCheck('load the saved data', 'the lab has that, and no later write', failure));
+  reportCheck(buildCheck('load the saved data', 'the lab has that, and no later write', failure));
   // A product may leave the rows of test clients out of its data file, so stop expecting them.
-  canary.rows.clear();
+  canary.expectedWrites.clear();
   await canary.runUntilSuccess('prepare');
   await checkLabAfterChange(caseContext, canary, 'write after the load');
-  await labFixture.discard();
+  await labFixture.destroyLab();
 }

@@ -1,11 +1,11 @@
 import type { FileDatabase, RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import type { FolderCase, FolderCaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { LabRoles } from '../../scripted/roles.ts';
 import { stopServices } from '../../scripted/services.ts';
 import type { TestedLab } from '../../scripted/tested-lab.ts';
 import type { CaseCheck } from '../report.ts';
-import { runStatusScript, formatStatusOutput, type StatusRun } from '../writing/status-run.ts';
+import { runStatusScript, formatStatusOutput, type StatusScriptResult } from '../writing/status-script.ts';
 import { unformedShape } from './file.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 
@@ -29,13 +29,13 @@ const timingTimeoutMs = 30_000;
 export const unformedCase: FolderCase = {
   id: 'status/unformed',
   title: 'Before bootstrap, every status is none',
-  quick: true,
-  run: async ({ recipe, labFixture, report }) => {
+  isInQuickRun: true,
+  run: async ({ recipe, labFixture, reportCheck }) => {
     if (labFixture.lab === null) await labFixture.deploy(unformedShape);
     const lab = await labFixture.open();
     for (const database of recipe.databases) {
       const statusRun = await runStatusScript(lab, database, lab.view.nodes[0]?.name ?? '');
-      report(
+      reportCheck(
         buildStatusCheck(
           `status of ${database.id}`,
           'role none',
@@ -49,14 +49,19 @@ export const unformedCase: FolderCase = {
 
 /** Returns the recipe-test cases for status scripts in a lab whose cluster has formed. */
 export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
-  { id: 'status/healthy', title: 'Every node prints a valid status, and cheaply', quick: true, run: testHealthyStatus },
+  {
+    id: 'status/healthy',
+    title: 'Every node prints a valid status, and cheaply',
+    isInQuickRun: true,
+    run: testHealthyStatus,
+  },
   ...(recipe.services.length === 0
     ? []
     : [
         {
           id: 'status/stopped',
           title: 'A stopped server is not shown as working',
-          quick: true,
+          isInQuickRun: true,
           run: testStoppedStatus,
         } as const,
       ]),
@@ -65,7 +70,7 @@ export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
 const buildStatusCheck = (
   subject: string,
   expected: string,
-  statusRun: StatusRun,
+  statusRun: StatusScriptResult,
   result: CaseCheck['result'],
 ): CaseCheck => ({
   what: subject,
@@ -79,27 +84,27 @@ const buildStatusCheck = (
  * Runs each status script on each node of a healthy lab. Output without a valid status line fails the case. Warnings
  * are given for fields that the kind of database ignores, for output on stderr, and for too much processor time.
  */
-async function testHealthyStatus({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
-  const lab = await labFixture.getHealthyLab(getLabShape(recipe));
+async function testHealthyStatus({ recipe, labFixture, reportCheck }: FolderCaseContext): Promise<void> {
+  const lab = await labFixture.getHealthyLab(getLabSizeAndSettings(recipe));
   for (const database of recipe.databases) {
     const cpuTimesMs = [];
     for (const node of lab.usableNodes) {
       const statusRun = await runStatusScript(lab, database, node);
       const check = buildStatusCheck(`status of ${database.id} on ${node}`, 'a valid line', statusRun, 'passed');
       const hasValidLine = statusRun.role !== null;
-      if (!hasValidLine) report({ ...check, result: 'failed' });
-      else if (statusRun.ignored.length > 0)
-        report({
+      if (!hasValidLine) reportCheck({ ...check, result: 'failed' });
+      else if (statusRun.ignoredFields.length > 0)
+        reportCheck({
           ...check,
-          happened: `${statusRun.summary}, and ${formatList(statusRun.ignored)}, which this kind ignores`,
+          happened: `${statusRun.summary}, and ${formatList(statusRun.ignoredFields)}, which this kind ignores`,
           result: 'warning',
         });
-      else if (statusRun.stderr.length === 0) report(check);
-      else report({ ...check, happened: `${statusRun.summary}, and errors on stderr`, result: 'warning' });
+      else if (statusRun.stderr.length === 0) reportCheck(check);
+      else reportCheck({ ...check, happened: `${statusRun.summary}, and errors on stderr`, result: 'warning' });
       cpuTimesMs.push(await measureCpuMs(lab, database, node));
     }
     const worstCpuMs = Math.max(...cpuTimesMs);
-    report({
+    reportCheck({
       what: `processor time of the status of ${database.id}`,
       claimed: `at most ${maxStatusCpuMs} ms`,
       happened: Number.isFinite(worstCpuMs) ? `${worstCpuMs} ms` : 'not measured',
@@ -113,9 +118,9 @@ async function testHealthyStatus({ recipe, labFixture, report }: FolderCaseConte
  * script does not finish.
  */
 async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node: string): Promise<number> {
-  const { stderr } = await lab.run(
+  const { stderr } = await lab.runScript(
     node,
-    { text: timingScript, user, kind: 'node', values: { script: status } },
+    { text: timingScript, user, variableScope: 'node', extraVariables: { script: status } },
     timingTimeoutMs,
   );
   // A line such as `0.012 0.004` has the user and the system time in seconds. Dropping the decimal separator turns each
@@ -132,10 +137,10 @@ async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node
  * Stops the services of one node, and checks that its status scripts print the role `stopped`. The roles `leader` and
  * `follower` fail the case, and any other result is a warning.
  */
-async function testStoppedStatus({ recipe, labFixture, report }: FolderCaseContext): Promise<void> {
-  const lab = await labFixture.getHealthyLab(getLabShape(recipe));
+async function testStoppedStatus({ recipe, labFixture, reportCheck }: FolderCaseContext): Promise<void> {
+  const lab = await labFixture.getHealthyLab(getLabSizeAndSettings(recipe));
   const roles = new LabRoles(recipe, lab.view);
-  const node = roles.followers[0] ?? roles.pick('leader');
+  const node = roles.followers[0] ?? roles.pickNode('leader');
   const services = recipe.services.map(({ name }) => name);
   await stopServices(lab, [node], services);
   for (const database of recipe.databases) {
@@ -143,7 +148,7 @@ async function testStoppedStatus({ recipe, labFixture, report }: FolderCaseConte
     const isShownAsWorking = statusRun.role === 'leader' || statusRun.role === 'follower';
     const resultIfNotWorking = statusRun.role === 'stopped' ? 'passed' : 'warning';
     const result = isShownAsWorking ? 'failed' : resultIfNotWorking;
-    report(
+    reportCheck(
       buildStatusCheck(`status of ${database.id}, services of ${node} stopped`, 'role stopped', statusRun, result),
     );
     if (isShownAsWorking) return;

@@ -1,6 +1,6 @@
 import type { Trouble } from '../../../../core/recipes/troubles/trouble.ts';
 import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { getWorstCheckResult } from '../report.ts';
 import { RoleAssignment } from '../../scripted/role-assignment.ts';
 import { followAdvice } from '../troubles/follow-advice.ts';
@@ -9,7 +9,7 @@ import { judgeTroubleState, formatShownState, type TroubleInLab } from '../troub
 import { FaultStepRunner } from '../../scripted/fault-step-runner.ts';
 import { SimulatedUser } from '../../scripted/simulated-user.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { tryNodeLoss, prepareLabWithWrite } from '../writing/faults.ts';
+import { testNodeLoss, prepareLabWithWrite } from '../writing/faults.ts';
 import { runSequel } from '../troubles/sequel.ts';
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
 import { runScriptedTrial } from '../../scripted/run-scripted.ts';
@@ -33,12 +33,12 @@ export const troubleCases = (troubles: readonly Trouble[]): readonly RecipeTestC
 async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<void> {
   const { labFixture, recipe } = baseContext;
   let hasFailed = false;
-  const report: CaseContext['report'] = (check) => {
+  const report: CaseContext['reportCheck'] = (check) => {
     hasFailed ||= check.result === 'failed';
-    baseContext.report(check);
+    baseContext.reportCheck(check);
   };
-  const context = { ...baseContext, report };
-  const labShape = getLabShape(recipe, trouble.nodes, trouble.settings);
+  const context = { ...baseContext, reportCheck: report };
+  const labShape = getLabSizeAndSettings(recipe, trouble.nodes, trouble.settings);
   const client = await prepareLabWithWrite(context, labShape);
   // The trial runs `schedule`, then passes its result to `undo` and `check`, and returns it. `undo` returns whether it
   // has repaired the lab.
@@ -48,24 +48,24 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
       if (staged === null) return false;
       const { mend: manualRepairSteps } = trouble;
       const isRepairedByHand = manualRepairSteps !== undefined;
-      if (isRepairedByHand) await staged.moves.run(manualRepairSteps);
+      if (isRepairedByHand) await staged.faultStepRunner.run(manualRepairSteps);
       const check = await followAdvice(context, staged.user, client, isRepairedByHand);
       report(check);
       client.lab.forgetFaults();
       return check.result !== 'failed';
     },
     check: async (staged) => {
-      const lossFailure = await client.describeUnlistedWrites([
-        ...client.rows,
+      const lossFailure = await client.describeLostWrites([
+        ...client.expectedWrites,
         // A forced repair may give up the writes that were acknowledged during the trouble.
         ...(staged?.user.hasForced === false ? staged.acknowledged : []),
       ]);
-      report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
+      report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailureOutput));
     },
   });
   if (hasFailed) return;
   const isLabReusable = repairedTrouble !== null && trouble.leavesNoTrace === true;
-  if (!isLabReusable) await labFixture.discard();
+  if (!isLabReusable) await labFixture.destroyLab();
   if (repairedTrouble?.canLoseNode !== true || context.skipsSlowKills) return;
   // The headline said that the troubled lab can lose a node. Killing that node earlier would have changed the state
   // that the repair advice was about, so stage the trouble a second time for the kill.
@@ -73,7 +73,7 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
   const unrecordedContext = { ...context, onJudgedMoment: () => undefined };
   const restaged = await stageTrouble(unrecordedContext, secondClient, trouble, { isSecondStaging: true });
   if (restaged !== null) await tryAllowedLoss(context, secondClient);
-  if (!hasFailed) await labFixture.discard();
+  if (!hasFailed) await labFixture.destroyLab();
 }
 
 /**
@@ -84,20 +84,25 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
 async function stageForRepair(context: CaseContext, client: CanaryClient, trouble: Trouble) {
   const staged = await stageTrouble(context, client, trouble);
   if (staged === null) return null;
-  const { view, verdict } = client.lab;
+  const { view, headline } = client.lab;
   if (trouble.sequel !== undefined) {
     // Expect the last acknowledged write from here on, since it has reached every replica that counts.
     const lastAcknowledgedWrite = staged.acknowledged.at(-1);
-    if (canWrite(view, /* lost nodes */ []).can && lastAcknowledgedWrite !== undefined)
-      client.rows.add(lastAcknowledgedWrite);
-    await runSequel(context, staged, staged.moves);
+    if (canWrite(view, /* lost nodes */ []).canWrite && lastAcknowledgedWrite !== undefined)
+      client.expectedWrites.add(lastAcknowledgedWrite);
+    await runSequel(context, staged, staged.faultStepRunner);
     return null;
   }
-  const isGreen = verdict.healthy && verdict.mark === 'ok';
+  const isGreen = headline.healthy && headline.mark === 'ok';
   if (!isGreen) return { ...staged, canLoseNode: findExpendableNode(client) !== undefined };
   // The headline is green, so the trouble should be harmless: check that clients really work.
-  context.report(
-    buildCheck('law 2: work on each node', 'it gets done', await describeClientFailure(client), client.lastFailure),
+  context.reportCheck(
+    buildCheck(
+      'law 2: work on each node',
+      'it gets done',
+      await describeClientFailure(client),
+      client.lastFailureOutput,
+    ),
   );
   await tryAllowedLoss(context, client);
   return null;
@@ -114,31 +119,31 @@ async function stageTrouble(
   trouble: Trouble,
   { isSecondStaging = false } = {},
 ) {
-  const { report, note } = context;
+  const { reportCheck, reportProgress } = context;
   const { leader, followers } = client.roles;
   const roleAssignment = new RoleAssignment(client.lab.view, { leader, followers });
-  context.onJudgedMoment({ is: 'healthy', view: client.lab.view, leader, followers });
+  context.onJudgedMoment({ kind: 'healthy', view: client.lab.view, leader, followers });
   const { loses: repairLosesWrites } = trouble;
   const user = await SimulatedUser.create(client.lab, repairLosesWrites);
-  const faultStepRunner = new FaultStepRunner(user, roleAssignment, note);
+  const faultStepRunner = new FaultStepRunner(user, roleAssignment, reportProgress);
   const isStaged = await faultStepRunner.run(trouble.stage);
   if (!isStaged) {
-    report({ what: 'stage it', claimed: 'it can be staged', happened: 'not in this lab', result: 'skipped' });
+    reportCheck({ what: 'stage it', claimed: 'it can be staged', happened: 'not in this lab', result: 'skipped' });
     return null;
   }
-  client.slowdown = trouble.slowdown ?? 1;
-  const troubleInLab: TroubleInLab = { trouble, roleAssignment: roleAssignment, client };
+  client.slowdownFactor = trouble.slowdown ?? 1;
+  const troubleInLab: TroubleInLab = { trouble, roleAssignment, client };
   const { checks, acknowledged } = await judgeTroubleState(context, troubleInLab);
-  for (const check of checks) if (!isSecondStaging || check.result === 'failed') report(check);
+  for (const check of checks) if (!isSecondStaging || check.result === 'failed') reportCheck(check);
   if (getWorstCheckResult(checks) === 'failed') return null;
-  if (!isSecondStaging) report(await judgeInitialPoll(context, troubleInLab));
-  return { ...troubleInLab, user, moves: faultStepRunner, acknowledged };
+  if (!isSecondStaging) reportCheck(await judgeInitialPoll(context, troubleInLab));
+  return { ...troubleInLab, user, faultStepRunner, acknowledged };
 }
 
 /** Returns a working node that the headline says the lab can lose. Prefers the leader, as the hardest test. */
 function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
   const workingNodes = [roles.leader ?? [], roles.followers].flat();
-  return lab.members.length < 2 ? undefined : workingNodes.find((node) => lab.verdict.expendable.includes(node));
+  return lab.clientNodes.length < 2 ? undefined : workingNodes.find((node) => lab.headline.expendable.includes(node));
 }
 
 /** Kills a node that the headline says the lab can lose, if there is one, and checks that writes continue. */
@@ -147,11 +152,11 @@ async function tryAllowedLoss(context: CaseContext, client: CanaryClient): Promi
   if (victim === undefined) return;
   // The first line is the headline, which the check's own details already have.
   const warningsBeforeKill = formatShownState(client).slice(1);
-  const report: CaseContext['report'] = (check) =>
-    context.report({
+  const report: CaseContext['reportCheck'] = (check) =>
+    context.reportCheck({
       ...check,
       what: `law 2: ${check.what}`,
       details: [...(check.details ?? []), ...warningsBeforeKill],
     });
-  await tryNodeLoss({ ...context, report }, client, 'kill', [victim]);
+  await testNodeLoss({ ...context, reportCheck: report }, client, 'kill', [victim]);
 }

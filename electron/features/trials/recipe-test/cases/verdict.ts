@@ -1,11 +1,11 @@
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { getMainDatabase, type RecipeFile } from '../../../../core/recipe-folders/format/recipe-file.ts';
 import type { RecipeTestCase, CaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import { stopServices } from '../../scripted/services.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { tryNodeLoss, tryWritesInState } from '../writing/faults.ts';
-import { getKillKey, tryKillRounds, type TestedLabState } from '../writing/kill-rounds.ts';
+import { testNodeLoss, testWritesAgainstHeadline } from '../writing/faults.ts';
+import { getKillKey, testKillRounds, type TestedLabState } from '../writing/kill-rounds.ts';
 import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
 
 const pastTenseOfAction = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
@@ -20,13 +20,13 @@ const noFault = '';
 const buildCase = (name: string, title: string, state: TestedLabState): RecipeTestCase => ({
   id: `verdict/${name}`,
   title,
-  run: (context) => tryKillRounds(context, state),
+  run: (context) => testKillRounds(context, state),
 });
 
 /** Returns the case that verifies the headline of a healthy lab with real kills. */
 export const healthyCase = (recipe: RecipeUnderTest): RecipeTestCase => ({
-  ...buildCase('healthy', 'Healthy', { shape: getLabShape(recipe), fault: noFault }),
-  quick: true,
+  ...buildCase('healthy', 'Healthy', { labShape: getLabSizeAndSettings(recipe), faultName: noFault }),
+  isInQuickRun: true,
 });
 
 /**
@@ -34,7 +34,7 @@ export const healthyCase = (recipe: RecipeUnderTest): RecipeTestCase => ({
  * healthy, and in each degraded state (a node killed, paused or disconnected, a service stopped, no quorum).
  */
 export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
-  const shape = getLabShape(recipe);
+  const shape = getLabSizeAndSettings(recipe);
   const healthy = healthyCase(recipe);
   // A single-node lab has no degraded states to test, because the client needs a surviving node.
   if (shape.nodes === 1) return [healthy];
@@ -48,12 +48,12 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
         `${role}-${pastTenseOfAction[action]}`,
         `With ${describeRole(role)} ${action === 'cut' ? 'disconnected' : pastTenseOfAction[action]}`,
         {
-          shape,
-          fault: action,
-          reach: (context, client) => {
+          labShape: shape,
+          faultName: action,
+          enterState: (context, client) => {
             // Further kills follow this loss, so it is enough to see writes work once.
             const hasLaterKill = true;
-            return tryNodeLoss(context, client, action, [client.roles.pick(role)], hasLaterKill);
+            return testNodeLoss(context, client, action, [client.roles.pickNode(role)], hasLaterKill);
           },
         },
       ),
@@ -62,13 +62,13 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const stoppedServiceCases = recipe.services.flatMap(({ name }) =>
     roles.map((role) =>
       buildCase(`${role}-without-${name}`, `With the service ${name} stopped on ${describeRole(role)}`, {
-        shape,
-        fault: `stop ${name}`,
-        reach: async (context, client) => {
-          const node = client.roles.pick(role);
+        labShape: shape,
+        faultName: `stop ${name}`,
+        enterState: async (context, client) => {
+          const node = client.roles.pickNode(role);
           const faultTitle = `stop ${name} on ${client.roles.formatNode(node)}`;
           await stopServices(client.lab, [node], [name]);
-          await tryWritesInState(context, client, faultTitle);
+          await testWritesAgainstHeadline(context, client, faultTitle);
         },
       }),
     ),
@@ -86,30 +86,37 @@ const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
 /** Returns the cases in which a database loses its majority. A recipe without such a database has none. */
 function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
-  const shape = getLabShape(recipe);
+  const shape = getLabSizeAndSettings(recipe);
   const killMajority = (context: CaseContext, client: CanaryClient) => {
     // The healthy case would try the same kill. Register it, so that it is not repeated.
-    context.triedKills.set(getKillKey({ shape, fault: noFault }, client, pickNodesToLoseQuorum(client)), context.id);
-    return tryNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
+    context.triedKills.set(
+      getKillKey({ labShape: shape, faultName: noFault }, client, pickNodesToLoseQuorum(client)),
+      context.id,
+    );
+    return testNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
   };
   const killMajorityAndRestartRest = async (context: CaseContext, client: CanaryClient) => {
     const { lab, roles } = client;
     const killed = pickNodesToLoseQuorum(client);
     const survivors = lab.usableNodes.filter((node) => !killed.includes(node));
-    await lab.act('kill', killed);
-    await lab.act('restart', survivors);
-    await tryWritesInState(
+    await lab.actOnNodes('kill', killed);
+    await lab.actOnNodes('restart', survivors);
+    await testWritesAgainstHeadline(
       context,
       client,
       `kill ${formatList(killed)}, restart ${formatList(survivors.map((node) => roles.formatNode(node)))}`,
     );
   };
   return [
-    buildCase('no-quorum', 'With a majority killed', { shape, fault: 'no quorum', reach: killMajority }),
+    buildCase('no-quorum', 'With a majority killed', {
+      labShape: shape,
+      faultName: 'no quorum',
+      enterState: killMajority,
+    }),
     buildCase('restart-without-quorum', 'After a restart without a quorum', {
-      shape,
-      fault: 'restart',
-      reach: killMajorityAndRestartRest,
+      labShape: shape,
+      faultName: 'restart',
+      enterState: killMajorityAndRestartRest,
     }),
   ];
 }
@@ -118,8 +125,13 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
 export function variantCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const flippedSettingCases = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
     if (type !== 'boolean') return [];
-    const shape = getLabShape(recipe, /* nodeCount */ null, { [key]: !defaultValue });
-    return [buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, { shape, fault: noFault })];
+    const shape = getLabSizeAndSettings(recipe, /* nodeCount */ null, { [key]: !defaultValue });
+    return [
+      buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, {
+        labShape: shape,
+        faultName: noFault,
+      }),
+    ];
   });
   const { min, max, default: defaultNodeCount } = recipe.nodes;
   if (min > largeLabNodeCount || max < largeLabNodeCount || defaultNodeCount === largeLabNodeCount)
@@ -127,8 +139,8 @@ export function variantCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   return [
     ...flippedSettingCases,
     buildCase('five-nodes', 'Healthy, with five nodes', {
-      shape: getLabShape(recipe, largeLabNodeCount),
-      fault: noFault,
+      labShape: getLabSizeAndSettings(recipe, largeLabNodeCount),
+      faultName: noFault,
     }),
   ];
 }

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { buildCheck, type RecipeTestCase, type CaseContext } from '../case.ts';
-import { getLabShape } from '../../scripted/lab-shape.ts';
+import { getLabSizeAndSettings } from '../../scripted/lab-shape.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { describeLostWriteCount } from '../writing/judge-fault.ts';
@@ -22,25 +22,25 @@ export const wholeLabCases: readonly RecipeTestCase[] = [
  * @returns whether the lab works
  */
 async function checkLabAfterStart(
-  { labFixture, report }: CaseContext,
+  { labFixture, reportCheck }: CaseContext,
   client: CanaryClient,
   checkName: string,
 ): Promise<boolean> {
-  client.lastFailure = [];
+  client.lastFailureOutput = [];
   const failure = (await labFixture.awaitRecovery()) ?? (await describeWriteFailure(client));
-  report(buildCheck(checkName, 'the lab is healthy, and writes work', failure, client.lastFailure));
+  reportCheck(buildCheck(checkName, 'the lab is healthy, and writes work', failure, client.lastFailureOutput));
   if (failure !== null) return false;
-  const lostCount = await client.countLostRows();
+  const lostCount = await client.countAndForgetLostWrites();
   const hasCountFailed = lostCount === null;
   // The check is named after the canary's script `list`, which lists the rows.
   const earlierWritesCheck = buildCheck(
     'list',
     'the earlier writes are there',
     hasCountFailed ? 'it fails' : null,
-    client.lastFailure,
+    client.lastFailureOutput,
   );
-  if (hasCountFailed || lostCount === 0) report(earlierWritesCheck);
-  else report({ ...earlierWritesCheck, happened: describeLostWriteCount(lostCount), result: 'warning' });
+  if (hasCountFailed || lostCount === 0) reportCheck(earlierWritesCheck);
+  else reportCheck({ ...earlierWritesCheck, happened: describeLostWriteCount(lostCount), result: 'warning' });
   return true;
 }
 
@@ -50,10 +50,10 @@ async function describeWriteFailure(client: CanaryClient): Promise<string | null
 }
 
 async function testRestart(context: CaseContext): Promise<void> {
-  const client = await prepareLabWithWrite(context, getLabShape(context.recipe));
-  context.note('stopping and starting all nodes');
-  await client.lab.actOnAll('stop');
-  await client.lab.actOnAll('start');
+  const client = await prepareLabWithWrite(context, getLabSizeAndSettings(context.recipe));
+  context.reportProgress('stopping and starting all nodes');
+  await client.lab.actOnAllNodes('stop');
+  await client.lab.actOnAllNodes('start');
   await repairQuorum(context, client);
   await checkLabAfterStart(context, client, 'stop and start all nodes');
 }
@@ -62,7 +62,7 @@ async function testRestart(context: CaseContext): Promise<void> {
  * Applies the remedy for a lost quorum if one is offered, since some products need manual recovery after all their
  * servers were stopped.
  */
-async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryClient): Promise<void> {
+async function repairQuorum({ labFixture, reportProgress }: CaseContext, { lab }: CanaryClient): Promise<void> {
   const user = await SimulatedUser.create(lab);
   const quorumActionId = user.recipe.actions.find(({ repairs }) => repairs === 'quorum')?.id;
   if (quorumActionId === undefined) return;
@@ -71,11 +71,11 @@ async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryCl
     user.offeredRemedies.find((one) => one.do === 'action' && one.action === quorumActionId && !('caution' in one));
   await lab.waitUntil(
     labFixture.recoveryTimeoutMs * lab.timeoutFactor,
-    () => lab.isSteady && (lab.verdict.healthy || findOfferedRemedy() !== undefined),
+    () => lab.isHeadlineStable && (lab.headline.healthy || findOfferedRemedy() !== undefined),
   );
   const remedy = findOfferedRemedy();
   if (remedy === undefined) return;
-  note(`do ${quorumActionId}`);
+  reportProgress(`do ${quorumActionId}`);
   await user.applyRemedy(remedy);
 }
 
@@ -83,7 +83,7 @@ async function repairQuorum({ labFixture, note }: CaseContext, { lab }: CanaryCl
  * Watches a lab for an *alarm*: a change of the headline's colour (`mark`), or a new warning.
  * @returns a function that stops watching, and returns the text of the first alarm or null
  */
-function watchAlarms({ client, name, verdict: initialHeadline, view: initialView }: TestedLab): () => string | null {
+function watchAlarms({ client, name, headline: initialHeadline, view: initialView }: TestedLab): () => string | null {
   let alarm: string | null = null;
   const onView = (currentView: LabView) => {
     const { text, mark } = getIdleHeadline(currentView);
@@ -106,39 +106,39 @@ function watchAlarms({ client, name, verdict: initialHeadline, view: initialView
  * works and does not have the later write.
  */
 async function testSnapshot(context: CaseContext): Promise<void> {
-  const { recipe, report, note } = context;
-  const client = await prepareLabWithWrite(context, getLabShape(recipe));
+  const { recipe, reportCheck, reportProgress } = context;
+  const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe));
   const { lab } = client;
   const snapshot = { lab: lab.name, name: 'test' };
-  note('taking a snapshot');
+  reportProgress('taking a snapshot');
   const stopWatchingAlarms = watchAlarms(lab);
   try {
-    await lab.perform((backend) => backend.call('snapshot.take', { ...snapshot, force: true }));
+    await lab.performRun((backend) => backend.call('snapshot.take', { ...snapshot, force: true }));
     await lab.waitUntil(client.timeoutMs, () => lab.view.saving === undefined);
   } catch (error) {
     stopWatchingAlarms();
     if (!(error instanceof LabError) || error.code !== 'engine/refused') throw error;
     // The engine cannot take snapshots, e.g. because it cannot pause nodes. That says nothing about the recipe.
-    report({ what: 'take a snapshot', claimed: 'it is taken', happened: error.message, result: 'warning' });
+    reportCheck({ what: 'take a snapshot', claimed: 'it is taken', happened: error.message, result: 'warning' });
     return;
   }
   const noAlarmCheck = buildCheck('law 6: take a snapshot', 'it raises no alarm', stopWatchingAlarms());
   // Only warn, because the snapshot's pause can really harm a product, and the alarm is then correct.
-  report(noAlarmCheck.result === 'failed' ? { ...noAlarmCheck, result: 'warning' } : noAlarmCheck);
+  reportCheck(noAlarmCheck.result === 'failed' ? { ...noAlarmCheck, result: 'warning' } : noAlarmCheck);
   const laterWrite = await client.write();
   if (laterWrite === null)
-    return report(buildCheck('take a snapshot', 'writes go on', 'no write works', client.lastFailure));
-  note('restoring the snapshot');
-  await lab.perform((backend) => backend.call('snapshot.restore', snapshot));
+    return reportCheck(buildCheck('take a snapshot', 'writes go on', 'no write works', client.lastFailureOutput));
+  reportProgress('restoring the snapshot');
+  await lab.performRun((backend) => backend.call('snapshot.restore', snapshot));
   if (!(await checkLabAfterStart(context, client, 'restore a snapshot'))) return;
   const hasLaterWrite = (await client.findNodesWithWrite(laterWrite, lab.usableNodes)).length > 0;
   // The check is named after the canary's script `has`, which looks for one write.
-  report(buildCheck('has', 'a write after the snapshot is gone', hasLaterWrite ? 'it is still there' : null));
+  reportCheck(buildCheck('has', 'a write after the snapshot is gone', hasLaterWrite ? 'it is still there' : null));
 }
 
-async function testDestroy({ recipe, labFixture, report }: CaseContext): Promise<void> {
-  await labFixture.getHealthyLab(getLabShape(recipe));
+async function testDestroy({ recipe, labFixture, reportCheck }: CaseContext): Promise<void> {
+  await labFixture.getHealthyLab(getLabSizeAndSettings(recipe));
   // This throws if any resource remains.
-  await labFixture.discard();
-  report(buildCheck('destroy', 'no node, network or snapshot is left', null));
+  await labFixture.destroyLab();
+  reportCheck(buildCheck('destroy', 'no node, network or snapshot is left', null));
 }

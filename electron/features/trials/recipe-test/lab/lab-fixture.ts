@@ -14,7 +14,7 @@ export interface LabFixtureOptions {
   readonly recipe: RecipeUnderTest;
   /** The recipe, its version, and the engine target on which its labs run. */
   readonly request: Pick<RequestInput, 'recipe' | 'recipeVersion' | 'on' | 'vm'>;
-  readonly nextName: () => string;
+  readonly createLabName: () => string;
   readonly signal: AbortSignal;
 }
 
@@ -36,7 +36,7 @@ export class LabFixture {
   #shapeJson: string | null = null;
   #baseline: Baseline | null = null;
   /** Reports progress. The running case sets it. */
-  note: (text: string) => void = () => undefined;
+  reportProgress: (text: string) => void = () => undefined;
 
   constructor(private readonly options: LabFixtureOptions) {}
 
@@ -64,9 +64,9 @@ export class LabFixture {
     if (problem !== null) throw new LabError('step/timeout', `The new lab does not work: ${problem}.`);
     this.#shapeJson = JSON.stringify(shape);
     this.#baseline = {
-      margin: lab.verdict.margin,
+      margin: lab.headline.margin,
       warningCount: lab.view.warnings.length,
-      isGreen: lab.verdict.mark === 'ok',
+      isGreen: lab.headline.mark === 'ok',
     };
     return lab;
   }
@@ -76,12 +76,12 @@ export class LabFixture {
    * @throws LabError of the deploy
    */
   async deploy({ nodes, settings }: LabShape): Promise<void> {
-    const { backend, request, nextName, signal } = this.options;
-    await this.discard();
+    const { backend, request, createLabName, signal } = this.options;
+    await this.destroyLab();
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const name = nextName();
+    const name = createLabName();
     this.#labName = name;
-    this.note(`deploying ${name}`);
+    this.reportProgress(`deploying ${name}`);
     const { runId } = await backend.client.call('lab.deploy', { ...request, name, nodes, settings });
     await waitForAll([
       backend.openTrials.write(name, createTrialRecord('recipe-test', null)),
@@ -102,17 +102,17 @@ export class LabFixture {
    */
   async awaitRecovery(): Promise<string | null> {
     const lab = await this.open();
-    const isRecovered = () => lab.isSteady && this.describeDegradation(lab) === null;
+    const isRecovered = () => lab.isHeadlineStable && this.describeDegradation(lab) === null;
     if (await lab.waitUntil(this.recoveryTimeoutMs * lab.timeoutFactor, isRecovered)) return null;
-    return this.describeDegradation(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
+    return this.describeDegradation(lab) ?? `its verdict keeps changing, now "${lab.headline.text}"`;
   }
 
   /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if some of its resources remain */
-  async discard(): Promise<void> {
+  async destroyLab(): Promise<void> {
     const name = this.#labName;
     this.#lab?.close();
     if (name === null) return;
-    this.note(`removing ${name}`);
+    this.reportProgress(`removing ${name}`);
     const leftovers = await destroyTestLab(this.options.backend, name);
     this.#clear();
     if (leftovers.length > 0)
@@ -125,10 +125,10 @@ export class LabFixture {
    * Hands the lab over to the user. Its trial record is removed, so `quorate finish` treats it like any other lab.
    * @returns its name; null if there is none
    */
-  async abandon(): Promise<string | null> {
+  async handOverToUser(): Promise<string | null> {
     const name = this.#labName;
     this.#clear();
-    if (name !== null) await this.options.backend.openTrials.forget(name);
+    if (name !== null) await this.options.backend.openTrials.removeRecord(name);
     return name;
   }
 
@@ -138,7 +138,7 @@ export class LabFixture {
   }
 
   /** Describes how a lab is worse than after its deploy, without a full stop. Null if it is not. */
-  describeDegradation({ view, verdict: headline }: TestedLab): string | null {
+  describeDegradation({ view, headline }: TestedLab): string | null {
     // Right after the deploy there is no baseline yet, and these defaults then accept any healthy lab.
     const { margin, warningCount, isGreen } = this.#baseline ?? { margin: 0, warningCount: Infinity, isGreen: false };
     // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.

@@ -22,7 +22,7 @@ const maxRepairs = 10;
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
-  { labFixture, note, onJudgedMoment }: CaseContext,
+  { labFixture, reportProgress, onJudgedMoment }: CaseContext,
   user: SimulatedUser,
   client: CanaryClient,
   wasRepairedByHand: boolean,
@@ -34,9 +34,9 @@ export async function followAdvice(
   // Replaced after each repair. The first remedy only has to wait if a repair by hand came before it.
   let skipsGracePeriod: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
-  const isRecovered = () => lab.isSteady && labFixture.describeDegradation(lab) === null;
+  const isRecovered = () => lab.isHeadlineStable && labFixture.describeDegradation(lab) === null;
   const isNextRemedyDue = () => {
-    const remedy = lab.isSteady ? findNextRemedy() : undefined;
+    const remedy = lab.isHeadlineStable ? findNextRemedy() : undefined;
     return (
       remedy !== undefined &&
       (skipsGracePeriod(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.timeoutFactor)
@@ -47,12 +47,12 @@ export async function followAdvice(
     const remedy = isRecovered() ? undefined : findNextRemedy();
     if (remedy === undefined) break;
     followedCommands.push(formatRemedy(remedy));
-    onJudgedMoment({ is: 'before repair', view: lab.view, command: formatRemedy(remedy) });
+    onJudgedMoment({ kind: 'before repair', view: lab.view, command: formatRemedy(remedy) });
     // After this repair, two kinds of remedy skip the grace period:
     // - Those that are already offered now, such as the repair of the same fault on another node.
     // - Adding a member, to replace a removed one.
     const commandsOfferedBefore = user.offeredRemedies.map(formatRemedy);
-    note(`law 5: ${formatRemedy(remedy)}`);
+    reportProgress(`law 5: ${formatRemedy(remedy)}`);
     await user.applyRemedy(remedy);
     lastRepairAt = Date.now();
     skipsGracePeriod = (nextRemedy) =>
@@ -66,11 +66,11 @@ export async function followAdvice(
   ];
   const { view } = lab;
   const failure = labFixture.describeDegradation(lab) ?? (await describeClientFailure(client));
-  if (failure === null) onJudgedMoment({ is: 'repaired', view });
+  if (failure === null) onJudgedMoment({ kind: 'repaired', view });
   const title = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
   const reportedFailure = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;
   return buildCheck(title, 'the lab is healthy, and works', reportedFailure, [
     ...formatShownState(client),
-    ...client.lastFailure,
+    ...client.lastFailureOutput,
   ]);
 }

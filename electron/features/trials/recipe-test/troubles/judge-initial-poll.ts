@@ -16,10 +16,10 @@ export async function judgeInitialPoll(
 ): Promise<CaseCheck> {
   const { lab } = client;
   const rolesInExpectedWarning = trouble.says?.about;
-  const affectedNodes = rolesInExpectedWarning === undefined ? [] : roleAssignment.nodes(rolesInExpectedWarning);
+  const affectedNodes = rolesInExpectedWarning === undefined ? [] : roleAssignment.requireNodes(rolesInExpectedWarning);
   const viewBeforePoll = lab.view;
   const freshView = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
-  onJudgedMoment({ is: 'initial poll', view: freshView });
+  onJudgedMoment({ kind: 'initial poll', view: freshView });
   // The lab may have changed during the poll, so the check only fails if the fresh view understates the trouble
   // compared with both the earlier and the current view.
   const understatesEarlierView = describeMissedTrouble(freshView, viewBeforePoll, affectedNodes) !== null;

@@ -13,15 +13,15 @@ import type { JudgedMoment } from '../moment.ts';
 
 const durationsMs = {
   /** The interval between two writes. */
-  pace: 500,
+  writeInterval: 500,
   /** The time that a lab has to show a trouble, in addition to its failover time. */
-  notice: 60_000,
+  timeToShow: 60_000,
   /** How long a lab has to stay healthy for a trouble to count as harmless. */
-  harmless: 15_000,
+  minHealthyObservation: 15_000,
 } as const;
 
 /** Whether the view says that clients can write, without the loss of any further node. */
-const viewAllowsWrites = (view: Parameters<typeof canWrite>[0]) => canWrite(view, []).can;
+const viewAllowsWrites = (view: Parameters<typeof canWrite>[0]) => canWrite(view, []).canWrite;
 
 /** A trouble that has been staged in a lab, with the nodes that play its roles and a test client. */
 export interface TroubleInLab {
@@ -41,28 +41,28 @@ export const formatShownState = ({ lab }: CanaryClient): readonly string[] => [
  * compares the headline's colour with those writes, and checks that the last write has reached the replicas.
  * @returns the checks, and the numbers of the writes that were acknowledged once the trouble was shown
  */
-export async function judgeTroubleState({ note, onJudgedMoment }: CaseContext, staged: TroubleInLab) {
+export async function judgeTroubleState({ reportProgress, onJudgedMoment }: CaseContext, staged: TroubleInLab) {
   const { client } = staged;
-  const { lab, failoverMs } = client;
-  note('waiting for the warning');
-  client.lastFailure = [];
+  const { lab, failoverTimeoutMs } = client;
+  reportProgress('waiting for the warning');
+  client.lastFailureOutput = [];
   const writes = new ConcurrentWrites(client);
   const watcher = new TroubleWatcher(staged, writes);
   try {
-    const timeoutMs = failoverMs + durationsMs.notice * lab.timeoutFactor + (staged.trouble.stableMs ?? 0);
+    const timeoutMs = failoverTimeoutMs + durationsMs.timeToShow * lab.timeoutFactor + (staged.trouble.stableMs ?? 0);
     await lab.waitUntil(timeoutMs, () => {
-      writes.sendIfDue(durationsMs.pace);
+      writes.sendIfDue(durationsMs.writeInterval);
       return watcher.isConclusive();
     });
-    if (watcher.moment !== null) onJudgedMoment(watcher.moment);
+    if (watcher.lastJudgedMoment !== null) onJudgedMoment(watcher.lastJudgedMoment);
   } finally {
     await writes.stop();
   }
   const details = formatShownState(client);
-  const checks = watcher.checks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
+  const checks = watcher.getChecks().map((check) => ({ ...check, details: [...details, ...(check.details ?? [])] }));
   // If the trouble was never shown, no write counts.
   const acknowledged = writes.history
-    .listAcknowledged(watcher.shownAt ?? Infinity)
+    .listAcknowledged(watcher.shownSteadilyAt ?? Infinity)
     .map(({ n: writeNumber }) => writeNumber);
   const lastWrite = acknowledged.at(-1);
   if (lastWrite === undefined || !viewAllowsWrites(lab.view)) return { checks, acknowledged };
@@ -81,11 +81,11 @@ class TroubleWatcher {
    * When the trouble was first found to be shown with a headline that had been steady for a while. Null while that is
    * not so.
    */
-  shownAt: number | null = null;
+  shownSteadilyAt: number | null = null;
   /** When the view became correct, or the headline last changed, whichever is later. Null while the view is wrong. */
   #correctSinceAt: number | null = null;
   /** What the last call of {@link isConclusive} has judged. */
-  moment: JudgedMoment | null = null;
+  lastJudgedMoment: JudgedMoment | null = null;
   readonly #startedAt = Date.now();
   #checks: readonly CaseCheck[] = [];
 
@@ -95,7 +95,7 @@ class TroubleWatcher {
   ) {}
 
   /** Returns the checks of the last call of {@link isConclusive}. */
-  checks(): readonly CaseCheck[] {
+  getChecks(): readonly CaseCheck[] {
     return this.#checks;
   }
 
@@ -108,31 +108,31 @@ class TroubleWatcher {
   isConclusive(): boolean {
     const { trouble, roleAssignment, client } = this.staged;
     const { stableMs = 0, invariants = [], expect: expectedHeadline = null } = trouble;
-    const { lab, failoverMs, recipe, lastFailure } = client;
+    const { lab, failoverTimeoutMs, recipe, lastFailureOutput } = client;
     const { view } = lab;
     const now = Date.now();
     const viewChecks = judgeTroubleView(view, recipe, trouble, roleAssignment);
     const invariantChecks = judgeClaims(view, invariants, roleAssignment);
     const isViewCorrect = getWorstCheckResult(viewChecks) === 'passed';
     // A trouble with `stableMs` must stay shown for that long, so a view that becomes wrong again fails at once.
-    const hasFlickered = !isViewCorrect && this.shownAt !== null && stableMs > 0;
-    this.shownAt = isViewCorrect && lab.isSteady ? (this.shownAt ?? now) : null;
-    this.#correctSinceAt = isViewCorrect ? Math.max(this.#correctSinceAt ?? now, lab.changedAt) : null;
+    const hasFlickered = !isViewCorrect && this.shownSteadilyAt !== null && stableMs > 0;
+    this.shownSteadilyAt = isViewCorrect && lab.isHeadlineStable ? (this.shownSteadilyAt ?? now) : null;
+    this.#correctSinceAt = isViewCorrect ? Math.max(this.#correctSinceAt ?? now, lab.lastChangeAt) : null;
     // Once the trouble is shown steadily, judge all writes since the view became correct. Until then, judge the most
     // recent ones.
     const recentWritesStartAt = now - 2 * outageMs;
-    const since = this.shownAt === null ? recentWritesStartAt : (this.#correctSinceAt ?? recentWritesStartAt);
-    const writes = { history: this.writes.history, since, now, lastFailure };
+    const since = this.shownSteadilyAt === null ? recentWritesStartAt : (this.#correctSinceAt ?? recentWritesStartAt);
+    const writes = { history: this.writes.history, since, now, lastFailure: lastFailureOutput };
     const colourCheck = judgeWrites(view, writes, lab.timeoutFactor);
     this.#checks = [...viewChecks, ...invariantChecks, colourCheck];
-    this.moment = { is: 'staged', view, writes };
+    this.lastJudgedMoment = { kind: 'staged', view, writes };
     if (hasFlickered || getWorstCheckResult(invariantChecks) === 'failed') return true;
     const elapsedMs = now - this.#startedAt;
     // A lab that looks healthy may not have noticed the trouble yet.
-    if (lab.verdict.healthy && elapsedMs < durationsMs.harmless * lab.timeoutFactor) return false;
+    if (lab.headline.healthy && elapsedMs < durationsMs.minHealthyObservation * lab.timeoutFactor) return false;
     // If clients cannot write and the trouble expects no particular headline, keep waiting, since a failover may still
     // end the outage.
-    if (!viewAllowsWrites(view) && expectedHeadline === null && elapsedMs < failoverMs) return false;
-    return this.shownAt !== null && now - this.shownAt >= stableMs && colourCheck.result !== 'failed';
+    if (!viewAllowsWrites(view) && expectedHeadline === null && elapsedMs < failoverTimeoutMs) return false;
+    return this.shownSteadilyAt !== null && now - this.shownSteadilyAt >= stableMs && colourCheck.result !== 'failed';
   }
 }

@@ -31,7 +31,7 @@ export function judgeTroubleView(
       : [
           {
             text: describeExpectedHeadline(expectedHeadline),
-            holds: () => isHeadlineAsExpected(recipe, view, expectedHeadline),
+            isSatisfied: () => isHeadlineAsExpected(recipe, view, expectedHeadline),
           },
         ];
   return [
@@ -50,7 +50,7 @@ export const judgeClaims = (
     buildCheck(
       'read the verdict',
       claim.text,
-      claim.holds(view, (role) => roleAssignment.nodes(role)) ? null : `"${getIdleHeadline(view).text}"`,
+      claim.isSatisfied(view, (role) => roleAssignment.requireNodes(role)) ? null : `"${getIdleHeadline(view).text}"`,
     ),
   );
 
@@ -67,7 +67,7 @@ function judgeWarnings(
   const checkTitle = 'law 4: read the warnings';
   if (expectedWarning === null || (mayHeal === true && healthy && mark === 'ok'))
     return buildCheck(checkTitle, 'the lab is healthy', healthy ? null : 'it is not');
-  const affectedNodes = expectedWarning.about === undefined ? [] : roleAssignment.nodes(expectedWarning.about);
+  const affectedNodes = expectedWarning.about === undefined ? [] : roleAssignment.requireNodes(expectedWarning.about);
   return buildCheck(
     checkTitle,
     describeExpectedWarning(expectedWarning, affectedNodes),
@@ -88,7 +88,7 @@ export function judgeWrites(
   timeoutFactor = 1,
 ): CaseCheck {
   const writability = canWrite(view, /* lostNodes */ []);
-  if (writability.can)
+  if (writability.canWrite)
     return buildCheck(
       'law 2: write',
       'writes work',

@@ -1,7 +1,7 @@
 import { canWrite } from '../../../../../shared/verdict/can-write.ts';
-import type { SequelStep, NodeSelector } from '../../../../core/recipes/troubles/trouble.ts';
+import type { VerdictCheckStep, NodeSelector } from '../../../../core/recipes/troubles/trouble.ts';
 import { buildCheck, type CaseContext } from '../case.ts';
-import { tryNodeLoss } from '../writing/faults.ts';
+import { testNodeLoss } from '../writing/faults.ts';
 import type { TroubleInLab } from './judge-state.ts';
 import type { FaultStepRunner } from '../../scripted/fault-step-runner.ts';
 
@@ -30,58 +30,59 @@ export async function runSequel(
 async function tryKill(
   context: CaseContext,
   { roleAssignment, client }: TroubleInLab,
-  { kill: victimRole, survives: shouldWritesSurvive }: Extract<SequelStep, { kill: NodeSelector }>,
+  { kill: victimRole, survives: shouldWritesSurvive }: Extract<VerdictCheckStep, { kill: NodeSelector }>,
 ): Promise<void> {
   const { lab, roles } = client;
   // Here `leader` means the current leader, which may differ from the healthy lab's leader in `roleAssignment`.
-  const nodes = victimRole === 'leader' && roles.leader !== null ? [roles.leader] : roleAssignment.nodes(victimRole);
-  const isSurvivalPromised = canWrite(lab.view, nodes).can;
+  const nodes =
+    victimRole === 'leader' && roles.leader !== null ? [roles.leader] : roleAssignment.requireNodes(victimRole);
+  const isSurvivalPromised = canWrite(lab.view, nodes).canWrite;
   const areAllUsable = nodes.every((node) => lab.usableNodes.includes(node));
   if (shouldWritesSurvive === undefined && !(isSurvivalPromised && areAllUsable)) return;
   if (shouldWritesSurvive === false && !isSurvivalPromised && context.skipsSlowKills) {
-    context.report({
+    context.reportCheck({
       what: `kill the ${victimRole}`,
       claimed: 'writes stop',
       happened: 'not watched',
       result: 'skipped',
     });
-    return lab.act('kill', nodes);
+    return lab.actOnNodes('kill', nodes);
   }
-  const haveWritesSurvived = await tryNodeLoss(context, client, 'kill', nodes);
+  const haveWritesSurvived = await testNodeLoss(context, client, 'kill', nodes);
   if (shouldWritesSurvive === undefined) return;
   let failure: string | null = null;
   if (haveWritesSurvived !== shouldWritesSurvive) failure = 'they do not';
   else if (isSurvivalPromised !== shouldWritesSurvive) failure = 'the verdict has not said so';
-  context.report(
+  context.reportCheck(
     buildCheck(
       `kill the ${victimRole}`,
       shouldWritesSurvive ? 'writes go on' : 'writes stop',
       failure,
-      client.lastFailure,
+      client.lastFailureOutput,
     ),
   );
 }
 
 /** Checks that writes succeed from the nodes in `writeOn`, and fail from those in `failOn`. */
 async function tryWritesFromNodes(
-  { report, note }: CaseContext,
+  { reportCheck, reportProgress }: CaseContext,
   { roleAssignment, client }: TroubleInLab,
-  { writeOn, failOn = [] }: Extract<SequelStep, { writeOn: unknown }>,
+  { writeOn, failOn = [] }: Extract<VerdictCheckStep, { writeOn: unknown }>,
 ): Promise<void> {
-  note('writing from each node');
-  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((role) => roleAssignment.nodes(role));
+  reportProgress('writing from each node');
+  const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((role) => roleAssignment.requireNodes(role));
   const writers = resolveNodes(writeOn);
   for (const node of writers) {
     const failure = (await client.write([node])) === null ? 'it fails' : null;
-    report(buildCheck(`write on ${node}`, 'it works', failure, client.lastFailure));
+    reportCheck(buildCheck(`write on ${node}`, 'it works', failure, client.lastFailureOutput));
   }
   if (writers.length > 0) {
-    const lossFailure = await client.describeUnlistedWrites([...client.rows], writers);
-    report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
+    const lossFailure = await client.describeLostWrites([...client.expectedWrites], writers);
+    reportCheck(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailureOutput));
   }
   const pendingChecks = resolveNodes(failOn).map(async (node) => {
     const { exitCode } = await client.run('write', node, { n: client.nextWriteNumber() });
     return buildCheck(`write on ${node}`, 'it fails', exitCode === 0 ? 'it works' : null);
   });
-  for (const check of await Promise.all(pendingChecks)) report(check);
+  for (const check of await Promise.all(pendingChecks)) reportCheck(check);
 }

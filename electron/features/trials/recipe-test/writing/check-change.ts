@@ -9,7 +9,7 @@ import { waitUntilWritesWork } from '../../scripted/client-works.ts';
  * @param concurrentWrites the numbers of the writes that were acknowledged during the change
  */
 export async function checkLabAfterChange(
-  { labFixture, report }: CaseContext,
+  { labFixture, reportCheck }: CaseContext,
   client: CanaryClient,
   changeDescription: string,
   concurrentWrites: readonly number[] = [],
@@ -17,8 +17,10 @@ export async function checkLabAfterChange(
   const failure =
     (await labFixture.awaitRecovery()) ??
     (await describeWriteProblem(client)) ??
-    (await client.describeUnlistedWrites(concurrentWrites));
-  report(buildCheck(changeDescription, 'the lab is healthy, and has all writes', failure, client.lastFailure));
+    (await client.describeLostWrites(concurrentWrites));
+  reportCheck(
+    buildCheck(changeDescription, 'the lab is healthy, and has all writes', failure, client.lastFailureOutput),
+  );
 }
 
 /**
@@ -26,13 +28,13 @@ export async function checkLabAfterChange(
  * writes. Returns the first problem, or null.
  */
 async function describeWriteProblem(client: CanaryClient): Promise<string | null> {
-  client.lastFailure = [];
+  client.lastFailureOutput = [];
   const newWrite = await client.write();
   if (newWrite === null) return 'no write works';
   if (!(await waitUntilWritesWork(client))) return 'writes keep pausing';
-  const lostCount = await client.countLostRows();
+  const lostCount = await client.countAndForgetLostWrites();
   if (lostCount !== 0) return lostCount === null ? 'no node can list the writes' : describeLostWriteCount(lostCount);
-  for (const write of [...client.rows, newWrite]) {
+  for (const write of [...client.expectedWrites, newWrite]) {
     const nodesMissingWrite = await client.findNodesMissingWrite(write);
     if (nodesMissingWrite.length > 0) return describeNodesMissingWrite(nodesMissingWrite);
   }

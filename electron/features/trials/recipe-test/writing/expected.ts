@@ -17,10 +17,10 @@ export function isHeadlineAsExpected(recipe: RecipeUnderTest, view: LabView, exp
   const noLostNodes: readonly string[] = [];
   const writability = canWrite(view, noLostNodes);
   const { margin, expendable: nodesItCanLose } = getIdleHeadline(view);
-  if (expected === 'split') return !writability.can && writability.cause === 'split';
+  if (expected === 'split') return !writability.canWrite && writability.cause === 'split';
   if (expected === 'no-writes')
-    return !writability.can && !['split', 'unknown', 'electing'].includes(writability.cause);
-  if (!writability.can) return false;
+    return !writability.canWrite && !['split', 'unknown', 'electing'].includes(writability.cause);
+  if (!writability.canWrite) return false;
   if (expected !== 'followers') return margin === expected;
   if (nodesItCanLose.length === 0) return false;
   const leader = new LabRoles(recipe, view).leader ?? '';

@@ -15,7 +15,7 @@ import {
   type FaultEvidence,
   type RowsAfterFault,
 } from './judge-fault.ts';
-import { listUnresponsiveServers, checkFailingStatusScripts } from './status-run.ts';
+import { listUnresponsiveServers, checkFailingStatusScripts } from './status-script.ts';
 import { watchWrites, type ObservedWrites } from './watch-writes.ts';
 import { runScriptedTrial } from '../../scripted/run-scripted.ts';
 
@@ -31,13 +31,13 @@ export function quoteHeadline({ view }: Pick<TestedLab, 'view'>): string {
  * @throws LabError if the deploy fails, or if that write fails or is not replicated
  */
 export async function prepareLabWithWrite(
-  { recipe, labFixture, note }: CaseContext,
+  { recipe, labFixture, reportProgress }: CaseContext,
   shape: LabShape,
 ): Promise<CanaryClient> {
   const client = new CanaryClient(recipe, await labFixture.getHealthyLab(shape));
-  note('writing to the healthy lab');
+  reportProgress('writing to the healthy lab');
   const createFailure = (message: string) =>
-    new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
+    new LabError('command/failed', message, { detail: client.lastFailureOutput.join('\n') });
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
   const firstWriteNumber = await client.write();
   if (firstWriteNumber === null)
@@ -45,7 +45,7 @@ export async function prepareLabWithWrite(
   const nodesMissingWrite = await client.findNodesMissingWrite(firstWriteNumber);
   if (nodesMissingWrite.length > 0)
     throw createFailure(`${describeNodesMissingWrite(nodesMissingWrite)} in a healthy lab.`);
-  client.rows.add(firstWriteNumber);
+  client.expectedWrites.add(firstWriteNumber);
   return client;
 }
 
@@ -54,7 +54,7 @@ export async function prepareLabWithWrite(
  * that loss.
  * @returns whether writes continued, and none was lost
  */
-export async function tryNodeLoss(
+export async function testNodeLoss(
   context: CaseContext,
   client: CanaryClient,
   action: 'kill' | 'pause' | 'cut',
@@ -66,26 +66,26 @@ export async function tryNodeLoss(
   const { view } = lab;
   const faultTitle = `${action} ${formatList(nodes.map((node) => roles.formatNode(node)))}`;
   const prediction = canWrite(view, nodes);
-  const predictedFailureText = prediction.can ? '' : `: ${prediction.why}`;
+  const predictedFailureText = prediction.canWrite ? '' : `: ${prediction.why}`;
   const headlineLine = `The verdict was ${quoteHeadline(lab)}${predictedFailureText}.`;
   const unresponsiveBefore = listUnresponsiveServers(lab);
-  context.note(faultTitle);
-  await lab.act(action, nodes);
+  context.reportProgress(faultTitle);
+  await lab.actOnNodes(action, nodes);
   // An old leader can accept writes until it notices that it has lost its quorum, so writes that work at first may stop
   // later. That cannot happen if the leader is among the lost nodes, because a new leader needs a quorum to be elected.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
-  const isConfirmedLater = hasLaterKill && prediction.can;
+  const isConfirmedLater = hasLaterKill && prediction.canWrite;
   const mayStopLater = !needsNewLeader && !isConfirmedLater;
   const observedWrites = await watchWrites(client, mayStopLater);
   const lostCount = await reportFault(
     context,
     client,
-    { what: faultTitle, prediction, headlineLines: [headlineLine], unresponsiveBefore },
+    { faultTitle, prediction, headlineLines: [headlineLine], unresponsiveBefore },
     observedWrites,
   );
-  const hasSurvived = observedWrites.writes !== 'stop' && lostCount === 0;
-  context.onJudgedMoment({ is: 'before kill', view, nodes, hasSurvived });
-  context.onJudgedMoment({ is: 'after kill', view: observedWrites.view, writes: observedWrites.writes });
+  const hasSurvived = observedWrites.writeOutcome !== 'stop' && lostCount === 0;
+  context.onJudgedMoment({ kind: 'before kill', view, nodes, hasSurvived });
+  context.onJudgedMoment({ kind: 'after kill', view: observedWrites.view, writes: observedWrites.writeOutcome });
   return hasSurvived;
 }
 
@@ -93,21 +93,25 @@ export async function tryNodeLoss(
  * Reports a check that compares the writes with the current headline, after a fault for which the headline makes no
  * prediction.
  */
-export async function tryWritesInState(context: CaseContext, client: CanaryClient, faultTitle: string): Promise<void> {
-  context.note(faultTitle);
+export async function testWritesAgainstHeadline(
+  context: CaseContext,
+  client: CanaryClient,
+  faultTitle: string,
+): Promise<void> {
+  context.reportProgress(faultTitle);
   // If the headline says that writes fail, a few successful writes are not enough to refute it.
-  const mayStopLater = !canWrite(client.lab.view, []).can;
+  const mayStopLater = !canWrite(client.lab.view, []).canWrite;
   const observedWrites = await watchWrites(client, mayStopLater);
   await reportFault(
     context,
     client,
-    { what: faultTitle, prediction: null, headlineLines: [], unresponsiveBefore: [] },
+    { faultTitle, prediction: null, headlineLines: [], unresponsiveBefore: [] },
     observedWrites,
   );
 }
 
 interface InjectedFault extends Pick<FaultEvidence, 'prediction'> {
-  readonly what: string;
+  readonly faultTitle: string;
   /** Lines about the headline before the fault, for the check's details. */
   readonly headlineLines: readonly string[];
   /** The nodes whose servers did not respond before the fault, e.g. because they hang. */
@@ -121,27 +125,27 @@ async function reportFault(
   fault: InjectedFault,
   observedWrites: ObservedWrites,
 ) {
-  const { what: faultTitle, prediction, headlineLines, unresponsiveBefore } = fault;
-  const { writes, pause, last: lastWriteNumber, view } = observedWrites;
+  const { faultTitle, prediction, headlineLines, unresponsiveBefore } = fault;
+  const { writeOutcome, pauseSeconds, lastWriteNumber, view } = observedWrites;
   const writability = canWrite(view, []);
-  const hasWriteToInspect = writes !== 'stop' && lastWriteNumber !== null;
+  const hasWriteToInspect = writeOutcome !== 'stop' && lastWriteNumber !== null;
   const rows = hasWriteToInspect ? await inspectRowsAfterFault(client, lastWriteNumber, writability) : null;
   const outcome = judgeFault({
     prediction,
     currentClaim: writability,
-    writes,
-    pause,
+    writeOutcome,
+    pauseSeconds,
     ...(rows === null ? {} : { rows }),
   });
-  const failureOutput = outcome.result === 'failed' ? client.lastFailure : [];
-  context.report({
+  const failureOutput = outcome.result === 'failed' ? client.lastFailureOutput : [];
+  context.reportCheck({
     what: faultTitle,
     ...outcome,
     details: [...headlineLines, `Afterwards it was ${quoteHeadline(observedWrites)}.`, ...failureOutput],
   });
   for (const check of await checkFailingStatusScripts(context.recipe, client.lab, unresponsiveBefore))
-    context.report(check);
-  return rows?.lost ?? 0;
+    context.reportCheck(check);
+  return rows?.lostCount ?? 0;
 }
 
 /**
@@ -155,17 +159,21 @@ async function inspectRowsAfterFault(
   writability: Writability,
 ): Promise<RowsAfterFault> {
   const { lab } = client;
-  const laggingNodes = writability.can ? await client.findNodesMissingWrite(lastWriteNumber) : [];
+  const laggingNodes = writability.canWrite ? await client.findNodesMissingWrite(lastWriteNumber) : [];
   const runningNodes = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
   const nodesWithWrite = await client.findNodesWithWrite(lastWriteNumber, runningNodes);
-  if (nodesWithWrite.length === 0) return { isStored: false, nodesMissingWrite: [], lost: null };
-  if (!writability.can && writability.cause === 'split') {
+  if (nodesWithWrite.length === 0) return { isLastWriteStored: false, nodesMissingWrite: [], lostCount: null };
+  if (!writability.canWrite && writability.cause === 'split') {
     const { leaders } = getTally(client.roles.database);
-    return { isStored: true, nodesMissingWrite: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
+    return {
+      isLastWriteStored: true,
+      nodesMissingWrite: leaders.filter((node) => !nodesWithWrite.includes(node)),
+      lostCount: null,
+    };
   }
-  const lostCount = await client.countLostRows();
-  if (writability.can) client.rows.add(lastWriteNumber);
-  return { isStored: true, nodesMissingWrite: laggingNodes, lost: lostCount };
+  const lostCount = await client.countAndForgetLostWrites();
+  if (writability.canWrite) client.expectedWrites.add(lastWriteNumber);
+  return { isLastWriteStored: true, nodesMissingWrite: laggingNodes, lostCount };
 }
 
 /**
@@ -175,21 +183,21 @@ async function inspectRowsAfterFault(
  * @param schedule injects the faults, and returns whether the lab should then be recovered
  */
 export async function runFaultsAndRecover(
-  { labFixture, report, note }: CaseContext,
+  { labFixture, reportCheck, reportProgress }: CaseContext,
   client: CanaryClient,
   schedule: () => Promise<boolean>,
 ): Promise<void> {
   let mustDiscardLab = false;
   const warnAndDiscardLab = (happened: string, details: readonly string[] = []) => {
     mustDiscardLab = true;
-    report({ what: 'end the faults', claimed: 'the lab recovers', result: 'warning', happened, details });
+    reportCheck({ what: 'end the faults', claimed: 'the lab recovers', result: 'warning', happened, details });
   };
   await runScriptedTrial(client, {
     schedule,
     undo: async (shouldRecover) => {
       const wasLabDiscarded = labFixture.lab !== client.lab;
       if (!shouldRecover || wasLabDiscarded || !client.lab.isBroken) return false;
-      note('ending the faults');
+      reportProgress('ending the faults');
       const startedAt = Date.now();
       await client.lab.repair();
       const problem = await labFixture.awaitRecovery();
@@ -198,10 +206,10 @@ export async function runFaultsAndRecover(
       return problem === null;
     },
     check: async () => {
-      const lostCount = await client.countLostRows();
-      if (lostCount === null) warnAndDiscardLab('no node can list the writes', client.lastFailure);
+      const lostCount = await client.countAndForgetLostWrites();
+      if (lostCount === null) warnAndDiscardLab('no node can list the writes', client.lastFailureOutput);
       else if (lostCount > 0) warnAndDiscardLab(describeLostWriteCount(lostCount));
     },
   });
-  if (mustDiscardLab) await labFixture.discard();
+  if (mustDiscardLab) await labFixture.destroyLab();
 }

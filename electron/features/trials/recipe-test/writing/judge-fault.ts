@@ -7,7 +7,7 @@ import type { ObservedWrites } from './watch-writes.ts';
 /**
  * Everything that a recipe test observed around one fault, including whether writes continued, resumed late or stopped.
  */
-export interface FaultEvidence extends Pick<ObservedWrites, 'writes' | 'pause'> {
+export interface FaultEvidence extends Pick<ObservedWrites, 'writeOutcome' | 'pauseSeconds'> {
   /**
    * What the headline predicted for the loss of these nodes. Null for a fault for which it makes no prediction, e.g. a
    * stopped service.
@@ -22,14 +22,14 @@ export interface FaultEvidence extends Pick<ObservedWrites, 'writes' | 'pause'> 
 /** The state of the test rows after a fault. */
 export interface RowsAfterFault {
   /** Whether any node has the last acknowledged write. */
-  readonly isStored: boolean;
+  readonly isLastWriteStored: boolean;
   /**
    * The nodes that are missing that write although the headline counts on them. In a split brain: the leaders that are
    * missing it.
    */
   readonly nodesMissingWrite: readonly string[];
   /** How many writes from before the fault are lost. Null if they cannot be listed. */
-  readonly lost: number | null;
+  readonly lostCount: number | null;
 }
 
 type Outcome = Pick<CaseCheck, 'happened' | 'result'>;
@@ -42,25 +42,29 @@ export function judgeFault(evidence: FaultEvidence): Omit<CaseCheck, 'what'> {
   const { prediction, currentClaim } = evidence;
   let claimed: string;
   if (prediction === null) claimed = describeCurrentClaim(currentClaim);
-  else claimed = prediction.can ? 'writes go on' : describePredictedStop(prediction);
-  return { claimed, ...(evidence.writes === 'stop' ? judgeStoppedWrites(evidence) : judgeWorkingWrites(evidence)) };
+  else claimed = prediction.canWrite ? 'writes go on' : describePredictedStop(prediction);
+  return {
+    claimed,
+    ...(evidence.writeOutcome === 'stop' ? judgeStoppedWrites(evidence) : judgeWorkingWrites(evidence)),
+  };
 }
 
 const causeTexts: Partial<Record<ObstacleCause, string>> = { split: 'split', unknown: 'it is not known' };
 const describeCurrentClaim = (claim: Writability) =>
-  claim.can ? 'writes work' : (causeTexts[claim.cause] ?? 'no writes');
-const describePredictedStop = ({ maybe }: Extract<Writability, { can: false }>) =>
-  maybe ? 'writes may stop' : 'writes stop';
+  claim.canWrite ? 'writes work' : (causeTexts[claim.cause] ?? 'no writes');
+const describePredictedStop = ({ isUncertain }: Extract<Writability, { canWrite: false }>) =>
+  isUncertain ? 'writes may stop' : 'writes stop';
 
 /**
  * Judges writes that have stopped. That fails if the headline promised writes before the fault, or claims now that they
  * work.
  */
-function judgeStoppedWrites({ prediction, currentClaim, pause }: FaultEvidence): Outcome {
-  const happened = `no write for ${pause.toFixed(0)} s`;
-  const wereWritesPromised = prediction === null ? currentClaim.can : prediction.can;
+function judgeStoppedWrites({ prediction, currentClaim, pauseSeconds }: FaultEvidence): Outcome {
+  const happened = `no write for ${pauseSeconds.toFixed(0)} s`;
+  const wereWritesPromised = prediction === null ? currentClaim.canWrite : prediction.canWrite;
   if (wereWritesPromised) return { happened, result: 'failed' };
-  if (currentClaim.can) return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
+  if (currentClaim.canWrite)
+    return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
   return { happened, result: 'passed' };
 }
 
@@ -72,22 +76,22 @@ function judgeStoppedWrites({ prediction, currentClaim, pause }: FaultEvidence):
  * 4. The headline had ruled writes out, or rules them out now: a warning. Otherwise: passed.
  */
 function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
-  const { prediction, currentClaim, writes, pause, rows } = evidence;
-  const wereWritesPromised = prediction?.can === true;
+  const { prediction, currentClaim, writeOutcome, pauseSeconds, rows } = evidence;
+  const wereWritesPromised = prediction?.canWrite === true;
   const failure = rows === undefined ? null : findRowFailure(rows, evidence);
   if (failure !== null) return { happened: failure, result: 'failed' };
-  const worksText = Math.round(pause) === 0 ? 'writes work' : `writes work after ${pause.toFixed(0)} s`;
-  if (writes === 'late' && wereWritesPromised)
+  const worksText = Math.round(pauseSeconds) === 0 ? 'writes work' : `writes work after ${pauseSeconds.toFixed(0)} s`;
+  if (writeOutcome === 'late' && wereWritesPromised)
     return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
   // A loss despite a promise has already failed above. Here the headline had promised nothing.
-  const lostCount = rows?.lost ?? 0;
+  const lostCount = rows?.lostCount ?? 0;
   if (lostCount > 0)
     return { happened: describeLostWriteCount(lostCount), result: prediction === null ? 'warning' : 'passed' };
-  if (!currentClaim.can && currentClaim.cause === 'split')
+  if (!currentClaim.canWrite && currentClaim.cause === 'split')
     return judgeSplitBrain(worksText, rows?.nodesMissingWrite ?? []);
-  const wereWritesRuledOut = prediction?.can === false && prediction.maybe !== true;
+  const wereWritesRuledOut = prediction?.canWrite === false && prediction.isUncertain !== true;
   if (wereWritesRuledOut) return { happened: worksText, result: 'warning' };
-  if (currentClaim.can || currentClaim.maybe === true) return { happened: worksText, result: 'passed' };
+  if (currentClaim.canWrite || currentClaim.isUncertain === true) return { happened: worksText, result: 'passed' };
   return {
     happened: wereWritesPromised ? `${worksText}, but the verdict now says that they do not` : worksText,
     result: 'warning',
@@ -96,13 +100,13 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
 
 /** Returns how the state of the rows contradicts an acknowledgement or the headline, or null if it does not. */
 function findRowFailure(
-  { isStored, nodesMissingWrite, lost }: RowsAfterFault,
+  { isLastWriteStored, nodesMissingWrite, lostCount }: RowsAfterFault,
   { prediction, currentClaim }: FaultEvidence,
 ): string | null {
-  if (!isStored) return 'a write was acknowledged, but no node has it';
-  if (prediction?.can === true && lost !== null && lost > 0) return describeLostWriteCount(lost);
-  if (!currentClaim.can) return null;
-  if (lost === null) return 'writes work, but no node can list them';
+  if (!isLastWriteStored) return 'a write was acknowledged, but no node has it';
+  if (prediction?.canWrite === true && lostCount !== null && lostCount > 0) return describeLostWriteCount(lostCount);
+  if (!currentClaim.canWrite) return null;
+  if (lostCount === null) return 'writes work, but no node can list them';
   return nodesMissingWrite.length === 0
     ? null
     : `${describeNodesMissingWrite(nodesMissingWrite)}, although the verdict counts on every copy`;

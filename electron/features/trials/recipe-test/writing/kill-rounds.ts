@@ -5,20 +5,20 @@ import type { LabShape } from '../../scripted/lab-shape.ts';
 import type { LabRoles } from '../../scripted/roles.ts';
 import type { CaseCheck } from '../report.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
-import { quoteHeadline, runFaultsAndRecover, tryNodeLoss, prepareLabWithWrite } from './faults.ts';
+import { quoteHeadline, runFaultsAndRecover, testNodeLoss, prepareLabWithWrite } from './faults.ts';
 
 /** A state of a lab, healthy or degraded, in which a recipe test verifies the headline by killing nodes. */
 export interface TestedLabState {
-  readonly shape: LabShape;
+  readonly labShape: LabShape;
   /**
    * The name of the injected fault, e.g. `pause`, or empty for a healthy lab. The name tells states apart even if a
    * wrong status script shows them as the same.
    */
-  readonly fault: string;
+  readonly faultName: string;
   /** Brings a healthy lab into this state, and reports checks on the way. Missing for the healthy state. */
-  reach?(context: CaseContext, client: CanaryClient): Promise<unknown>;
+  enterState?(context: CaseContext, client: CanaryClient): Promise<unknown>;
   /** Set if the state cannot be undone, so that each round needs a new lab. */
-  readonly isPersistent?: true;
+  readonly isIrreversible?: true;
 }
 
 /** Nodes that are killed together. */
@@ -57,17 +57,17 @@ export function listKillRounds(roles: LabRoles, margin: number): readonly KillRo
  * - Otherwise, the key only adds the fault if the state is irreversible.
  */
 export function getKillKey(
-  { shape, fault, isPersistent }: TestedLabState,
+  { labShape, faultName, isIrreversible }: TestedLabState,
   client: CanaryClient,
   nodes: readonly string[],
 ): string {
   const { lab, roles } = client;
   const survivorsKey = roles.getRoleKey(lab.usableNodes.filter((node) => !nodes.includes(node)));
-  const isSurvivalPromised = canWrite(lab.view, nodes).can;
+  const isSurvivalPromised = canWrite(lab.view, nodes).canWrite;
   return JSON.stringify(
     isSurvivalPromised
-      ? [shape, survivorsKey, fault, roles.getRoleKey(nodes)]
-      : [shape, survivorsKey, isPersistent ? fault : ''],
+      ? [labShape, survivorsKey, faultName, roles.getRoleKey(nodes)]
+      : [labShape, survivorsKey, isIrreversible ? faultName : ''],
   );
 }
 
@@ -75,42 +75,42 @@ export function getKillKey(
  * Verifies the headline in a state. For each kill round, it brings a lab into the state, kills the nodes, compares the
  * writes with the headline, and recovers the lab. It stops at the first failure, and leaves the lab as it is.
  */
-export async function tryKillRounds(baseContext: CaseContext, state: TestedLabState): Promise<void> {
+export async function testKillRounds(baseContext: CaseContext, state: TestedLabState): Promise<void> {
   let hasFailed = false;
   const reportedFindings = new Set<string>();
   const report = (check: CaseCheck) => {
     hasFailed ||= check.result === 'failed';
     reportedFindings.add(check.claimed + check.happened);
-    baseContext.report(check);
+    baseContext.reportCheck(check);
   };
-  const context = { ...baseContext, report };
+  const context = { ...baseContext, reportCheck: report };
   // The state is entered again for each round. On the way, only report problems that have not been reported before.
   const isNewFinding = ({ result, claimed, happened }: CaseCheck) =>
     result !== 'passed' && !reportedFindings.has(claimed + happened);
   const contextWithoutDuplicates = {
     ...baseContext,
-    report: (check: CaseCheck) => (isNewFinding(check) ? report(check) : undefined),
+    reportCheck: (check: CaseCheck) => (isNewFinding(check) ? report(check) : undefined),
   };
   const doneLabels = new Set<string>();
   // The rounds depend on the headline in the state, so they are listed anew each time that the state is entered.
   for (let isLastRound = false; !isLastRound;) {
-    const client = await prepareLabWithWrite(context, state.shape);
+    const client = await prepareLabWithWrite(context, state.labShape);
     await runFaultsAndRecover(context, client, async () => {
       const isFirstRound = doneLabels.size === 0;
-      await state.reach?.(isFirstRound ? context : contextWithoutDuplicates, client);
+      await state.enterState?.(isFirstRound ? context : contextWithoutDuplicates, client);
       await awaitStableHeadline(context, state, client);
       const [round, nextRound] = skipAndListRemainingRounds(context, state, client, doneLabels);
       isLastRound = nextRound === undefined;
       if (round !== undefined) {
         doneLabels.add(round.label);
         context.triedKills.set(getKillKey(state, client, round.nodes), context.id);
-        await tryNodeLoss(context, client, 'kill', round.nodes);
+        await testNodeLoss(context, client, 'kill', round.nodes);
       }
-      const shouldRecover = !hasFailed && state.isPersistent !== true;
+      const shouldRecover = !hasFailed && state.isIrreversible !== true;
       return shouldRecover;
     });
     if (hasFailed) return;
-    if (state.isPersistent) await context.labFixture.discard();
+    if (state.isIrreversible) await context.labFixture.destroyLab();
   }
 }
 
@@ -119,19 +119,19 @@ export async function tryKillRounds(baseContext: CaseContext, state: TestedLabSt
  * which must not look like a pass.
  */
 async function awaitStableHeadline(
-  { report }: CaseContext,
+  { reportCheck }: CaseContext,
   state: TestedLabState,
   { lab, timeoutMs }: CanaryClient,
 ): Promise<void> {
-  const isHealthyState = state.reach === undefined;
+  const isHealthyState = state.enterState === undefined;
   // A healthy lab must accept writes. A degraded lab may refuse them, if the headline knows the cause.
   const isStableAndKnown = () => {
     const writability = canWrite(lab.view, []);
-    return lab.isSteady && (writability.can || (!isHealthyState && writability.cause !== 'unknown'));
+    return lab.isHeadlineStable && (writability.canWrite || (!isHealthyState && writability.cause !== 'unknown'));
   };
   if (await lab.waitUntil(timeoutMs, isStableAndKnown)) return;
-  const happened = lab.isSteady ? quoteHeadline(lab) : `it keeps changing, now ${quoteHeadline(lab)}`;
-  report({
+  const happened = lab.isHeadlineStable ? quoteHeadline(lab) : `it keeps changing, now ${quoteHeadline(lab)}`;
+  reportCheck({
     what: 'read the verdict',
     claimed: 'it is steady',
     happened,
@@ -150,17 +150,17 @@ function skipAndListRemainingRounds(
   doneLabels: Set<string>,
 ): readonly KillRound[] {
   const { lab, roles } = client;
-  if (!canWrite(lab.view, []).can) return [];
-  return listKillRounds(roles, lab.verdict.margin).filter(({ label, nodes }) => {
+  if (!canWrite(lab.view, []).canWrite) return [];
+  return listKillRounds(roles, lab.headline.margin).filter(({ label, nodes }) => {
     // Never kill all members, because the client needs a node to run on.
-    const killsAllMembers = lab.members.length <= nodes.length;
+    const killsAllMembers = lab.clientNodes.length <= nodes.length;
     if (doneLabels.has(label) || killsAllMembers) return false;
-    const isSurvivalPromised = canWrite(lab.view, nodes).can;
+    const isSurvivalPromised = canWrite(lab.view, nodes).canWrite;
     const duplicateCaseId = context.triedKills.get(getKillKey(state, client, nodes));
-    const isTooSlow = context.quick && !isSurvivalPromised;
+    const isTooSlow = context.skipsUnpromisedKills && !isSurvivalPromised;
     if (duplicateCaseId === undefined && !isTooSlow) return true;
     doneLabels.add(label);
-    context.report({
+    context.reportCheck({
       what: `kill ${formatList(nodes.map((node) => roles.formatNode(node)))}`,
       claimed: isSurvivalPromised ? 'writes go on' : 'writes stop',
       happened: duplicateCaseId === undefined ? 'not in a quick run' : `see ${duplicateCaseId}`,

@@ -7,7 +7,7 @@ import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { ConcurrentWrites } from '../../scripted/concurrent-writes.ts';
 
 /** The interval between two writes. They count as working if the headline says so, or if they do work. */
-const writeIntervalsMs = { expected: 500, unexpected: 1000 } as const;
+const writeIntervalsMs = { whileWorking: 500, whileFailing: 1000 } as const;
 
 /** The extra time, after the recipe's failover time, in which the headline and the writes can still come to agree. */
 const catchUpGraceMs = 10_000;
@@ -15,11 +15,11 @@ const catchUpGraceMs = 10_000;
 /** What the clients of a recipe test observed after a fault. */
 export interface ObservedWrites {
   /** Whether writes work. `late`: they work, but only after the recipe's failover time. */
-  readonly writes: 'work' | 'late' | 'stop';
+  readonly writeOutcome: 'work' | 'late' | 'stop';
   /** The longest time without an acknowledged write. */
-  readonly pause: number;
+  readonly pauseSeconds: number;
   /** The number of the last acknowledged write, or null. */
-  readonly last: number | null;
+  readonly lastWriteNumber: number | null;
   /** The lab's view at the end. */
   readonly view: LabView;
 }
@@ -34,10 +34,10 @@ export interface ObservedWrites {
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<ObservedWrites> {
-  const { lab, failoverMs } = client;
-  client.lastFailure = [];
+  const { lab, failoverTimeoutMs } = client;
+  client.lastFailureOutput = [];
   const startedAt = Date.now();
-  const lastThirdAt = startedAt + (failoverMs * 2) / 3;
+  const lastThirdAt = startedAt + (failoverTimeoutMs * 2) / 3;
   const writer = new ConcurrentWrites(client);
   const listAcknowledgedBetween = (from: Millis, to = Number.POSITIVE_INFINITY) =>
     writer.history.listAcknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
@@ -48,20 +48,20 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
    */
   const headlineAgrees = (doWritesWork: boolean) => {
     const writability = canWrite(lab.view, []);
-    if (!lab.isSteady) return false;
-    if (writability.can) return doWritesWork;
+    if (!lab.isHeadlineStable) return false;
+    if (writability.canWrite) return doWritesWork;
     return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWritesWork);
   };
   const writeUntil = (timeoutMs: number, isMet: () => boolean) =>
     lab.waitUntil(timeoutMs, () => {
-      const shouldWritesWork = canWrite(lab.view, []).can || areWritesWorkingNow();
-      writer.sendIfDue(shouldWritesWork ? writeIntervalsMs.expected : writeIntervalsMs.unexpected);
+      const shouldWritesWork = canWrite(lab.view, []).canWrite || areWritesWorkingNow();
+      writer.sendIfDue(shouldWritesWork ? writeIntervalsMs.whileWorking : writeIntervalsMs.whileFailing);
       return isMet();
     });
   try {
     const hasWaitedLongEnough = () => !mayStopLater || Date.now() >= lastThirdAt;
     const didWorkInTime = await writeUntil(
-      failoverMs,
+      failoverTimeoutMs,
       () => hasWaitedLongEnough() && areWritesWorkingNow() && headlineAgrees(true),
     );
     const deadlineAt = Date.now();
@@ -74,15 +74,15 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
         () => !areWritesJustStarting() && headlineAgrees(areWritesWorkingNow()),
       );
     const hasWrittenInLastThird = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
-    const classifyWrites = (): ObservedWrites['writes'] => {
+    const classifyWrites = (): ObservedWrites['writeOutcome'] => {
       if (didWorkInTime) return 'work';
       if (!areWritesWorkingNow()) return 'stop';
       return hasWrittenInLastThird ? 'work' : 'late';
     };
     return {
-      writes: classifyWrites(),
-      pause: measureDowntimeSeconds(writer.history, startedAt, Date.now()),
-      last: listAcknowledgedBetween(startedAt).at(-1)?.n ?? null,
+      writeOutcome: classifyWrites(),
+      pauseSeconds: measureDowntimeSeconds(writer.history, startedAt, Date.now()),
+      lastWriteNumber: listAcknowledgedBetween(startedAt).at(-1)?.n ?? null,
       view: lab.view,
     };
   } finally {

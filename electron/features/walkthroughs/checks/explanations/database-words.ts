@@ -1,4 +1,4 @@
-import { hasVotes } from '../../../../../shared/model/database.ts';
+import { hasElections } from '../../../../../shared/model/database.ts';
 import type { Replica } from '../../../../../shared/public/index.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { ViewValue } from '../find-in-view.ts';
@@ -23,7 +23,7 @@ const withoutStill = '';
 /**
  * Returns the replica that a field belongs to. `owners` are the list items along its path: a database, then a replica.
  */
-const getReplica = ({ owners }: ViewValue) => owners[1] as unknown as Replica;
+const getReplica = ({ itemsOnPath }: ViewValue) => itemsOnPath[1] as unknown as Replica;
 
 /**
  * The describers for the fields below `databases` that need a better sentence than their name and value, by field path.
@@ -58,13 +58,13 @@ export const databaseFieldDescribers: Readonly<Record<string, FieldDescriber>> =
     const { node } = getReplica(observed);
     const database = getOwningDatabase(observed);
     if (observed.value === true) return describeLeader(node, database, still);
-    return hasVotes(database)
+    return hasElections(database)
       ? `${node} does not lead ${describeDatabaseName(database)}`
       : describeReplicaKind(observed, withoutStill);
   },
   'databases.replicas.leader': (observed, still) => {
     if (getReplica(observed).leads === true) return describeReplicaKind(observed, withoutStill);
-    const verb = hasVotes(getOwningDatabase(observed)) ? 'follows' : 'replicates from';
+    const verb = hasElections(getOwningDatabase(observed)) ? 'follows' : 'replicates from';
     const predicate = observed.value === null ? `${verb} no node` : `${still}${verb} ${String(observed.value)}`;
     return `${describeFieldOwner(observed)} ${predicate}`;
   },
@@ -111,12 +111,12 @@ function lagDescriber(unit: string): FieldDescriber {
 /** Says that a node leads, in the product's terms, e.g. `node-1 leads OVN NB` or `node-1 is the primary`. */
 function describeLeader(node: string, database: DatabaseInFacts, still: string): string {
   const name = describeDatabaseName(database);
-  if (hasVotes(database)) return `${node} ${still}leads ${name}`;
+  if (hasElections(database)) return `${node} ${still}leads ${name}`;
   const { leader, leaders } = database.traits.words;
   // If the product defines a plural (`leaders`), its word for the leader is a noun, such as `primary`. Otherwise the
   // word is an adjective, such as `active`, and `getRoleNouns` supplies a noun for it.
   if (leaders !== undefined) return `${node} is ${still}the ${leader}`;
-  return `${node} ${still}has the ${getRoleNouns(database).first} of ${name}`;
+  return `${node} ${still}has the ${getRoleNouns(database).leaderNoun} of ${name}`;
 }
 
 /** Counts the responding servers, e.g. `2 of 3 voters of OVN NB respond`. */
@@ -130,7 +130,7 @@ function describeResponding(database: DatabaseInFacts): string {
 function describeQuorumState(database: DatabaseInFacts, still: string): string {
   const { state, votes: usesVotes, leader, leaders, answering: respondingCount, voters, needed } = database.quorum;
   const name = describeDatabaseName(database);
-  const { first: leaderNoun, firsts: leadersNoun } = getRoleNouns(database);
+  const { leaderNoun, leaderNounPlural: leadersNoun } = getRoleNouns(database);
   const respondingPhrase = `${respondingCount} of ${formatCountOrNone(voters, 'voter')} ${plural(respondingCount, 'responds', 'respond')}`;
   switch (state) {
     case 'quorum':
@@ -158,7 +158,7 @@ function describeReplicaKind(observed: ViewValue, still: string): string {
     case 'active':
       return describeLeader(node, database, still);
     case 'standby':
-      return `${server} is ${still}a ${getRoleNouns(database).other}`;
+      return `${server} is ${still}a ${getRoleNouns(database).followerNoun}`;
     case 'voter':
     case 'candidate':
     case 'spare':

@@ -48,7 +48,7 @@ const nounKinds = ['leader', 'voter', 'candidate', 'standby', 'spare'];
 /**
  * Describes the filters that a walkthrough condition applies to a list, as a verb phrase, e.g. `are ONLINE and vote`.
  */
-export function describeFilters(listPath: string, filters: PathSegment['where'], subjectCount: number): string {
+export function describeFilters(listPath: string, filters: PathSegment['filters'], subjectCount: number): string {
   return formatList(
     filters.map(({ key, value }) => {
       const isBoolean = value === 'true' || value === 'false';

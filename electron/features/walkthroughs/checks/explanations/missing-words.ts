@@ -17,15 +17,17 @@ import {
  * with a similar name exists, the message asks whether that is a typo.
  */
 export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {
-  const { field, name, all, where } = missing;
-  const isOnlyFilteredOut = all.some((item) => listItemNames(item).includes(name));
+  const { fieldPath, name, allItems, filters } = missing;
+  const isOnlyFilteredOut = allItems.some((item) => listItemNames(item).includes(name));
   if (isOnlyFilteredOut) {
-    const [, pluralNoun] = getListNouns(field);
-    return toCheckSentence(`${name} is not among the ${pluralNoun} that ${describeFilters(field, where, pluralCount)}`);
+    const [, pluralNoun] = getListNouns(fieldPath);
+    return toCheckSentence(
+      `${name} is not among the ${pluralNoun} that ${describeFilters(fieldPath, filters, pluralCount)}`,
+    );
   }
   // Do not suggest typos for warnings, because users do not choose their codes.
   const similarName =
-    field === 'warnings' ? undefined : all.map(getItemDisplayName).find((other) => isNearMiss(name, other));
+    fieldPath === 'warnings' ? undefined : allItems.map(getItemDisplayName).find((other) => isNearMiss(name, other));
   const typoHint = similarName === undefined ? '' : ` Is ${similarName} a typo?`;
   return `${toCheckSentence(describeAbsence(missing, view))}${typoHint}`;
 }
@@ -35,28 +37,28 @@ const pluralCount = 2;
 
 /** Says that an item is absent, in words that suit its list, e.g. `node-3 is not a member; 2 of 3 nodes are`. */
 function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string {
-  const { field, name, all, where } = missing;
-  const [singular, pluralNoun] = getListNouns(field);
+  const { fieldPath, name, allItems, filters } = missing;
+  const [singular, pluralNoun] = getListNouns(fieldPath);
   if (name === '*') {
-    const filterClause = where.length === 0 ? '' : ` that ${describeFilters(field, where, pluralCount)}`;
+    const filterClause = filters.length === 0 ? '' : ` that ${describeFilters(fieldPath, filters, pluralCount)}`;
     return `there are no ${pluralNoun}${filterClause}`;
   }
-  if (field === 'members') {
-    if (all.length === 0) return 'there is no cluster yet';
+  if (fieldPath === 'members') {
+    if (allItems.length === 0) return 'there is no cluster yet';
     // Auxiliary nodes (`aside`) are not meant to be members.
     const expectedMemberCount = nodes.filter(({ aside }) => aside === undefined).length;
-    return `${name} is not a member; ${all.length} of ${expectedMemberCount} nodes ${plural(all.length, 'is', 'are')}`;
+    return `${name} is not a member; ${allItems.length} of ${expectedMemberCount} nodes ${plural(allItems.length, 'is', 'are')}`;
   }
-  if (field === 'databases.replicas')
+  if (fieldPath === 'databases.replicas')
     return `${name} has no copy of ${describeDatabaseName(getOwningDatabase(missing))}`;
-  if (field === 'entities') return `${name} does not exist`;
-  if (field === 'entities.on') {
-    const location = all.length === 0 ? 'on no node' : `only on ${formatList(all.map(getItemDisplayName))}`;
+  if (fieldPath === 'entities') return `${name} does not exist`;
+  if (fieldPath === 'entities.on') {
+    const location = allItems.length === 0 ? 'on no node' : `only on ${formatList(allItems.map(getItemDisplayName))}`;
     return `${describeFieldOwner(missing)} is ${location}`;
   }
-  if (field === 'verdict.expendable') return `the lab cannot lose ${name}`;
-  if (field === 'warnings') return 'the lab does not show this warning';
-  return missing.owners.length === 0
+  if (fieldPath === 'verdict.expendable') return `the lab cannot lose ${name}`;
+  if (fieldPath === 'warnings') return 'the lab does not show this warning';
+  return missing.itemsOnPath.length === 0
     ? `there is no ${singular} ${name}`
     : `${describeFieldOwner(missing)} has no ${singular} ${name}`;
 }

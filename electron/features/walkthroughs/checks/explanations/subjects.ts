@@ -1,12 +1,13 @@
 import type { LabFacts } from '../../../../../shared/public/index.ts';
-import { hasVotes } from '../../../../../shared/model/database.ts';
+import { hasElections } from '../../../../../shared/model/database.ts';
 import { listItemNames, type ViewItem, type ViewLocation } from '../find-in-view.ts';
 
 /** A database as the conditions of walkthrough checks see it. */
 export type DatabaseInFacts = LabFacts['databases'][number];
 
 /** Returns the database that a location in the view belongs to. Only for fields below `databases`. */
-export const getOwningDatabase = ({ owners }: ViewLocation): DatabaseInFacts => owners[0] as unknown as DatabaseInFacts;
+export const getOwningDatabase = ({ itemsOnPath }: ViewLocation): DatabaseInFacts =>
+  itemsOnPath[0] as unknown as DatabaseInFacts;
 
 /**
  * Returns the name of a database for use in a sentence, e.g. `OVN NB` or `PostgreSQL`. A title that ends in "database"
@@ -22,14 +23,14 @@ export function describeDatabaseName({ title, short }: DatabaseInFacts): string 
 /** Returns the product's nouns for the replica that accepts writes, and for the others. */
 export function getRoleNouns(database: DatabaseInFacts) {
   const { leader, leaders, follower } = database.traits.words;
-  const followerNoun = hasVotes(database) ? 'stand-by' : follower;
+  const followerNoun = hasElections(database) ? 'stand-by' : follower;
   const isLeaderNoun = leaders !== undefined;
   // The product's word for the leader is a noun (`primary`) if it has a plural. Otherwise it is an adjective
   // (`active`), and needs `server`.
-  if (isLeaderNoun) return { first: leader, firsts: leaders, other: followerNoun };
+  if (isLeaderNoun) return { leaderNoun: leader, leaderNounPlural: leaders, followerNoun };
   const hasFailoverManager = database.promotedBy !== undefined;
   const leaderNoun = `${hasFailoverManager ? 'promoted' : leader} server`;
-  return { first: leaderNoun, firsts: `${leaderNoun}s`, other: followerNoun };
+  return { leaderNoun, leaderNounPlural: `${leaderNoun}s`, followerNoun };
 }
 
 /** Returns the name of a list item as the user knows it. */
@@ -73,9 +74,9 @@ export function getListNouns(listPath: string): readonly [singular: string, plur
  * A field has two owners if its path passes through two lists, e.g. a database and then one of its replicas.
  */
 export function describeFieldOwner(location: ViewLocation): string {
-  const { field, owners } = location;
-  const [outerItem, innerItem] = owners;
-  const [rootField, list] = field.split('.');
+  const { fieldPath, itemsOnPath } = location;
+  const [outerItem, innerItem] = itemsOnPath;
+  const [rootField, list] = fieldPath.split('.');
   if (outerItem === undefined) return 'the lab';
   if (rootField === 'databases') {
     const name = describeDatabaseName(getOwningDatabase(location));

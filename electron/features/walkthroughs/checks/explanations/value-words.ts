@@ -14,17 +14,17 @@ import { formatCountOrNone, getItemDisplayName, getListNouns, describeFieldOwner
  */
 export function describeUnmetValue(
   observed: ViewValue,
-  { compare, not: isNegated }: Pick<ViewCondition, 'compare' | 'not'>,
+  { comparison, isNegated }: Pick<ViewCondition, 'comparison' | 'isNegated'>,
 ): string {
-  const { field, value, list } = observed;
-  const waitsForFalse = value === true && compare?.value === 'false';
-  const waitsForChange = isNegated || compare?.operator === '!=' || waitsForFalse;
+  const { fieldPath, value, list } = observed;
+  const waitsForFalse = value === true && comparison?.value === 'false';
+  const waitsForChange = isNegated || comparison?.operator === '!=' || waitsForFalse;
   // The describers insert this word before the value.
   const still = waitsForChange ? 'still ' : '';
   if (list !== undefined) return describeList(observed, list);
   if (observed.isItem === true) return describeExistingItem(observed, still);
-  const description = (fieldDescribers[field] ?? describePlainField)(observed, still);
-  const expected = compare?.operator === '=' ? compare.value : '';
+  const description = (fieldDescribers[fieldPath] ?? describePlainField)(observed, still);
+  const expected = comparison?.operator === '=' ? comparison.value : '';
   const isTypo = typeof value === 'string' && isNearMiss(expected, value);
   return isTypo ? `${description}, which is not quite ${expected}` : description;
 }
@@ -40,7 +40,9 @@ const describePorts: FieldDescriber = (observed) =>
 /** Describes a fact, i.e. a labelled detail of a member or an entity. The fact is the second item along the path. */
 const describeFact: FieldDescriber = (observed, still) => {
   // Lower-case the first letter of a label such as `Failure domain`, but not of one such as `IPv4`.
-  const label = getItemDisplayName(observed.owners[1]).replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase());
+  const label = getItemDisplayName(observed.itemsOnPath[1]).replace(/^[A-Z](?=[a-z])/, (letter) =>
+    letter.toLowerCase(),
+  );
   return `the ${label} of ${describeFieldOwner(observed)} is ${still}${String(observed.value)}`;
 };
 
@@ -71,7 +73,7 @@ const fieldDescribers: Readonly<Record<string, FieldDescriber>> = {
   },
   'entities.state': describeState,
   'entities.on.state': (observed, still) =>
-    `${describeState(observed, still)} on ${getItemDisplayName(observed.owners[1])}`,
+    `${describeState(observed, still)} on ${getItemDisplayName(observed.itemsOnPath[1])}`,
   'entities.facts.value': describeFact,
 };
 
@@ -91,14 +93,17 @@ const labelsByKey: Readonly<Record<string, string>> = {
  * Describes a field that has no describer of its own: a setting, a boolean, or a field whose name speaks for itself.
  */
 function describePlainField(observed: ViewValue, still: string): string {
-  const { field, value } = observed;
+  const { fieldPath, value } = observed;
   // Captures `KEY` in `config.KEY` or `request.settings.KEY`.
-  const setting = /^(?:config|request\.settings)\.(.+)$/s.exec(field)?.[1];
+  const setting = /^(?:config|request\.settings)\.(.+)$/s.exec(fieldPath)?.[1];
   if (setting !== undefined) return `${setting} is ${value === null ? 'not set' : `${still}${String(value)}`}`;
-  const booleanPhrase = describeBooleanField(field, value, /* number of subjects */ 1, still);
+  const booleanPhrase = describeBooleanField(fieldPath, value, /* number of subjects */ 1, still);
   if (booleanPhrase !== null) return `${describeFieldOwner(observed)} ${booleanPhrase}`;
   // Remove the path of the owning list, e.g. `nodes.` or `databases.replicas.`, because the owner is named separately.
-  const key = observed.owners.length === 0 ? field : field.replace(/^(?:databases\.replicas|logical\.\w+|\w+)\./, '');
+  const key =
+    observed.itemsOnPath.length === 0
+      ? fieldPath
+      : fieldPath.replace(/^(?:databases\.replicas|logical\.\w+|\w+)\./, '');
   const valueText = value === null || value === '' ? null : `${still}${String(value)}`;
   const label = labelsByKey[key];
   if (label !== undefined) return `the ${label} of ${describeFieldOwner(observed)} is ${valueText ?? 'not known yet'}`;
@@ -106,31 +111,34 @@ function describePlainField(observed: ViewValue, still: string): string {
 }
 
 /** Describes the length of a list, e.g. `1 of 3 members votes`. */
-function describeList(observed: ViewValue, { all, kept, where }: NonNullable<ViewValue['list']>): string {
-  const [singularNoun, pluralNoun] = getListNouns(observed.field);
-  const owner = observed.owners.length === 0 ? null : describeFieldOwner(observed);
-  if (where.length === 0 || all.length === 0) {
-    const countPhrase = formatCountOrNone(all.length, singularNoun, pluralNoun);
-    if (observed.field === 'entities.on') return `${owner} is on ${countPhrase}`;
-    return owner === null ? `there ${plural(all.length, 'is', 'are')} ${countPhrase}` : `${owner} has ${countPhrase}`;
+function describeList(observed: ViewValue, { allItems, filteredItems, where }: NonNullable<ViewValue['list']>): string {
+  const [singularNoun, pluralNoun] = getListNouns(observed.fieldPath);
+  const owner = observed.itemsOnPath.length === 0 ? null : describeFieldOwner(observed);
+  if (where.length === 0 || allItems.length === 0) {
+    const countPhrase = formatCountOrNone(allItems.length, singularNoun, pluralNoun);
+    if (observed.fieldPath === 'entities.on') return `${owner} is on ${countPhrase}`;
+    return owner === null
+      ? `there ${plural(allItems.length, 'is', 'are')} ${countPhrase}`
+      : `${owner} has ${countPhrase}`;
   }
-  const totalPhrase = `${formatCountOrNone(all.length, singularNoun, pluralNoun)}${owner === null ? '' : ` of ${owner}`}`;
-  return `${kept.length} of ${totalPhrase} ${describeFilters(observed.field, where, kept.length)}`;
+  const totalPhrase = `${formatCountOrNone(allItems.length, singularNoun, pluralNoun)}${owner === null ? '' : ` of ${owner}`}`;
+  return `${filteredItems.length} of ${totalPhrase} ${describeFilters(observed.fieldPath, where, filteredItems.length)}`;
 }
 
 /** Describes an item that exists although it should not. */
 function describeExistingItem(observed: ViewValue, still: string): string {
-  const { field, owners } = observed;
-  const item = owners.at(-1);
+  const { fieldPath, itemsOnPath } = observed;
+  const item = itemsOnPath.at(-1);
   // `isText` marks an item that is only a string in its list.
   if (item?.['isText'] === true) {
-    const [, pluralNoun] = getListNouns(field);
+    const [, pluralNoun] = getListNouns(fieldPath);
     return `${getItemDisplayName(item)} is ${still}among the ${pluralNoun}`;
   }
-  if (field === 'members') return `${describeFieldOwner(observed)} is ${still}a member`;
-  if (field === 'warnings') return String(owners[0]?.['message']).replace(/\.$/, '');
-  if (field === 'entities.on') return `${describeFieldOwner(observed)} is ${still}on ${getItemDisplayName(owners[1])}`;
-  if (field.endsWith('.facts'))
-    return `${describeFieldOwner(observed)} ${still}has the detail ${getItemDisplayName(owners[1])}`;
+  if (fieldPath === 'members') return `${describeFieldOwner(observed)} is ${still}a member`;
+  if (fieldPath === 'warnings') return String(itemsOnPath[0]?.['message']).replace(/\.$/, '');
+  if (fieldPath === 'entities.on')
+    return `${describeFieldOwner(observed)} is ${still}on ${getItemDisplayName(itemsOnPath[1])}`;
+  if (fieldPath.endsWith('.facts'))
+    return `${describeFieldOwner(observed)} ${still}has the detail ${getItemDisplayName(itemsOnPath[1])}`;
   return `${describeFieldOwner(observed)} ${still}exists`;
 }

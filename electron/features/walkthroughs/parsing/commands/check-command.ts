@@ -16,7 +16,7 @@ export function lintShellCommand(
   warn: ReportProblem,
 ): void {
   const { maskedText, missingSyntax, expandedVariables } = scanShell(text);
-  if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
+  if (context.removedNodes.has(node)) warn(`An earlier command removes ${node}.`);
   if (missingSyntax !== null) warn(`This command lacks ${missingSyntax}.`);
   // A backslash that is meant to continue the line follows whitespace, and is unquoted. `maskedText` has `_` in place
   // of such a backslash.
@@ -52,7 +52,7 @@ function checkVariables(
   reportError: ReportProblem,
   warn: ReportProblem,
 ): void {
-  const { saved: savedVariables, assigned: assignedShellVariables, nodes: nodeReferences } = context;
+  const { savedVariables, assignedShellVariables, nodes: nodeReferences } = context;
   const assignedHere = listAssignedVariables(text);
   for (const name of listShellVariables(text)) {
     const isNodeVariable = nodeReferences.includes(`$${name}`);

@@ -26,7 +26,7 @@ export interface CommandSource extends FenceInfo {
    * Whether the fence names no node, so that the block runs on the default node of the front matter. Such a block may
    * not be meant as a command. If it cannot run, it is only shown, and the file stays valid.
    */
-  readonly isGuess: boolean;
+  readonly usesDefaultNode: boolean;
 }
 
 /**
@@ -37,7 +37,7 @@ export interface CommandSource extends FenceInfo {
  *    apply to the last command.
  */
 export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
-  const { on, text, at, firstLine, language, isGuess } = source;
+  const { on, text, at, firstLine, language, usesDefaultNode } = source;
   const { problems } = context;
   const reportError: ReportProblem = (...why) => problems.add(at, ...why);
   const getLinePosition = (line: number) => ({ line: firstLine + line, column: 1 });
@@ -51,29 +51,29 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
         problems.warn(getLinePosition(line), ...why),
       );
   const passages = isQuorateCommand ? transcriptPassages.flatMap(splitIntoSingleCommands) : transcriptPassages;
-  const commands = passages.filter(({ is }) => is === 'command');
+  const commands = passages.filter(({ kind }) => kind === 'command');
   const blockError = validateBlock(source, commands, isSqlBlock, context);
   const commandErrors = commands.flatMap((command) =>
-    validatePassage(command, source, context).map(({ line, why }) => ({
+    validatePassage(command, source, context).map(({ line, problem }) => ({
       // SQL is wrapped in a call of its client, so the command's lines are not those of the file.
-      place: isSqlBlock ? at : getLinePosition(command.line + line),
-      why,
+      position: isSqlBlock ? at : getLinePosition(command.line + line),
+      why: problem,
     })),
   );
-  const errors = [...(blockError === null ? [] : [{ place: at, why: blockError }]), ...commandErrors];
-  for (const { place, why } of errors) {
+  const errors = [...(blockError === null ? [] : [{ position: at, why: blockError }]), ...commandErrors];
+  for (const { position, why } of errors) {
     const [message, fix] = why;
-    if (isGuess) problems.warn(place, `${message} The block is only shown.`, fix);
-    else problems.add(place, ...why);
+    if (usesDefaultNode) problems.warn(position, `${message} The block is only shown.`, fix);
+    else problems.add(position, ...why);
   }
-  if (isGuess && errors.length > 0) return [{ type: 'sample', text }];
+  if (usesDefaultNode && errors.length > 0) return [{ type: 'sample', text }];
   return passages.map((passage): WalkthroughBlock => {
-    if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
+    if (passage.kind === 'output') return { type: 'sample', text: passage.text.trimEnd() };
     const isLast = passage === commands.at(-1);
     // The first command is located at the fence.
     const line = passage === commands[0] ? at.line : firstLine + passage.line;
     // If the fence names no node, the host name in a prompt takes precedence over the default node.
-    const usesPromptHost = isGuess && context.nodes.includes(passage.host ?? '');
+    const usesPromptHost = usesDefaultNode && context.nodes.includes(passage.host ?? '');
     const node = usesPromptHost ? (passage.host ?? on) : on;
     const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
     const isValid = errors.length === 0;
@@ -101,13 +101,13 @@ function buildCommandBlock(
     lintShellCommand({ node, text }, context, reportError, (...why) => context.problems.warn(at, ...why));
   const action = node === null && isValid ? parseQuorateCommand(command, context, reportError) : null;
   // Register the variable for the output only after the validation, because a command cannot use its own output.
-  if (command.save !== null) context.saved.add(command.save);
+  if (command.save !== null) context.savedVariables.add(command.save);
   return { ...command, type: 'command', id: context.nextId('command'), action };
 }
 
 /** Splits a passage of Quorate's own commands into one passage per command, because no shell runs them. */
 function splitIntoSingleCommands(passage: TranscriptPassage): readonly TranscriptPassage[] {
-  if (passage.is === 'output') return [passage];
+  if (passage.kind === 'output') return [passage];
   // Each match is a line with its continuation lines. Masking removes comments, so the filter drops lines that are only
   // a comment.
   return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
@@ -151,15 +151,15 @@ function validateBlock(
 /** Returns the errors of one command, with lines relative to its passage. */
 function validatePassage(
   { text, host }: TranscriptPassage,
-  { on, isGuess }: CommandSource,
+  { on, usesDefaultNode }: CommandSource,
   { nodes }: ParseContext,
 ): ReturnType<typeof findUntypableText> {
   // Remove the word `quorate` from Quorate's own commands, or it would be reported as a program that nodes lack.
   const errors = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
-  const promptContradictsFence = host !== undefined && host !== on && !isGuess && nodes.includes(host);
+  const promptContradictsFence = host !== undefined && host !== on && !usesDefaultNode && nodes.includes(host);
   if (!promptContradictsFence) return errors;
   return [
     ...errors,
-    { line: 0, why: [`This prompt is of ${host}, but the fence names ${on}.`, 'Write a fence for each node.'] },
+    { line: 0, problem: [`This prompt is of ${host}, but the fence names ${on}.`, 'Write a fence for each node.'] },
   ];
 }

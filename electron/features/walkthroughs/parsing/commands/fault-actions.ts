@@ -1,7 +1,7 @@
 import { requireAmount } from '../../../../../shared/amounts/parse-amount.ts';
 import { maxSeed } from '../../../../../shared/model/experiment.ts';
 import type { LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
-import { listPartitionNames } from '../../../../../shared/links/partition.ts';
+import { listNodeReferences } from '../../../../../shared/links/partition.ts';
 import { listBuiltInExperimentPaths, createUnknownExperimentError } from '../../../trials/experiment/file/sources.ts';
 import { parseLinkFault, parsePartitionArguments, parseFaultDuration } from '../../../../core/links/link-input.ts';
 import type { LinkCommandOptions, PartitionOptions } from '../../../../core/links/link-input.ts';
@@ -44,7 +44,7 @@ export function parseLinkArguments(args: string[]): Action<'link'> | string {
 }
 
 /** Parses the arguments after `quorate partition $lab`. @throws LabError | TypeError for an invalid option */
-export function parsePartitionAction(args: string[]): Action<'partition'> {
+export function parsePartitionActionArguments(args: string[]): Action<'partition'> {
   // Insert the default value `leader` after `--isolate`, `--bridge` or `--one-way` if no value follows, because
   // `parseArgs` does not support options with an optional value.
   const completedArgs = args.flatMap((arg, index) => {
@@ -100,5 +100,5 @@ export function parseExperimentArguments(args: string[]): Action<'experiment'> |
 /** Returns the nodes and roles that a link or partition action names. */
 export function listLinkActionTargets(action: Action<'link' | 'partition'>): readonly string[] {
   if (action.verb === 'link') return [...new Set(action.links.flatMap(({ from, to }) => [from, to]))];
-  return listPartitionNames(action.partition);
+  return listNodeReferences(action.partition);
 }

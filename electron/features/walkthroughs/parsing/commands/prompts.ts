@@ -4,7 +4,7 @@ import { scanShell } from './shell-text.ts';
 
 /** One part of a terminal transcript in a code block: a command, or the output of one. */
 export interface TranscriptPassage {
-  readonly is: 'command' | 'output';
+  readonly kind: 'command' | 'output';
   readonly text: string;
   /** The passage's first line in the block, counted from 0. */
   readonly line: number;
@@ -85,7 +85,7 @@ export function splitTranscript(
       const isBlankOrComment = linesWithoutComments[index]?.trim() === '';
       if (isBlankOrComment && (isRootCommand(line) || mayBeRootCommand(line))) warn(index, commentWarning);
     }
-    return [{ is: 'command', text, line: 0 }];
+    return [{ kind: 'command', text, line: 0 }];
   }
   // `#` only counts as root's prompt if the block has no other prompts. Otherwise such a line may be a comment in a
   // printed file, which must not run.
@@ -94,7 +94,7 @@ export function splitTranscript(
   // Merges a passage into the previous one if both are of the same kind and host.
   const append = (passage: TranscriptPassage) => {
     const last = passages.at(-1);
-    if (last?.is !== passage.is || last.host !== passage.host) passages.push(passage);
+    if (last?.kind !== passage.kind || last.host !== passage.host) passages.push(passage);
     else passages[passages.length - 1] = { ...last, text: `${last.text}\n${passage.text}` };
   };
   for (let index = 0; index < lines.length; index += 1) {
@@ -106,15 +106,15 @@ export function splitTranscript(
     if (textAfterPrompt === undefined) {
       // A line without a prompt is output. Warn if it looks like a command, e.g. `# ls`, or `ls -l` right after a
       // command.
-      const followsCommand = passages.at(-1)?.is === 'command';
+      const followsCommand = passages.at(-1)?.kind === 'command';
       const hasLowerCaseArgument = /^\S+ [a-z-]/.test(line);
       if (isRootCommand(line) || (treatsHashAsPrompt && mayBeRootCommand(line))) warn(index, commentWarning);
       else if (looksLikeCommand(line, context) && hasLowerCaseArgument && followsCommand)
         warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
-      if (line.trim() !== '' || passages.at(-1)?.is === 'output') append({ is: 'output', text: line, line: index });
+      if (line.trim() !== '' || passages.at(-1)?.kind === 'output') append({ kind: 'output', text: line, line: index });
     } else if (textAfterPrompt.trim() !== '') {
       const command = withContinuationLines(textAfterPrompt, lines.slice(index + 1, index + maxCommandLines));
-      append({ is: 'command', text: command.join('\n'), line: index, host: promptMatch?.[1] ?? promptMatch?.[2] });
+      append({ kind: 'command', text: command.join('\n'), line: index, host: promptMatch?.[1] ?? promptMatch?.[2] });
       index += command.length - 1;
     }
   }
@@ -130,7 +130,7 @@ const maxCommandLines = 400;
  */
 function withContinuationLines(first: string, followingLines: readonly string[]): readonly string[] {
   const command = [first];
-  let { open: missingDelimiter, missingSyntax } = scanShell(first);
+  let { missingDelimiter, missingSyntax } = scanShell(first);
   for (const line of followingLines) {
     const isComplete = missingSyntax === null;
     const isInQuoteOrHereDocument = missingDelimiter !== null;
@@ -138,7 +138,7 @@ function withContinuationLines(first: string, followingLines: readonly string[])
     command.push(line.replace(/^>(?: |$)/, ''));
     // Within a quote or here-document, only a line with the closing delimiter can complete the command.
     if (missingDelimiter === null || line.includes(missingDelimiter))
-      ({ open: missingDelimiter, missingSyntax } = scanShell(command.join('\n')));
+      ({ missingDelimiter, missingSyntax } = scanShell(command.join('\n')));
   }
   return command;
 }

@@ -7,7 +7,7 @@ import { nodeActions } from '../../../../../shared/model/node-action.ts';
 import { parseCaptureNodes } from '../../../../../shared/text/capture-text.ts';
 import type { LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
 import { didYouMean } from '../../../../lib/did-you-mean.ts';
-import { parseExperimentArguments, parseLinkArguments, parsePartitionAction } from './fault-actions.ts';
+import { parseExperimentArguments, parseLinkArguments, parsePartitionActionArguments } from './fault-actions.ts';
 import { parseActionOptions, describeSurplusArguments } from './options.ts';
 import { splitShellArguments } from './shell-text.ts';
 import { parseDiskFault, type DiskFlags } from '../../../../core/requests/disk-fault.ts';
@@ -98,7 +98,7 @@ function parseArguments(verb: string, subcommand: string, args: string[]): Parse
   if (verb === 'disk') return parseDisk(args);
   if (verb === 'capture') return parseCapture(args);
   if (verb === 'link') return parseLinkArguments(args);
-  if (verb === 'partition') return parsePartitionAction(args);
+  if (verb === 'partition') return parsePartitionActionArguments(args);
   if (verb === 'heal') return args.length > 0 ? describeSurplusArguments(args) : { verb };
   if (verb === 'experiment') return parseExperimentArguments(args);
   if (verb === 'do') return parseDo(args);

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import { nodeLimits, type LabRequest, type RequestInput } from '../../../../../shared/model/request.ts';
 import type { CommandBlock, LabAction } from '../../../../../shared/walkthrough/walkthrough.ts';
-import { readRequestedAction } from '../../../../core/requests/read-actions.ts';
+import { validateRequestedAction } from '../../../../core/requests/read-actions.ts';
 import { isRecipePath, readRequest } from '../../../../core/requests/request.ts';
 import { listNumberedNodeNames, reportUnknownNodeOrRole, isAuxiliaryName, isRoleName } from '../node-names.ts';
 import type { ReportProblem } from '../problems.ts';
@@ -27,9 +27,9 @@ export function parseQuorateCommand(
     report(action);
     return null;
   }
-  const { recipe, nodes, removed } = context;
+  const { recipe, nodes, removedNodes } = context;
   for (const name of listShellVariables(text))
-    if (context.saved.has(name)) report(`Commands of Quorate cannot use saved outputs such as $${name}.`);
+    if (context.savedVariables.has(name)) report(`Commands of Quorate cannot use saved outputs such as $${name}.`);
   if (action.verb === 'deploy') return applyDeploy(action.input, context, report);
   const changesMembers = action.verb.endsWith('-member');
   if (recipe?.canResize === false && changesMembers)
@@ -37,20 +37,22 @@ export function parseQuorateCommand(
   // `nodes` lists every node that the lab has had so far, including the `removedNodes`.
   if (action.verb === 'add-member') {
     // A new member gets the first free name.
-    const addedNode = listNumberedNodeNames(nodeLimits.max).find((name) => !nodes.includes(name) || removed.has(name));
+    const addedNode = listNumberedNodeNames(nodeLimits.max).find(
+      (name) => !nodes.includes(name) || removedNodes.has(name),
+    );
     if (addedNode !== undefined) {
       // A node that returns is already in `nodes`.
-      const wasRemoved = removed.delete(addedNode);
+      const wasRemoved = removedNodes.delete(addedNode);
       if (!wasRemoved) nodes.push(addedNode);
     }
-  } else if (action.verb === 'replace-member' && removed.has(action.node)) {
-    removed.delete(action.node);
+  } else if (action.verb === 'replace-member' && removedNodes.has(action.node)) {
+    removedNodes.delete(action.node);
   } else if (action.verb === 'do') {
     if (recipe !== null) validateRecipeAction(action, context, recipe, report);
   } else
     for (const nodeOrRole of listTargets(action))
       if (!isAuxiliaryName(nodeOrRole, context)) reportUnknownNodeOrRole(nodeOrRole, context, report);
-  if (action.verb === 'remove-member' && !isMeantToFail) removed.add(action.node);
+  if (action.verb === 'remove-member' && !isMeantToFail) removedNodes.add(action.node);
   return action;
 }
 
@@ -93,7 +95,7 @@ function validateRecipeAction(
   try {
     const isRole = node !== null && isRoleName(node, { recipe });
     const validTargets = isRole ? [...nodes, node] : nodes;
-    readRequestedAction(recipe, validTargets, { action: id, settings, ...(node === null ? {} : { node }) });
+    validateRequestedAction(recipe, validTargets, { action: id, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     report(error.message, error.fix);

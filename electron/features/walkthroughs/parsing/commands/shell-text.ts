@@ -6,7 +6,7 @@ export interface ShellScan {
    */
   readonly maskedText: string;
   /** The closing quote or here-document delimiter that is missing at the end, or null. */
-  readonly open: string | null;
+  readonly missingDelimiter: string | null;
   /** What a shell would still wait for, e.g. `its closing "`, or null if the command is complete. */
   readonly missingSyntax: string | null;
   /** The names of the variables that the shell expands, outside here-documents. */
@@ -81,7 +81,7 @@ export function scanShell(text: string): ShellScan {
   let missingSyntax: string | null = null;
   if (missingEnd !== null) missingSyntax = `its closing ${missingEnd}`;
   else if (isContinued) missingSyntax = 'its next line';
-  return { maskedText, open: missingDelimiter, missingSyntax, expandedVariables };
+  return { maskedText, missingDelimiter, missingSyntax, expandedVariables };
 }
 
 /** Whether the text ends inside `((`, where `<<` is a shift and not a here-document. */
@@ -111,7 +111,7 @@ function findMissingKeyword(maskedText: string): string | null {
  * operators or an open quote.
  */
 export function splitShellArguments(line: string): readonly string[] | string {
-  const { maskedText, open: missingDelimiter } = scanShell(line);
+  const { maskedText, missingDelimiter } = scanShell(line);
   if (missingDelimiter !== null) return `The closing ${missingDelimiter} is missing.`;
   const operator = /[;&|<>`]+|\$\(/.exec(maskedText)?.[0];
   if (operator !== undefined) return `No shell runs this command, so it cannot have "${operator}".`;

@@ -50,9 +50,12 @@ export function toSqlPassages(
 ): readonly TranscriptPassage[] {
   // If the recipe has no client, the caller reports that. Any client then serves to parse the block.
   const client = findSqlClient(context) ?? listAllSqlClients(context)[0];
-  const { line, printed } = client?.command(text, isOutputSavedInVariable) ?? { line: text, printed: '' };
+  const { shellCommand, sampleOutput } = client?.buildCommand(text, isOutputSavedInVariable) ?? {
+    shellCommand: text,
+    sampleOutput: '',
+  };
   return [
-    { is: 'command', text: line, line: 0 },
-    ...(printed === '' ? [] : [{ is: 'output', text: printed, line: 0 } as const]),
+    { kind: 'command', text: shellCommand, line: 0 },
+    ...(sampleOutput === '' ? [] : [{ kind: 'output', text: sampleOutput, line: 0 } as const]),
   ];
 }

@@ -20,16 +20,16 @@ const placeholderPattern = /(?<![<\w])<\w(?:[\w .@:/-]*\w)?(?<! \d)>(?![>&A-Za-z
  * Finds everything in a command that a shell would interpret differently than a human reader: control characters,
  * typographic characters, placeholders, stray prompts, and calls of `quorate` on a node. `line` is counted from 0.
  */
-export function findUntypableText(text: string): readonly { readonly line: number; readonly why: ProblemText }[] {
+export function findUntypableText(text: string): readonly { readonly line: number; readonly problem: ProblemText }[] {
   // Quoted text, here-documents and comments are blanked out in `maskedText`, because anything is allowed in them.
   const { maskedText } = scanShell(text);
-  const problems: { line: number; why: ProblemText }[] = [];
+  const problems: { line: number; problem: ProblemText }[] = [];
   const reportFirstMatch = (searchedText: string, pattern: RegExp, describeProblem: (match: string) => ProblemText) => {
     const match = pattern.exec(searchedText);
     if (match !== null)
       problems.push({
         line: searchedText.slice(0, match.index).split('\n').length - 1,
-        why: describeProblem(match[0]),
+        problem: describeProblem(match[0]),
       });
   };
   reportFirstMatch(text, controlCharacter, (match) => [

@@ -1,19 +1,19 @@
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest } from '../../../../core/recipes/lab.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import {
   ovsdbServerCommand,
-  awaitStart,
+  awaitNodeStartCommand,
   getControlSocket,
-  saveOptions,
+  saveOptionsCommand,
   northdOptions,
   ovnCentralOptionsFile,
   ovnCtl,
   formatOvsdbRemote,
   serverOptions,
-  startNorthd,
-  stopNorthd,
+  startNorthdCommand,
+  stopNorthdCommand,
   activeBackupDatabases,
   type OvnDatabase,
   type ActiveBackupNode,
@@ -21,7 +21,7 @@ import {
 } from '../commands.ts';
 import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
-import { getActiveBackupNode } from './guards.ts';
+import { getNodeWithAddresses } from './guards.ts';
 import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
 
 /**
@@ -29,18 +29,18 @@ import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
  * next start (ovn-ctl(8)).
  */
 export const buildPromoteCommand = (node: string, { id }: OvnDatabase): NodeCommand =>
-  on(node, ovnCtl, `promote_ovn${id}`);
+  nodeCommand(node, ovnCtl, `promote_ovn${id}`);
 
 /**
  * Builds the command that makes an active server replicate from `source`. Rows that only this server has are lost as
  * soon as the source responds.
  */
 export const buildDemoteCommand = (node: string, { id }: OvnDatabase, source: ActiveBackupNode): NodeCommand =>
-  on(node, ovnCtl, `--db-${id}-sync-from-addr=${source.address.mgmt}`, `demote_ovn${id}`);
+  nodeCommand(node, ovnCtl, `--db-${id}-sync-from-addr=${source.addressByRole.mgmt}`, `demote_ovn${id}`);
 
 /** Builds a command that succeeds if the server is a backup. */
 export const buildBackupCheckCommand = (node: string, database: OvnDatabase): NodeCommand =>
-  on(
+  nodeCommand(
     node,
     'sh',
     '-c',
@@ -98,7 +98,7 @@ export function getCurrentSources(
 ): ReplicationSources {
   const findSource = (database: OvnDatabase) => {
     const sourceNode = findReplica(findOvnDatabaseView(view, database), node)?.sync?.node ?? null;
-    return sourceNode === null ? null : getActiveBackupNode(request, sourceNode);
+    return sourceNode === null ? null : getNodeWithAddresses(request, sourceNode);
   };
   const [nb, sb] = activeBackupDatabases.map(findSource);
   return { nb: nb ?? null, sb: sb ?? null };
@@ -109,12 +109,12 @@ export function getCurrentSources(
  * @param northdTargets the nodes of the active servers, to which northd connects. Null if northd does not run on this
  *   node
  */
-export function saveRoles(
+export function buildSaveRolesCommand(
   node: string,
   sources: ReplicationSources,
   northdTargets: { nb: ActiveBackupNode; sb: ActiveBackupNode } | null,
 ): NodeCommand {
-  return saveOptions(node, [
+  return saveOptionsCommand(node, [
     ...serverOptions(sources),
     ...(northdTargets === null ? [] : northdOptions(northdTargets.nb, northdTargets.sb)),
   ]);
@@ -124,7 +124,7 @@ export function saveRoles(
 export interface NorthdNode {
   readonly node: string;
   /** If false, the node may still be starting, and be about to start northd. */
-  readonly isSeen: boolean;
+  readonly isNorthdObserved: boolean;
 }
 
 /**
@@ -137,8 +137,11 @@ function listNorthdNodes(view: LabView, newActiveNode: string): readonly NorthdN
   );
   return view.nodes
     .filter(({ state }) => state === 'running')
-    .map(({ name, services }) => ({ node: name, isSeen: services.includes('northd') }))
-    .filter(({ node, isSeen }) => isSeen || (node !== newActiveNode && activeNorthboundNodes.includes(node)));
+    .map(({ name, services }) => ({ node: name, isNorthdObserved: services.includes('northd') }))
+    .filter(
+      ({ node, isNorthdObserved }) =>
+        isNorthdObserved || (node !== newActiveNode && activeNorthboundNodes.includes(node)),
+    );
 }
 
 /**
@@ -150,11 +153,21 @@ export function stopNorthdStep(nodes: readonly NorthdNode[]): readonly Step[] {
   const startScript = `${ovnCtl} --ovn-manage-ovsdb=no $OVN_CTL_OPTS start_northd`;
   // Where northd was not observed, the rollback only starts it if the node's saved options configure it.
   const startIfConfiguredScript = `case $OVN_CTL_OPTS in *--ovn-northd-nb-db=*) ${startScript} ;; esac`;
-  const stopCommands = nodes.flatMap(({ node, isSeen }) => [...(isSeen ? [] : [awaitStart(node)]), stopNorthd(node)]);
-  const undo = nodes.map(({ node, isSeen }) =>
-    on(node, 'sh', '-c', `. ${ovnCentralOptionsFile} && ${isSeen ? startScript : startIfConfiguredScript}`),
+  const stopCommands = nodes.flatMap(({ node, isNorthdObserved }) => [
+    ...(isNorthdObserved ? [] : [awaitNodeStartCommand(node)]),
+    stopNorthdCommand(node),
+  ]);
+  const undo = nodes.map(({ node, isNorthdObserved }) =>
+    nodeCommand(
+      node,
+      'sh',
+      '-c',
+      `. ${ovnCentralOptionsFile} && ${isNorthdObserved ? startScript : startIfConfiguredScript}`,
+    ),
   );
-  return [commandsStep('stop-northd', 'Stop northd during the change', [stopCommands], { undo, undoAtOnce: true })];
+  return [
+    commandsStep('stop-northd', 'Stop northd during the change', [stopCommands], { undo, undoesWithoutAsking: true }),
+  ];
 }
 
 /**
@@ -165,10 +178,10 @@ export function planNorthdMove(
   view: LabView,
   nb: ActiveBackupNode,
   sb: ActiveBackupNode,
-): { stop: NorthdNode[]; start: NodeCommand[] } {
+): { nodesToStop: NorthdNode[]; startCommands: NodeCommand[] } {
   const partitionedNodes = listNodesBeyondCut(view, nb.node);
   const stop = listNorthdNodes(view, nb.node).filter(({ node }) => !partitionedNodes.includes(node));
-  return { stop, start: [startNorthd(nb.node, nb, sb)] };
+  return { nodesToStop: stop, startCommands: [startNorthdCommand(nb.node, nb, sb)] };
 }
 
 /**
@@ -184,7 +197,7 @@ export function predictActiveNodes(
   const findActiveNode = (database: OvnDatabase) => {
     if (promotedDatabases.includes(database)) return promotedNode;
     const [node, secondActiveNode] = listActiveNodes(view, database);
-    return node === undefined || secondActiveNode !== undefined ? null : getActiveBackupNode(request, node);
+    return node === undefined || secondActiveNode !== undefined ? null : getNodeWithAddresses(request, node);
   };
   const [nb, sb] = activeBackupDatabases.map(findActiveNode);
   return nb && sb ? { nb, sb } : null;

@@ -2,7 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { ovsdbServerCommand, activeBackupDatabases } from '../commands.ts';
 import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
@@ -85,8 +85,8 @@ function planExclusion(request: NodeActionRequest): readonly Step[] {
       ? [
           commandsStep('write', `Write an ${demoTable} on ${activeNode}`, [
             [
-              on(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName),
-              on(activeNode, 'ovn-nbctl', 'create', demoTable, `name=${demoRowName}`, 'addresses=192.0.2.1'),
+              nodeCommand(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName),
+              nodeCommand(activeNode, 'ovn-nbctl', 'create', demoTable, `name=${demoRowName}`, 'addresses=192.0.2.1'),
             ],
           ]),
         ]
@@ -102,17 +102,21 @@ function planExclusion(request: NodeActionRequest): readonly Step[] {
         const isConfirmed = excluded.toSorted().join() === tables.toSorted().join();
         return isConfirmed ? null : `${node} excludes ${excluded.join(', ') || 'nothing'}`;
       },
-      script: [ovsdbServerCommand(node, database, 'get-sync-exclude-tables')],
+      exportedCommands: [ovsdbServerCommand(node, database, 'get-sync-exclude-tables')],
     },
     ...(removesEarlierDemoRow
       ? [
           commandsStep('tidy', `Remove the ${demoTable} from the earlier flow`, [
-            [on(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName)],
+            [nodeCommand(activeNode, 'ovn-nbctl', '--if-exists', 'destroy', demoTable, demoRowName)],
           ]),
         ]
       : []),
     ...(showsEffect
-      ? [commandsStep('compare', `List ${demoTable} on both`, [[on(activeNode, ...listArgv), on(node, ...listArgv)]])]
+      ? [
+          commandsStep('compare', `List ${demoTable} on both`, [
+            [nodeCommand(activeNode, ...listArgv), nodeCommand(node, ...listArgv)],
+          ]),
+        ]
       : []),
   ];
 }

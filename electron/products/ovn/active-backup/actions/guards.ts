@@ -28,7 +28,7 @@ export function getSelectedDatabases({ settings }: Pick<ActionRequest, 'settings
 }
 
 /** Returns the addresses of one node. */
-export function getActiveBackupNode(request: Pick<ActionRequest, 'subnets'>, node: string): ActiveBackupNode {
+export function getNodeWithAddresses(request: Pick<ActionRequest, 'subnets'>, node: string): ActiveBackupNode {
   const [labNode] = getActiveBackupNodes([node], request.subnets);
   if (labNode === undefined) throw new LabError('internal', 'The node has no address.');
   return labNode;
@@ -39,7 +39,7 @@ export function getActiveBackupNode(request: Pick<ActionRequest, 'subnets'>, nod
  * or role.
  * @throws LabError 'input/unknown' | 'input/invalid' with field `settings.KEY`
  */
-export function resolveOtherNode(request: ActionRequest, settingKey: string, followerNode: string): string {
+export function resolveSourceNode(request: ActionRequest, settingKey: string, followerNode: string): string {
   const field = `settings.${settingKey}`;
   const excludedNodes = [followerNode];
   const sourceNode = resolveNodeSetting(request, settingKey, excludedNodes);

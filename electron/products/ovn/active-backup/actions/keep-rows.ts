@@ -3,11 +3,11 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../../../core/steps/step.ts';
 import { diffOvsdbRows, describeOvsdbRows } from '../../observe/sync/row-lag.ts';
 import { isHeldReadOnly, nonexistentSocket } from '../../observe/sync/held.ts';
-import { commandsStep, on, procedureStep } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, procedureStep } from '../../../../core/recipes/commands.ts';
 import type { GuardedChange } from '../../../../core/recipes/guard/changes.ts';
 import { runGuard } from '../../../../core/recipes/guard/guard.ts';
 import type { LossConsent } from '../../../../core/recipes/losses.ts';
-import { buildOvsdbBackupArgv, ovsdbReplicaComparer, readOvsdbRows } from '../../ovsdb-replica-comparer.ts';
+import { buildOvsdbDumpArgv, ovsdbReplicaComparer, readOvsdbRows } from '../../ovsdb-replica-comparer.ts';
 import { ovsdbServerCommand, type OvnDatabase } from '../commands.ts';
 import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
@@ -43,7 +43,7 @@ export function compareRowsStep(
     const isBackup =
       activeNodes.length > 0 && !activeNodes.includes(node) && !isHeldReadOnly(findReplica(databaseView, node));
     if (databaseView === undefined || isBackup) return [];
-    return [{ does: 'replace', database: databaseView, source: node, survivor }];
+    return [{ kind: 'replace', database: databaseView, source: node, survivor }];
   });
   const replacedNodeNames = formatList([...new Set(replacedServers.map(({ node }) => node))]);
   const alternativeAdvice = `Let ${survivor} replicate everything first, or promote the node that has the rows.`;
@@ -62,12 +62,12 @@ export function compareRowsStep(
  * Returns the commands that make an active server refuse writes (`hold`) and accept them again (`release`). Holding
  * makes it a backup of a source that does not exist: it keeps its rows, and still serves its own backups.
  */
-export const holdWrites = ({ node, database }: DatabaseOnNode) => ({
-  hold: [
+export const buildHoldCommands = ({ node, database }: DatabaseOnNode) => ({
+  block: [
     ovsdbServerCommand(node, database, 'set-active-ovsdb-server', `unix:${nonexistentSocket}`),
     ovsdbServerCommand(node, database, 'connect-active-ovsdb-server'),
   ],
-  release: [ovsdbServerCommand(node, database, 'disconnect-active-ovsdb-server')],
+  unblock: [ovsdbServerCommand(node, database, 'disconnect-active-ovsdb-server')],
 });
 
 /**
@@ -77,12 +77,12 @@ export function holdWritesStep(servers: readonly DatabaseOnNode[]): StepOf<'comm
   return commandsStep(
     'hold',
     `Refuse writes on ${formatList([...new Set(servers.map(({ node }) => node))])}`,
-    servers.map((server) => holdWrites(server).hold),
+    servers.map((server) => buildHoldCommands(server).block),
     {
       note: 'A backup whose source does not exist can only be read.',
-      undo: servers.flatMap((server) => holdWrites(server).release),
-      undoAtOnce: true,
-      nothingToUndo: () => false,
+      undo: servers.flatMap((server) => buildHoldCommands(server).unblock),
+      undoesWithoutAsking: true,
+      isUndoFailureHarmless: () => false,
     },
   );
 }
@@ -102,7 +102,7 @@ export function saveRowsStep(servers: readonly DatabaseOnNode[], survivor: strin
       const { missing, changed } = diffOvsdbRows(serverRows, await readOvsdbRows(operator, survivor, database));
       if (missing.length + changed.length === 0) continue;
       const file = `/var/lib/ovn/ovn${database.id}_db.${timestamp}.backup`;
-      await operator.run(on(node, 'sh', '-c', `${buildOvsdbBackupArgv(database).join(' ')} >${file}`));
+      await operator.run(nodeCommand(node, 'sh', '-c', `${buildOvsdbDumpArgv(database).join(' ')} >${file}`));
       sentences.push(
         `${database.short} on ${node} gives up ${describeOvsdbRows([...missing, ...changed])}. They are kept in ${file}.`,
       );

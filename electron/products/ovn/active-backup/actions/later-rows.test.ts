@@ -3,15 +3,15 @@ import { findLaterWrittenRows, type RowsWithHistory } from './later-rows.ts';
 
 /** Transactions as a time, a row, and its new value. Null deletes it, and the row `*` is a compaction. */
 function copy(...writes: readonly (readonly [number, string, string | null])[]): RowsWithHistory {
-  const rows = new Map<string, { table: string; name: string; digest: string }>();
+  const rows = new Map<string, { table: string; name: string; hash: string }>();
   let lines: string[] = [];
   for (const [_date, name, digest] of writes) {
     if (name === '*') lines = [JSON.stringify({ _date, _comment: 'compacting database online' })];
     else lines.push('OVSDB JSON 1 x', JSON.stringify({ _date, ACL: { [name]: digest === null ? null : {} } }));
     if (digest === null) rows.delete(name);
-    else rows.set(name, { table: 'ACL', name, digest });
+    else rows.set(name, { table: 'ACL', name, hash: digest });
   }
-  return { rows, log: lines.join('\n') };
+  return { rows, transactionLog: lines.join('\n') };
 }
 
 const later = (old: RowsWithHistory, other: RowsWithHistory) =>

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { on } from '../../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../../core/recipes/commands.ts';
 import type { ReplicaComparer } from '../../../../core/recipes/guard/replica-comparer.ts';
 import { describeOvsdbRows } from '../../observe/sync/row-lag.ts';
 import type { OvsdbRowDigest, OvsdbRowDigests } from '../../observe/sync/rows.ts';
@@ -10,7 +10,7 @@ import { databaseFile } from '../commands.ts';
 export interface RowsWithHistory {
   readonly rows: OvsdbRowDigests;
   /** The contents of the database file, which is a log of transactions. */
-  readonly log: string;
+  readonly transactionLog: string;
 }
 
 /** The time of something that has not happened. It is earlier than any other time. */
@@ -24,8 +24,8 @@ const transactionSchema = v.looseObject({ _date: v.number(), _comment: v.optiona
  * all earlier transactions by a single one, which its `_comment` identifies (ovsdb(5), OVS 3.1 and 3.5).
  */
 function parseWriteTimes(transactionLog: string): {
-  readonly written: ReadonlyMap<string, number>;
-  readonly compacted: number;
+  readonly writtenAtByUuid: ReadonlyMap<string, number>;
+  readonly compactedAt: number;
 } {
   const writtenAtByUuid = new Map<string, number>();
   let compactedAt = never;
@@ -43,7 +43,7 @@ function parseWriteTimes(transactionLog: string): {
       for (const uuid of writtenUuids) writtenAtByUuid.set(uuid, date);
     }
   }
-  return { written: writtenAtByUuid, compacted: compactedAt };
+  return { writtenAtByUuid, compactedAt };
 }
 
 /**
@@ -55,13 +55,16 @@ export function findLaterWrittenRows(
   formerActive: RowsWithHistory,
   currentActive: RowsWithHistory,
 ): readonly OvsdbRowDigest[] {
-  const [formerTimes, currentTimes] = [parseWriteTimes(formerActive.log), parseWriteTimes(currentActive.log)];
+  const [formerTimes, currentTimes] = [
+    parseWriteTimes(formerActive.transactionLog),
+    parseWriteTimes(currentActive.transactionLog),
+  ];
   const rowsOfEitherReplica = new Map([...currentActive.rows, ...formerActive.rows]);
   return [...rowsOfEitherReplica].flatMap(([uuid, row]) => {
-    if (formerActive.rows.get(uuid)?.digest === currentActive.rows.get(uuid)?.digest) return [];
-    const formerWrittenAt = formerTimes.written.get(uuid) ?? formerTimes.compacted;
+    if (formerActive.rows.get(uuid)?.hash === currentActive.rows.get(uuid)?.hash) return [];
+    const formerWrittenAt = formerTimes.writtenAtByUuid.get(uuid) ?? formerTimes.compactedAt;
     const wasNeverOnFormerActive = formerWrittenAt === never && !formerActive.rows.has(uuid);
-    const isOverwrittenLater = (currentTimes.written.get(uuid) ?? never) > formerWrittenAt;
+    const isOverwrittenLater = (currentTimes.writtenAtByUuid.get(uuid) ?? never) > formerWrittenAt;
     return wasNeverOnFormerActive || isOverwrittenLater ? [] : [row];
   });
 }
@@ -74,7 +77,7 @@ export const formerActiveComparer: ReplicaComparer = {
   async findMissingWrites(operator, { database, source, survivor }) {
     const readReplica = async (node: string): Promise<RowsWithHistory> => ({
       rows: excludeTestRows(await readOvsdbRows(operator, node, database)),
-      log: await operator.read(on(node, 'cat', databaseFile(database))),
+      transactionLog: await operator.runWithLargeOutput(nodeCommand(node, 'cat', databaseFile(database))),
     });
     const missingRows = findLaterWrittenRows(await readReplica(source), await readReplica(survivor));
     return missingRows.length === 0

@@ -8,17 +8,17 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
-import { startWithSavedOptions, type OvnDatabase } from '../commands.ts';
+import { startWithSavedOptionsCommand, type OvnDatabase } from '../commands.ts';
 import { syncStatusCommands, describeUnsyncedBackup } from '../health-step.ts';
 import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
-import { requireRespondingServers, getSelectedDatabases, databaseParameter, getActiveBackupNode } from './guards.ts';
+import { requireRespondingServers, getSelectedDatabases, databaseParameter, getNodeWithAddresses } from './guards.ts';
 import {
   predictActiveNodes,
   buildBackupCheckCommand,
-  saveRoles,
+  buildSaveRolesCommand,
   planNorthdMove,
   buildPromoteCommand,
   buildFollowCommands,
@@ -89,7 +89,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
       fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
     });
   }
-  const promotedNode = getActiveBackupNode(request, node);
+  const promotedNode = getNodeWithAddresses(request, node);
   const repointsOthers = request.settings['others'] === true;
   if (repointsOthers)
     for (const database of promotedDatabases)
@@ -125,7 +125,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
     const currentSources = getCurrentSources(request, view, name);
     const sources = { ...currentSources, ...Object.fromEntries(databases.map(({ id }) => [id, newSource])) };
     const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === name;
-    return saveRoles(name, sources, hostsNorthd ? activeAfterPromotion : null);
+    return buildSaveRolesCommand(name, sources, hostsNorthd ? activeAfterPromotion : null);
   };
   const activeServersToRepoint = serversToRepoint.filter((server) => findServerReplica(view, server)?.leads === true);
   const consent = getActionConsent(
@@ -136,7 +136,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
   return [
     ...unreachableNodesSteps(node, partitionedServerNodes, partitionedActiveNodes),
     ...(serversToCompare.length === 0 ? [] : [compareRowsStep('compare', view, serversToCompare, node, consent)]),
-    ...stopNorthdStep(northdMove?.stop ?? []),
+    ...stopNorthdStep(northdMove?.nodesToStop ?? []),
     ...fenceSteps(hungServers),
     ...(activeServersToRepoint.length === 0
       ? []
@@ -154,7 +154,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
         ],
       ],
       // If this step fails, the earlier steps are only rolled back if `node` is still a backup.
-      { noWayBack: { hadNoEffect: buildBackupCheckCommand(node, firstDatabase), mustFinish: true } },
+      { irreversible: { noEffectCheck: buildBackupCheckCommand(node, firstDatabase), defersCancellation: true } },
     ),
     commandsStep(
       'follow',
@@ -172,7 +172,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
     ),
     ...(northdMove === null
       ? []
-      : [commandsStep('start-northd', `Start northd on ${activeAfterPromotion?.nb.node}`, [northdMove.start])]),
+      : [commandsStep('start-northd', `Start northd on ${activeAfterPromotion?.nb.node}`, [northdMove.startCommands])]),
     {
       kind: 'wait',
       id: 'settled',
@@ -183,7 +183,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
         describeUnfinishedPromotion(latestView, node, promotedDatabases, serversToRepoint),
       describeResult: (latestView: LabView) =>
         describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
-      script: [...syncStatusCommands(node), ...nodesToRepoint.flatMap(syncStatusCommands)],
+      exportedCommands: [...syncStatusCommands(node), ...nodesToRepoint.flatMap(syncStatusCommands)],
     } as const,
   ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 }
@@ -301,9 +301,9 @@ function fenceSteps(hungServers: readonly DatabaseOnNode[]): readonly Step[] {
       'fence',
       `Kill the active server on ${formatList(nodes)}, which does not respond`,
       hungServers.map(({ node, database }) => [
-        on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`),
+        nodeCommand(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database.id}_db.pid`),
       ]),
-      { undo: nodes.map(startWithSavedOptions), undoAtOnce: true, nothingToUndo: () => false },
+      { undo: nodes.map(startWithSavedOptionsCommand), undoesWithoutAsking: true, isUndoFailureHarmless: () => false },
     ),
   ];
 }

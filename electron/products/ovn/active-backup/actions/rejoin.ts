@@ -4,7 +4,7 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import { willReturnAsPrimary } from '../../../../../shared/verdict/second-primary.ts';
 import { refuseCutSource } from '../../../../core/recipes/across-cuts.ts';
 import { planIsolatedRestart } from '../../../../core/recipes/isolated-restart.ts';
-import { commandsStep, on, procedureStep } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand, procedureStep } from '../../../../core/recipes/commands.ts';
 import { runGuard } from '../../../../core/recipes/guard/guard.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
 import { findReplica, respondsWithRole } from '../../../../core/recipes/manual-promotion.ts';
@@ -14,18 +14,18 @@ import type { Step } from '../../../../core/steps/step.ts';
 import { isHeldReadOnly, nonexistentSocket } from '../../observe/sync/held.ts';
 import {
   ovsdbServerCommand,
-  awaitStart,
+  awaitNodeStartCommand,
   activeBackupDatabases,
   ovnCentralOptionsFile,
   formatOvsdbRemote,
-  startWithSavedOptions,
-  stopNorthd,
+  startWithSavedOptionsCommand,
+  stopNorthdCommand,
 } from '../commands.ts';
 import type { OvnDatabase } from '../commands.ts';
 import { describeUnsyncedBackup, syncStatusCommands } from '../health-step.ts';
 import { listActiveNodes, findOvnDatabaseView, requireActiveBackupView } from '../server-state.ts';
-import { saveRoles } from './change.ts';
-import { getActiveBackupNode } from './guards.ts';
+import { buildSaveRolesCommand } from './change.ts';
+import { getNodeWithAddresses } from './guards.ts';
 import { holdWritesStep, saveRowsStep } from './keep-rows.ts';
 import { formerActiveComparer } from './later-rows.ts';
 
@@ -84,7 +84,7 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
     throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
   const activeNodeNames = formatList([...new Set(activeNodePerDatabase.map(({ source }) => source))]);
   const [nbSource = null, sbSource = null] = activeNodePerDatabase.map(({ source }) =>
-    getActiveBackupNode(request, source),
+    getNodeWithAddresses(request, source),
   );
   const needsServerStart =
     restartPlan?.startsServers !== true && !databaseViews.every((database) => respondsWithRole(database, node));
@@ -97,23 +97,23 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
     ...(restartPlan?.startsServers === true ? [waitForServersStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
-        { ...on(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [startHeldOptionsLine] },
-        ...(needsServerStart ? [startWithSavedOptions(node)] : []),
+        { ...nodeCommand(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [startHeldOptionsLine] },
+        ...(needsServerStart ? [startWithSavedOptionsCommand(node)] : []),
       ],
     ]),
     // Only the commands of `holdWritesStep` are used, without its rollback. Another server is already active, so a
     // failure must not let this one accept writes again.
     commandsStep('hold', `Refuse writes on ${node}`, [
       ...holdWritesStep(servers).chains,
-      [awaitStart(node), stopNorthd(node)],
+      [awaitNodeStartCommand(node), stopNorthdCommand(node)],
     ]),
-    ...(restartPlan === null ? [] : [restartPlan.reconnect]),
+    ...(restartPlan === null ? [] : [restartPlan.reconnectStep]),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
       const lostWritesNote = await runGuard(operator, {
         changes: activeNodePerDatabase.flatMap(({ database, source: survivor }) =>
           view.databases
             .filter(({ id }) => id === database.id)
-            .map((one) => ({ does: 'replace', database: one, source: node, survivor }) as const),
+            .map((one) => ({ kind: 'replace', database: one, source: node, survivor }) as const),
         ),
         comparer: formerActiveComparer,
         consent: getActionConsent('rejoin', request),
@@ -132,15 +132,15 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
               node,
               database,
               'set-active-ovsdb-server',
-              formatOvsdbRemote(database, getActiveBackupNode(request, source)),
+              formatOvsdbRemote(database, getNodeWithAddresses(request, source)),
             ),
             // A backup only connects to its new source when its excluded tables are set (see `buildRepointCommands`).
             ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
           ]),
-          saveRoles(node, { nb: nbSource, sb: sbSource }, /* northd */ null),
+          buildSaveRolesCommand(node, { nb: nbSource, sb: sbSource }, /* northd */ null),
         ],
       ],
-      { noWayBack: { mustFinish: true } },
+      { irreversible: { defersCancellation: true } },
     ),
     {
       kind: 'wait',
@@ -153,7 +153,7 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
           const syncProblem = describeUnsyncedBackup(database, node);
           return syncProblem === null ? [] : [`${database.short} on ${node}: ${syncProblem}`];
         })[0] ?? null,
-      script: syncStatusCommands(node),
+      exportedCommands: syncStatusCommands(node),
     },
   ];
 }
@@ -183,7 +183,7 @@ const waitForServersStep = (node: string): Step => ({
     );
     return unresponsiveDatabase === undefined ? null : `${unresponsiveDatabase.short} on ${node} does not respond`;
   },
-  script: [],
+  exportedCommands: [],
 });
 
 /**

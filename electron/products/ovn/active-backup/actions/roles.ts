@@ -17,11 +17,11 @@ import {
   requireRespondingServers,
   getSelectedDatabases,
   databaseParameter,
-  resolveOtherNode,
-  getActiveBackupNode,
+  resolveSourceNode,
+  getNodeWithAddresses,
 } from './guards.ts';
 import {
-  saveRoles,
+  buildSaveRolesCommand,
   planNorthdMove,
   buildFollowCommands,
   getCurrentSources,
@@ -94,7 +94,7 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
  */
 function planSourceChange(request: NodeActionRequest, isDemotion: boolean): readonly Step[] {
   const { node } = request;
-  const source = getActiveBackupNode(request, resolveOtherNode(request, 'source', node));
+  const source = getNodeWithAddresses(request, resolveSourceNode(request, 'source', node));
   const selectedDatabases = getSelectedDatabases(request);
   const view = requireRespondingServers(request, node, selectedDatabases);
   const isActiveOnNode = (database: OvnDatabase) =>
@@ -147,7 +147,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
             getActionConsent('repoint', request, consentSettings),
           ),
         ]),
-    ...stopNorthdStep(northdMove?.stop ?? []),
+    ...stopNorthdStep(northdMove?.nodesToStop ?? []),
     ...(isDemotion ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(
       isDemotion ? 'demote' : 'repoint',
@@ -155,16 +155,20 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
       [
         [
           ...changedDatabases.flatMap((database) => buildFollowCommands(view, node, database, source)),
-          saveRoles(node, sourcesByDatabase, runsNorthdAfterChange ? activeNodesAfterChange : null),
+          buildSaveRolesCommand(node, sourcesByDatabase, runsNorthdAfterChange ? activeNodesAfterChange : null),
         ],
       ],
       // Once this step has had its effect, earlier steps are not undone. A cancellation only takes effect in the final
       // `wait` step.
-      { noWayBack: { mustFinish: true } },
+      { irreversible: { defersCancellation: true } },
     ),
     ...(northdMove === null
       ? []
-      : [commandsStep('start-northd', `Start northd on ${activeNodesAfterChange?.nb.node}`, [northdMove.start])]),
+      : [
+          commandsStep('start-northd', `Start northd on ${activeNodesAfterChange?.nb.node}`, [
+            northdMove.startCommands,
+          ]),
+        ]),
     {
       kind: 'wait',
       id: 'settled',
@@ -172,7 +176,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
       node,
       timeout: 30_000,
       unmet: (latestView) => describeUnfinishedChange(latestView, node, changedDatabases, source.node),
-      script: syncStatusCommands(node),
+      exportedCommands: syncStatusCommands(node),
     },
   ];
 }

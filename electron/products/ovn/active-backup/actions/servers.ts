@@ -4,13 +4,13 @@ import type { Step } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../../core/recipes/commands.ts';
-import { guardSteps } from '../../../../core/recipes/guard/guard.ts';
+import { buildGuardSteps } from '../../../../core/recipes/guard/guard.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
 import {
   ovsdbServerCommand,
   activeBackupDatabases,
-  backUpDatabaseFile,
-  startWithSavedOptions,
+  backUpDatabaseFileCommand,
+  startWithSavedOptionsCommand,
   type OvnDatabase,
 } from '../commands.ts';
 import { activeBackupReplicaComparer } from '../replica-comparer.ts';
@@ -36,7 +36,7 @@ export const startServersAction = nodeAction({
   plan: (request) => {
     const { node } = request;
     const view = requireActiveBackupView(request);
-    const isNodeRunning = request.found.nodes.some((one) => one.node === node && one.state === 'running');
+    const isNodeRunning = request.resources.nodes.some((one) => one.node === node && one.state === 'running');
     if (!isNodeRunning)
       throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
     const databasesToStart = activeBackupDatabases.filter((database) => {
@@ -57,7 +57,10 @@ export const startServersAction = nodeAction({
     return [
       ...buildFileGuardSteps(request, databasesToStart),
       commandsStep('start', `Start the servers of ${node}`, [
-        [...databasesToSaveFirst.map((database) => backUpDatabaseFile(node, database)), startWithSavedOptions(node)],
+        [
+          ...databasesToSaveFirst.map((database) => backUpDatabaseFileCommand(node, database)),
+          startWithSavedOptionsCommand(node),
+        ],
       ]),
       {
         kind: 'wait',
@@ -77,7 +80,7 @@ export const startServersAction = nodeAction({
               (one) => `${one.short} ${findReplica(findOvnDatabaseView(latestView, one), node)?.role ?? 'unknown'}`,
             ),
           ),
-        script: activeBackupDatabases.map((database) => ovsdbServerCommand(node, database, 'sync-status')),
+        exportedCommands: activeBackupDatabases.map((database) => ovsdbServerCommand(node, database, 'sync-status')),
       },
     ];
   },
@@ -88,13 +91,13 @@ function buildFileGuardSteps(request: NodeActionRequest, databasesToStart: reado
   const { node } = request;
   const changes = databasesToStart
     .flatMap((database) => findOvnDatabaseView(requireActiveBackupView(request), database) ?? [])
-    .map((database) => ({ does: 'start', database, node }) as const);
+    .map((database) => ({ kind: 'start', database, node }) as const);
   const guardInput = {
     changes,
     comparer: activeBackupReplicaComparer,
     consent: getActionConsent('start-servers', request),
   };
-  return guardSteps('files', guardInput, `Check that ${node} still has its files`);
+  return buildGuardSteps('files', guardInput, `Check that ${node} still has its files`);
 }
 
 /** The action `start-northd`: starts northd on the node with the active Northbound. */
@@ -110,7 +113,7 @@ export const startNorthdAction: RecipeAction = {
   plan: (request: ActionRequest): readonly Step[] => {
     const activeServers = getActiveNodeAddresses(requireActiveBackupView(request), request.subnets);
     requireRespondingServers(request, activeServers.nb.node, activeBackupDatabases);
-    const { stop: nodesWithOldNorthd, start: startCommands } = planNorthdMove(
+    const { nodesToStop: nodesWithOldNorthd, startCommands } = planNorthdMove(
       requireActiveBackupView(request),
       activeServers.nb,
       activeServers.sb,
@@ -135,7 +138,7 @@ export const syncStatusAction: RecipeAction = {
     on: 'lab',
     parameters: [],
   },
-  onlyReads: true,
+  isReadOnly: true,
   plan: (request) => {
     const view = requireActiveBackupView(request);
     const respondingNodes = view.nodes.filter(({ name }) =>

@@ -4,7 +4,7 @@ import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { Step, StepOf } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { activeBackupDatabases, insecureRemoteOptions, ovnCtl, type OvnDatabase } from '../commands.ts';
 import { activeBackupHealthStep, syncStatusCommands } from '../health-step.ts';
 import {
@@ -14,11 +14,11 @@ import {
   requireActiveBackupView,
 } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
-import { requireRespondingServers, getSelectedDatabases, databaseParameter, getActiveBackupNode } from './guards.ts';
+import { requireRespondingServers, getSelectedDatabases, databaseParameter, getNodeWithAddresses } from './guards.ts';
 import {
   predictActiveNodes,
   buildFollowCommands,
-  saveRoles,
+  buildSaveRolesCommand,
   planNorthdMove,
   getCurrentSources,
   stopNorthdStep,
@@ -70,10 +70,17 @@ function planRestartAsActive(request: NodeActionRequest, keepsSource: boolean): 
     commandsStep('restart', `Restart the servers of ${node}`, [
       affectedDatabases.map(({ id }) => {
         const source = keepsSource ? sources[id] : null;
-        const syncFromFlag = source === null ? [] : [`--db-${id}-sync-from-addr=${source.address.mgmt}`];
+        const syncFromFlag = source === null ? [] : [`--db-${id}-sync-from-addr=${source.addressByRole.mgmt}`];
         // A server with a source needs `--active` to start as active. ovn-ctl only passes it on after `--`.
         const activeFlag = source === null ? [] : ['--', '--active'];
-        return on(node, ovnCtl, ...syncFromFlag, ...insecureRemoteOptions, `restart_${id}_ovsdb`, ...activeFlag);
+        return nodeCommand(
+          node,
+          ovnCtl,
+          ...syncFromFlag,
+          ...insecureRemoteOptions,
+          `restart_${id}_ovsdb`,
+          ...activeFlag,
+        );
       }),
     ]),
     waitUntilActiveStep(node, affectedDatabases),
@@ -100,7 +107,7 @@ function waitUntilActiveStep(node: string, affectedDatabases: readonly OvnDataba
       );
       return `${formatList(splitTexts)} take writes.`;
     },
-    script: syncStatusCommands(node),
+    exportedCommands: syncStatusCommands(node),
   };
 }
 
@@ -144,7 +151,7 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       fix: `Keep the rows of ${activeNodesText}.`,
     });
   }
-  const survivor = getActiveBackupNode(request, node);
+  const survivor = getNodeWithAddresses(request, node);
   const activeNodes = new Set(splitDatabases.flatMap((database) => listActiveNodes(view, database)));
   const nodesToDemote = [...activeNodes].filter((name) => name !== node);
   // Null if a database that is not repaired has no single active node. northd then stays where it is.
@@ -163,14 +170,14 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   for (const server of serversToDemote)
     refuseCutSource(view.name, findOvnDatabaseView(view, server.database), server.node, node);
   return [
-    ...stopNorthdStep(northdMove?.stop ?? []),
+    ...stopNorthdStep(northdMove?.nodesToStop ?? []),
     holdWritesStep(serversToDemote),
     saveRowsStep(serversToDemote, node),
     commandsStep(
       'demote',
       `Let ${formatList(nodesToDemote)} replicate from ${node}`,
       [
-        [saveRoles(node, survivorSources, survivorNorthdTargets)],
+        [buildSaveRolesCommand(node, survivorSources, survivorNorthdTargets)],
         ...nodesToDemote.map((other) => {
           const affectedDatabases = splitDatabases.filter((database) =>
             listActiveNodes(view, database).includes(other),
@@ -181,16 +188,16 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
           };
           return [
             ...affectedDatabases.flatMap((database) => buildFollowCommands(view, other, database, survivor)),
-            saveRoles(other, sources, /* northdTargets */ null),
+            buildSaveRolesCommand(other, sources, /* northdTargets */ null),
           ];
         }),
       ],
       // A point of no return: earlier steps are not undone after it, and a cancellation waits for it to finish.
-      { noWayBack: { mustFinish: true } },
+      { irreversible: { defersCancellation: true } },
     ),
     ...(activeAfterRepair === null || northdMove === null
       ? []
-      : [commandsStep('start-northd', `Start northd on ${activeAfterRepair.nb.node}`, [northdMove.start])]),
+      : [commandsStep('start-northd', `Start northd on ${activeAfterRepair.nb.node}`, [northdMove.startCommands])]),
     {
       ...activeBackupHealthStep(getActiveBackupNodes(listRepairedNodes(view, node, nodesToDemote), request.subnets)),
       id: 'settled',

@@ -15,17 +15,17 @@ const debounceMs = 2000;
  * Wraps the observer of a MicroOVN lab, to add a warning for each former member whose servers still vote in OVN's
  * databases. `microovn cluster remove --force` leaves such votes behind.
  */
-export const withFormerMembers = (lab: string, observer: ProductWatch): ProductWatch => ({
-  react: () => observer.react?.(),
-  current: (hasPersisted) => {
-    const observations = observer.current(hasPersisted);
+export const withFormerMemberWarnings = (lab: string, observer: ProductWatch): ProductWatch => ({
+  reactToChange: () => observer.reactToChange?.(),
+  getObservations: (hasPersisted) => {
+    const observations = observer.getObservations(hasPersisted);
     const formerMembers = findLeftoverVoters(observations).filter(({ node }) =>
       hasPersisted(`former ${node}`, debounceMs),
     );
     if (formerMembers.length === 0) return observations;
-    const warnings = formerMembers.map(({ node, shorts }): Warning => ({
+    const warnings = formerMembers.map(({ node, databaseNames }): Warning => ({
       code: 'replica/leftover',
-      message: `${node} is no longer a member of MicroOVN, but ${formatList(shorts)} still ${plural(shorts.length, 'counts', 'count')} its vote.`,
+      message: `${node} is no longer a member of MicroOVN, but ${formatList(databaseNames)} still ${plural(databaseNames.length, 'counts', 'count')} its vote.`,
       ...advise(lab, 'This kicks its servers, and removes the node', { do: 'remove-member', node, force: true }),
       node,
       unfinished: true,
@@ -50,7 +50,9 @@ function findLeftoverVoters({ members = [], databases }: Observations) {
   return nonMembers
     .map(({ node }) => ({
       node,
-      shorts: ovnDatabases.filter((one) => listRaftServerIds(one, node, 'all').length > 0).map(({ short }) => short),
+      databaseNames: ovnDatabases
+        .filter((one) => listRaftServerIds(one, node, 'all').length > 0)
+        .map(({ short }) => short),
     }))
-    .filter(({ shorts }) => shorts.length > 0);
+    .filter(({ databaseNames }) => databaseNames.length > 0);
 }

@@ -38,7 +38,7 @@ export class MemberStatusPoller {
    * @param chooseNode returns a node whose daemon responds, or null if there is none
    */
   constructor(
-    private readonly path: string,
+    private readonly controlSocketPath: string,
     private readonly chooseNode: () => RespondingNode | null,
     private readonly onChange: () => void,
   ) {}
@@ -79,7 +79,9 @@ export class MemberStatusPoller {
     this.#polledFingerprint = this.#currentFingerprint;
     const node = this.chooseNode();
     const response =
-      node === null ? null : await queryMicroovnDaemon(node.sockets, this.path, '/core/1.0/cluster', requestTimeoutMs);
+      node === null
+        ? null
+        : await queryMicroovnDaemon(node.sockets, this.controlSocketPath, '/core/1.0/cluster', requestTimeoutMs);
     this.#isPolling = false;
     if (this.#isClosed) return;
     const members = response === null ? [] : parseMemberStatuses(response);

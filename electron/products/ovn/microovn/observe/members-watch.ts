@@ -14,7 +14,7 @@ import { UnjoinedSource } from './unjoined-source.ts';
  * resources/images/microovn/microovn.ovsschema.
  */
 const memberTables: TableRequests = {
-  Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
+  Member: { columns: ['name', 'address', 'role', 'services', 'planned'], setColumns: ['services', 'planned'] },
 };
 
 /**
@@ -33,22 +33,26 @@ export class MembersWatch implements ProductMembership, ObserverPart {
     private readonly ovn: OvnServers,
     socketPath: string,
   ) {
-    this.#memberTable = ovn.contents('cluster', memberTables);
+    this.#memberTable = ovn.watchTables('cluster', memberTables);
     this.#statusPoller = new MemberStatusPoller(socketPath, () => this.#chooseNodeToQuery(), lab.reportChange);
     this.#unjoinedSources = lab.openSources(
       (options) =>
-        new UnjoinedSource({ ...options, path: socketPath, hasServers: () => ovn.isResponding(options.node) }),
+        new UnjoinedSource({
+          ...options,
+          controlSocketPath: socketPath,
+          isAnyServerResponding: () => ovn.isResponding(options.node),
+        }),
     );
   }
 
-  get all(): readonly ProductMember[] {
+  get members(): readonly ProductMember[] {
     return readMicroovnMembers(this.#memberTable.tables, this.#memberTable.observed(), (member) =>
       this.#statusPoller.getStatus(member),
     );
   }
 
   /** Returns the observation of a node whose daemon reports that it is in no cluster, or null for any other node. */
-  unjoined(node: string): Observed | null {
+  getUnjoinedObservation(node: string): Observed | null {
     const source = this.#unjoinedSources.get(node);
     if (source?.answers !== true || this.ovn.isResponding(node)) return null;
     return { source: 'microovnd', observedAt: source.lastAnswerAt, answers: true };
@@ -59,8 +63,8 @@ export class MembersWatch implements ProductMembership, ObserverPart {
   }
 
   /** Reads the statuses again if members have changed, or a node has started or stopped responding. */
-  react(): void {
-    const members = this.all.map(({ member }) => `${member.name} ${member.role}`);
+  reactToChange(): void {
+    const members = this.members.map(({ member }) => `${member.name} ${member.role}`);
     const responsiveness = this.lab.nodes.names.map((node) => `${node} ${this.#isResponding(node)}`);
     const node = this.#chooseNodeToQuery();
     // The poller reads the statuses whenever this text changes. An empty text means that no daemon can be queried.
@@ -78,12 +82,12 @@ export class MembersWatch implements ProductMembership, ObserverPart {
 
   /** Returns a member that responds, preferably one that is not cut, or null if there is none. */
   #chooseNodeToQuery(): RespondingNode | null {
-    const { nodes, sockets } = this.lab;
-    const memberNames = new Set(this.all.map(({ member }) => member.name));
+    const { nodes, getSockets } = this.lab;
+    const memberNames = new Set(this.members.map(({ member }) => member.name));
     const [preferredNode] = nodes.preferConnected(
       nodes.all.filter(({ node }) => memberNames.has(node) && this.#isResponding(node)),
     );
-    return preferredNode === undefined ? null : { name: preferredNode.node, sockets: sockets(preferredNode.id) };
+    return preferredNode === undefined ? null : { name: preferredNode.node, sockets: getSockets(preferredNode.id) };
   }
 }
 
@@ -96,7 +100,7 @@ export function readMicroovnMembers(
   observed: Observed,
   getStatus: (member: string) => string | null,
 ): readonly ProductMember[] {
-  return [...tables.table('Member').values()]
+  return [...tables.getTable('Member').values()]
     .map((row) => ({
       member: {
         ...observed,

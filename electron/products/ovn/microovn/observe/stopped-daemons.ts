@@ -3,7 +3,7 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { ObservedLab, SourceOptions, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { readRunitWantedState } from '../../observe/daemons/daemon-link.ts';
+import { readRunitWantedState } from '../../observe/daemons/daemon-connection.ts';
 
 const pollTimeoutMs = 3000;
 const pollIntervalMs = 2000;
@@ -26,9 +26,9 @@ export function withStoppedDaemons(lab: ObservedLab, watch: ProductWatch): Produ
     node,
   });
   return {
-    react: () => watch.react?.(),
-    current: (hasPersisted) => {
-      const observations = watch.current(hasPersisted);
+    reactToChange: () => watch.reactToChange?.(),
+    getObservations: (hasPersisted) => {
+      const observations = watch.getObservations(hasPersisted);
       onlineNodes = (observations.members ?? []).flatMap(({ node, name, status }) =>
         status === 'ONLINE' ? (node ?? name) : [],
       );
@@ -58,7 +58,7 @@ class DaemonStateSource extends PolledSource {
   }
 
   get isStopped(): boolean {
-    return this.open && this.#isDown;
+    return this.isActive && this.#isDown;
   }
 
   protected async pollOnce(): Promise<void> {

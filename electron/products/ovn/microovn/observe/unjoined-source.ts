@@ -6,9 +6,9 @@ import { queryMicroovnDaemon } from './control-socket.ts';
 const timingMs = { timeout: 3000, interval: 1000 };
 
 interface UnjoinedOptions extends SourceOptions {
-  readonly path: string;
+  readonly controlSocketPath: string;
   /** Whether a database server or Open vSwitch responds on the node. If so, the daemon is not queried. */
-  readonly hasServers: () => boolean;
+  readonly isAnyServerResponding: () => boolean;
 }
 
 /**
@@ -23,14 +23,19 @@ export class UnjoinedSource extends PolledSource {
   }
 
   override get settled(): boolean {
-    return !this.asking || this.options.hasServers();
+    return !this.asking || this.options.isAnyServerResponding();
   }
 
   protected async pollOnce(): Promise<void> {
-    const { sockets, path, hasServers } = this.options;
-    const response = hasServers()
+    const { sockets, controlSocketPath, isAnyServerResponding } = this.options;
+    const response = isAnyServerResponding()
       ? null
-      : await queryMicroovnDaemon(sockets, path, '/core/1.0/ready', timingMs.timeout * sockets.timeoutFactor);
+      : await queryMicroovnDaemon(
+          sockets,
+          controlSocketPath,
+          '/core/1.0/ready',
+          timingMs.timeout * sockets.timeoutFactor,
+        );
     const isWaitingToJoin = /"database":\s*"uninitialised"/.test(response ?? '');
     if (isWaitingToJoin) this.recordResponse();
     else this.recordNoResponse();

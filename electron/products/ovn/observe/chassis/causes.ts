@@ -6,7 +6,7 @@ import {
   adviseUnresponsiveDaemon,
   unresponsiveReasonTexts,
 } from '../daemons/daemon-advice.ts';
-import type { OvnDaemon } from '../daemons/daemon-link.ts';
+import type { OvnDaemon } from '../daemons/daemon-connection.ts';
 import type { TimedNode } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { ChassisSettings } from './settings.ts';
@@ -20,29 +20,29 @@ export interface ChassisFacts extends TimedNode {
   readonly node: string;
   readonly fault: ChassisFault | null;
   /** Whether the Southbound lists it under its present `system-id`. */
-  readonly registered: boolean;
+  readonly isRegistered: boolean;
   /** The name under which the Southbound lists a chassis on this node, or null if it lists none. */
-  readonly listedAs: string | null;
+  readonly nameInSouthbound: string | null;
   /** If the chassis is behind, the last `nb_cfg` sequence number that it has confirmed. Null if it is up to date. */
-  readonly lag: number | null;
+  readonly laggingCfg: number | null;
   /** The node's ovn-controller settings, or null while they are unknown. */
   readonly settings: ChassisSettings | null;
   /** The node's address on the underlay network, which carries the tunnels. */
-  readonly underlay: string | null;
+  readonly underlayAddress: string | null;
   /** The version of its ovn-controller, e.g. `25.03.0`. */
   readonly version?: string | null;
 }
 
 /** The facts about the whole lab that are needed to explain a problem of one chassis. */
 export interface ChassisContext {
-  readonly lab: string;
+  readonly labName: string;
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon & { readonly log: string }>>;
-  readonly chassis: readonly ChassisFacts[];
+  readonly allChassis: readonly ChassisFacts[];
   readonly findQuote: FindQuote;
   /** The version of northd, as recorded in the Southbound. */
   readonly northdVersion?: string | null;
   /** The correct value of `ovn-remote`, if clients use the Southbound servers' own addresses. */
-  readonly remotes?: string | null;
+  readonly southboundRemotes?: string | null;
 }
 
 /** A problem of a chassis. A `ChassisFault` is a fault of its daemons. */
@@ -77,7 +77,7 @@ export function explainChassis(
   chassis: ChassisFacts,
   problem: ChassisProblem,
 ): Advice & { readonly message: string } {
-  const { lab: labName, daemons, findQuote } = context;
+  const { labName, daemons, findQuote } = context;
   const { node } = chassis;
   // Quotes a matching line of ovn-controller's log. Its `fix` says that the cause is not known, unless a repair is
   // spread after it.
@@ -185,17 +185,17 @@ function suggestSetting(
  * Suggests a repair if a node's tunnel settings are missing or wrong: `ovn-encap-ip` must be its underlay address, and
  * `ovn-encap-type` geneve. Returns null if they are correct or unknown.
  */
-export function suggestEncapRepair({ lab: labName, chassis }: ChassisContext, node: string): Advice | null {
-  const facts = chassis.find((each) => each.node === node);
-  if (facts?.settings == null || facts.underlay === null) return null;
-  const hasUnderlayAddress = facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlay) === true;
+export function suggestEncapRepair({ labName, allChassis }: ChassisContext, node: string): Advice | null {
+  const facts = allChassis.find((each) => each.node === node);
+  if (facts?.settings == null || facts.underlayAddress === null) return null;
+  const hasUnderlayAddress = facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlayAddress) === true;
   if (!hasUnderlayAddress)
     return suggestSetting(
       labName,
       facts,
       'ovn-encap-ip',
-      facts.underlay,
-      `its address on ${labName}-underlay is ${facts.underlay}`,
+      facts.underlayAddress,
+      `its address on ${labName}-underlay is ${facts.underlayAddress}`,
     );
   const usesGeneve = facts.settings.get('ovn-encap-type')?.includes('geneve') === true;
   return usesGeneve
@@ -230,19 +230,29 @@ export function findVersionMismatchLine(
  * tunnel's address, so the chassis cannot register under a new name.
  */
 function suggestSystemIdRepair(labName: string, facts: ChassisFacts): Advice | null {
-  return facts.listedAs === null
+  return facts.nameInSouthbound === null
     ? null
-    : suggestSetting(labName, facts, 'system-id', facts.listedAs, `OVN SB lists it as ${facts.listedAs}`);
+    : suggestSetting(
+        labName,
+        facts,
+        'system-id',
+        facts.nameInSouthbound,
+        `OVN SB lists it as ${facts.nameInSouthbound}`,
+      );
 }
 
 /**
  * Suggests a new `ovn-remote` if this chassis lacks addresses of the Southbound, or returns null. The suggested value
  * is the `ovn-remote` of a working chassis, or failing that the servers' own addresses.
  */
-function suggestRemoteRepair({ lab: labName, chassis, remotes }: ChassisContext, facts: ChassisFacts): Advice | null {
-  const isWorking = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;
-  const remotesOfWorkingChassis = chassis.find(isWorking)?.settings?.get('ovn-remote');
-  const correctValue = remotesOfWorkingChassis ?? remotes ?? undefined;
+function suggestRemoteRepair(
+  { labName, allChassis, southboundRemotes }: ChassisContext,
+  facts: ChassisFacts,
+): Advice | null {
+  const isWorking = ({ fault, isRegistered, laggingCfg }: ChassisFacts) =>
+    fault === null && isRegistered && laggingCfg === null;
+  const remotesOfWorkingChassis = allChassis.find(isWorking)?.settings?.get('ovn-remote');
+  const correctValue = remotesOfWorkingChassis ?? southboundRemotes ?? undefined;
   const currentRemotes = facts.settings?.get('ovn-remote')?.split(',') ?? [];
   if (correctValue === undefined || facts.settings === null) return null;
   const hasAllRemotes = correctValue.split(',').every((remote) => currentRemotes.includes(remote));

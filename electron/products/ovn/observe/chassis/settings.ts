@@ -5,4 +5,4 @@ export type ChassisSettings = ReadonlyMap<string, string>;
 
 /** Extracts the chassis settings from the monitored tables of a node's Open_vSwitch database. */
 export const readChassisSettings = (tables: OvsdbTables): ChassisSettings =>
-  readMapColumn([...tables.table('Open_vSwitch').values()][0]?.['external_ids']);
+  readMapColumn([...tables.getTable('Open_vSwitch').values()][0]?.['external_ids']);

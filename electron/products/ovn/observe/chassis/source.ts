@@ -1,7 +1,7 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { DaemonLink, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-link.ts';
-import { BridgeLink } from './bridge-link.ts';
+import { DaemonConnection, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-connection.ts';
+import { BridgeConnection } from './bridge-connection.ts';
 
 /** The daemons that a chassis needs. `database` is the ovsdb-server of its Open vSwitch. */
 export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
@@ -17,7 +17,7 @@ export type ChassisFault =
 
 export interface ChassisOptions extends SourceOptions {
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon>>;
-  readonly hasDatabase: () => boolean;
+  readonly isDatabaseResponding: () => boolean;
 }
 
 /** The interval between two polls: without a fault, with one, and while a node is starting. */
@@ -30,8 +30,8 @@ const startingPollCount = 25;
  * connected to the Southbound.
  */
 export class ChassisSource extends PolledSource {
-  readonly bridge: BridgeLink;
-  readonly #connections: Readonly<Record<ChassisDaemon, DaemonLink>>;
+  readonly bridge: BridgeConnection;
+  readonly #connections: Readonly<Record<ChassisDaemon, DaemonConnection>>;
   #fault: ChassisFault | null = null;
   #isEnabled = false;
   #hasBeenPolled = false;
@@ -41,8 +41,8 @@ export class ChassisSource extends PolledSource {
   constructor(private readonly options: ChassisOptions) {
     super(options.now);
     const { sockets, daemons } = options;
-    this.bridge = new BridgeLink(sockets, `${daemons.vswitchd.run}/br-int.mgmt`);
-    const connectTo = (daemon: ChassisDaemon) => new DaemonLink(sockets, daemons[daemon], () => void this.poll());
+    this.bridge = new BridgeConnection(sockets, `${daemons.vswitchd.runFolder}/br-int.mgmt`);
+    const connectTo = (daemon: ChassisDaemon) => new DaemonConnection(sockets, daemons[daemon], () => void this.poll());
     this.#connections = {
       controller: connectTo('controller'),
       vswitchd: connectTo('vswitchd'),
@@ -61,13 +61,13 @@ export class ChassisSource extends PolledSource {
   }
 
   /** Whether the chassis has been polled and has no fault. */
-  get works(): boolean {
+  get isHealthy(): boolean {
     return this.#hasBeenPolled && this.#fault === null;
   }
 
   /** Whether polling is enabled and the initial poll has not finished. */
   override get asking(): boolean {
-    return this.#isEnabled && !this.#hasBeenPolled && this.open;
+    return this.#isEnabled && !this.#hasBeenPolled && this.isActive;
   }
 
   /** Enables or disables polling. It is enabled only while the node should work as a chassis. */
@@ -75,7 +75,7 @@ export class ChassisSource extends PolledSource {
     if (isEnabled === this.#isEnabled) return;
     this.#isEnabled = isEnabled;
     this.#hasBeenPolled = false;
-    this.freeze(!isEnabled);
+    this.setPaused(!isEnabled);
     if (isEnabled) void this.poll();
   }
 
@@ -110,9 +110,9 @@ export class ChassisSource extends PolledSource {
    * Returns why the database of Open vSwitch does not respond, or null if it responds before or after the diagnosis.
    */
   async #checkDatabase(): Promise<ChassisFault | null> {
-    if (this.options.hasDatabase()) return null;
+    if (this.options.isDatabaseResponding()) return null;
     const reason = await this.#connections.database.diagnose();
-    return this.options.hasDatabase() ? null : { daemon: 'database', kind: reason };
+    return this.options.isDatabaseResponding() ? null : { daemon: 'database', kind: reason };
   }
 
   /**
@@ -131,9 +131,9 @@ export class ChassisSource extends PolledSource {
   async #checkBridge(): Promise<ChassisFault | null> {
     // Any request updates `bridge.state`. The tunnel probe has usually just sent one. Otherwise, read the counters of
     // no ports.
-    const isUnusedSinceLastPoll = this.bridge.calls === this.#bridgeCallsAtLastPoll;
+    const isUnusedSinceLastPoll = this.bridge.callCount === this.#bridgeCallsAtLastPoll;
     if (isUnusedSinceLastPoll || this.bridge.state !== 'answers') await this.bridge.readReceivedCounts([]);
-    this.#bridgeCallsAtLastPoll = this.bridge.calls;
+    this.#bridgeCallsAtLastPoll = this.bridge.callCount;
     const { state } = this.bridge;
     if (state !== 'absent' && state !== 'silent') return null;
     const reason = await this.#connections.vswitchd.diagnose();

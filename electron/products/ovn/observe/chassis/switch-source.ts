@@ -33,11 +33,11 @@ export class SwitchSource {
     const { sockets, node, socket, now, onChange } = options;
     this.#connection = new OvsdbConnection({
       sockets,
-      socket,
+      socketPath: socket,
       name: `Open_vSwitch on ${node}`,
       now,
-      probe: inactivityProbe,
-      onSession: (session) => void this.#monitor(session),
+      inactivityProbe,
+      onSessionOpened: (session) => void this.#monitor(session),
       onChange,
     });
   }
@@ -56,15 +56,15 @@ export class SwitchSource {
   }
 
   get settled(): boolean {
-    return this.#hasLoadedTables || this.#connection.absent || this.#connection.silent;
+    return this.#hasLoadedTables || this.#connection.isProcessAbsent || this.#connection.isUnresponsive;
   }
 
   get lastAnswerAt(): Millis | null {
-    return this.#connection.lastAnswerAt;
+    return this.#connection.lastDataAt;
   }
 
   /** The node's tunnel endpoints. While it is unresponsive, these are the last known ones. */
-  get ends(): readonly TunnelEnd[] {
+  get tunnelEnds(): readonly TunnelEnd[] {
     return this.#tunnelEndpoints;
   }
 
@@ -85,7 +85,7 @@ export class SwitchSource {
         this.#settings = readChassisSettings(tables);
         this.options.onChange();
       };
-      const tables = await new OvsdbMonitors(session).follow(
+      const tables = await new OvsdbMonitors(session).monitor(
         'Open_vSwitch',
         switchTables,
         handleTables,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { ProbeBridge } from './bridge-link.ts';
+import type { ProbeBridge } from './bridge-connection.ts';
 import { TunnelProbe, type ProbedTunnel } from './tunnel-probe.ts';
 
 beforeEach(() => void vi.useFakeTimers());
@@ -11,7 +11,7 @@ function mesh(size: number) {
   const never: (from: number, to: number) => boolean = () => false;
   const net = { delay: 0, sent: 0, silent: -1, drops: never };
   const bridge = (node: number): ProbeBridge => ({
-    send: (ports) => {
+    sendFrame: (ports) => {
       for (const to of ports) {
         net.sent++;
         const arrive = () => counts.set(`${node} ${to}`, (counts.get(`${node} ${to}`) ?? 0) + 1);
@@ -36,10 +36,10 @@ function mesh(size: number) {
       return { key: `${a.node} ${b.node}`, ends, rank: b.index - a.index, timeoutFactor: 1 };
     }),
   );
-  const results = () => tunnels.map(({ key }) => probe.crosses(key));
+  const results = () => tunnels.map(({ key }) => probe.passesPackets(key));
   const shown = new Set<boolean | null>();
   const probe: TunnelProbe = new TunnelProbe(Date.now, () => results().forEach((result) => shown.add(result)));
-  probe.set(tunnels);
+  probe.setTunnels(tunnels);
   return { net, probe, results, shown };
 }
 

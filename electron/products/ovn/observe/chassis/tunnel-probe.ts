@@ -1,6 +1,6 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
-import type { ProbeBridge } from './bridge-link.ts';
+import type { ProbeBridge } from './bridge-connection.ts';
 
 /** One end of a tunnel: the OpenFlow port of a node's bridge. */
 export interface ProbedEnd {
@@ -48,17 +48,17 @@ interface TunnelState {
  * The minimum intervals between two tests of a tunnel. With many tunnels, an interval is at least `perTunnel` times
  * their number, so that the cost per second does not grow with the lab.
  */
-const testIntervalMs = { working: 3000, perTunnel: 200, broken: 1000 };
+const testIntervalMs = { working: 3000, perTunnel: 200, downOrUnknown: 1000 };
 /**
  * A tunnel is down once it has lost packets in this many consecutive tests, over at least this long. One loss proves
  * nothing: the first packet to an address is always lost while ARP resolves it.
  */
-const downThreshold = { tests: 8, ms: 2000 };
+const downThreshold = { lossCount: 8, durationMs: 2000 };
 /**
  * Throttles the first tests of new tunnels, which run in batches. Every tunnel adds two entries to the kernel's ARP
  * table, which all containers share with their host, and which has room for 1024.
  */
-const firstTestBatch = { maxSize: 45, msPerTest: 50 };
+const firstTestBatch = { maxSize: 45, delayPerTestMs: 50 };
 
 const isWorking = ({ crosses, lost: consecutiveLosses }: TunnelState) => crosses === true && consecutiveLosses === 0;
 const isUntested = ({ dueAt }: TunnelState) => dueAt === null;
@@ -84,7 +84,7 @@ export class TunnelProbe {
   ) {}
 
   /** Sets the tunnels to test. The results of all others are forgotten. */
-  set(tunnels: readonly ProbedTunnel[]): void {
+  setTunnels(tunnels: readonly ProbedTunnel[]): void {
     const previousStates = this.#states;
     const initialState = {
       crosses: null,
@@ -104,12 +104,12 @@ export class TunnelProbe {
   }
 
   /** Whether packets cross in both directions; null while unknown. */
-  crosses(key: string): boolean | null {
+  passesPackets(key: string): boolean | null {
     return this.#states.get(key)?.crosses ?? null;
   }
 
   /** Whether a test of this tunnel has finished, with or without a result. */
-  tried(key: string): boolean {
+  hasBeenTested(key: string): boolean {
     return this.#states.get(key)?.tried === true;
   }
 
@@ -126,7 +126,7 @@ export class TunnelProbe {
   }
 
   close(): void {
-    this.set([]);
+    this.setTunnels([]);
   }
 
   /** Sets the timer for the next test that is due. */
@@ -147,7 +147,7 @@ export class TunnelProbe {
     const firstTests = untested.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.maxSize);
     const needsSeveralBatches = this.#states.size > firstTestBatch.maxSize;
     if (firstTests.length > 0 && needsSeveralBatches)
-      this.#nextBatchAt = startedAt + firstTests.length * firstTestBatch.msPerTest;
+      this.#nextBatchAt = startedAt + firstTests.length * firstTestBatch.delayPerTestMs;
     // Tests of working tunnels that are almost due join this round, since a round costs the same with more tunnels.
     const earlyAllowanceMs = (state: TunnelState) => (isWorking(state) ? testIntervalMs.working / 2 : 0);
     const due = [
@@ -178,7 +178,8 @@ export class TunnelProbe {
     state.lost = isLost ? previousLosses + 1 : 0;
     if (state.lost === 1) state.lostSince = startedAt;
     const isDown =
-      state.lost >= downThreshold.tests && now - state.lostSince >= downThreshold.ms * state.tunnel.timeoutFactor;
+      state.lost >= downThreshold.lossCount &&
+      now - state.lostSince >= downThreshold.durationMs * state.tunnel.timeoutFactor;
     // A lost packet leaves the earlier result in place until the tunnel counts as down.
     if (!isLost || isDown) state.crosses = crossed;
     state.dueAt = this.#reserveNextTestTime(state, now);
@@ -204,7 +205,7 @@ export class TunnelProbe {
     const downOrUnknownTunnels = [...this.#states.values()].filter(
       (other) => other.crosses !== true && !isUntested(other),
     );
-    return now + Math.max(testIntervalMs.broken, downOrUnknownTunnels.length * testIntervalMs.perTunnel);
+    return now + Math.max(testIntervalMs.downOrUnknown, downOrUnknownTunnels.length * testIntervalMs.perTunnel);
   }
 
   /**
@@ -250,7 +251,7 @@ async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly 
     bridge.readReceivedCounts(bridgePorts),
   );
   const responding = [...portsByBridge.keys()].filter((bridge) => before.get(bridge) !== null);
-  const sent = await requestFromEach(responding, (bridge, bridgePorts) => bridge.send(bridgePorts));
+  const sent = await requestFromEach(responding, (bridge, bridgePorts) => bridge.sendFrame(bridgePorts));
   const after = await requestFromEach(responding, (bridge, bridgePorts) => bridge.readReceivedCounts(bridgePorts));
   return tunnels.map(({ ends }) => {
     const selectCounters = (counts: typeof before) =>

@@ -4,10 +4,10 @@ import { readTunnelEnds, listTunnelPairs, buildTunnelView, type NodeTunnelEnds }
 
 const end = (node: string, to: readonly string[], facts: Partial<NodeTunnelEnds> = {}): NodeTunnelEnds => ({
   node,
-  runs: true,
-  detached: [],
+  isRunning: true,
+  detachedAddresses: [],
   answers: true,
-  remotes: to.map((address) => ({ address, port: 1, works: true })),
+  tunnelEnds: to.map((address) => ({ remoteAddress: address, openFlowPort: 1, isWorking: true })),
   ...facts,
 });
 const states = (crosses: boolean | null, ...ends: NodeTunnelEnds[]) =>
@@ -26,11 +26,11 @@ test('a tunnel is half if only one end has it, and left out if it leads out of t
 });
 
 test.each<[string, Partial<NodeTunnelEnds>, string]>([
-  ['is stopped', { runs: false }, 'down'],
-  ['is cut from the underlay', { detached: ['10.0.0.1'] }, 'down'],
-  ['is only cut from another network', { detached: ['10.1.0.1'] }, 'up'],
+  ['is stopped', { isRunning: false }, 'down'],
+  ['is cut from the underlay', { detachedAddresses: ['10.0.0.1'] }, 'down'],
+  ['is only cut from another network', { detachedAddresses: ['10.1.0.1'] }, 'up'],
   ['does not respond', { answers: false }, 'unknown'],
-  ['reports an error', { remotes: [{ address: '10.0.0.2', port: null, works: false }] }, 'down'],
+  ['reports an error', { tunnelEnds: [{ remoteAddress: '10.0.0.2', openFlowPort: null, isWorking: false }] }, 'down'],
 ])('if one end %s, that counts before the last packet', (_what, facts, state) => {
   expect(states(true, end('node-1', ['10.0.0.2'], facts), other)).toEqual([state]);
 });
@@ -48,7 +48,7 @@ test("only OVN's own tunnel ports are read", () => {
     },
   });
   expect(readTunnelEnds(tables)).toEqual([
-    { address: '10.0.0.2', port: 2, works: true },
-    { address: '10.0.0.3', port: null, works: false, bfd: false },
+    { remoteAddress: '10.0.0.2', openFlowPort: 2, isWorking: true },
+    { remoteAddress: '10.0.0.3', openFlowPort: null, isWorking: false, isBfdUp: false },
   ]);
 });

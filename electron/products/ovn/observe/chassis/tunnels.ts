@@ -18,23 +18,23 @@ export const switchTables: TableRequests = {
 /** A node, with the ends of the tunnels that its Open vSwitch has towards other nodes. */
 export interface NodeTunnelEnds {
   readonly node: string;
-  readonly runs: boolean;
+  readonly isRunning: boolean;
   /** The node's addresses on networks from which it is disconnected. */
-  readonly detached: readonly string[];
+  readonly detachedAddresses: readonly string[];
   /** Whether its Open vSwitch responds. If not, its tunnel ends are the last known ones. */
   readonly answers: boolean;
-  readonly remotes: readonly TunnelEnd[];
+  readonly tunnelEnds: readonly TunnelEnd[];
 }
 
 /** One Geneve port of a node, i.e. its end of a tunnel. */
 export interface TunnelEnd {
-  readonly address: string;
+  readonly remoteAddress: string;
   /** The OpenFlow port number, or null until ovs-vswitchd has created the port. */
-  readonly port: number | null;
+  readonly openFlowPort: number | null;
   /** Whether the port has no error, and its BFD session, if it has one, is up. */
-  readonly works: boolean;
+  readonly isWorking: boolean;
   /** Omitted if BFD does not run on the tunnel. */
-  readonly bfd?: boolean;
+  readonly isBfdUp?: boolean;
 }
 
 /** Two nodes of which at least one has a tunnel end towards the other. */
@@ -42,7 +42,7 @@ export interface TunnelPair {
   readonly from: NodeTunnelEnds;
   readonly to: NodeTunnelEnds;
   /** At most one end of each node. */
-  readonly reports: readonly (TunnelEnd & { readonly by: string })[];
+  readonly ends: readonly (TunnelEnd & { readonly reportingNode: string })[];
 }
 
 /**
@@ -50,7 +50,7 @@ export interface TunnelPair {
  * port with a fixed key was created by the user, and is skipped.
  */
 export function readTunnelEnds(tables: OvsdbTables): readonly TunnelEnd[] {
-  return [...tables.table('Interface').values()].flatMap((row) => {
+  return [...tables.getTable('Interface').values()].flatMap((row) => {
     const options = readMapColumn(row['options']);
     const address = options.get('remote_ip');
     const bfdState = readMapColumn(row['bfd_status']).get('state');
@@ -58,7 +58,14 @@ export function readTunnelEnds(tables: OvsdbTables): readonly TunnelEnd[] {
     const [ofport] = readSetColumn(row['ofport']);
     const port = typeof ofport === 'number' && ofport > 0 ? ofport : null;
     if (address === undefined || options.get('key') !== 'flow') return [];
-    return [{ address, port, works, ...(bfdState === undefined ? {} : { bfd: bfdState === 'up' }) }];
+    return [
+      {
+        remoteAddress: address,
+        openFlowPort: port,
+        isWorking: works,
+        ...(bfdState === undefined ? {} : { isBfdUp: bfdState === 'up' }),
+      },
+    ];
   });
 }
 
@@ -70,17 +77,17 @@ export function listTunnelPairs(
   const hostsByName = new Map(hosts.map((host) => [host.node, host]));
   const pairs = new Map<
     string,
-    { from: NodeTunnelEnds; to: NodeTunnelEnds; reports: (TunnelEnd & { by: string })[] }
+    { from: NodeTunnelEnds; to: NodeTunnelEnds; ends: (TunnelEnd & { reportingNode: string })[] }
   >();
   for (const host of hosts)
-    for (const end of host.remotes) {
-      const peer = hostsByName.get(findNodeByAddress(end.address) ?? '');
+    for (const end of host.tunnelEnds) {
+      const peer = hostsByName.get(findNodeByAddress(end.remoteAddress) ?? '');
       if (peer === undefined || peer === host) continue;
       const [from, to] = host.node < peer.node ? [host, peer] : [peer, host];
       const key = `${from.node} ${to.node}`;
-      const pair = pairs.get(key) ?? { from, to, reports: [] };
-      const isFirstEndOfNode = pair.reports.every(({ by }) => by !== host.node);
-      if (isFirstEndOfNode) pair.reports.push({ ...end, by: host.node });
+      const pair = pairs.get(key) ?? { from, to, ends: [] };
+      const isFirstEndOfNode = pair.ends.every(({ reportingNode }) => reportingNode !== host.node);
+      if (isFirstEndOfNode) pair.ends.push({ ...end, reportingNode: host.node });
       pairs.set(key, pair);
     }
   return [...pairs.values()].toSorted(
@@ -97,12 +104,15 @@ export function buildTunnelView(pair: TunnelPair, carriesPackets: boolean | null
 }
 
 /** Derives a tunnel's state from its nodes, then from its two ends, and only then from the test with packets. */
-function getTunnelState({ from, to, reports }: TunnelPair, carriesPackets: boolean | null): TunnelView['state'] {
-  const isCut = reports.some(({ address }) => from.detached.includes(address) || to.detached.includes(address));
-  if (!from.runs || !to.runs || isCut) return 'down';
+function getTunnelState({ from, to, ends }: TunnelPair, carriesPackets: boolean | null): TunnelView['state'] {
+  const isCut = ends.some(
+    ({ remoteAddress }) =>
+      from.detachedAddresses.includes(remoteAddress) || to.detachedAddresses.includes(remoteAddress),
+  );
+  if (!from.isRunning || !to.isRunning || isCut) return 'down';
   if (!from.answers || !to.answers) return 'unknown';
-  if (reports.some((end) => !end.works)) return 'down';
-  if (reports.length < 2) return 'half';
+  if (ends.some((end) => !end.isWorking)) return 'down';
+  if (ends.length < 2) return 'half';
   if (carriesPackets === null) return 'unknown';
   return carriesPackets ? 'up' : 'down';
 }

@@ -14,11 +14,11 @@ const good = (node: string): ChassisFacts => ({
   since: 0,
   timeoutFactor: 1,
   fault: null,
-  registered: true,
-  listedAs: node,
-  lag: null,
+  isRegistered: true,
+  nameInSouthbound: node,
+  laggingCfg: null,
   settings: settingsWith({}),
-  underlay: '10.1.0.1',
+  underlayAddress: '10.1.0.1',
 });
 const disconnected = { daemon: 'controller', kind: 'disconnected' } as const;
 
@@ -38,7 +38,10 @@ function firstWarnings({ third = {}, state = 'up', southboundWorks = true }: Lab
   const tunnels = ['node-1', 'node-2'].map((from) => ({ from, to: 'node-3', type: 'geneve', state }));
   for (let second = begin; second < begin + 120; second++) {
     const found = delays.round(openedAt + second * 1000, (isDue) =>
-      listChassisWarnings({ lab: 'a', daemons, findQuote: () => quote, chassis, tunnels, southboundWorks }, isDue),
+      listChassisWarnings(
+        { labName: 'a', daemons, findQuote: () => quote, allChassis: chassis, tunnels, southboundWorks },
+        isDue,
+      ),
     );
     if (found.length > 0) return { after: second - begin, found };
   }
@@ -87,7 +90,7 @@ test.each<[string, Lab, string]>([
     `${set}ovn-encap-ip=10.1.0.1`,
   ],
   ['no settings of tunnels', { third: { settings: new Map() } }, `${set}ovn-encap-ip=10.1.0.1`],
-  ['a new system-id', { third: { registered: false } }, `${set}system-id=node-3`],
+  ['a new system-id', { third: { isRegistered: false } }, `${set}system-id=node-3`],
   [
     'a wrong ovn-remote',
     { third: { fault: disconnected, settings: settingsWith({ 'ovn-remote': 'tcp:10.0.0.9:6642' }) } },
@@ -105,7 +108,7 @@ test.each<[string, Lab, string]>([
 test.each<[string, Partial<ChassisFacts>]>([
   ['is not connected despite the right address', { fault: disconnected }],
   ['keeps ending', { fault: { daemon: 'controller', kind: 'failing' } }],
-  ['does not confirm changes', { lag: 1 }],
+  ['does not confirm changes', { laggingCfg: 1 }],
 ])('a chassis that %s gets the line of its log instead of a repair', (_what, third) => {
   const [{ fix, remedies, quote: shown } = expect.fail('no warning')] = firstWarnings({ third }, 0)?.found ?? [];
   expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);

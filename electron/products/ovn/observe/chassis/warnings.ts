@@ -1,7 +1,7 @@
 import type { TunnelView } from '../../../../../shared/model/lab-network.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import type { IsDue } from '../daemons/delays.ts';
 import {
   suggestEncapRepair,
@@ -32,10 +32,10 @@ export interface ChassisWarningInputs extends ChassisContext {
  * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
  */
 export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
-  const { chassis, tunnels, southboundWorks } = inputs;
+  const { allChassis, tunnels, southboundWorks } = inputs;
   // The chassis that have no problem, are only briefly behind, or only suffer from an outage of the Southbound.
   const workingChassis = new Map<string, ChassisFacts>();
-  const warnings = chassis.flatMap((facts): readonly Warning[] => {
+  const warnings = allChassis.flatMap((facts): readonly Warning[] => {
     const problem = findProblem(inputs, facts);
     const dependsOnSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.kind ?? '');
     if (problem === null || (dependsOnSouthbound && !southboundWorks)) {
@@ -70,7 +70,7 @@ export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue):
 
 /** Returns the most fundamental problem of a chassis, or null if it works. */
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
-  const { fault, registered, lag, settings } = chassis;
+  const { fault, isRegistered, laggingCfg, settings } = chassis;
   if (fault !== null) return fault;
   const mismatchLine = findVersionMismatchLine(context, chassis);
   if (mismatchLine !== null) return { kind: 'other-version', quote: mismatchLine };
@@ -79,8 +79,8 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
     settings !== null && !(settings.has('ovn-encap-ip') && encapTypes.test(settings.get('ovn-encap-type') ?? ''));
   if (lacksTunnelSettings) return { kind: 'unconfigured' };
   if ((settings?.get('ovn-bridge') ?? 'br-int') !== 'br-int') return { kind: 'other-bridge' };
-  if (!registered) return { kind: 'unregistered' };
-  return lag === null ? null : { kind: 'behind', confirmedCfg: lag };
+  if (!isRegistered) return { kind: 'unregistered' };
+  return laggingCfg === null ? null : { kind: 'behind', confirmedCfg: laggingCfg };
 }
 
 /**
@@ -105,20 +105,20 @@ function listTunnelWarnings(inputs: ChassisWarningInputs, brokenTunnels: readonl
     unreachablePeersByNode.set(from, [...(unreachablePeersByNode.get(from) ?? []), to]);
   }
   const [suspect] = [...unreachablePeersByNode]
-    .map(([node, others]) => ({ node, others, advice: suggestEncapRepair(inputs, node) }))
+    .map(([node, others]) => ({ node, unreachablePeers: others, settingsRepair: suggestEncapRepair(inputs, node) }))
     .toSorted((a, b) => {
-      const wrongSettingsFirst = Number(b.advice !== null) - Number(a.advice !== null);
-      const mostTunnelsFirst = b.others.length - a.others.length;
+      const wrongSettingsFirst = Number(b.settingsRepair !== null) - Number(a.settingsRepair !== null);
+      const mostTunnelsFirst = b.unreachablePeers.length - a.unreachablePeers.length;
       return wrongSettingsFirst || mostTunnelsFirst;
     });
   if (suspect === undefined) return [];
-  const { node, others, advice } = suspect;
-  const noun = others.length === 1 ? 'tunnel' : 'tunnels';
-  const names = others.length > 4 ? `${others.length} other nodes` : formatList(others);
+  const { node, unreachablePeers, settingsRepair } = suspect;
+  const noun = unreachablePeers.length === 1 ? 'tunnel' : 'tunnels';
+  const names = unreachablePeers.length > 4 ? `${unreachablePeers.length} other nodes` : formatList(unreachablePeers);
   const warning: Warning = {
     code: 'tunnel/down',
     message: `Packets do not cross ${node}'s ${noun} to ${names}, although the nodes are running.`,
-    ...(advice ?? unknownCause(`Tunnels use UDP port 6081 on ${inputs.lab}-underlay.`)),
+    ...(settingsRepair ?? adviseUnknownCause(`Tunnels use UDP port 6081 on ${inputs.labName}-underlay.`)),
     node,
   };
   const remainingTunnels = brokenTunnels.filter(({ from, to }) => from !== node && to !== node);

@@ -6,23 +6,23 @@ import { LabSockets } from '../../../../engines/nodes/lab-sockets.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { observeWith } from '../../../../core/observers/life-cycle.ts';
 import { ovnSources } from '../../info.ts';
-import { DaemonLink } from '../daemons/daemon-link.ts';
-import { BridgeLink } from './bridge-link.ts';
+import { DaemonConnection } from '../daemons/daemon-connection.ts';
+import { BridgeConnection } from './bridge-connection.ts';
 import { ChassisWatch, type ChassisRegistry } from './watch.ts';
 
 const registry: ChassisRegistry = {
   listChassisNames: (node) => [node],
-  lags: new Map(),
+  chassisLags: new Map(),
   southboundWorks: true,
   northdVersion: null,
-  remotes: null,
-  isEnabled: () => true,
+  expectedSouthboundAddresses: null,
+  isChassisEnabled: () => true,
 };
 
 const observe = observeWith((lab) => {
-  const chassis = lab.add(new ChassisWatch(lab, ovnSources.chassis ?? expect.fail('no daemons')));
+  const chassis = lab.addPart(new ChassisWatch(lab, ovnSources.chassis ?? expect.fail('no daemons')));
   return {
-    current: () => ({
+    getObservations: () => ({
       databases: [],
       services: new Map(),
       answers: new Map(),
@@ -44,9 +44,9 @@ test.each([100, 6000])('an initial poll finds a stopped database of the switch, 
     close: () => {},
   });
   vi.spyOn(LabSockets.prototype, 'getForNode').mockReturnValue({ open, timeoutFactor: 1 } as unknown as NodeSockets);
-  vi.spyOn(DaemonLink.prototype, 'query').mockResolvedValue(['connected', 'running']);
-  vi.spyOn(DaemonLink.prototype, 'diagnose').mockResolvedValue('stopped');
-  vi.spyOn(BridgeLink.prototype, 'readReceivedCounts').mockResolvedValue(null);
+  vi.spyOn(DaemonConnection.prototype, 'query').mockResolvedValue(['connected', 'running']);
+  vi.spyOn(DaemonConnection.prototype, 'diagnose').mockResolvedValue('stopped');
+  vi.spyOn(BridgeConnection.prototype, 'readReceivedCounts').mockResolvedValue(null);
   const observer = observe({
     request: { name: 'a', settings: {} } as LabRequest,
     engine: new FakeEngine(),
@@ -54,8 +54,15 @@ test.each([100, 6000])('an initial poll finds a stopped database of the switch, 
     onChange: () => void observer.current(),
   });
   onTestFinished(() => observer.close());
-  const node: Partial<FoundNode> = { id: '1', node: 'node-1', state: 'running', since: 0, labels: {}, attached: [] };
-  observer.nodes([node as FoundNode]);
-  while (!observer.settled() || observer.awaitsWarnings?.()) await vi.advanceTimersByTimeAsync(50);
+  const node: Partial<FoundNode> = {
+    id: '1',
+    node: 'node-1',
+    state: 'running',
+    since: 0,
+    labels: {},
+    attachedNetworks: [],
+  };
+  observer.updateNodes([node as FoundNode]);
+  while (!observer.isSettled() || observer.awaitsWarnings?.()) await vi.advanceTimersByTimeAsync(50);
   expect(observer.current().warnings).toMatchObject([{ code: 'chassis/not-working', node: 'node-1' }]);
 });

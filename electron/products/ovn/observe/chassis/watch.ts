@@ -26,13 +26,13 @@ export interface ChassisRegistry {
    * For each chassis that lags behind the Southbound, the configuration sequence number (`nb_cfg`) that it has
    * confirmed, by chassis name.
    */
-  readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
+  readonly chassisLags: ReadonlyMap<string, ChassisFacts['laggingCfg']>;
   readonly southboundWorks: boolean;
   readonly northdVersion: string | null;
   /** The addresses of the Southbound to which a chassis should connect, or null if they are unknown. */
-  readonly remotes: string | null;
+  readonly expectedSouthboundAddresses: string | null;
   /** Returns false if the product reports that the node is not a chassis. */
-  readonly isEnabled: (node: string) => boolean;
+  readonly isChassisEnabled: (node: string) => boolean;
 }
 
 /**
@@ -50,26 +50,26 @@ export class ChassisWatch implements ObserverPart {
     private readonly lab: ObservedLab,
     private readonly daemons: ChassisDaemons,
   ) {
-    const { sockets, now, reportChange: onChange } = lab;
-    const buildSourceOptions = ({ id, name }: WatchedNode) => ({ sockets: sockets(id), node: name, now, onChange });
+    const { getSockets, now, reportChange: onChange } = lab;
+    const buildSourceOptions = ({ id, name }: WatchedNode) => ({ sockets: getSockets(id), node: name, now, onChange });
     this.switches = new NodeSources(
-      (node) => new SwitchSource({ ...buildSourceOptions(node), socket: `${daemons.database.run}/db.sock` }),
+      (node) => new SwitchSource({ ...buildSourceOptions(node), socket: `${daemons.database.runFolder}/db.sock` }),
     );
     this.#chassisSources = new NodeSources((node) => {
       const hasDatabase = () => this.switches.get(node.name)?.answers === true;
-      return new ChassisSource({ ...buildSourceOptions(node), daemons, hasDatabase });
+      return new ChassisSource({ ...buildSourceOptions(node), daemons, isDatabaseResponding: hasDatabase });
     });
     this.#probe = new TunnelProbe(now, onChange);
     this.#warningDebouncer = new FaultDelays(lab);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
-    this.switches.set(nodes);
-    this.#chassisSources.set(nodes);
+    this.switches.syncWithNodes(nodes);
+    this.#chassisSources.syncWithNodes(nodes);
   }
 
   get settled(): boolean {
-    return this.lab.nodes.running.every((node) => this.switches.get(node)?.settled !== false);
+    return this.lab.nodes.runningNames.every((node) => this.switches.get(node)?.settled !== false);
   }
 
   /**
@@ -86,7 +86,7 @@ export class ChassisWatch implements ObserverPart {
 
   /** Whether the node's ovn-controller is connected to the Southbound, and its daemons have no fault. */
   isConnected(node: string): boolean {
-    return this.#chassisSources.get(node)?.works === true;
+    return this.#chassisSources.get(node)?.isHealthy === true;
   }
 
   /** Returns the version of a node's ovn-controller, or null if it is unknown. */
@@ -99,11 +99,13 @@ export class ChassisWatch implements ObserverPart {
     const { nodes } = this.lab;
     const sessions = this.switches.all
       .filter((source) => source.answers && nodes.getState(source.node) === 'running')
-      .flatMap(({ ends }) =>
-        ends.filter(({ address, bfd }) => bfd !== undefined && nodes.findByAddress(address) === node),
+      .flatMap(({ tunnelEnds }) =>
+        tunnelEnds.filter(
+          ({ remoteAddress, isBfdUp }) => isBfdUp !== undefined && nodes.findNameByAddress(remoteAddress) === node,
+        ),
       );
     if (sessions.length === 0) return null;
-    return sessions.some(({ bfd }) => bfd) ? 'up' : 'down';
+    return sessions.some(({ isBfdUp }) => isBfdUp) ? 'up' : 'down';
   }
 
   /**
@@ -119,38 +121,38 @@ export class ChassisWatch implements ObserverPart {
       const source = this.switches.get(node.node);
       return {
         node: node.node,
-        runs: node.state === 'running',
-        detached: listDetachedAddresses(node),
+        isRunning: node.state === 'running',
+        detachedAddresses: listDetachedAddresses(node),
         answers: source?.answers === true,
-        remotes: source?.ends ?? [],
+        tunnelEnds: source?.tunnelEnds ?? [],
       };
     });
     const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
-    const pairs = listTunnelPairs(tunnelEndsByNode, (address) => nodes.findByAddress(address));
+    const pairs = listTunnelPairs(tunnelEndsByNode, (address) => nodes.findNameByAddress(address));
     const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, nodesByName));
-    if (!this.#isClosed) this.#probe.set(probedTunnels.filter((tunnel) => tunnel !== null));
+    if (!this.#isClosed) this.#probe.setTunnels(probedTunnels.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) => {
       const isCut = this.#isCut(pair.from.node, pair.to.node);
       const passesPackets = isCut ? false : this.#passesPackets(probedTunnels[index] ?? null);
       return buildTunnelView(pair, passesPackets);
     });
     const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
-    const { southboundWorks, northdVersion, remotes } = registry;
+    const { southboundWorks, northdVersion, expectedSouthboundAddresses } = registry;
     // Tunnels over a link with injected packet loss are left out, because link faults have warnings of their own.
     const tunnelsWithoutInjectedLoss = tunnels.filter(
       ({ from, to }) => this.lab.links.getQuality(from, to, geneveTraffic).loss === 0,
     );
     const warningInputs = {
-      lab: request.name,
+      labName: request.name,
       daemons: this.daemons,
-      chassis,
+      allChassis: chassis,
       tunnels: tunnelsWithoutInjectedLoss,
       southboundWorks,
       northdVersion,
-      remotes,
+      southboundRemotes: expectedSouthboundAddresses,
       findQuote: findLogQuote,
     };
-    return { tunnels, warnings: this.#warningDebouncer.round((isDue) => listChassisWarnings(warningInputs, isDue)) };
+    return { tunnels, warnings: this.#warningDebouncer.runRound((isDue) => listChassisWarnings(warningInputs, isDue)) };
   }
 
   close(): void {
@@ -165,11 +167,14 @@ export class ChassisWatch implements ObserverPart {
    * Collects the facts about a node's chassis, and switches the polling of its daemons on or off. Returns null if the
    * node is not a chassis, does not run, or is cut.
    */
-  #collectFacts(foundNode: FoundNode, { listChassisNames, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
+  #collectFacts(
+    foundNode: FoundNode,
+    { listChassisNames, chassisLags, isChassisEnabled }: ChassisRegistry,
+  ): ChassisFacts | null {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
     const settings = this.switches.get(node)?.settings ?? null;
     const listedNames = listChassisNames(node);
-    const isChassis = isEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
+    const isChassis = isChassisEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
     const source = this.#chassisSources.get(node);
     // A poll of the daemons needs to know whether Open vSwitch's database responds, so wait for that first.
@@ -183,11 +188,11 @@ export class ChassisWatch implements ObserverPart {
       since,
       timeoutFactor,
       fault: source?.fault ?? null,
-      registered: listedNames.includes(name),
-      listedAs: listedNames[0] ?? null,
-      lag: lags.get(name) ?? null,
+      isRegistered: listedNames.includes(name),
+      nameInSouthbound: listedNames[0] ?? null,
+      laggingCfg: chassisLags.get(name) ?? null,
       settings,
-      underlay: findNodeAddress(foundNode, 'underlay'),
+      underlayAddress: findNodeAddress(foundNode, 'underlay'),
       version: source?.version ?? null,
     };
   }
@@ -198,10 +203,10 @@ export class ChassisWatch implements ObserverPart {
 
   /** Whether packets cross a tunnel. Null if the tunnel is not tested, or has no result yet. */
   #passesPackets(tunnel: ProbedTunnel | null): boolean | null {
-    if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
+    if (tunnel === null || !this.#probe.hasBeenTested(tunnel.key)) return null;
     // An end without its bridge certainly passes no packets, although a test cannot show that.
     const lacksBridge = tunnel.ends.some(({ node }) => this.#chassisSources.get(node)?.bridge.state === 'absent');
-    return lacksBridge ? false : this.#probe.crosses(tunnel.key);
+    return lacksBridge ? false : this.#probe.passesPackets(tunnel.key);
   }
 
   /**
@@ -214,11 +219,13 @@ export class ChassisWatch implements ObserverPart {
   ): ProbedTunnel | null {
     const isUpIfPacketsCross = buildTunnelView(pair, true).state === 'up';
     if (!isUpIfPacketsCross || this.#isCut(pair.from.node, pair.to.node)) return null;
-    const [firstEnd, secondEnd] = pair.reports.flatMap(({ by, port, address }) => {
-      const node = nodes.get(by);
-      const bridge = this.#chassisSources.get(by)?.bridge;
-      if (node === undefined || bridge === undefined || port === null) return [];
-      return [{ ...node, bridge, port, key: [node.id, node.since, port, address].join(' ') }];
+    const [firstEnd, secondEnd] = pair.ends.flatMap(({ reportingNode, openFlowPort, remoteAddress }) => {
+      const node = nodes.get(reportingNode);
+      const bridge = this.#chassisSources.get(reportingNode)?.bridge;
+      if (node === undefined || bridge === undefined || openFlowPort === null) return [];
+      return [
+        { ...node, bridge, port: openFlowPort, key: [node.id, node.since, openFlowPort, remoteAddress].join(' ') },
+      ];
     });
     if (firstEnd === undefined || secondEnd === undefined) return null;
     // Tunnels with a lower rank are tested first. Those between nodes that are adjacent in the lab's list have the

@@ -1,7 +1,7 @@
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explainError } from '../../../../core/recipes/causes.ts';
-import type { OvnDaemon, UnresponsiveReason } from './daemon-link.ts';
+import type { OvnDaemon, UnresponsiveReason } from './daemon-connection.ts';
 
 /** The text for each reason why a daemon is unresponsive. It follows the daemon's name in a message. */
 export const unresponsiveReasonTexts: Readonly<Record<UnresponsiveReason, string>> = {
@@ -55,7 +55,7 @@ export function adviseUnresponsiveDaemon(
 ): Advice {
   const adviseCommand = (introduction: string, command: string) =>
     advise(lab, introduction, { do: 'type', node, command });
-  const { program, service, run: runFolder, start: startCommand } = daemon;
+  const { program, service, runFolder, startCommand } = daemon;
   if (reason === 'frozen')
     return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${runFolder}/${program}.pid`);
   if (reason === 'stopped' && service !== undefined)

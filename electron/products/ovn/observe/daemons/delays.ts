@@ -13,27 +13,27 @@ const initialPollMs = 5000;
  */
 const debounceMs = {
   /** A state that is never transient, e.g. a paused daemon. */
-  certain: { found: 0, begun: 0 },
+  certain: { preexisting: 0, newlyAppeared: 0 },
   /** A daemon that has stopped or is misconfigured. This is transient only while an action restarts the daemon. */
-  ended: { found: 0, begun: 2000 },
+  ended: { preexisting: 0, newlyAppeared: 2000 },
   /** Something is missing that may be about to appear, e.g. a daemon that has not started. */
-  absent: { found: 3000, begun: 15_000 },
+  absent: { preexisting: 3000, newlyAppeared: 15_000 },
   /** A daemon that has failed to respond in time. */
-  busy: { found: 4000, begun: 25_000 },
+  busy: { preexisting: 4000, newlyAppeared: 25_000 },
   /**
    * A problem that may be the passing effect of a change of leader. A client reconnects to the next server only every 8
    * s.
    */
-  slow: { found: 6000, begun: 25_000 },
+  slow: { preexisting: 6000, newlyAppeared: 25_000 },
   /**
    * A daemon that makes no progress. It may be waiting for the lock of a dead client, which a server releases after 10
    * s.
    */
-  stalled: { found: 6000, begun: 15_000 },
+  stalled: { preexisting: 6000, newlyAppeared: 15_000 },
   /** A tunnel that passes no packets. */
-  down: { found: 0, begun: 5000 },
+  down: { preexisting: 0, newlyAppeared: 5000 },
   /** A tunnel that exists at one end only. */
-  half: { found: 5000, begun: 25_000 },
+  half: { preexisting: 5000, newlyAppeared: 25_000 },
 };
 
 /**
@@ -79,7 +79,7 @@ export class FaultDelays {
   #lastEvaluationAt = 0;
   #isWarningImminent = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'settledFor' | 'reportChange'>) {
+  constructor(private readonly lab: Pick<ObservedLab, 'now' | 'getSettledMs' | 'reportChange'>) {
     this.#observerStartedAt = lab.now();
     this.#debouncer = new ProblemDebouncer(lab.reportChange);
   }
@@ -98,7 +98,7 @@ export class FaultDelays {
    * report are forgotten, except for backlogs that were due. While a node is starting, a new problem of that node must
    * persist for at least `nodeStartupMs`.
    */
-  round<T>(check: (isDue: IsDue) => T): T {
+  runRound<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
     const wasPreexistingByKey = this.#isPreexistingByKey;
     this.#isPreexistingByKey = new Map();
@@ -108,7 +108,7 @@ export class FaultDelays {
       if (wasHiddenLastTime && now - lastSeenAt > maxHiddenBacklogMs) this.#dueBacklogSeenAt.delete(backlogKey);
     }
     this.#lastEvaluationAt = now;
-    return this.#debouncer.round(now, (hasPersisted) =>
+    return this.#debouncer.runRound(now, (hasPersisted) =>
       check((key, kind, nodes, isBacklog = false) => {
         const backlogKey = `${key} ${nodes.map(({ since }) => since).join()}`;
         if (this.#dueBacklogSeenAt.has(backlogKey)) {
@@ -123,10 +123,12 @@ export class FaultDelays {
         // This is decided when a problem first appears, and then carried over to later evaluations.
         const isPreexisting =
           wasPreexistingByKey.get(key) ??
-          (isPastGracePeriod(this.#observerStartedAt) && this.lab.settledFor() < initialPollMs * timeoutFactor);
+          (isPastGracePeriod(this.#observerStartedAt) && this.lab.getSettledMs() < initialPollMs * timeoutFactor);
         this.#isPreexistingByKey.set(key, isPreexisting);
         const startupGraceMs = isPastGracePeriod(now) ? 0 : nodeStartupMs;
-        const delayMs = isPreexisting ? debounceMs[kind].found : Math.max(debounceMs[kind].begun, startupGraceMs);
+        const delayMs = isPreexisting
+          ? debounceMs[kind].preexisting
+          : Math.max(debounceMs[kind].newlyAppeared, startupGraceMs);
         const isProblemDue = hasPersisted(key, delayMs * timeoutFactor);
         if (!isProblemDue && isPreexisting) this.#isWarningImminent = true;
         if (isProblemDue && isBacklog) this.#dueBacklogSeenAt.set(backlogKey, now);

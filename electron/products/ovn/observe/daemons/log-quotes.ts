@@ -29,7 +29,7 @@ export class LogQuotes implements ObserverPart {
   #tails = new Map<string, LogTail>();
   #isClosed = false;
 
-  constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'sockets' | 'reportChange'>) {}
+  constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'getSockets' | 'reportChange'>) {}
 
   get waiting(): boolean {
     return [...this.#tails.values()].some(({ lines }) => lines === null);
@@ -39,7 +39,7 @@ export class LogQuotes implements ObserverPart {
    * Calls `buildWarnings` with a function that searches logs. Afterwards, stops polling every log that it did not
    * search.
    */
-  round<T>(buildWarnings: (find: FindQuote) => T): T {
+  evaluateWarnings<T>(buildWarnings: (find: FindQuote) => T): T {
     const usedTails = new Map<string, LogTail>();
     const result = buildWarnings((node, path, patterns) => {
       const nodeId = this.lab.nodes.findByName(node)?.id;
@@ -57,7 +57,7 @@ export class LogQuotes implements ObserverPart {
   close(): void {
     this.#isClosed = true;
     // An evaluation that searches no log stops all polling.
-    this.round(() => null);
+    this.evaluateWarnings(() => null);
   }
 
   #startPolling(nodeId: string, node: string, path: string): LogTail {
@@ -71,7 +71,7 @@ export class LogQuotes implements ObserverPart {
       },
     };
     const read = async () => {
-      const lines = (await readLastLogLines(this.lab.sockets(nodeId), node, ovsLogFile(path))) ?? [];
+      const lines = (await readLastLogLines(this.lab.getSockets(nodeId), node, ovsLogFile(path))) ?? [];
       if (isStopped) return;
       const hasChanged = tail.lines === null || tail.lines.at(-1)?.text !== lines.at(-1)?.text;
       tail.lines = lines;

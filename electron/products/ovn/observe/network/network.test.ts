@@ -50,9 +50,9 @@ const southbound = tables({
 
 function network(dead = '', answers = true) {
   const places = new SouthboundIndex(southbound, {
-    nodeOf: ({ name }) => name,
-    runs: (node) => node !== dead,
-    bfdOf: () => 'up',
+    findNodeOfChassis: ({ name }) => name,
+    isNodeRunning: (node) => node !== dead,
+    getBfdState: () => 'up',
   });
   const source = { answers, node: 'node-1', socket: '' };
   return readNetwork(northbound, places, { northbound: source, southbound: source });

@@ -25,7 +25,7 @@ export function readNetwork(
   sources: { readonly northbound: NetworkSource; readonly southbound: NetworkSource },
 ): LogicalNetwork {
   const rows = (table: string) =>
-    [...tables.table(table)].map(([id, row]) => ({ id, name: readStringColumn(row['name']), row }));
+    [...tables.getTable(table)].map(([id, row]) => ({ id, name: readStringColumn(row['name']), row }));
   const routers = readRouters(tables, southboundIndex);
   const acls = sortRowsByPriority(
     rows('ACL').map(({ id, name, row }) => ({

@@ -8,8 +8,8 @@ import { buildLogicalOutline } from './topology.ts';
 
 /** The watched tables of one of OVN's databases, and the path of its socket in every node. */
 interface WatchedDatabase {
-  readonly watch: TablesWatch;
-  readonly socket: string;
+  readonly tablesWatch: TablesWatch;
+  readonly socketPath: string;
 }
 
 /** Everything that is derived from the rows of the Northbound and the Southbound. */
@@ -18,7 +18,7 @@ interface DerivedNetwork {
   /** A change that northd has not applied to the Southbound. Null if there is none, or a database does not respond. */
   readonly backlog: ReturnType<typeof findNorthdBacklog>;
   /** The chassis that have not confirmed the latest configuration. */
-  readonly lags: ReturnType<typeof findLaggingChassis>;
+  readonly chassisLags: ReturnType<typeof findLaggingChassis>;
   readonly northdVersion: string | null;
 }
 
@@ -33,7 +33,7 @@ export class NetworkReader {
   constructor(
     private readonly nb: WatchedDatabase,
     private readonly sb: WatchedDatabase,
-    private readonly facts: ChassisNodeFacts,
+    private readonly nodeFacts: ChassisNodeFacts,
   ) {}
 
   /**
@@ -42,38 +42,41 @@ export class NetworkReader {
    * @param nodes the names of all nodes
    */
   read(nodes: readonly string[]): DerivedNetwork & { readonly logical: LogicalView } {
-    const { nb, sb, facts } = this;
+    const { nb, sb, nodeFacts } = this;
     const sources = { northbound: describeSource(nb), southbound: describeSource(sb) };
     // The tables of both databases with their revisions, whether the databases respond, and the state of each node.
     const cacheKey = [
-      ...[nb, sb].flatMap(({ watch: tablesWatch }) => [tablesWatch.tables, tablesWatch.tables.revision]),
-      JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
+      ...[nb, sb].flatMap(({ tablesWatch }) => [tablesWatch.tables, tablesWatch.tables.revision]),
+      JSON.stringify([
+        sources,
+        nodes.map((node) => [node, nodeFacts.isNodeRunning(node), nodeFacts.getBfdState(node)]),
+      ]),
     ];
     const hasCacheKeyChanged = cacheKey.some((keyPart, index) => keyPart !== this.#cacheKey[index]);
     if (this.#cached === null || hasCacheKeyChanged) {
-      const southboundIndex = new SouthboundIndex(sb.watch.tables, facts);
+      const southboundIndex = new SouthboundIndex(sb.tablesWatch.tables, nodeFacts);
       this.#cacheKey = cacheKey;
-      const network = readNetwork(nb.watch.tables, southboundIndex, sources);
+      const network = readNetwork(nb.tablesWatch.tables, southboundIndex, sources);
       this.#cached = {
-        outline: { ...buildLogicalOutline(nb.watch.tables, southboundIndex), ...summariseGateways(network) },
+        outline: { ...buildLogicalOutline(nb.tablesWatch.tables, southboundIndex), ...summariseGateways(network) },
         network,
         backlog:
           sources.northbound.answers && sources.southbound.answers
-            ? findNorthdBacklog(nb.watch.tables, sb.watch.tables)
+            ? findNorthdBacklog(nb.tablesWatch.tables, sb.tablesWatch.tables)
             : null,
-        lags: findLaggingChassis(sb.watch.tables),
-        northdVersion: readNorthdVersion(sb.watch.tables),
+        chassisLags: findLaggingChassis(sb.tablesWatch.tables),
+        northdVersion: readNorthdVersion(sb.tablesWatch.tables),
       };
     }
     const { outline, ...derived } = this.#cached;
-    return { logical: { ...outline, nb: nb.watch.observed(), sb: sb.watch.observed() }, ...derived };
+    return { logical: { ...outline, nb: nb.tablesWatch.observed(), sb: sb.tablesWatch.observed() }, ...derived };
   }
 }
 
-const describeSource = ({ watch: tablesWatch, socket }: WatchedDatabase): NetworkSource => ({
+const describeSource = ({ tablesWatch, socketPath }: WatchedDatabase): NetworkSource => ({
   answers: tablesWatch.observed().answers,
   node: tablesWatch.node,
-  socket,
+  socket: socketPath,
 });
 
 /** Lists each gateway port with the node on which it is active, and the running nodes that could take it over. */

@@ -17,7 +17,7 @@ import { sortRowsByName, sortRowsByPriority, listLoadBalancerIds, resolveReferen
 /** Converts the Northbound's logical routers, with their ports, routes, policies and NAT rules, sorted by name. */
 export function readRouters(northbound: OvsdbTables, southboundIndex: SouthboundIndex): readonly LogicalRouter[] {
   return sortRowsByName(
-    [...northbound.table('Logical_Router')].map(([id, row]): LogicalRouter => {
+    [...northbound.getTable('Logical_Router')].map(([id, row]): LogicalRouter => {
       const readReferencedRows = (table: string, column: string) => resolveReferences(northbound, table, row[column]);
       const ports = sortRowsByName(
         readReferencedRows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, southboundIndex)),
@@ -80,14 +80,14 @@ function readPort(
     peer: readStringColumn(row['peer']) || null,
     gateways: gatewayRows
       .map(([, gatewayRow]) =>
-        southboundIndex.gateway(
+        southboundIndex.describeGatewayChassis(
           readStringColumn(gatewayRow['chassis_name']),
           readIntegerColumn(gatewayRow['priority']),
         ),
       )
       .toSorted((a, b) => b.priority - a.priority || compareNames(a.chassis, b.chassis)),
     // The gateway is active on the chassis to which its chassis-redirect port `cr-NAME` is bound.
-    activeOn: southboundIndex.binding(`cr-${name}`)?.place ?? null,
+    activeOn: southboundIndex.findBinding(`cr-${name}`)?.location ?? null,
   };
 }
 

@@ -8,7 +8,7 @@ export function resolveReferences(
   table: string,
   column: Json | undefined,
 ): readonly [string, OvsdbRow][] {
-  const rows = tables.table(table);
+  const rows = tables.getTable(table);
   return readUuidColumn(column).flatMap((id) => {
     const row = rows.get(id);
     return row === undefined ? [] : [[id, row] as [string, OvsdbRow]];

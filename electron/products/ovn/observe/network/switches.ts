@@ -45,7 +45,7 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
   const aclOrder = new Map(context.acls.map(({ id }, index) => [id, index]));
   const groupsByPortId = indexGroupsByPort(northbound);
   return sortRowsByName(
-    [...northbound.table('Logical_Switch')].map(([id, row]): LogicalSwitch => {
+    [...northbound.getTable('Logical_Switch')].map(([id, row]): LogicalSwitch => {
       const ports = sortRowsByName(
         resolveReferences(northbound, 'Logical_Switch_Port', row['ports']).map((one) => readPort(one, context)),
       );
@@ -70,7 +70,7 @@ export function readSwitches(northbound: OvsdbTables, context: SwitchReadContext
 /** Returns the port groups that contain each port, by the port's UUID. */
 function indexGroupsByPort(northbound: OvsdbTables): ReadonlyMap<string, readonly OvsdbRow[]> {
   const groups = new Map<string, OvsdbRow[]>();
-  for (const group of northbound.table('Port_Group').values())
+  for (const group of northbound.getTable('Port_Group').values())
     for (const port of readUuidColumn(group['ports'])) groups.set(port, [...(groups.get(port) ?? []), group]);
   return groups;
 }
@@ -90,8 +90,8 @@ function readPort(
   const addressTokens = [...addresses, readStringColumn(row['dynamic_addresses'])].flatMap((one) =>
     one.split(/[\s,]+/),
   );
-  const unbound = { place: null, up: null };
-  const binding = chassisBoundPortTypes.has(type) ? (southboundIndex.binding(name) ?? unbound) : null;
+  const unbound = { location: null, up: null };
+  const binding = chassisBoundPortTypes.has(type) ? (southboundIndex.findBinding(name) ?? unbound) : null;
   const bindingState = binding === null ? null : getPortState(binding, southboundAnswers);
   let peer: string | undefined;
   if (type === 'router') peer = options.get('router-port');
@@ -109,13 +109,13 @@ function readPort(
     peer: peer || null,
     ...(parent === '' ? {} : { trunk: { parent, tag: readIntegerColumn(row['tag']) } }),
     ...(type === 'localnet' && { mappedOn: southboundIndex.listMappedNodes(options.get('network_name') ?? '') }),
-    boundTo: binding?.place ?? null,
+    boundTo: binding?.location ?? null,
     state: isDisabled ? 'disabled' : bindingState,
   };
 }
 
 /** Returns the state of a port's binding. A node that is down takes precedence over what the Southbound reports. */
-function getPortState({ place: chassis, up }: PortBindingState, southboundAnswers: boolean): PortState {
+function getPortState({ location: chassis, up }: PortBindingState, southboundAnswers: boolean): PortState {
   const isChassisNodeDown = chassis !== null && chassis.node !== null && !chassis.runs;
   if (isChassisNodeDown) return 'node-down';
   if (!southboundAnswers) return 'unknown';

@@ -11,10 +11,10 @@ test('loads the contents again when a conversion has ended the monitor', async (
     call: () => Promise.resolve({ Chassis: { one: { initial: { name } } } }),
   };
   const monitors = new OvsdbMonitors(session as unknown as JsonRpcSession);
-  const sources = [{ node: 'node-1', answers: true, lastAnswerAt: 1, monitors, rank: 2 } as const];
-  const watch: TablesWatch = new TablesWatch('OVN_Southbound', { Chassis: {} }, () => watch.choose(sources));
-  const shown = () => watch.tables.table('Chassis').get('one')?.['name'];
-  watch.choose(sources);
+  const sources = [{ node: 'node-1', answers: true, lastAnswerAt: 1, monitors, freshnessRank: 2 } as const];
+  const watch: TablesWatch = new TablesWatch('OVN_Southbound', { Chassis: {} }, () => watch.selectSource(sources));
+  const shown = () => watch.tables.getTable('Chassis').get('one')?.['name'];
+  watch.selectSource(sources);
   await vi.waitFor(() => expect(shown()).toBe('before'));
 
   name = 'after';

@@ -20,7 +20,7 @@ export interface ContentSource {
    * How current its contents are. 2: it is the leader or the active server. 1: it is in sync with that server. 0: it
    * may be stale.
    */
-  readonly rank: 0 | 1 | 2;
+  readonly freshnessRank: 0 | 1 | 2;
 }
 
 /**
@@ -51,7 +51,7 @@ export class TablesWatch {
   }
 
   /** Whether the contents have arrived from the current node. */
-  get loaded(): boolean {
+  get isLoaded(): boolean {
     return this.#isLoaded;
   }
 
@@ -64,7 +64,7 @@ export class TablesWatch {
     return {
       source: this.#source === null ? this.name : `${this.name} on ${this.#source.node}`,
       observedAt: this.#observedAt,
-      answers: this.#isLive() && (this.#source?.rank ?? staleRank) > staleRank,
+      answers: this.#isLive() && (this.#source?.freshnessRank ?? staleRank) > staleRank,
     };
   }
 
@@ -80,14 +80,15 @@ export class TablesWatch {
   /**
    * Moves the monitor to the best of these sources if the current one is gone, or may be stale while another is not.
    */
-  choose(sources: readonly ContentSource[]): void {
+  selectSource(sources: readonly ContentSource[]): void {
     const respondingSources = sources.filter((source) => source.monitors !== null);
-    const [best] = respondingSources.toSorted((a, b) => b.rank - a.rank);
+    const [best] = respondingSources.toSorted((a, b) => b.freshnessRank - a.freshnessRank);
     if (best === undefined) return;
     const current = this.#source;
     const hasSameConnection =
       current !== null && respondingSources.includes(current) && current.monitors === this.#activeMonitors;
-    const isCurrentGoodEnough = hasSameConnection && (current.rank > staleRank || best.rank === staleRank);
+    const isCurrentGoodEnough =
+      hasSameConnection && (current.freshnessRank > staleRank || best.freshnessRank === staleRank);
     if (isCurrentGoodEnough) return;
     void this.#switchToSource(best);
   }
@@ -112,7 +113,13 @@ export class TablesWatch {
       this.onChange();
     };
     try {
-      const tables = await monitors.follow(this.name, this.requests, onTablesChanged, monitorTimeoutMs, onMonitorEnded);
+      const tables = await monitors.monitor(
+        this.name,
+        this.requests,
+        onTablesChanged,
+        monitorTimeoutMs,
+        onMonitorEnded,
+      );
       if (!isStillCurrent()) return;
       this.#tables = tables;
       this.#isLoaded = true;

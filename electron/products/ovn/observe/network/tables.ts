@@ -6,7 +6,7 @@ import type { TableRequests } from '../ovsdb/monitors.ts';
  */
 const requestColumns = (columnNames: string, setColumnNames = '') => {
   const setColumns = setColumnNames.split(' ').filter((column) => column !== '');
-  return { columns: [...columnNames.split(' '), ...setColumns], sets: setColumns };
+  return { columns: [...columnNames.split(' '), ...setColumns], setColumns };
 };
 
 /**
@@ -16,7 +16,7 @@ const requestColumns = (columnNames: string, setColumnNames = '') => {
 export const northboundTables: TableRequests = {
   NB_Global: requestColumns('nb_cfg sb_cfg external_ids'),
   Logical_Switch: requestColumns('name other_config external_ids', 'ports acls load_balancer load_balancer_group'),
-  Logical_Switch_Port: { sets: ['addresses', 'port_security'] },
+  Logical_Switch_Port: { setColumns: ['addresses', 'port_security'] },
   Logical_Router: requestColumns(
     'name enabled options external_ids',
     'ports static_routes policies nat load_balancer load_balancer_group',

@@ -46,7 +46,14 @@ test('logicalOutline binds ports to the nodes of their chassis', () => {
   });
   const nodeOf = ({ hostname }: { hostname: string }) => (hostname === 'node-1' ? 'node-1' : null);
   const outline = (runs: boolean) =>
-    buildLogicalOutline(northbound, new SouthboundIndex(southbound, { nodeOf, runs: () => runs, bfdOf: () => null }));
+    buildLogicalOutline(
+      northbound,
+      new SouthboundIndex(southbound, {
+        findNodeOfChassis: nodeOf,
+        isNodeRunning: () => runs,
+        getBfdState: () => null,
+      }),
+    );
   expect(outline(false).ports.find(({ name }) => name === 'vm1')).toMatchObject({ node: 'node-1', up: false });
   expect(outline(true)).toEqual({
     switches: [{ name: 'demo', ports: 2 }],

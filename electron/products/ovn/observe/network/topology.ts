@@ -21,8 +21,8 @@ export function buildLogicalOutline(
   northbound: OvsdbTables,
   southboundIndex: SouthboundIndex,
 ): Omit<LogicalView, 'nb' | 'sb'> {
-  const switches = [...northbound.table('Logical_Switch').values()];
-  const routers = [...northbound.table('Logical_Router').values()];
+  const switches = [...northbound.getTable('Logical_Switch').values()];
+  const routers = [...northbound.getTable('Logical_Router').values()];
   const ports = [
     ...switches.flatMap((parent) => listPorts(parent, northbound, 'Logical_Switch_Port', southboundIndex)),
     ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', southboundIndex)),
@@ -56,7 +56,7 @@ function listPorts(
 ): readonly LogicalPortView[] {
   return resolveReferences(northbound, table, parent['ports']).map(([, row]) => {
     const name = readStringColumn(row['name']);
-    const { place: boundChassis = null, up: isBoundUp = null } = southboundIndex.binding(name) ?? {};
+    const { location: boundChassis = null, up: isBoundUp = null } = southboundIndex.findBinding(name) ?? {};
     const isSwitchPort = table === 'Logical_Switch_Port';
     const node = boundChassis?.node ?? null;
     // Both databases still report a port as `up` after its node has died, so the node's state takes precedence.

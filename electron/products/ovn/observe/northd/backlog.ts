@@ -9,13 +9,13 @@ import {
 /** A change of the Northbound that ovn-northd has not yet applied to the Southbound. */
 export interface NorthdBacklog {
   /** Identifies the change. It stays the same for as long as northd makes no progress. */
-  readonly key: string;
+  readonly changeId: string;
   /** A description for messages about the Southbound, e.g. `the switch ls1 is missing there`. */
   readonly description: string;
 }
 
 const readGlobalCounter = (tables: OvsdbTables, table: string, column: string) =>
-  readIntegerColumn([...tables.table(table).values()][0]?.[column]);
+  readIntegerColumn([...tables.getTable(table).values()][0]?.[column]);
 
 /**
  * Finds a change that northd has not applied, or returns null. It only uses tables that are monitored anyway, and looks
@@ -31,7 +31,7 @@ export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTabl
   // look like progress.
   const counterBacklog =
     appliedCounter < requestedCounter
-      ? { key: `sb_cfg ${appliedCounter}`, description: `sb_cfg stays at ${appliedCounter}, behind nb_cfg` }
+      ? { changeId: `sb_cfg ${appliedCounter}`, description: `sb_cfg stays at ${appliedCounter}, behind nb_cfg` }
       : null;
   return findMissingRow(northbound, southbound) ?? counterBacklog;
 }
@@ -41,9 +41,9 @@ export function findNorthdBacklog(northbound: OvsdbTables, southbound: OvsdbTabl
  * that it lacks.
  */
 function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): NorthdBacklog | null {
-  const northboundSwitches = northbound.table('Logical_Switch');
+  const northboundSwitches = northbound.getTable('Logical_Switch');
   const southboundSwitchNames = new Map(
-    [...southbound.table('Datapath_Binding').values()].flatMap((row) => {
+    [...southbound.getTable('Datapath_Binding').values()].flatMap((row) => {
       const externalIds = readMapColumn(row['external_ids']);
       const uuid = externalIds.get('logical-switch');
       return uuid === undefined ? [] : [[uuid, externalIds.get('name') ?? uuid] as const];
@@ -51,18 +51,18 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
   );
   for (const [uuid, name] of southboundSwitchNames)
     if (!northboundSwitches.has(uuid))
-      return { key: `deleted ${uuid}`, description: `the deleted switch ${name} is still there` };
+      return { changeId: `deleted ${uuid}`, description: `the deleted switch ${name} is still there` };
   const southboundPortNames = new Set(
-    [...southbound.table('Port_Binding').values()].map((row) => readStringColumn(row['logical_port'])),
+    [...southbound.getTable('Port_Binding').values()].map((row) => readStringColumn(row['logical_port'])),
   );
   const routerPortNames = new Set(
-    [...northbound.table('Logical_Router_Port').values()].map((row) => readStringColumn(row['name'])),
+    [...northbound.getTable('Logical_Router_Port').values()].map((row) => readStringColumn(row['name'])),
   );
   for (const [uuid, row] of northboundSwitches) {
     if (!southboundSwitchNames.has(uuid))
-      return { key: uuid, description: `the switch ${readStringColumn(row['name'])} is missing there` };
+      return { changeId: uuid, description: `the switch ${readStringColumn(row['name'])} is missing there` };
     for (const portUuid of readUuidColumn(row['ports'])) {
-      const port = northbound.table('Logical_Switch_Port').get(portUuid);
+      const port = northbound.getTable('Logical_Switch_Port').get(portUuid);
       const name = readStringColumn(port?.['name']);
       // northd deliberately skips a port that has the name of a router port. It may also skip a port that has a type or
       // a parent, if the port refers to something that is missing. So only ordinary ports are checked.
@@ -71,7 +71,7 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
         readStringColumn(port?.['parent_name']) === '' &&
         !routerPortNames.has(name);
       if (port !== undefined && isOrdinaryPort && !southboundPortNames.has(name))
-        return { key: portUuid, description: `the port ${name} is missing there` };
+        return { changeId: portUuid, description: `the port ${name} is missing there` };
     }
   }
   return null;
@@ -84,7 +84,7 @@ function findMissingRow(northbound: OvsdbTables, southbound: OvsdbTables): North
 export function findLaggingChassis(southbound: OvsdbTables): ReadonlyMap<string, number> {
   const latestCounter = readGlobalCounter(southbound, 'SB_Global', 'nb_cfg');
   return new Map(
-    [...southbound.table('Chassis_Private').values()]
+    [...southbound.getTable('Chassis_Private').values()]
       .map((row) => [readStringColumn(row['name']), readIntegerColumn(row['nb_cfg'])] as const)
       .filter(([, confirmedCounter]) => confirmedCounter < latestCounter),
   );
@@ -92,4 +92,4 @@ export function findLaggingChassis(southbound: OvsdbTables): ReadonlyMap<string,
 
 /** Returns the version that the active northd has announced to the chassis, or null if there is none. */
 export const readNorthdVersion = (southbound: OvsdbTables): string | null =>
-  readMapColumn([...southbound.table('SB_Global').values()][0]?.['options']).get('northd_internal_version') ?? null;
+  readMapColumn([...southbound.getTable('SB_Global').values()][0]?.['options']).get('northd_internal_version') ?? null;

@@ -6,7 +6,7 @@ import type { NorthdBacklog } from './backlog.ts';
  * The log is searched for a limited time after each change of the Northbound. The maximum age of a line that counts
  * allows for the log being read only every 5 s.
  */
-const windowsMs = { watch: 12_000, fresh: 7000 } as const;
+const windowsMs = { searchAfterChange: 12_000, maxLineAge: 7000 } as const;
 
 /**
  * Detects a northd whose transactions all fail, e.g. because the Southbound lacks a table. northd retries at once and
@@ -26,12 +26,12 @@ export class FailedCommitDetector {
     revision: unknown,
     findInLog: (patterns: readonly RegExp[]) => Quote | null,
   ): NorthdBacklog | null {
-    if (revision !== this.#revision) this.#searchEndsAt = now + windowsMs.watch;
+    if (revision !== this.#revision) this.#searchEndsAt = now + windowsMs.searchAfterChange;
     this.#revision = revision;
     const shouldSearch = now <= this.#searchEndsAt;
     const failedAt = shouldSearch ? findInLog([/OVNSB commit failed/])?.log?.at : undefined;
-    if (failedAt === undefined || now - failedAt > windowsMs.fresh) return null;
-    this.#searchEndsAt = now + windowsMs.watch;
-    return { key: 'failed commits', description: 'its commits keep failing' };
+    if (failedAt === undefined || now - failedAt > windowsMs.maxLineAge) return null;
+    this.#searchEndsAt = now + windowsMs.searchAfterChange;
+    return { changeId: 'failed commits', description: 'its commits keep failing' };
   }
 }

@@ -7,7 +7,7 @@ import { listNorthdWarnings } from './warnings.ts';
 
 const openedAt = 1_000_000;
 const running = (role: NorthdStatus['role'], sb = true): Partial<NorthdFacts> => ({
-  state: { role, connected: { nb: true, sb }, remotes: { nb: [], sb: [] } },
+  state: { role, isConnectedTo: { nb: true, sb }, remotes: { nb: [], sb: [] } },
 });
 const [active, standby, paused] = [running('active'), running('standby'), running('paused')];
 const stopped = { state: 'stopped' } as const;
@@ -31,17 +31,21 @@ function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Par
   const at = (second: number) => delays.round(openedAt + second * 1000, (isDue) => judgeNorthd(picture, isDue));
   for (let second = 60; second < 60 + seconds; second++) at(second);
   const judged = at(60 + seconds);
-  const setup = { run: '/run', log: '', startedBy: 'runit' } as const;
+  const setup = { runFolder: '/run', logPath: '', startedBy: 'runit' } as const;
   return { ...judged, warnings: listNorthdWarnings(judged, { lab: 'a', setup, findQuote: () => quote }) };
 }
 
 test('standbys count, because they take over', () => {
-  expect(after(60, [active, standby, standby])).toMatchObject({ part: { nodes: all }, predictions: [], warnings: [] });
+  expect(after(60, [active, standby, standby])).toMatchObject({
+    dependency: { nodes: all },
+    predictions: [],
+    warnings: [],
+  });
 });
 
 test('one that is paused, frozen or stopped does not count, and has a repair', () => {
-  const { part, warnings } = after(2, [paused, { state: 'frozen' }, stopped]);
-  expect(part).toEqual({
+  const { dependency, warnings } = after(2, [paused, { state: 'frozen' }, stopped]);
+  expect(dependency).toEqual({
     name: 'northd',
     nodes: [],
     why: 'ovn-northd on node-1 is paused; ovn-northd on node-2 is frozen; ovn-northd on node-3 is not running',
@@ -56,8 +60,11 @@ test('one that is paused, frozen or stopped does not count, and has a repair', (
 
 test('one that is about to start is neither promised nor reported', () => {
   const young = { ...stopped, hasRun: false, since: openedAt + 59_000 };
-  expect(after(5, [active, young, young])).toMatchObject({ part: { nodes: ['node-1'], asking: true }, warnings: [] });
-  expect(after(5, [active, standby, young]).part).toEqual({ name: 'northd', nodes: ['node-1', 'node-2'] });
+  expect(after(5, [active, young, young])).toMatchObject({
+    dependency: { nodes: ['node-1'], asking: true },
+    warnings: [],
+  });
+  expect(after(5, [active, standby, young]).dependency).toEqual({ name: 'northd', nodes: ['node-1', 'node-2'] });
 });
 
 test('a node on which the recipe runs none needs none', () => {
@@ -66,7 +73,7 @@ test('a node on which the recipe runs none needs none', () => {
 
 test('a lost connection only counts if it lasts, and while the databases work', () => {
   const lost = [active, standby, running('standby', false)];
-  expect(after(10, lost)).toMatchObject({ part: { nodes: all }, warnings: [] });
+  expect(after(10, lost)).toMatchObject({ dependency: { nodes: all }, warnings: [] });
   expect(after(25, lost).warnings).toMatchObject([{ node: 'node-3', fix: 'The cause is not known.', quote }]);
   const down = cluster(['up', 'silent', 'silent'], false);
   expect(after(60, lost, { databases: { nb: down, sb: down } }).warnings).toEqual([]);
@@ -80,16 +87,16 @@ test('a standby without the Northbound can get the lock when its holder or the l
 
 test('standbys do not count if none of them gets the lock', () => {
   const held = [{ state: 'frozen' } as const, standby, standby];
-  expect(after(10, held).part.nodes).toEqual(['node-2', 'node-3']);
-  const { part, warnings } = after(15, held);
-  expect([part.nodes, warnings.at(-1)?.code]).toEqual([[], 'northd/none-active']);
+  expect(after(10, held).dependency.nodes).toEqual(['node-2', 'node-3']);
+  const { dependency, warnings } = after(15, held);
+  expect([dependency.nodes, warnings.at(-1)?.code]).toEqual([[], 'northd/none-active']);
 });
 
 test('an active one that passes nothing on keeps the others from working', () => {
-  const backlog = { key: 'a', description: 'the switch a is missing there' };
+  const backlog = { changeId: 'a', description: 'the switch a is missing there' };
   expect(after(5, [active, standby, standby], { backlog }).warnings).toEqual([]);
   expect(after(15, [active, standby, standby], { backlog })).toMatchObject({
-    part: { nodes: [] },
+    dependency: { nodes: [] },
     warnings: [
       { message: `ovn-northd on node-1 is active, but does not update OVN SB: ${backlog.description}.`, quote },
     ],
@@ -98,7 +105,7 @@ test('an active one that passes nothing on keeps the others from working', () =>
 
 test('one that is active in another database does not count', () => {
   const elsewhere = { ...active, remoteNodes: { nb: all, sb: [] } };
-  expect(after(2, [active, standby, elsewhere]).part.nodes).toEqual(['node-1', 'node-2']);
+  expect(after(2, [active, standby, elsewhere]).dependency.nodes).toEqual(['node-1', 'node-2']);
 });
 
 test('the only server that every northd knows cannot be lost', () => {

@@ -1,9 +1,9 @@
-import { hasVotes, type DatabaseView } from '../../../../../shared/model/database.ts';
-import type { NeededPart, FailoverPrediction } from '../../../../../shared/model/dependencies.ts';
+import { hasElections, type DatabaseView } from '../../../../../shared/model/database.ts';
+import type { RequiredService, FailoverPrediction } from '../../../../../shared/model/dependencies.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { unresponsiveReasonTexts } from '../daemons/daemon-advice.ts';
-import type { UnresponsiveReason } from '../daemons/daemon-link.ts';
+import type { UnresponsiveReason } from '../daemons/daemon-connection.ts';
 import type { IsDue, TimedNode } from '../daemons/delays.ts';
 import type { NorthdBacklog } from './backlog.ts';
 import type { NorthdStatus } from './source.ts';
@@ -15,7 +15,7 @@ export interface NorthdFacts extends TimedNode {
   readonly node: string;
   /** Its status, or the reason why it does not respond. Null before the initial poll. */
   readonly state: NorthdStatus | UnresponsiveReason | null;
-  /** Whether it is known to have run on this node (see `DaemonLink.hasRun`). */
+  /** Whether it is known to have run on this node (see `DaemonConnection.hasRun`). */
   readonly hasRun: boolean;
   /** Whether the recipe runs a northd on this node. */
   readonly isExpected: boolean;
@@ -40,7 +40,7 @@ export interface NorthdInputs {
  */
 export type NorthdFault =
   | { readonly kind: UnresponsiveReason | 'paused' }
-  | { readonly kind: 'misdirected' | 'disconnected'; readonly from: 'nb' | 'sb' }
+  | { readonly kind: 'misdirected' | 'disconnected'; readonly databaseId: 'nb' | 'sb' }
   | { readonly kind: 'stuck'; readonly backlog: NorthdBacklog };
 
 export interface FaultyNorthd {
@@ -53,14 +53,14 @@ export interface FaultyNorthd {
 /** The health of ovn-northd across a lab. */
 export interface NorthdJudgement {
   /** northd as a dependency of the Northbound, with the nodes on which it works. The lab's headline uses this. */
-  readonly part: NeededPart;
+  readonly dependency: RequiredService;
   /** The node losses after which no northd would reach a database. */
   readonly predictions: readonly FailoverPrediction[];
   readonly faultyInstances: readonly FaultyNorthd[];
   /**
    * The nodes of the standbys, if none of them has been granted the Southbound lock for a long time. Otherwise empty.
    */
-  readonly waitingNodes: readonly string[];
+  readonly nodesBlockedOnLock: readonly string[];
 }
 
 /**
@@ -95,7 +95,7 @@ export function judgeNorthd(inputs: NorthdInputs, hasPersisted: IsDue): NorthdJu
   const hasSpareInstance = workingNodes.length >= 2;
   const isWaitingForLock = isBlocked && !hasStuckInstance;
   return {
-    part: {
+    dependency: {
       name: 'northd',
       nodes: workingNodes,
       ...(faultSummary === '' ? {} : { why: faultSummary }),
@@ -110,7 +110,7 @@ export function judgeNorthd(inputs: NorthdInputs, hasPersisted: IsDue): NorthdJu
         ]
       : [],
     faultyInstances: faulty,
-    waitingNodes: isWaitingForLock ? standbys.map(({ node }) => node) : [],
+    nodesBlockedOnLock: isWaitingForLock ? standbys.map(({ node }) => node) : [],
   };
 }
 
@@ -167,9 +167,9 @@ function findFault(
   const isKnownToLackLeader = (id: 'nb' | 'sb') =>
     remoteNodes[id]?.includes(getQuorum(databases[id]).leader ?? '') === false;
   const misdirectedId = databaseIds.find(isKnownToLackLeader);
-  if (misdirectedId !== undefined) return { kind: 'misdirected', from: misdirectedId };
-  const disconnectedId = databaseIds.find((id) => !state.connected[id]);
-  if (disconnectedId !== undefined) return { kind: 'disconnected', from: disconnectedId };
+  if (misdirectedId !== undefined) return { kind: 'misdirected', databaseId: misdirectedId };
+  const disconnectedId = databaseIds.find((id) => !state.isConnectedTo[id]);
+  if (disconnectedId !== undefined) return { kind: 'disconnected', databaseId: disconnectedId };
   return state.role === 'active' && backlog !== null ? { kind: 'stuck', backlog } : null;
 }
 
@@ -178,7 +178,7 @@ function findFault(
  * crashing is sometimes found stopped.
  */
 const getDebounceKey = (fault: NorthdFault) => {
-  if (fault.kind === 'stuck') return fault.backlog.key;
+  if (fault.kind === 'stuck') return fault.backlog.changeId;
   return fault.kind === 'failing' ? 'stopped' : fault.kind;
 };
 
@@ -200,9 +200,9 @@ function describeFault(fault: NorthdFault, databases: NorthdInputs['databases'])
     case 'paused':
       return 'is paused';
     case 'misdirected':
-      return `lacks the address of the server that accepts the writes of ${databases[fault.from].short}`;
+      return `lacks the address of the server that accepts the writes of ${databases[fault.databaseId].short}`;
     case 'disconnected':
-      return `is not connected to ${databases[fault.from].short}`;
+      return `is not connected to ${databases[fault.databaseId].short}`;
     case 'stuck':
       return `is active, but does not update ${databases.sb.short}`;
     case 'stopped':
@@ -232,7 +232,7 @@ function predictSingleRemoteFailures(
   working: readonly NorthdFacts[],
   databases: NorthdInputs['databases'],
 ): readonly FailoverPrediction[] {
-  if (!hasVotes(databases.nb)) return [];
+  if (!hasElections(databases.nb)) return [];
   return getQuorum(databases.nb).voting.flatMap((lostNode) => {
     // A northd whose remotes are unknown is assumed to reach another server.
     const survivesLoss = ({ node, remoteNodes }: NorthdFacts) =>
@@ -253,12 +253,12 @@ function predictLockTakeovers(
 ): readonly FailoverPrediction[] {
   const listLockContenders = (role: NorthdStatus['role']) =>
     instances.flatMap(({ node, state }) =>
-      typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],
+      typeof state === 'object' && state?.role === role && state.isConnectedTo.sb ? node : [],
     );
   const activeNodes = listLockContenders('active');
   const southboundLeader = getQuorum(databases.sb).leader;
   const nodesWhoseLossFreesLock = new Set(southboundLeader === null ? activeNodes : [...activeNodes, southboundLeader]);
-  const isCutOffFromNorthbound = (fault: NorthdFault) => 'from' in fault && fault.from === 'nb';
+  const isCutOffFromNorthbound = (fault: NorthdFault) => 'databaseId' in fault && fault.databaseId === 'nb';
   return faulty
     .filter(({ node, fault }) => isCutOffFromNorthbound(fault) && listLockContenders('standby').includes(node))
     .flatMap(({ node }) => {

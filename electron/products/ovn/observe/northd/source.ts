@@ -1,12 +1,12 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
-import { DaemonLink, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-link.ts';
+import { DaemonConnection, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-connection.ts';
 
 /** The status that a running ovn-northd reports. */
 export interface NorthdStatus {
   /** `active` means that this northd holds the lock in its Southbound. */
   readonly role: 'active' | 'standby' | 'paused';
-  readonly connected: Readonly<Record<'nb' | 'sb', boolean>>;
+  readonly isConnectedTo: Readonly<Record<'nb' | 'sb', boolean>>;
   /** The remotes of each database on its command line. Empty if none are given there. */
   readonly remotes: Readonly<Record<'nb' | 'sb', readonly string[]>>;
 }
@@ -20,7 +20,7 @@ const startingPollCount = 40;
 export class NorthdSource extends PolledSource {
   /** northd's status, or the reason why it does not respond. Null before the initial poll. */
   state: NorthdStatus | UnresponsiveReason | null = null;
-  readonly #daemonConnection: DaemonLink;
+  readonly #daemonConnection: DaemonConnection;
   #pollCount = 0;
 
   constructor(
@@ -28,11 +28,11 @@ export class NorthdSource extends PolledSource {
     daemon: OvnDaemon,
   ) {
     super(options.now);
-    this.#daemonConnection = new DaemonLink(options.sockets, daemon, () => void this.poll());
+    this.#daemonConnection = new DaemonConnection(options.sockets, daemon, () => void this.poll());
     void this.poll();
   }
 
-  /** Whether northd is known to have run on this node (see `DaemonLink.hasRun`). */
+  /** Whether northd is known to have run on this node (see `DaemonConnection.hasRun`). */
   get hasRun(): boolean {
     return this.#daemonConnection.hasRun;
   }
@@ -43,8 +43,8 @@ export class NorthdSource extends PolledSource {
   }
 
   /** Whether northd has a process on this node. */
-  get runs(): boolean {
-    return this.open && this.state !== null && this.state !== 'stopped' && this.state !== 'failing';
+  get hasProcess(): boolean {
+    return this.isActive && this.state !== null && this.state !== 'stopped' && this.state !== 'failing';
   }
 
   /** Polls at once, because something has happened that can change northd's role. */
@@ -70,7 +70,7 @@ export class NorthdSource extends PolledSource {
 
   protected getPollIntervalMs(): number {
     const { state } = this;
-    const isConnectedToBoth = typeof state === 'object' && state?.connected.nb === true && state.connected.sb;
+    const isConnectedToBoth = typeof state === 'object' && state?.isConnectedTo.nb === true && state.isConnectedTo.sb;
     if (isConnectedToBoth) return pollIntervalMs.connected;
     if (this.#pollCount < startingPollCount) return pollIntervalMs.nodeStarting;
     return state === 'stopped' ? 2 * pollIntervalMs.notConnected : pollIntervalMs.notConnected;
@@ -95,7 +95,7 @@ export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv
   const inactiveRole = status.endsWith('paused') ? 'paused' : 'standby';
   return {
     role: status.endsWith('active') ? 'active' : inactiveRole,
-    connected: { nb: nb === 'connected', sb: sb === 'connected' },
+    isConnectedTo: { nb: nb === 'connected', sb: sb === 'connected' },
     remotes: { nb: parseRemotes('--ovnnb-db'), sb: parseRemotes('--ovnsb-db') },
   };
 }

@@ -2,32 +2,32 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
-import { explainError, unknownCause } from '../../../../core/recipes/causes.ts';
+import { explainError, adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { remoteKeys, formatSetRemotesCommand } from '../../client/probe.ts';
 import { commitLogPatterns, connectionLogPatterns, adviseUnresponsiveDaemon } from '../daemons/daemon-advice.ts';
-import type { OvnDaemon } from '../daemons/daemon-link.ts';
+import type { OvnDaemon } from '../daemons/daemon-connection.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
 
 /** How a recipe runs ovn-northd. */
 export interface NorthdSetup {
   /** The folder with its pid file. */
-  readonly run: string;
-  readonly log: string;
+  readonly runFolder: string;
+  readonly logPath: string;
   /**
    * With `runit`, northd runs on every node that has a database server. Otherwise it only runs beside the active
    * Northbound, where the user or the failover manager (Pacemaker) starts it.
    */
   readonly startedBy: 'runit' | 'user' | 'manager';
   /** The product's command that starts its service, if that is not `sv up`. */
-  readonly start?: string;
+  readonly startCommand?: string;
 }
 
-export const northdDaemon = ({ run, startedBy, start }: NorthdSetup): OvnDaemon => ({
+export const northdDaemon = ({ runFolder, startedBy, startCommand }: NorthdSetup): OvnDaemon => ({
   program: 'ovn-northd',
-  run,
+  runFolder,
   ...(startedBy === 'runit' ? { service: 'ovn-northd' } : {}),
-  ...(start === undefined ? {} : { start }),
+  ...(startCommand === undefined ? {} : { startCommand }),
 });
 
 /** What is needed to word the warnings about northd and to suggest repairs. */
@@ -47,10 +47,10 @@ const outageEffectText = 'Changes in OVN NB do not reach OVN SB.';
 
 /** Returns one warning for each node on which ovn-northd does not work, and one more if no standby takes over. */
 export function listNorthdWarnings(
-  { part, faultyInstances, waitingNodes }: NorthdJudgement,
+  { dependency, faultyInstances, nodesBlockedOnLock }: NorthdJudgement,
   context: NorthdContext,
 ): readonly Warning[] {
-  const { nodes: workingNodes, asking: isFirstResponsePending } = part;
+  const { nodes: workingNodes, asking: isFirstResponsePending } = dependency;
   const isDownEverywhere = workingNodes.length === 0 && isFirstResponsePending !== true;
   const isStoppedEverywhere = isDownEverywhere && faultyInstances.every(({ fault }) => fault.kind === 'stopped');
   const nodeWarnings = faultyInstances.map((faultyNorthd): Warning => {
@@ -69,12 +69,12 @@ export function listNorthdWarnings(
       database: 'nb',
     };
   });
-  if (waitingNodes.length === 0) return nodeWarnings;
-  const message = `No ovn-northd is active: on ${formatList(waitingNodes)} it waits for the lock in OVN SB, which another client holds. ${outageEffectText}`;
+  if (nodesBlockedOnLock.length === 0) return nodeWarnings;
+  const message = `No ovn-northd is active: on ${formatList(nodesBlockedOnLock)} it waits for the lock in OVN SB, which another client holds. ${outageEffectText}`;
   const possibleLockHolder = faultyInstances.find(({ fault }) => fault.kind === 'frozen' || fault.kind === 'silent');
   const advice =
     possibleLockHolder === undefined
-      ? unknownCause()
+      ? adviseUnknownCause()
       : { fix: `ovn-northd on ${possibleLockHolder.node} may still hold it.` };
   return [...nodeWarnings, { code: 'northd/none-active', message, ...advice, database: 'nb' }];
 }
@@ -84,7 +84,7 @@ function suggestRepair(
   { node, fault }: FaultyNorthd,
   { lab, setup, findQuote, getCorrectRemotes }: NorthdContext,
 ): Advice {
-  const quoteLog = (patterns: readonly RegExp[]) => findQuote(node, setup.log, patterns);
+  const quoteLog = (patterns: readonly RegExp[]) => findQuote(node, setup.logPath, patterns);
   const isStartedByUser = setup.startedBy === 'user';
   switch (fault.kind) {
     case 'paused':
@@ -92,18 +92,19 @@ function suggestRepair(
     case 'misdirected': {
       if (isStartedByUser)
         return advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'));
-      const correctRemotes = getCorrectRemotes?.(fault.from) ?? null;
-      if (correctRemotes === null) return { fix: `Correct its option --ovn${fault.from}-db, and start it again.` };
-      const command = `${formatSetRemotesCommand(fault.from, correctRemotes)} && sv term ovn-northd`;
-      const instruction = `It reads ${remoteKeys[fault.from]} only when it starts. Set that, and restart it`;
+      const correctRemotes = getCorrectRemotes?.(fault.databaseId) ?? null;
+      if (correctRemotes === null)
+        return { fix: `Correct its option --ovn${fault.databaseId}-db, and start it again.` };
+      const command = `${formatSetRemotesCommand(fault.databaseId, correctRemotes)} && sv term ovn-northd`;
+      const instruction = `It reads ${remoteKeys[fault.databaseId]} only when it starts. Set that, and restart it`;
       return advise(lab, instruction, { do: 'type', node, command });
     }
     case 'disconnected': {
-      const otherDatabasePort = fault.from === 'nb' ? 6642 : 6641;
+      const otherDatabasePort = fault.databaseId === 'nb' ? 6642 : 6641;
       return explainError(quoteLog(connectionPatternsWithoutPort(otherDatabasePort)), []);
     }
     case 'stuck':
-      return adviseSearchingLog(quoteLog([...commitLogPatterns, /commit failed/]), setup.log);
+      return adviseSearchingLog(quoteLog([...commitLogPatterns, /commit failed/]), setup.logPath);
     case 'stopped':
     case 'failing':
     case 'frozen':
@@ -119,7 +120,7 @@ function suggestRepair(
  */
 function adviseSearchingLog(quote: Quote | null, logPath: string): Advice {
   const searchHint = `To find the error in its log: \`grep 'transaction error' ${logPath}\``;
-  return { ...unknownCause(searchHint), ...(quote === null ? {} : { quote }) };
+  return { ...adviseUnknownCause(searchHint), ...(quote === null ? {} : { quote }) };
 }
 
 /**

@@ -13,8 +13,10 @@ test.each([
   ['--ovnnb-db=tcp:central:6641', false, null],
   ['--pidfile', false, null],
 ])('the servers that northd reaches with %s (shared address: %s)', (line, hasSharedAddress, servers) => {
-  const database = { ...northbound, name: 'OVN_Northbound', socket: '/var/run/ovn/nb.sock', ctl: '' };
+  const database = { ...northbound, name: 'OVN_Northbound', socket: '/var/run/ovn/nb.sock', controlSocket: '' };
   const nodeAt = (host: string) => (/\.\d$/.test(host) ? `node-${host.at(-1)}` : null);
   const { remotes } = parseNorthdStatus([], ['ovn-northd', ...line.split(' ')]);
-  expect(resolveRemotes(remotes.nb, { node: 'node-3', database, nodeAt, hasSharedAddress })).toEqual(servers);
+  expect(
+    resolveRemotes(remotes.nb, { clientNode: 'node-3', database, findNodeByAddress: nodeAt, hasSharedAddress }),
+  ).toEqual(servers);
 });

@@ -29,9 +29,9 @@ export interface NorthdResult {
 /** What is needed to resolve an OVSDB remote to a node of the lab. */
 interface RemoteFacts {
   /** The node of the client. */
-  readonly node: string;
+  readonly clientNode: string;
   readonly database: ObservedOvnDatabase;
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
   /** Whether an address that belongs to no node, e.g. a virtual IP address, can lead to the servers. */
   readonly hasSharedAddress: boolean;
 }
@@ -66,7 +66,7 @@ export class NorthdWatch implements ObserverPart {
   ) {
     this.#sources = lab.openSources(
       (options) => new NorthdSource(options, northdDaemon(ovn.northd)),
-      ({ node }) => ovn.isClient?.(node) !== true,
+      ({ node }) => ovn.isChassisOnly?.(node) !== true,
     );
     this.#faultDelays = new FaultDelays(lab);
   }
@@ -77,7 +77,7 @@ export class NorthdWatch implements ObserverPart {
 
   /** Whether northd has a process on this node. */
   isRunning(node: string): boolean {
-    return this.#sources.get(node)?.runs === true;
+    return this.#sources.get(node)?.hasProcess === true;
   }
 
   getVersion(node: string): string | null {
@@ -101,26 +101,26 @@ export class NorthdWatch implements ObserverPart {
     const instances = this.#collectInstances(nb);
     const activeNode = instances.find(({ state }) => getReportedStatus(state)?.role === 'active')?.node;
     const findInActiveLog = (patterns: readonly RegExp[]) =>
-      activeNode === undefined ? null : findLogLine(activeNode, this.ovn.northd.log, patterns);
+      activeNode === undefined ? null : findLogLine(activeNode, this.ovn.northd.logPath, patterns);
     const failedCommits = this.#failedCommitDetector.check(this.lab.now(), comparison.revision, findInActiveLog);
     // A backlog counts as stuck while its key stays the same. While commits fail, the key from the comparison changes
     // with every write, which would look like progress. So the constant key of the failed commits replaces it.
     const backlog =
       failedCommits === null
         ? comparison.backlog
-        : { ...(comparison.backlog ?? failedCommits), key: failedCommits.key };
+        : { ...(comparison.backlog ?? failedCommits), changeId: failedCommits.changeId };
     const inputs = { instances, databases: { nb, sb }, backlog };
-    const judgement = this.#faultDelays.round((isDue) => judgeNorthd(inputs, isDue));
+    const judgement = this.#faultDelays.runRound((isDue) => judgeNorthd(inputs, isDue));
     // If the Northbound has no members or no leader, it is unknown where northd should run.
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
-    const { part, predictions } = judgement;
+    const { dependency, predictions } = judgement;
     this.#hasRunAnywhere ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
     // In active-backup labs, whoever promotes another replica also starts northd there. The Northbound then does not
     // depend on any one northd, so none is listed among its `parts`.
-    const movesWithPromotion = setup.startedBy !== 'runit' && part.nodes.includes(getQuorum(nb).leader ?? '');
+    const movesWithPromotion = setup.startedBy !== 'runit' && dependency.nodes.includes(getQuorum(nb).leader ?? '');
     const isStillBeingSetUp = !this.#hasRunAnywhere;
-    const northdPart = { ...part, ...(isStillBeingSetUp ? { initial: true as const } : {}) };
+    const northdPart = { ...dependency, ...(isStillBeingSetUp ? { initial: true as const } : {}) };
     const northboundWithNorthd: DatabaseView = {
       ...nb,
       ...(movesWithPromotion ? {} : { parts: [northdPart] }),
@@ -129,7 +129,7 @@ export class NorthdWatch implements ObserverPart {
     const { clients } = this.ovn;
     // The right remotes can only be advised if northd takes them from the settings of Open vSwitch.
     const getCorrectRemotes = (id: 'nb' | 'sb') =>
-      clients?.usesOvnNb === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
+      clients?.readsRemotesFromOvs === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
     const hasNeverRun = ({ node }: Warning) => this.#sources.get(node ?? '')?.hasRun === false;
     return {
       databases: databases.map((database) => (database === nb ? northboundWithNorthd : database)),
@@ -173,9 +173,9 @@ export class NorthdWatch implements ObserverPart {
         // `clients` is only set if clients connect to the servers' own addresses.
         const hasSharedAddress = this.ovn.clients === undefined;
         return resolveRemotes(status.remotes[id], {
-          node,
+          clientNode: node,
           database,
-          nodeAt: (host) => nodes.findByAddress(host),
+          findNodeByAddress: (host) => nodes.findNameByAddress(host),
           hasSharedAddress,
         });
       };
@@ -216,17 +216,17 @@ export function resolveRemotes(remotes: readonly string[], facts: RemoteFacts): 
  */
 function resolveRemote(
   remote: string,
-  { node, database, nodeAt, hasSharedAddress }: RemoteFacts,
+  { clientNode, database, findNodeByAddress, hasSharedAddress }: RemoteFacts,
 ): readonly string[] | null {
   const [protocol, host = '', port = ''] = remote.split(':');
   if (protocol === 'unix') {
     const socketPath = host;
     if (!socketPath.startsWith('/')) return null;
-    return normalisePath(socketPath) === normalisePath(database.socket) ? [node] : [];
+    return normalisePath(socketPath) === normalisePath(database.socket) ? [clientNode] : [];
   }
   if (!isIPv4(host)) return null;
   if (wrongPorts[database.id]?.includes(port) === true) return [];
-  const serverNode = host.startsWith('127.') ? node : nodeAt(host);
+  const serverNode = host.startsWith('127.') ? clientNode : findNodeByAddress(host);
   if (serverNode !== null) return [serverNode];
   return hasSharedAddress ? null : [];
 }

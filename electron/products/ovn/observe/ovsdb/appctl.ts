@@ -25,7 +25,7 @@ export function formatSyncStatusCommand(database: ObservedOvnDatabase): string {
 /** Formats the start of every `ovn-appctl` command for a database server. */
 export function formatAppctlPrefix({
   appctl: appctlProgram = 'ovn-appctl',
-  ctl: controlSocket,
+  controlSocket,
 }: ObservedOvnDatabase): string {
   return `${appctlProgram} -t ${controlSocket}`;
 }

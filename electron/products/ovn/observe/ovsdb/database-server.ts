@@ -15,7 +15,7 @@ export interface ObservedOvnDatabase extends DatabaseInfo {
   /** The path of the ovsdb-server's socket. */
   readonly socket: string;
   /** The path of its unixctl (control) socket. */
-  readonly ctl: string;
+  readonly controlSocket: string;
   /**
    * The path of the database file. If no server listens, the file shows whether one was stopped or never existed.
    * Without this path, that is not checked.
@@ -27,9 +27,9 @@ export interface ObservedOvnDatabase extends DatabaseInfo {
    */
   readonly unstartedMarkerPath?: string;
   /** A path on the same file system as the database file, for checking free space if `file` is omitted. */
-  readonly disk?: string;
+  readonly freeSpacePath?: string;
   /** The runit service of a server in a cluster, and the product's command that starts it. */
-  readonly service?: { readonly name: string; readonly start: string };
+  readonly service?: { readonly name: string; readonly startCommand: string };
   /** The path of the server's log. */
   readonly log?: string;
   /** The name of the `ovn-appctl` command in the node, if it differs. */
@@ -46,16 +46,16 @@ export interface DatabaseServerOptions {
   /** The interval between two polls, until {@link DatabaseServer.setPollInterval} changes it. */
   readonly pollIntervalMs: number;
   /** Called when a new session begins, perhaps with a new process. Earlier responses are stale from then on. */
-  readonly onSession: () => void;
+  readonly onSessionOpened: () => void;
   /**
    * Sends the first requests of a session.
    * @throws LabError if there is no response. The session is then closed, and another one opened
    */
-  readonly begin: (monitors: OvsdbMonitors) => Promise<void>;
+  readonly sendFirstRequests: (monitors: OvsdbMonitors) => Promise<void>;
   /** Called when `sendFirstRequests` has succeeded. */
-  readonly onBegun: () => void;
+  readonly onReady: () => void;
   /** Sends the status request to the unixctl socket. Never rejects. */
-  readonly poll: (session: JsonRpcSession) => Promise<void>;
+  readonly requestStatus: (session: JsonRpcSession) => Promise<void>;
   /** Called when the server starts or stops responding or listening. */
   readonly onChange: () => void;
 }
@@ -99,11 +99,11 @@ export class DatabaseServer {
     this.#pollIntervalMs = options.pollIntervalMs;
     this.#connection = new OvsdbConnection({
       sockets,
-      socket: database.socket,
+      socketPath: database.socket,
       name: `${database.name} on ${node}`,
       now,
-      probe: serverInactivityProbe,
-      onSession: (session) => void this.#initialiseSession(session),
+      inactivityProbe: serverInactivityProbe,
+      onSessionOpened: (session) => void this.#initialiseSession(session),
       onChange: () => options.onChange(),
     });
   }
@@ -118,17 +118,17 @@ export class DatabaseServer {
   }
 
   /** Whether the server has stopped responding, or its first response is overdue. */
-  get silent(): boolean {
-    return this.#connection.silent;
+  get isUnresponsive(): boolean {
+    return this.#connection.isUnresponsive;
   }
 
   /** Whether the node reports that no process listens on the socket. */
-  get absent(): boolean {
-    return this.#connection.absent && !this.#isClosed;
+  get hasNoListener(): boolean {
+    return this.#connection.isProcessAbsent && !this.#isClosed;
   }
 
   get lastAnswerAt(): Millis | null {
-    return this.#connection.lastAnswerAt;
+    return this.#connection.lastDataAt;
   }
 
   /** The monitors of the current session, or null until the session's first requests have succeeded. */
@@ -146,7 +146,7 @@ export class DatabaseServer {
   poll(): Promise<void> {
     const session = this.#controlSession;
     // Without a control session there is nothing to do, because the next control session polls as soon as it opens.
-    if (session === null || session.closed || this.#isClosed) return Promise.resolve();
+    if (session === null || session.isClosed || this.#isClosed) return Promise.resolve();
     this.#pollInFlight ??= this.#pollOnce(session).finally(() => {
       this.#pollInFlight = null;
       this.pollWithin(this.#pollIntervalMs);
@@ -184,19 +184,19 @@ export class DatabaseServer {
 
   /** Prepares a new session on the database socket, and lets the caller send its first requests. */
   async #initialiseSession(session: JsonRpcSession): Promise<void> {
-    const { onSession, begin, onBegun } = this.options;
+    const { onSessionOpened, sendFirstRequests, onReady } = this.options;
     const monitors = new OvsdbMonitors(session);
     this.#monitors = null;
-    onSession();
+    onSessionOpened();
     try {
       // Without this request a server closes the connections of its clients when it joins a cluster (ovsdb-server(7),
       // `set_db_change_aware`).
       await session.call('set_db_change_aware', [true], firstResponseTimeoutMs);
-      await begin(monitors);
+      await sendFirstRequests(monitors);
       this.#monitors = monitors;
       this.#wasEverReady = true;
       this.#openControlConnection();
-      onBegun();
+      onReady();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // After this, the connection opens the next session.
@@ -210,12 +210,12 @@ export class DatabaseServer {
     if (this.#controlConnection !== null || this.#isClosed) return;
     this.#controlConnection = new OvsdbConnection({
       sockets,
-      socket: database.ctl,
+      socketPath: database.controlSocket,
       name: `${pollCommand} of ${database.name} on ${node}`,
       now,
       // Only the database connection is probed. Data on this connection counts as activity for that probe.
-      probe: null,
-      onSession: (session) => {
+      inactivityProbe: null,
+      onSessionOpened: (session) => {
         this.#controlSession = session;
         void this.poll();
       },
@@ -226,6 +226,6 @@ export class DatabaseServer {
 
   async #pollOnce(session: JsonRpcSession): Promise<void> {
     this.#polledAt = this.options.now();
-    await this.options.poll(session);
+    await this.options.requestStatus(session);
   }
 }

@@ -24,7 +24,7 @@ export class DiskSource extends PolledSource {
    * Whether the file is on a file system without free blocks. The file can then only grow to the end of its last block.
    */
   isFull(file: string): boolean {
-    return this.open && this.#filesOnFullDisk.includes(file);
+    return this.isActive && this.#filesOnFullDisk.includes(file);
   }
 
   protected async pollOnce(): Promise<void> {

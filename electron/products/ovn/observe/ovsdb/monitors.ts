@@ -8,7 +8,7 @@ export interface TableRequest {
   /** Conditions as in RFC 7047, e.g. `[['type', '==', 'geneve']]`. By default, all rows are monitored. */
   readonly where?: readonly (readonly [string, string, string])[];
   /** The columns that are sets, i.e. that may hold more than one element. */
-  readonly sets?: readonly string[];
+  readonly setColumns?: readonly string[];
 }
 
 export type TableRequests = Readonly<Record<string, TableRequest>>;
@@ -18,17 +18,17 @@ export type TableRequests = Readonly<Record<string, TableRequest>>;
  * per session, because it consumes all notifications.
  */
 export class OvsdbMonitors {
-  readonly #listeners = new Map<string, { readonly update: (updates: Json) => void; readonly end: () => void }>();
+  readonly #listeners = new Map<string, { readonly onUpdate: (updates: Json) => void; readonly onEnd: () => void }>();
 
   constructor(private readonly session: JsonRpcSession) {
     session.onNotify((method, params) => {
       if (!Array.isArray(params)) return;
       const [id, updates] = params as readonly Json[];
       const listener = this.#listeners.get(JSON.stringify(id));
-      if (method === 'update2') listener?.update(updates ?? {});
+      if (method === 'update2') listener?.onUpdate(updates ?? {});
       if (method !== 'monitor_canceled') return;
       this.#listeners.delete(JSON.stringify(id));
-      listener?.end();
+      listener?.onEnd();
     });
   }
 
@@ -39,7 +39,7 @@ export class OvsdbMonitors {
    *   (ovsdb-server(7), 4.1.7)
    * @throws LabError 'source/silent' | 'source/unreadable'
    */
-  async follow(
+  async monitor(
     database: string,
     requests: TableRequests,
     onChange: (tables: OvsdbTables) => void,
@@ -48,7 +48,7 @@ export class OvsdbMonitors {
   ): Promise<OvsdbTables> {
     const id = ['quorate', database];
     const setColumnsByTable = Object.fromEntries(
-      Object.entries(requests).map(([table, { sets }]) => [table, sets ?? []]),
+      Object.entries(requests).map(([table, { setColumns }]) => [table, setColumns ?? []]),
     );
     const tables = new OvsdbTables(setColumnsByTable);
     const monitorRequests = Object.fromEntries(
@@ -68,7 +68,7 @@ export class OvsdbMonitors {
       tables.apply(updates);
       onChange(tables);
     };
-    this.#listeners.set(JSON.stringify(id), { update: onUpdate, end: onEnd });
+    this.#listeners.set(JSON.stringify(id), { onUpdate, onEnd });
     tables.apply(await this.session.call('monitor_cond', [database, id, monitorRequests], timeoutMs));
     for (const updates of queuedUpdates) tables.apply(updates);
     hasInitialContents = true;
@@ -77,7 +77,7 @@ export class OvsdbMonitors {
 
   cancel(database: string): void {
     const id = ['quorate', database];
-    if (!this.#listeners.delete(JSON.stringify(id)) || this.session.closed) return;
+    if (!this.#listeners.delete(JSON.stringify(id)) || this.session.isClosed) return;
     // The response can be ignored, because later updates have no listener.
     this.session.call('monitor_cancel', [id], 5000).catch(() => undefined);
   }

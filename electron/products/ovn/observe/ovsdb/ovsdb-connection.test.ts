@@ -33,11 +33,11 @@ function connect(use: InactivityProbe | null = null, timeoutFactor = 1): OvsdbCo
   };
   connection = new OvsdbConnection({
     sockets: { open, timeoutFactor } as unknown as NodeSockets,
-    socket: '/run/db.sock',
+    socketPath: '/run/db.sock',
     name: 'OVN_Northbound on node-1',
     now: () => Date.now(),
-    probe: use,
-    onSession: () => {},
+    inactivityProbe: use,
+    onSessionOpened: () => {},
     onChange: () => void changes.push(connection.answers),
   });
   return connection;
@@ -66,7 +66,7 @@ test('a connection is in the state `asking` until the first data, or until somet
   opened = [];
   connect();
   opened[0]?.absent();
-  expect([connection.asking, connection.absent]).toEqual([false, true]);
+  expect([connection.asking, connection.isProcessAbsent]).toEqual([false, true]);
 
   connection.close();
   opened = [];
@@ -135,9 +135,9 @@ test('a server that already hangs is silent 3 s after it was reached, however lo
   await vi.advanceTimersByTimeAsync(5000);
   opened[0]?.listening();
   await vi.advanceTimersByTimeAsync(2900);
-  expect([connection.asking, connection.silent, changes]).toEqual([true, false, []]);
+  expect([connection.asking, connection.isUnresponsive, changes]).toEqual([true, false, []]);
   await vi.advanceTimersByTimeAsync(200);
-  expect([connection.asking, connection.silent, changes]).toEqual([false, true, [false]]);
+  expect([connection.asking, connection.isUnresponsive, changes]).toEqual([false, true, [false]]);
   answer();
-  expect([connection.answers, connection.silent]).toEqual([true, false]);
+  expect([connection.answers, connection.isUnresponsive]).toEqual([true, false]);
 });

@@ -14,17 +14,17 @@ export interface InactivityProbe {
 export interface OvsdbConnectionOptions {
   readonly sockets: NodeSockets;
   /** The path of a Unix socket in the node. */
-  readonly socket: string;
+  readonly socketPath: string;
   /** The connection's name in messages, e.g. `OVN_Northbound on node-1`. */
   readonly name: string;
   readonly now: () => Millis;
   /** The inactivity probe, or null to never send an `echo`. */
-  readonly probe: InactivityProbe | null;
+  readonly inactivityProbe: InactivityProbe | null;
   /**
    * Called with each new session. The socket may not exist yet. The session's requests are then sent as soon as it
    * does.
    */
-  readonly onSession: (session: JsonRpcSession) => void;
+  readonly onSessionOpened: (session: JsonRpcSession) => void;
   /** Called when data has arrived. */
   readonly onData?: () => void;
   /** Called when `answers`, `asking` or `isProcessAbsent` has changed. */
@@ -65,7 +65,7 @@ export class OvsdbConnection {
   }
 
   /** Whether no process listens on the socket. False while that is unknown. */
-  get absent(): boolean {
+  get isProcessAbsent(): boolean {
     return this.#isProcessAbsent;
   }
 
@@ -81,12 +81,12 @@ export class OvsdbConnection {
   }
 
   /** Whether the process has stopped responding, or its first response is overdue. */
-  get silent(): boolean {
+  get isUnresponsive(): boolean {
     return !this.#answers && (this.#isFirstDataOverdue || this.#lastDataAt !== null);
   }
 
   /** When data was last received. The value is kept after the connection breaks. */
-  get lastAnswerAt(): Millis | null {
+  get lastDataAt(): Millis | null {
     return this.#lastDataAt;
   }
 
@@ -106,8 +106,8 @@ export class OvsdbConnection {
 
   /** Opens the socket and starts a session on it. All incoming data passes through `#onText` first. */
   #open(): void {
-    const { sockets, socket, name } = this.options;
-    const stream = sockets.open(socket);
+    const { sockets, socketPath, name } = this.options;
+    const stream = sockets.open(socketPath);
     stream.onListening(() => this.#startFirstDataTimeout());
     stream.onAbsent(() => {
       this.#isProcessAbsent = true;
@@ -120,13 +120,13 @@ export class OvsdbConnection {
     const session = new JsonRpcSession(name, monitoredStream, nodeTimers);
     this.#session = session;
     session.onClose(() => this.#onSessionEnd());
-    this.options.onSession(session);
+    this.options.onSessionOpened(session);
   }
 
   /** Starts the timeout for the first data, once a process listens on the socket. */
   #startFirstDataTimeout(): void {
-    const { probe, sockets, onChange } = this.options;
-    if (probe === null || !this.asking) return;
+    const { inactivityProbe, sockets, onChange } = this.options;
+    if (inactivityProbe === null || !this.asking) return;
     const markOverdue = () => {
       this.#isFirstDataOverdue = true;
       onChange();
@@ -160,16 +160,17 @@ export class OvsdbConnection {
    * the outstanding `echo` has timed out. If neither is due when the timer fires, it is set again.
    */
   #scheduleProbe(): void {
-    const { probe, now, sockets } = this.options;
-    if (probe === null || this.#isClosed) return;
-    const timeoutMs = probe.timeoutMs * sockets.timeoutFactor;
-    const dueAt = this.#echoSentAt === null ? (this.#lastDataAt ?? now()) + probe.idleMs : this.#echoSentAt + timeoutMs;
+    const { inactivityProbe, now, sockets } = this.options;
+    if (inactivityProbe === null || this.#isClosed) return;
+    const timeoutMs = inactivityProbe.timeoutMs * sockets.timeoutFactor;
+    const dueAt =
+      this.#echoSentAt === null ? (this.#lastDataAt ?? now()) + inactivityProbe.idleMs : this.#echoSentAt + timeoutMs;
     const hasEchoTimedOut = () => this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs;
     this.#setTimer(Math.max(1, dueAt - now()), () => {
       // The extra timer of 0 ms lets Node first read a response that arrived while Quorate itself was busy.
       if (hasEchoTimedOut()) this.#setTimer(0, () => this.#onProbeTimeout());
       else {
-        const isEchoDue = this.#echoSentAt === null && now() - (this.#lastDataAt ?? now()) >= probe.idleMs;
+        const isEchoDue = this.#echoSentAt === null && now() - (this.#lastDataAt ?? now()) >= inactivityProbe.idleMs;
         if (isEchoDue) {
           this.#echoSentAt = now();
           // Any data counts as a response, so the result of this call does not matter, and its own timeout is long.

@@ -46,7 +46,7 @@ export class ServerFiles {
     return this.#error;
   }
 
-  get reading(): boolean {
+  get isReading(): boolean {
     return this.#isReading;
   }
 

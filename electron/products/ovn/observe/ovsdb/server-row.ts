@@ -29,7 +29,7 @@ export function serverRowRequest(name: string): TableRequests {
 
 /** Returns the row of the monitored database, or null while the server does not have this database. */
 export function readServerRow(tables: OvsdbTables): ServerRow | null {
-  const [row] = tables.table('Database').values();
+  const [row] = tables.getTable('Database').values();
   return row === undefined ? null : readRow(row);
 }
 

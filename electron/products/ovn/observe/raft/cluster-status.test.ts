@@ -16,16 +16,16 @@ describe('readClusterStatus', () => {
       term: 1,
       leader: 'self',
       vote: 'self',
-      electionTimer: 1000,
+      electionTimerMs: 1000,
       ledFor: 99330,
       log: '[2, 26]',
       lastIndex: 25,
       notCommitted: 0,
       connections: ['<-e93e', '->e93e', '<-fb82', '->fb82'],
       servers: [
-        { id: 'fb82', address: 'tcp:172.28.31.13:6643', matchIndex: 25, lastMessage: 91 },
-        { id: 'bef7', address: 'tcp:172.28.31.11:6643', matchIndex: 25, lastMessage: null },
-        { id: 'e93e', address: 'tcp:172.28.31.12:6643', matchIndex: 25, lastMessage: 90 },
+        { id: 'fb82', address: 'tcp:172.28.31.13:6643', matchIndex: 25, lastMessageAgeMs: 91 },
+        { id: 'bef7', address: 'tcp:172.28.31.11:6643', matchIndex: 25, lastMessageAgeMs: null },
+        { id: 'e93e', address: 'tcp:172.28.31.12:6643', matchIndex: 25, lastMessageAgeMs: 90 },
       ],
     });
   });
@@ -56,7 +56,7 @@ describe('readClusterStatus', () => {
     const status = parseRaftClusterStatus(recorded(name));
     expect(status.servers).toHaveLength(name === 'nb-5nodes' ? 5 : 3);
     expect(status.servers).toContainEqual(expect.objectContaining({ id: status.serverId, address: status.address }));
-    expect(status.electionTimer).toBe(1000);
+    expect(status.electionTimerMs).toBe(1000);
   });
 
   test('fails with other output, and keeps it in the error', () => {

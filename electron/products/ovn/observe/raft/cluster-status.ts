@@ -22,7 +22,7 @@ export interface ClusterStatus {
   readonly leader: string | null;
   readonly vote: string | null;
   /** In milliseconds. */
-  readonly electionTimer: number | null;
+  readonly electionTimerMs: number | null;
   /** The milliseconds since the server won its election, or null if it is not the leader. */
   readonly ledFor: number | null;
   /** The range of the log as printed, e.g. `[2, 1403]`. The second number is one past the last entry. */
@@ -48,14 +48,18 @@ export interface ListedServer {
    * The milliseconds since the server's last message. Only meaningful on a leader, because followers do not send
    * messages to each other.
    */
-  readonly lastMessage: number | null;
+  readonly lastMessageAgeMs: number | null;
 }
 
 /** Whether two statuses differ in nothing but their elapsed times. */
 export const isSameStatus = (a: ClusterStatus, b: ClusterStatus): boolean => withoutTimes(a) === withoutTimes(b);
 
 const withoutTimes = (status: ClusterStatus): string =>
-  JSON.stringify({ ...status, ledFor: 0, servers: status.servers.map((server) => ({ ...server, lastMessage: 0 })) });
+  JSON.stringify({
+    ...status,
+    ledFor: 0,
+    servers: status.servers.map((server) => ({ ...server, lastMessageAgeMs: 0 })),
+  });
 
 /**
  * Matches an indented line such as `03a5 (03a5 at tcp:172.28.31.11:6643) next_index=9 match_index=8 last msg 200 ms
@@ -94,7 +98,7 @@ export function parseRaftClusterStatus(text: string): ClusterStatus {
     term: integerField('Term'),
     leader: field('Leader'),
     vote: field('Vote'),
-    electionTimer: integerField('Election timer'),
+    electionTimerMs: integerField('Election timer'),
     ledFor: integerField('Last Election won'),
     log: field('Log'),
     lastIndex: logEnd === null ? null : logEnd - 1,
@@ -108,7 +112,7 @@ export function parseRaftClusterStatus(text: string): ClusterStatus {
           id,
           address,
           matchIndex: parseInteger(/ match_index=(\d+)/.exec(rest)?.[1]),
-          lastMessage: parseInteger(/ last msg (\d+) ms ago/.exec(rest)?.[1]),
+          lastMessageAgeMs: parseInteger(/ last msg (\d+) ms ago/.exec(rest)?.[1]),
         },
       ];
     }),

@@ -10,7 +10,7 @@ const database = {
   ...ovsdbRaft,
   name: 'OVN_Northbound',
   socket: '/run/nb.sock',
-  ctl: '/run/nb.ctl',
+  controlSocket: '/run/nb.ctl',
 } as const;
 
 interface Question {
@@ -88,7 +88,7 @@ afterEach(() => {
 });
 
 test('reports a role together with the status that belongs to it', () => {
-  expect([source.answers, source.rank, source.status?.term]).toEqual([true, 2, 3]);
+  expect([source.answers, source.freshnessRank, source.status?.term]).toEqual([true, 2, 3]);
   expect(changes.at(-1)).toBe('row');
 });
 

@@ -67,15 +67,15 @@ export class DatabaseSource {
       ...options,
       pollCommand: 'cluster/status',
       pollIntervalMs: 3000,
-      onSession: () => this.#resetForNewSession(),
-      begin: (monitors) => this.#monitorRow(monitors),
-      onBegun: () => {
+      onSessionOpened: () => this.#resetForNewSession(),
+      sendFirstRequests: (monitors) => this.#monitorRow(monitors),
+      onReady: () => {
         this.files.refresh();
         this.#handleRow(this.#readRow());
       },
-      poll: (session) => this.#pollStatus(session),
+      requestStatus: (session) => this.#pollStatus(session),
       onChange: () => {
-        if (this.#server.absent) this.files.refresh();
+        if (this.#server.hasNoListener) this.files.refresh();
         options.onChange('row');
       },
     });
@@ -98,7 +98,7 @@ export class DatabaseSource {
 
   /** Whether no server listens on this node, and its files, which show the reason, have been read. */
   get absent(): boolean {
-    return this.#server.absent && this.files.settled;
+    return this.#server.hasNoListener && this.files.settled;
   }
 
   /** When the server last responded. Null until it has sent the row of its database. */
@@ -138,7 +138,7 @@ export class DatabaseSource {
    * is known to be absent, has responded earlier, or has timed out.
    */
   get settled(): boolean {
-    if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.silent;
+    if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.isUnresponsive;
     const needsStatus = this.#row?.model === 'clustered' && !this.#hasLeftCluster;
     return !needsStatus || this.#statusAt !== null;
   }
@@ -146,7 +146,7 @@ export class DatabaseSource {
   /**
    * How current the server's contents are. 2: it is the leader. 1: it is connected to a majority. 0: it may be stale.
    */
-  get rank(): 0 | 1 | 2 {
+  get freshnessRank(): 0 | 1 | 2 {
     if (this.#row?.leads === true) return 2;
     return this.#row?.connected === true ? 1 : 0;
   }
@@ -187,7 +187,7 @@ export class DatabaseSource {
 
   async #monitorRow(monitors: OvsdbMonitors): Promise<void> {
     const request = serverRowRequest(this.options.database.name);
-    this.#serverTables = await monitors.follow(
+    this.#serverTables = await monitors.monitor(
       '_Server',
       request,
       () => this.#handleRow(this.#readRow()),

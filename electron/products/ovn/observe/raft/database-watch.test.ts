@@ -12,27 +12,27 @@ const nodes: readonly WatchedNode[] = [1, 2, 3].map((number) => ({
   id: String(number),
   name: `node-${number}`,
   state: 'running',
-  since: 0,
-  detached: [],
+  startedAt: 0,
+  disconnectedAddresses: [],
 }));
 
 function watch(raft: FakeRaft, onChange = () => {}): RaftDatabaseWatch {
   const made = new RaftDatabaseWatch(
-    { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' },
+    { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', controlSocket: '/nb.ctl' },
     {
       sockets: (id) => raft.sockets(Number(id)),
       now: () => Date.now(),
-      surroundings: {
-        nodeAt: (address) => `node-${/31\.1(\d)/.exec(address)?.[1]}`,
-        nodeAnswers: () => true,
-        memberRole: () => null,
+      context: {
+        findNodeByAddress: (address) => `node-${/31\.1(\d)/.exec(address)?.[1]}`,
+        isNodeResponding: () => true,
+        getMemberRole: () => null,
         isDiskFull: () => false,
       },
       onChange,
-      onConfirm: () => {},
+      onUnchanged: () => {},
     },
   );
-  made.nodes(nodes);
+  made.setNodes(nodes);
   return made;
 }
 
@@ -44,13 +44,13 @@ async function timeUntilNoticed(breakIt: (raft: FakeRaft) => void, healthyFor: n
   // On a busy machine an answer takes this long.
   const raft = new FakeRaft(100);
   const watched = watch(raft);
-  const canLose = () => getQuorum(watched.view()).canLose;
+  const canLose = () => getQuorum(watched.getView()).canLose;
   await vi.advanceTimersByTimeAsync(10_000 + healthyFor);
   expect(canLose()).toBe(1);
   breakIt(raft);
   let ms = 0;
   for (; canLose() > 0 && ms < 5000; ms += 10) await vi.advanceTimersByTimeAsync(10);
-  const impaired = watched.view().replicas.flatMap((replica) => replica.impaired?.cause ?? []);
+  const impaired = watched.getView().replicas.flatMap((replica) => replica.impaired?.cause ?? []);
   watched.close();
   return { ms, impaired };
 }
@@ -73,10 +73,12 @@ test('a leader that is cut off hears nobody, which is no fault of the others', a
   const watched = watch(raft);
   await vi.advanceTimersByTimeAsync(10_000);
   for (const follower of [2, 3]) raft.cut(follower);
-  watched.nodes(nodes.map((node) => (node.name === 'node-1' ? { ...node, detached: ['172.28.31.11'] } : node)));
+  watched.setNodes(
+    nodes.map((node) => (node.name === 'node-1' ? { ...node, disconnectedAddresses: ['172.28.31.11'] } : node)),
+  );
   await vi.advanceTimersByTimeAsync(3000);
-  expect(watched.view().replicas.map(({ cut, impaired }) => ({ cut, impaired }))).toEqual([{ cut: true }, {}, {}]);
-  expect(getQuorum(watched.view())).toMatchObject({ state: 'no-leader', answering: 2 });
+  expect(watched.getView().replicas.map(({ cut, impaired }) => ({ cut, impaired }))).toEqual([{ cut: true }, {}, {}]);
+  expect(getQuorum(watched.getView())).toMatchObject({ state: 'no-leader', answering: 2 });
   watched.close();
 });
 

@@ -17,16 +17,16 @@ import { buildRaftReplica } from './replica.ts';
 
 /** The facts that the observer of a Raft database needs from other sources. */
 export interface RaftWatchContext {
-  nodeAt(address: string): string | null;
-  nodeAnswers(node: string): boolean;
-  memberRole(node: string): string | null;
+  findNodeByAddress(address: string): string | null;
+  isNodeResponding(node: string): boolean;
+  getMemberRole(node: string): string | null;
   /** Whether the product's list of members says that this node has servers of the Northbound and the Southbound. */
   isCentral?(node: string): boolean;
   isDiskFull(node: string, database: ObservedOvnDatabase): boolean;
   /** Whether the node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
   /** The milliseconds that slow links add to a round trip (see `KnownLinks.slowest`). */
-  linkDelay?(): number;
+  getLinkDelayMs?(): number;
 }
 
 /**
@@ -57,10 +57,10 @@ export class RaftDatabaseWatch {
     private readonly options: {
       readonly sockets: (nodeId: string) => NodeSockets;
       readonly now: () => Millis;
-      readonly surroundings: RaftWatchContext;
+      readonly context: RaftWatchContext;
       readonly onChange: () => void;
       /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
-      readonly onConfirm: () => void;
+      readonly onUnchanged: () => void;
     },
   ) {
     const { sockets, now } = options;
@@ -83,12 +83,12 @@ export class RaftDatabaseWatch {
   }
 
   /** Sets the nodes whose servers are observed. */
-  nodes(nodes: readonly WatchedNode[]): void {
-    this.#sources.set(nodes);
+  setNodes(nodes: readonly WatchedNode[]): void {
+    this.#sources.syncWithNodes(nodes);
     this.#handleSourceChange('row');
   }
 
-  view(): DatabaseView {
+  getView(): DatabaseView {
     this.#view ??= this.#buildView();
     return this.#view;
   }
@@ -97,8 +97,8 @@ export class RaftDatabaseWatch {
    * Whether every problem that the leader reports is confirmed, and no server's files are still being read to find a
    * cause.
    */
-  get isJudged(): boolean {
-    return !this.#leaderView.isUnconfirmed && this.sources.every(({ files }) => !files.reading);
+  get isDiagnosisComplete(): boolean {
+    return !this.#leaderView.hasUnconfirmedProblem && this.sources.every(({ files }) => !files.isReading);
   }
 
   /**
@@ -106,10 +106,10 @@ export class RaftDatabaseWatch {
    * - A server works, but a failed write has left its database file incomplete, so it cannot start again.
    * - The leader's disk is full.
    */
-  warnings(): readonly Warning[] {
+  listWarnings(): readonly Warning[] {
     const { database } = this;
     const { id, short } = database;
-    return this.view().replicas.flatMap(({ node, answers, impaired }): readonly Warning[] => {
+    return this.getView().replicas.flatMap(({ node, answers, impaired }): readonly Warning[] => {
       const error = this.#sources.get(node)?.files.error;
       if (!answers || impaired !== undefined) return [];
       if (error?.operation === 'write') {
@@ -124,11 +124,11 @@ export class RaftDatabaseWatch {
   }
 
   asking(node: string): boolean {
-    return this.#sources.asking(node);
+    return this.#sources.isAwaitingFirstResponse(node);
   }
 
   /** Discards the cached view, because something in {@link RaftWatchContext} has changed. */
-  refresh(): void {
+  invalidateView(): void {
     this.#view = null;
   }
 
@@ -151,7 +151,7 @@ export class RaftDatabaseWatch {
     this.#updateLeader();
     const isElecting = this.#electingSince !== null;
     const isStillHealthy = hadNoProblems && this.#leaderView.hasNoProblems && !isElecting;
-    if (change === 'same' && isStillHealthy) return this.options.onConfirm();
+    if (change === 'same' && isStillHealthy) return this.options.onUnchanged();
     if (change === 'row' || change === 'status') this.#trackElection();
     if (change === 'row') for (const source of this.sources) void source.poll();
     this.options.onChange();
@@ -175,8 +175,8 @@ export class RaftDatabaseWatch {
       (source) => source.status?.status !== 'failed' && !this.#isCut(source),
     );
     const leader = workingLeaders.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
-    if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
-    else this.#leaderView.record(leader.status, leader.statusAt, this.options.surroundings.linkDelay?.());
+    if (leader?.status == null || leader.statusAt === null) this.#leaderView.reset();
+    else this.#leaderView.record(leader.status, leader.statusAt, this.options.context.getLinkDelayMs?.());
     if (this.#leader !== leader) {
       this.#leader?.setPollInterval(pollIntervalMs.stable);
       this.#leader = leader;
@@ -193,7 +193,7 @@ export class RaftDatabaseWatch {
 
   /** Whether the engine has disconnected the server's node from the network that has its Raft address. */
   #isCut({ node, status }: DatabaseSource): boolean {
-    const detached = this.#sources.nodes.find(({ name }) => name === node)?.detached ?? [];
+    const detached = this.#sources.nodes.find(({ name }) => name === node)?.disconnectedAddresses ?? [];
     return status?.address != null && detached.includes(parseRaftHost(status.address));
   }
 
@@ -206,7 +206,7 @@ export class RaftDatabaseWatch {
    * observer since they stopped.
    */
   #isSuspectedHung({ serverId, lastAnswerAt }: DatabaseSource): boolean {
-    return serverId !== null && this.#leaderView.isMissing(serverId, lastAnswerAt ?? 0);
+    return serverId !== null && this.#leaderView.isUnreachableAndUnresponsive(serverId, lastAnswerAt ?? 0);
   }
 
   /**
@@ -216,14 +216,14 @@ export class RaftDatabaseWatch {
    */
   #trackElection(): void {
     const { now } = this.options;
-    const quorum = getQuorum(this.view());
+    const quorum = getQuorum(this.getView());
     const previousLeaderlessSince = this.#leaderlessTimer.since;
     this.#leaderlessTimer.record(quorum.leader !== null, now());
     if (previousLeaderlessSince !== this.#leaderlessTimer.since) this.#view = null;
 
     const getNamedLeader = (replica: DatabaseView['replicas'][number]) =>
       replica.leads ? replica.node : replica.leader;
-    const hasVoterWithoutLeader = this.view().replicas.some(
+    const hasVoterWithoutLeader = this.getView().replicas.some(
       (replica) => replica.answers && replica.votes === true && getNamedLeader(replica) === null,
     );
     const isElectionOver = quorum.leader !== null && quorum.disagreement === null && !hasVoterWithoutLeader;
@@ -253,32 +253,32 @@ export class RaftDatabaseWatch {
    * clusters, and adds the failures that broken links or a full disk on the leader will cause.
    */
   #buildView(): DatabaseView {
-    const { surroundings } = this.options;
+    const { context } = this.options;
     const { id, title, short, protocol, traits, ports } = this.database;
     const isProductsOwnDatabase = id === 'cluster';
     const replicas = this.#sources.nodes.map((node) => {
-      const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
+      const isUnjoined = node.state === 'running' && context.isUnjoined?.(node.name) === true;
       // For a node that is in no cluster, the source is ignored, because its values belong to a cluster that the node
       // has left.
       const source = isUnjoined ? undefined : this.#sources.get(node.name);
       const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !isHung;
       // The service `central` only covers the Northbound and the Southbound.
-      const isListedAsCentral = !isProductsOwnDatabase && surroundings.isCentral?.(node.name) === true;
+      const isListedAsCentral = !isProductsOwnDatabase && context.isCentral?.(node.name) === true;
       const expectedOrUnknown = isListedAsCentral ? true : null;
       return buildRaftReplica({
         node: node.name,
-        state: node.state,
-        detached: node.detached,
+        nodeState: node.state,
+        disconnectedAddresses: node.disconnectedAddresses,
         answers: answers || isUnjoined,
         asking: !isUnjoined && this.asking(node.name),
-        absent: source?.absent ?? false,
-        nodeAnswers: surroundings.nodeAnswers(node.name),
+        isSocketClosed: source?.absent ?? false,
+        nodeAnswers: context.isNodeResponding(node.name),
         lastAnswerAt: source?.lastAnswerAt ?? null,
-        row: source?.row ?? null,
-        status: source?.status ?? null,
+        serverRow: source?.row ?? null,
+        clusterStatus: source?.status ?? null,
         // Whether the node should have a server. Its database file decides, once that has been read.
-        isExpected: source?.files.hasDatabase ?? expectedOrUnknown,
+        isServerExpected: source?.files.hasDatabase ?? expectedOrUnknown,
         impaired:
           source?.files.settled === true && node.state === 'running'
             ? diagnoseRaftImpairment({
@@ -287,18 +287,18 @@ export class RaftDatabaseWatch {
                 answers,
                 leader: this.#leader?.node ?? null,
                 status: source.status?.status ?? null,
-                problem: this.#getProblem(source),
-                error: source.files.error,
-                isDiskFull: source.row?.model === 'clustered' && surroundings.isDiskFull(node.name, this.database),
+                problemSeenByLeader: this.#getProblem(source),
+                loggedError: source.files.error,
+                isDiskFull: source.row?.model === 'clustered' && context.isDiskFull(node.name, this.database),
               })
             : null,
         hasLeftCluster: source?.hasLeftCluster ?? false,
         // The roles in the product's list of members do not apply to OVN's databases.
-        memberRole: isProductsOwnDatabase ? surroundings.memberRole(node.name) : null,
-        nodeAt: (address) => surroundings.nodeAt(address),
+        memberRole: isProductsOwnDatabase ? context.getMemberRole(node.name) : null,
+        findNodeByAddress: (address) => context.findNodeByAddress(address),
       });
     });
-    const electionTimers = this.sources.flatMap((source) => source.status?.electionTimer ?? []);
+    const electionTimers = this.sources.flatMap((source) => source.status?.electionTimerMs ?? []);
     const view = {
       id,
       title,
@@ -319,6 +319,6 @@ export class RaftDatabaseWatch {
 
   #findLeaderWithFullDisk(): string | null {
     const node = this.#leader?.node;
-    return node !== undefined && this.options.surroundings.isDiskFull(node, this.database) ? node : null;
+    return node !== undefined && this.options.context.isDiskFull(node, this.database) ? node : null;
   }
 }

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { northbound } from '../../info.ts';
-import { diagnoseRaftImpairment, type ServerProblems } from './impairment.ts';
+import { diagnoseRaftImpairment, type RaftServerEvidence } from './impairment.ts';
 
-const healthy: ServerProblems = {
+const healthy: RaftServerEvidence = {
   node: 'node-2',
-  database: { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' },
+  database: { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', controlSocket: '/nb.ctl' },
   leader: 'node-1',
   answers: true,
   status: 'cluster member',
-  problem: null,
-  error: null,
+  problemSeenByLeader: null,
+  loggedError: null,
   isDiskFull: false,
 };
 const quote = { node: 'node-2', text: 'the line' };
@@ -22,21 +22,25 @@ const damaged = {
 
 test.each([
   ['nothing is wrong', {}, null],
-  ['its disk was full, but the leader reports no problem any more', { error: full }, null],
-  ['its disk is full', { problem: 'unreachable', error: full }, 'node-2 cannot write to OVN NB: disk full'],
+  ['its disk was full, but the leader reports no problem any more', { loggedError: full }, null],
+  [
+    'its disk is full',
+    { problemSeenByLeader: 'unreachable', loggedError: full },
+    'node-2 cannot write to OVN NB: disk full',
+  ],
   [
     'it was the leader when its disk became full',
-    { status: 'failed', error: full },
+    { status: 'failed', loggedError: full },
     'node-2 cannot write to OVN NB: disk full',
   ],
   [
     'the leader receives nothing from it',
-    { problem: 'unreachable' },
+    { problemSeenByLeader: 'unreachable' },
     'node-2 does not respond to node-1, which leads OVN NB',
   ],
   [
     'it is behind',
-    { problem: 'behind' },
+    { problemSeenByLeader: 'behind' },
     'The copy of OVN NB on node-2 is out of date and does not catch up with node-1',
   ],
   ['its disk is full, and nothing was written yet', { isDiskFull: true }, 'node-2 cannot write to OVN NB: disk full'],
@@ -44,20 +48,20 @@ test.each([
   ['it does not respond', { answers: false }, null],
   [
     'a sync has failed',
-    { problem: 'unreachable', error: { operation: 'sync', reason: 'Input/output error', quote } },
+    { problemSeenByLeader: 'unreachable', loggedError: { operation: 'sync', reason: 'Input/output error', quote } },
     'node-2 could not sync its file of OVN NB, and has stopped answering the leader',
   ],
   [
     'its file is gone',
     {
       answers: false,
-      error: { operation: 'open', reason: 'I/O error: /nb.db: open failed (No such file or directory)', quote },
+      loggedError: { operation: 'open', reason: 'I/O error: /nb.db: open failed (No such file or directory)', quote },
     },
     'OVN NB does not start on node-2, because its file is missing',
   ],
   [
     'it cannot start',
-    { answers: false, error: damaged },
+    { answers: false, loggedError: damaged },
     'OVN NB does not start on node-2, because its file is damaged',
   ],
 ] as const)('the reason why a server cannot vote, if %s', (_, more, message) => {
@@ -65,8 +69,8 @@ test.each([
 });
 
 test.each([
-  [{ answers: false, error: { operation: 'open', reason: 'open failed (Permission denied)', quote } }],
-  [{ status: 'failed', error: { operation: 'write', reason: 'Input/output error', quote } }],
+  [{ answers: false, loggedError: { operation: 'open', reason: 'open failed (Permission denied)', quote } }],
+  [{ status: 'failed', loggedError: { operation: 'write', reason: 'Input/output error', quote } }],
 ] as const)('an error that is not recognised is quoted, and gets no repair: %j', (more) => {
   const { fix, remedies, quote: shown } = diagnoseRaftImpairment({ ...healthy, ...more }) ?? {};
   expect([fix, remedies, shown]).toEqual(['The cause is not known.', undefined, quote]);

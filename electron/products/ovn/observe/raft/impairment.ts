@@ -1,6 +1,6 @@
 import type { Impairment } from '../../../../../shared/model/database.ts';
 import type { Advice, AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { formatAppctlCommand, formatServerRestartCommand } from '../ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
@@ -10,7 +10,7 @@ import { noSpaceReason, type LoggedError } from '../ovsdb/server-log.ts';
 const corruptionPattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
 /** The evidence about what may be wrong with one server of a Raft database. */
-export interface ServerProblems {
+export interface RaftServerEvidence {
   readonly node: string;
   readonly database: ObservedOvnDatabase;
   /** The leader's node, or null while there is no leader. */
@@ -18,8 +18,8 @@ export interface ServerProblems {
   readonly answers: boolean;
   /** The status that the server itself reports, e.g. `failed`. */
   readonly status: string | null;
-  readonly problem: FollowerProblem | null;
-  readonly error: LoggedError | null;
+  readonly problemSeenByLeader: FollowerProblem | null;
+  readonly loggedError: LoggedError | null;
   readonly isDiskFull: boolean;
 }
 
@@ -33,16 +33,16 @@ export interface ServerProblems {
  * - The leader sees a problem: the cause is a disk error if there is one. Otherwise the follower is unreachable or
  *   behind.
  */
-export function diagnoseRaftImpairment(evidence: ServerProblems): Impairment | null {
-  const { node, database, leader, answers, status, problem, error, isDiskFull } = evidence;
+export function diagnoseRaftImpairment(evidence: RaftServerEvidence): Impairment | null {
+  const { node, database, leader, answers, status, problemSeenByLeader, loggedError, isDiskFull } = evidence;
   const { short } = database;
-  if (!answers) return error?.operation === 'open' ? buildStartImpairment(evidence, error) : null;
-  const writeError = error?.operation === 'write' ? error : null;
+  if (!answers) return loggedError?.operation === 'open' ? buildStartImpairment(evidence, loggedError) : null;
+  const writeError = loggedError?.operation === 'write' ? loggedError : null;
   const isOutOfSpace = isDiskFull || writeError?.reason === noSpaceReason;
   const buildWriteImpairment = (adviceIfFull: Advice): Impairment => ({
     cause: 'cannot-write',
     message: `${node} cannot write to ${short}${isOutOfSpace ? ': disk full' : ''}`,
-    ...(isOutOfSpace ? adviceIfFull : unknownCause()),
+    ...(isOutOfSpace ? adviceIfFull : adviseUnknownCause()),
     ...(writeError === null ? {} : { quote: writeError.quote }),
   });
   if (status === 'failed')
@@ -51,20 +51,21 @@ export function diagnoseRaftImpairment(evidence: ServerProblems): Impairment | n
     });
   // A leader with a full disk keeps its role until a write fails, so it is not impaired yet (see `predictions.ts`).
   if (leader === null || leader === node) return null;
-  if (problem === null) return isDiskFull ? buildWriteImpairment({ fix: `Free disk space on ${node}.` }) : null;
+  if (problemSeenByLeader === null)
+    return isDiskFull ? buildWriteImpairment({ fix: `Free disk space on ${node}.` }) : null;
   if (writeError !== null || isDiskFull)
     return buildWriteImpairment(adviseCompaction(`Free disk space on ${node}.`, node, database));
-  if (error?.operation === 'sync') return buildSyncImpairment(evidence, error);
-  return problem === 'unreachable'
+  if (loggedError?.operation === 'sync') return buildSyncImpairment(evidence, loggedError);
+  return problemSeenByLeader === 'unreachable'
     ? {
         cause: 'unreachable',
         message: `${node} does not respond to ${leader}, which leads ${short}`,
-        ...unknownCause(`Check the network between ${node} and ${leader}.`),
+        ...adviseUnknownCause(`Check the network between ${node} and ${leader}.`),
       }
     : {
         cause: 'behind',
         message: `The copy of ${short} on ${node} is out of date and does not catch up with ${leader}`,
-        ...unknownCause(`Check the disk and the load of ${node}.`),
+        ...adviseUnknownCause(`Check the disk and the load of ${node}.`),
       };
 }
 
@@ -72,7 +73,7 @@ export function diagnoseRaftImpairment(evidence: ServerProblems): Impairment | n
  * The impairment of a follower whose fsync has failed. A follower only acknowledges entries once they are synced, and
  * only retries the fsync with the next write (ovsdb/log.c).
  */
-function buildSyncImpairment({ node, database }: ServerProblems, { quote }: LoggedError): Impairment {
+function buildSyncImpairment({ node, database }: RaftServerEvidence, { quote }: LoggedError): Impairment {
   const command = formatServerRestartCommand(database);
   return {
     cause: 'cannot-write',
@@ -87,10 +88,11 @@ function buildSyncImpairment({ node, database }: ServerProblems, { quote }: Logg
  * The impairment of a server that cannot open its database. Its `cause` is always `damaged`, but replacing the node is
  * only advised if the file is missing or corrupt. A wrong permission or a lock leaves the file intact.
  */
-function buildStartImpairment({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
+function buildStartImpairment({ node, database }: RaftServerEvidence, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
   const isMissing = /open failed \(No such file/.test(reason);
-  if (!isMissing && !corruptionPattern.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
+  if (!isMissing && !corruptionPattern.test(reason))
+    return { cause: 'damaged', message, ...adviseUnknownCause(), quote };
   return {
     cause: 'damaged',
     message: `${message}, because its file is ${isMissing ? 'missing' : 'damaged'}`,

@@ -29,7 +29,7 @@ interface ReportedProblem {
   readonly problem: FollowerProblem;
   readonly since: Millis;
   /** The index of the follower's last log entry at the time `since`. If it increases, the follower is not stuck. */
-  readonly index: number | null;
+  readonly matchIndex: number | null;
 }
 
 /**
@@ -55,7 +55,7 @@ export class LeaderView {
    */
   record(status: ClusterStatus, readAt: Millis, linkDelayMs = 0): void {
     const leadership = `${status.serverId} ${status.term}`;
-    if (leadership !== this.#leadership) this.forget();
+    if (leadership !== this.#leadership) this.reset();
     if (readAt === this.#lastReadAt) return;
     this.#leadership = leadership;
     this.#lastReadAt = readAt;
@@ -65,18 +65,18 @@ export class LeaderView {
       const problem = findProblem(server, status);
       const previousReport = this.#problemsByServer.get(server.id);
       if (problem === null) this.#problemsByServer.delete(server.id);
-      else if (previousReport?.problem !== problem || previousReport.index !== server.matchIndex)
-        this.#problemsByServer.set(server.id, { problem, since: readAt, index: server.matchIndex });
+      else if (previousReport?.problem !== problem || previousReport.matchIndex !== server.matchIndex)
+        this.#problemsByServer.set(server.id, { problem, since: readAt, matchIndex: server.matchIndex });
     }
     const timesUntilUnreachableMs = followers.map((server) => getTimeUntilUnreachableMs(server, status));
     this.#nextPollDelayMs = Math.min(
-      this.isUnconfirmed ? leaderPollIntervalMs.unconfirmed : leaderPollIntervalMs.healthy,
+      this.hasUnconfirmedProblem ? leaderPollIntervalMs.unconfirmed : leaderPollIntervalMs.healthy,
       ...timesUntilUnreachableMs,
     );
   }
 
   /** Forgets all reports. Called when there is no leader, or a new one. */
-  forget(): void {
+  reset(): void {
     this.#leadership = '';
     this.#lastReadAt = 0;
     this.#nextPollDelayMs = leaderPollIntervalMs.healthy;
@@ -94,7 +94,7 @@ export class LeaderView {
    * to Quorate either since that report began.
    * @param respondedAt when the server last responded to Quorate
    */
-  isMissing(serverId: string, respondedAt: Millis): boolean {
+  isUnreachableAndUnresponsive(serverId: string, respondedAt: Millis): boolean {
     const reported = this.#problemsByServer.get(serverId);
     return reported?.problem === 'unreachable' && respondedAt < reported.since;
   }
@@ -105,7 +105,7 @@ export class LeaderView {
   }
 
   /** Whether a problem is new and may still pass. */
-  get isUnconfirmed(): boolean {
+  get hasUnconfirmedProblem(): boolean {
     return [...this.#problemsByServer.values()].some((reported) => !this.#isConfirmed(reported));
   }
 
@@ -124,15 +124,15 @@ export class LeaderView {
  * Returns the time without a message after which a follower is late. Followers respond to the leader three times per
  * election timer (raft.c, `raft_reset_ping_timer`).
  */
-const getLateThresholdMs = ({ electionTimer }: ClusterStatus) => 0.4 * (electionTimer ?? 1000);
-const getUnreachableThresholdMs = ({ electionTimer }: ClusterStatus) => Math.max(electionTimer ?? 0, 1000);
+const getLateThresholdMs = ({ electionTimerMs }: ClusterStatus) => 0.4 * (electionTimerMs ?? 1000);
+const getUnreachableThresholdMs = ({ electionTimerMs }: ClusterStatus) => Math.max(electionTimerMs ?? 0, 1000);
 
 /**
  * Returns the time since the leader's last message from a server. It is capped at the time since the election, before
  * which the leader had no reason to hear from the others.
  */
 function getTimeSinceMessageMs(
-  { lastMessage: sinceLastMessageMs }: ListedServer,
+  { lastMessageAgeMs: sinceLastMessageMs }: ListedServer,
   { ledFor: sinceElectionMs }: ClusterStatus,
 ): number {
   return Math.min(sinceLastMessageMs ?? Number.POSITIVE_INFINITY, sinceElectionMs ?? 0);

@@ -10,7 +10,7 @@ test.each<[readonly VoterCondition[], readonly string[], boolean]>([
   [['up', 'up', 'up', 'up', 'up'], ['node-2'], true],
   [['up', 'up', 'up', 'up', 'up'], ['node-2', 'node-5'], false],
 ])('with a full disk on the leader of %j, writes without %j work: %s', (voters, lost, can) => {
-  expect(canWriteTo(predictFullLeaderDisk(cluster(voters), 'node-1'), lost).can).toBe(can);
+  expect(canWriteTo(predictFullLeaderDisk(cluster(voters), 'node-1'), lost).canWrite).toBe(can);
 });
 
 test.each([
@@ -25,5 +25,5 @@ test.each([
     const peers = healthy.replicas.flatMap(({ serverId }) => (serverId === other ? [] : (serverId ?? [])));
     return other === undefined ? one : { ...one, peers, connections: [`(->${other})`] };
   });
-  expect(canWriteTo(predictBrokenRaftLinks({ ...healthy, replicas }), lost).can).toBe(can);
+  expect(canWriteTo(predictBrokenRaftLinks({ ...healthy, replicas }), lost).canWrite).toBe(can);
 });

@@ -20,20 +20,20 @@ const row = (facts: Partial<ServerRow> = {}): ServerRow => ({
 });
 const facts = (more: Partial<RaftReplicaFacts> = {}): RaftReplicaFacts => ({
   node: 'node-2',
-  state: 'running',
-  detached: [],
+  nodeState: 'running',
+  disconnectedAddresses: [],
   answers: true,
   asking: false,
-  absent: false,
+  isSocketClosed: false,
   nodeAnswers: true,
   lastAnswerAt: 7,
-  row: row(),
-  status: status('nb-follower'),
-  isExpected: null,
+  serverRow: row(),
+  clusterStatus: status('nb-follower'),
+  isServerExpected: null,
   impaired: null,
   hasLeftCluster: false,
   memberRole: null,
-  nodeAt: (address) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`,
+  findNodeByAddress: (address) => `node-${Number(/\.1(\d):/.exec(address)?.[1])}`,
   ...more,
 });
 
@@ -56,7 +56,7 @@ describe('replicaOf', () => {
       servers: [{ node: 'node-3' }, { node: 'node-1' }, { node: 'node-2' }],
     });
     expect(
-      buildRaftReplica(facts({ node: 'node-1', row: row({ leads: true }), status: status('nb-leader') })),
+      buildRaftReplica(facts({ node: 'node-1', serverRow: row({ leads: true }), clusterStatus: status('nb-leader') })),
     ).toMatchObject({
       kind: 'leader',
       role: 'leader',
@@ -64,30 +64,38 @@ describe('replicaOf', () => {
       vote: 'node-1',
     });
     expect(
-      buildRaftReplica(facts({ node: 'node-1', row: row({ connected: false }), status: status('nb-quorum-lost') })),
+      buildRaftReplica(
+        facts({ node: 'node-1', serverRow: row({ connected: false }), clusterStatus: status('nb-quorum-lost') }),
+      ),
     ).toMatchObject({ kind: 'candidate', role: 'candidate', leader: null, vote: 'node-1', connected: false, term: 13 });
   });
 
   test('a pushed row is newer than a status that contradicts it', () => {
-    expect(buildRaftReplica(facts({ row: row({ leads: true }) }))).toMatchObject({ kind: 'leader', role: 'leader' });
-    expect(buildRaftReplica(facts({ status: status('nb-leader') }))).toMatchObject({ kind: 'voter', role: null });
+    expect(buildRaftReplica(facts({ serverRow: row({ leads: true }) }))).toMatchObject({
+      kind: 'leader',
+      role: 'leader',
+    });
+    expect(buildRaftReplica(facts({ clusterStatus: status('nb-leader') }))).toMatchObject({
+      kind: 'voter',
+      role: null,
+    });
   });
 
   test.each([
-    ['frozen', { state: 'paused', answers: false }],
-    ['gone', { state: 'stopped', answers: false }],
+    ['frozen', { nodeState: 'paused', answers: false }],
+    ['gone', { nodeState: 'stopped', answers: false }],
     ['unknown', { answers: false }],
-    ['stopped', { answers: false, absent: true }],
-    ['unknown', { answers: false, absent: true, row: null, nodeAnswers: false }],
-    ['none', { answers: false, absent: true, row: null }],
-    ['none', { answers: false, absent: true, row: null, isExpected: false }],
-    ['stopped', { answers: false, absent: true, row: null, isExpected: true }],
-    ['spare', { answers: false, absent: true, row: null, memberRole: 'spare' }],
-    ['joining', { answers: false, absent: true, row: null, memberRole: 'PENDING' }],
-    ['standby', { row: row({ model: 'relay', serverId: null }), status: null }],
-    ['joining', { row: row({ connected: false, index: null }), status: null }],
-    ['none', { hasLeftCluster: true, status: null }],
-    ['unknown', { state: 'created', answers: false, row: null }],
+    ['stopped', { answers: false, isSocketClosed: true }],
+    ['unknown', { answers: false, isSocketClosed: true, serverRow: null, nodeAnswers: false }],
+    ['none', { answers: false, isSocketClosed: true, serverRow: null }],
+    ['none', { answers: false, isSocketClosed: true, serverRow: null, isServerExpected: false }],
+    ['stopped', { answers: false, isSocketClosed: true, serverRow: null, isServerExpected: true }],
+    ['spare', { answers: false, isSocketClosed: true, serverRow: null, memberRole: 'spare' }],
+    ['joining', { answers: false, isSocketClosed: true, serverRow: null, memberRole: 'PENDING' }],
+    ['standby', { serverRow: row({ model: 'relay', serverId: null }), clusterStatus: null }],
+    ['joining', { serverRow: row({ connected: false, index: null }), clusterStatus: null }],
+    ['none', { hasLeftCluster: true, clusterStatus: null }],
+    ['unknown', { nodeState: 'created', answers: false, serverRow: null }],
   ] as const)('is %s when %j', (kind, more) => {
     expect(buildRaftReplica(facts(more)).kind).toBe(kind);
   });
@@ -95,8 +103,8 @@ describe('replicaOf', () => {
   test('a replica is cut if its own address is on a network from which the node is disconnected', () => {
     const { address } = buildRaftReplica(facts());
     const host = address?.split(':')[1] ?? '';
-    expect(buildRaftReplica(facts({ detached: [host] })).cut).toBe(true);
-    expect(buildRaftReplica(facts({ detached: ['192.0.2.1'] })).cut).toBeUndefined();
+    expect(buildRaftReplica(facts({ disconnectedAddresses: [host] })).cut).toBe(true);
+    expect(buildRaftReplica(facts({ disconnectedAddresses: ['192.0.2.1'] })).cut).toBeUndefined();
   });
 
   test('a replica that does not respond keeps the last known values', () => {
@@ -109,11 +117,11 @@ describe('replicaOf', () => {
   });
 
   test('a stand-by and a server that has left do not vote', () => {
-    expect(buildRaftReplica(facts({ row: row({ model: 'relay' }), status: null }))).toMatchObject({
+    expect(buildRaftReplica(facts({ serverRow: row({ model: 'relay' }), clusterStatus: null }))).toMatchObject({
       votes: false,
       role: 'stand-by',
     });
-    expect(buildRaftReplica(facts({ hasLeftCluster: true, status: null }))).toMatchObject({
+    expect(buildRaftReplica(facts({ hasLeftCluster: true, clusterStatus: null }))).toMatchObject({
       votes: null,
       status: 'not in the cluster',
     });

@@ -9,33 +9,33 @@ import type { ServerRow } from '../ovsdb/server-row.ts';
 export interface RaftReplicaFacts {
   readonly node: string;
   /** The node's state, as the engine reports it. */
-  readonly state: NodeState;
+  readonly nodeState: NodeState;
   /** The node's addresses on networks from which the engine has disconnected it. */
-  readonly detached: readonly string[];
+  readonly disconnectedAddresses: readonly string[];
   readonly answers: boolean;
   /** Whether the first response is still outstanding, and nothing has failed. */
   readonly asking: boolean;
   /** Whether no server listens on the socket. */
-  readonly absent: boolean;
+  readonly isSocketClosed: boolean;
   /** Whether any source on the node responds. */
   readonly nodeAnswers: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The database's row in the server's built-in database `_Server`, which the server pushes. Null if there is none. */
-  readonly row: ServerRow | null;
+  readonly serverRow: ServerRow | null;
   /** The server's last `cluster/status`, which is polled. */
-  readonly status: ClusterStatus | null;
+  readonly clusterStatus: ClusterStatus | null;
   /**
    * Whether the node should have a server, because it has a database file or the list of members says so. Null while
    * unknown.
    */
-  readonly isExpected: boolean | null;
+  readonly isServerExpected: boolean | null;
   readonly impaired: Impairment | null;
   /** Whether the server reports `unknown cluster`, i.e. has left its cluster. */
   readonly hasLeftCluster: boolean;
   /** The node's role in the product's list of members, e.g. `spare`. Null if there is no list. */
   readonly memberRole: string | null;
   /** Returns the lab's node that has this Raft address. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }
 
 /**
@@ -43,34 +43,40 @@ export interface RaftReplicaFacts {
  * replica has the last known values, and its `kind` gives the reason.
  */
 export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
-  const { node, row, status, answers } = facts;
-  const servers = (status?.servers ?? []).map(({ id, address }) => ({ id, address, node: facts.nodeAt(address) }));
+  const { node, serverRow, clusterStatus, answers } = facts;
+  const servers = (clusterStatus?.servers ?? []).map(({ id, address }) => ({
+    id,
+    address,
+    node: facts.findNodeByAddress(address),
+  }));
   const findNodeOfServer = (id: string | null) => {
     if (id === 'self') return node;
     return servers.find((server) => server.id === id)?.node ?? null;
   };
-  const hasReplica = row !== null && !facts.hasLeftCluster;
-  const address = status?.address ?? null;
-  const isCut = address !== null && facts.detached.includes(parseRaftHost(address));
+  const hasReplica = serverRow !== null && !facts.hasLeftCluster;
+  const address = clusterStatus?.address ?? null;
+  const isCut = address !== null && facts.disconnectedAddresses.includes(parseRaftHost(address));
   return {
     node,
     kind: getKind(facts),
     role: getRole(facts),
-    status: facts.hasLeftCluster ? 'not in the cluster' : (status?.status ?? null),
-    connected: hasReplica ? row.connected : null,
-    leads: hasReplica ? row.leads : null,
-    votes: hasReplica ? row.model === 'clustered' && !isJoining(facts) : null,
-    term: status?.term ?? null,
-    index: row?.index ?? null,
-    leader: hasReplica && row.leads ? node : findNodeOfServer(status?.leader ?? null),
-    vote: findNodeOfServer(status?.vote ?? null),
-    serverId: status?.serverId ?? row?.serverId ?? null,
-    clusterId: status?.clusterId ?? row?.clusterId ?? null,
+    status: facts.hasLeftCluster ? 'not in the cluster' : (clusterStatus?.status ?? null),
+    connected: hasReplica ? serverRow.connected : null,
+    leads: hasReplica ? serverRow.leads : null,
+    votes: hasReplica ? serverRow.model === 'clustered' && !isJoining(facts) : null,
+    term: clusterStatus?.term ?? null,
+    index: serverRow?.index ?? null,
+    leader: hasReplica && serverRow.leads ? node : findNodeOfServer(clusterStatus?.leader ?? null),
+    vote: findNodeOfServer(clusterStatus?.vote ?? null),
+    serverId: clusterStatus?.serverId ?? serverRow?.serverId ?? null,
+    clusterId: clusterStatus?.clusterId ?? serverRow?.clusterId ?? null,
     address,
-    log: status?.log ?? null,
-    notCommitted: status?.notCommitted ?? null,
-    connections: status?.connections ?? [],
-    ...(status === null || status.servers.length === 0 ? {} : { peers: listConnectedServerIds(status) }),
+    log: clusterStatus?.log ?? null,
+    notCommitted: clusterStatus?.notCommitted ?? null,
+    connections: clusterStatus?.connections ?? [],
+    ...(clusterStatus === null || clusterStatus.servers.length === 0
+      ? {}
+      : { peers: listConnectedServerIds(clusterStatus) }),
     servers,
     source: '_Server and ovn-appctl cluster/status',
     observedAt: facts.lastAnswerAt,
@@ -91,14 +97,14 @@ function listConnectedServerIds({ connections }: ClusterStatus): string[] {
  * Returns the role as OVSDB prints it. If the row of `_Server` contradicts the status, the row wins because it is
  * newer. The one exception is OVSDB's `relay`, which is returned as `stand-by`, MicroOVN's term for such a member.
  */
-function getRole({ row, status, answers, hasLeftCluster, memberRole }: RaftReplicaFacts): string | null {
+function getRole({ serverRow, clusterStatus, answers, hasLeftCluster, memberRole }: RaftReplicaFacts): string | null {
   // A server without a replica has no role. If it does not respond, its role in the list of members is shown.
-  if (row === null || hasLeftCluster) return answers ? null : memberRole;
-  if (row.model === 'relay') return 'stand-by';
-  if (row.model !== 'clustered') return row.model;
-  if (row.leads) return 'leader';
+  if (serverRow === null || hasLeftCluster) return answers ? null : memberRole;
+  if (serverRow.model === 'relay') return 'stand-by';
+  if (serverRow.model !== 'clustered') return serverRow.model;
+  if (serverRow.leads) return 'leader';
   // The row says that the server does not lead, so a status that still says `leader` is out of date.
-  return status?.role === 'leader' ? null : (status?.role ?? null);
+  return clusterStatus?.role === 'leader' ? null : (clusterStatus?.role ?? null);
 }
 
 /**
@@ -106,29 +112,39 @@ function getRole({ row, status, answers, hasLeftCluster, memberRole }: RaftRepli
  * otherwise by the server's role. The kind `none` means that the node has no replica.
  */
 function getKind(facts: RaftReplicaFacts): ReplicaKind {
-  const { state, answers, absent, nodeAnswers, row, status, hasLeftCluster, memberRole, isExpected } = facts;
-  if (state === 'paused') return 'frozen';
-  if (state === 'stopped' || state === 'gone') return 'gone';
-  if (state !== 'running') return 'unknown';
+  const {
+    nodeState,
+    answers,
+    isSocketClosed,
+    nodeAnswers,
+    serverRow,
+    clusterStatus,
+    hasLeftCluster,
+    memberRole,
+    isServerExpected,
+  } = facts;
+  if (nodeState === 'paused') return 'frozen';
+  if (nodeState === 'stopped' || nodeState === 'gone') return 'gone';
+  if (nodeState !== 'running') return 'unknown';
   if (!answers) {
-    const isCertainlyAbsent = nodeAnswers && absent;
+    const isCertainlyAbsent = nodeAnswers && isSocketClosed;
     if (!isCertainlyAbsent) return 'unknown';
     if (memberRole === 'spare') return 'spare';
     if (memberRole === 'PENDING') return 'joining';
-    const neverHadServer = row === null && isExpected !== true;
+    const neverHadServer = serverRow === null && isServerExpected !== true;
     return neverHadServer || hasLeftCluster ? 'none' : 'stopped';
   }
-  if (row === null || hasLeftCluster) return 'none';
-  if (row.model !== 'clustered') return 'standby';
-  if (row.leads) return 'leader';
+  if (serverRow === null || hasLeftCluster) return 'none';
+  if (serverRow.model !== 'clustered') return 'standby';
+  if (serverRow.leads) return 'leader';
   if (isJoining(facts)) return 'joining';
-  return status?.role === 'candidate' ? 'candidate' : 'voter';
+  return clusterStatus?.role === 'candidate' ? 'candidate' : 'voter';
 }
 
 /**
  * Whether the server is still joining: its status is `joining cluster`, or, without a status, its log is still empty.
  */
-function isJoining({ row, status }: RaftReplicaFacts): boolean {
-  if (status !== null && status.status !== null) return status.status.startsWith('joining');
-  return row !== null && !row.connected && row.index === null;
+function isJoining({ serverRow, clusterStatus }: RaftReplicaFacts): boolean {
+  if (clusterStatus !== null && clusterStatus.status !== null) return clusterStatus.status.startsWith('joining');
+  return serverRow !== null && !serverRow.connected && serverRow.index === null;
 }

@@ -10,12 +10,12 @@ import { buildRaftReplica } from './replica.ts';
 import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
 import { listOvsdbWarnings } from './warnings.ts';
 
-const server = { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', ctl: '/nb.ctl' };
+const server = { ...northbound, name: 'OVN_Northbound', socket: '/nb.sock', controlSocket: '/nb.ctl' };
 /** Returns the warnings of one lab at a time. */
 function make() {
   const lasting = new ProblemDebouncer();
   return (database: DatabaseView, now: number) =>
-    lasting.round(now, (lasts) => listOvsdbWarnings({ lab: 'a', database, server }, lasts));
+    lasting.runRound(now, (lasts) => listOvsdbWarnings({ lab: 'a', database, serverPaths: server }, lasts));
 }
 const codes = (warnings: ReturnType<typeof make>, database: DatabaseView, now = 0) =>
   warnings(database, now).map(({ code, node }) => (node === undefined ? code : `${code} ${node}`));
@@ -77,17 +77,17 @@ function recorded(answers: Readonly<Record<string, string>>): DatabaseView {
     };
     return buildRaftReplica({
       node,
-      status,
-      row,
-      nodeAt,
-      state: 'running',
-      detached: [],
+      clusterStatus: status,
+      serverRow: row,
+      findNodeByAddress: nodeAt,
+      nodeState: 'running',
+      disconnectedAddresses: [],
       answers: true,
       asking: false,
-      absent: false,
+      isSocketClosed: false,
       nodeAnswers: true,
       lastAnswerAt: 1,
-      isExpected: true,
+      isServerExpected: true,
       impaired: null,
       hasLeftCluster: false,
       memberRole: null,
@@ -159,7 +159,9 @@ test('a server that has left one database is named, unless its node has left the
   const left = replica(4, { kind: 'none', votes: null, connected: null, status: 'not in the cluster' });
   const database = { ...cluster([]), replicas: [...cluster(['up', 'up', 'up']).replicas, left] };
   const warned = (isMember: boolean) =>
-    listOvsdbWarnings({ lab: 'a', database, server, isMember: () => isMember }, () => true).map(({ code }) => code);
+    listOvsdbWarnings({ lab: 'a', database, serverPaths: server, isMember: () => isMember }, () => true).map(
+      ({ code }) => code,
+    );
   expect([warned(true), warned(false)]).toEqual([['replica/kicked'], []]);
 });
 

@@ -7,11 +7,11 @@ import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import {
   disagreementWarnings,
-  foreignWarnings,
+  listForeignClusterWarnings,
   listImpairmentWarnings,
   describeMissingVoterRepairs,
 } from '../../../../core/observers/quorum-warnings.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { formatAppctlCommand } from '../ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
@@ -32,7 +32,7 @@ export interface OvsdbWarningFacts {
   readonly lab: string;
   readonly database: DatabaseView;
   /** The paths of the database's server in a node. */
-  readonly server: ObservedOvnDatabase;
+  readonly serverPaths: ObservedOvnDatabase;
   /** Whether a node has a vote in any database. */
   readonly isMember?: (node: string) => boolean;
 }
@@ -49,7 +49,7 @@ export function listOvsdbWarnings(facts: OvsdbWarningFacts, hasPersisted: HasPer
     ...warnOfLostQuorum(database, quorum),
     // A leftover vote suppresses the warning about an even number of voters, since the number may be odd without it.
     ...(leftoverVoteWarnings.length > 0 ? leftoverVoteWarnings : warnOfEvenVoterCount(database, quorum)),
-    ...foreignWarnings(facts.lab, database),
+    ...listForeignClusterWarnings(facts.lab, database),
     ...listImpairmentWarnings(database),
     ...disagreementWarnings(database, hasPersisted),
     ...warnOfKickedServers(facts, quorum, hasPersisted),
@@ -59,7 +59,7 @@ export function listOvsdbWarnings(facts: OvsdbWarningFacts, hasPersisted: HasPer
 
 /** Returns a warning for each server that no longer exists, but whose vote the cluster still counts. */
 function warnOfLeftoverVotes(
-  { database, server }: OvsdbWarningFacts,
+  { database, serverPaths }: OvsdbWarningFacts,
   { leader }: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
@@ -71,7 +71,7 @@ function warnOfLeftoverVotes(
     .map((leftover) => ({
       code: 'replica/leftover',
       message: `${databaseName} still counts the vote of ${formatLeftoverName(leftover)} (${leftover.id}), so it can lose fewer nodes.`,
-      ...adviseKick(formatAppctlCommand(server, 'cluster/kick', leftover.id), leader),
+      ...adviseKick(formatAppctlCommand(serverPaths, 'cluster/kick', leftover.id), leader),
       database: id,
     }));
 }
@@ -130,7 +130,7 @@ function warnOfBrokenConnections(
         .map((peer) => ({
           code: 'replica/half-connected',
           message: `${replica.node} cannot connect to ${peer} for ${databaseName}, although both respond.`,
-          ...unknownCause(),
+          ...adviseUnknownCause(),
           node: replica.node,
           peers: [peer],
           database: id,

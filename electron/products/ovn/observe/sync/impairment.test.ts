@@ -4,7 +4,7 @@ import { RowLagMeter } from './row-lag.ts';
 import { diagnoseSyncImpairment, diagnoseSyncOutage } from './impairment.ts';
 
 const [active, backup] = activeBackup(['active', 'backup']).replicas;
-const healthy = { short: 'OVN NB', lagging: 0, failedWrite: null, isDiskFull: false };
+const healthy = { databaseName: 'OVN NB', laggingRows: 0, failedWrite: null, isDiskFull: false };
 
 it('copies that keep up and can write are not impaired', () => {
   for (const replica of [active, backup]) expect(replica && diagnoseSyncImpairment(replica, healthy)).toBeNull();
@@ -17,7 +17,7 @@ it('names an active server that cannot write, and a backup that does not catch u
     message: 'node-1 cannot write to OVN NB: disk full',
   });
   expect(active && diagnoseSyncImpairment(active, failed), 'once there is room').toBeNull();
-  expect(backup && diagnoseSyncImpairment(backup, { ...healthy, lagging: 12 })).toMatchObject({
+  expect(backup && diagnoseSyncImpairment(backup, { ...healthy, laggingRows: 12 })).toMatchObject({
     cause: 'behind',
     message: 'OVN NB on node-2 is 12 rows behind node-1 and does not catch up',
   });
@@ -33,14 +33,14 @@ it('a full disk counts before a write has failed, and another error gets no repa
 });
 
 it('counts a row as lagging after it has been missing for 3 s', () => {
-  const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });
+  const row = (name: string) => ({ table: 'Logical_Switch', name, hash: name });
   const behind = new RowLagMeter();
   const at = (now: number, copy: readonly string[]) =>
     behind.measure(new Map([['1', row('a')]]), new Map(copy.map((uuid) => [uuid, row('a')])), [], now);
-  expect(at(0, [])).toEqual({ rows: 0, lagging: 0, young: true });
-  expect(at(300, [])).toEqual({ rows: 1, lagging: 0, young: true });
-  expect(at(3000, [])).toEqual({ rows: 1, lagging: 1, young: false });
-  expect(at(3100, ['1'])).toEqual({ rows: 0, lagging: 0, young: false });
+  expect(at(0, [])).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: true });
+  expect(at(300, [])).toEqual({ rowsBehind: 1, overdueRows: 0, hasRecentDifferences: true });
+  expect(at(3000, [])).toEqual({ rowsBehind: 1, overdueRows: 1, hasRecentDifferences: false });
+  expect(at(3100, ['1'])).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: false });
 });
 
 it('reports an outage if the only active server cannot write, or has not responded for 5 s', () => {
@@ -65,5 +65,5 @@ it('reports an outage if the only active server cannot write, or has not respond
 });
 
 it('does not call it an unknown cause that a disconnected backup lacks rows', () => {
-  expect(backup && diagnoseSyncImpairment({ ...backup, cut: true }, { ...healthy, lagging: 2 })).toBeNull();
+  expect(backup && diagnoseSyncImpairment({ ...backup, cut: true }, { ...healthy, laggingRows: 2 })).toBeNull();
 });

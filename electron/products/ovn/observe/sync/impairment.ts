@@ -2,7 +2,7 @@ import { mayBeActive } from '../../../../../shared/verdict/activity.ts';
 import type { Impairment, DatabaseOutage, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { noSpaceReason } from '../ovsdb/server-log.ts';
 
 /**
@@ -14,9 +14,9 @@ const hangThresholdMs = 5000;
 /** What the observer has measured of one replica of an active-backup database. */
 export interface SyncReplicaMeasurements {
   /** The short name of the database, e.g. `OVN NB`. */
-  readonly short: string;
+  readonly databaseName: string;
   /** The number of rows that the replica has lacked for longer than replication takes; 0 if it keeps up. */
-  readonly lagging: number;
+  readonly laggingRows: number;
   /** The log line that says why the replica's last write failed. Null if no failure is known. */
   readonly failedWrite: Quote | null;
   readonly isDiskFull: boolean;
@@ -30,7 +30,7 @@ export function diagnoseSyncImpairment(
   { node, leads, sync, cut }: Replica,
   measurements: SyncReplicaMeasurements,
 ): Impairment | null {
-  const { short, lagging: laggingRows, failedWrite } = measurements;
+  const { databaseName, laggingRows, failedWrite } = measurements;
   const isRoleKnown = leads !== null;
   const isActive = leads === true;
   const isBackup = leads === false;
@@ -45,8 +45,8 @@ export function diagnoseSyncImpairment(
     const roleAdvice = writeFailure === null ? '' : ' If it was a backup before, make it a backup again.';
     return {
       cause: 'cannot-write',
-      message: `${node} cannot write to ${short}${isDiskFull ? ': disk full' : ''}`,
-      ...(isDiskFull ? { fix: `Free space on ${node}.${roleAdvice}` } : unknownCause()),
+      message: `${node} cannot write to ${databaseName}${isDiskFull ? ': disk full' : ''}`,
+      ...(isDiskFull ? { fix: `Free space on ${node}.${roleAdvice}` } : adviseUnknownCause()),
       ...(writeFailure === null ? {} : { quote: writeFailure }),
     };
   }
@@ -56,8 +56,8 @@ export function diagnoseSyncImpairment(
   const rows = `${laggingRows} ${laggingRows === 1 ? 'row' : 'rows'}`;
   return {
     cause: 'behind',
-    message: `${short} on ${node} is ${rows} behind${sourceSuffix} and does not catch up`,
-    ...unknownCause(`Check the network and the load of ${node}.`),
+    message: `${databaseName} on ${node} is ${rows} behind${sourceSuffix} and does not catch up`,
+    ...adviseUnknownCause(`Check the network and the load of ${node}.`),
   };
 }
 

@@ -9,11 +9,11 @@ const backup = parseOvsdbSyncStatus('state: backup\nreplicating: tcp:10.1.0.11:6
 const active = parseOvsdbSyncStatus('state: active\n');
 const answers: SyncServerFacts = {
   answers: true,
-  absent: false,
-  stopped: false,
+  isAbsent: false,
+  isStopped: false,
   lastAnswerAt: 5,
   status: backup,
-  connected: true,
+  isConnectedToUpstream: true,
 };
 
 const replica = (
@@ -22,11 +22,11 @@ const replica = (
 ) => {
   const { state = 'running', name = 'node-2', detached = [] } = more;
   return buildSyncReplica({
-    node: { id: 'x', name, state, since: null, detached },
-    source: source === null ? null : { ...answers, ...source },
+    node: { id: 'x', name, state, startedAt: null, disconnectedAddresses: detached },
+    server: source === null ? null : { ...answers, ...source },
     asking: false,
-    behind: 0,
-    nodeAt: (address) => (address.includes('10.1.0.11') ? 'node-1' : null),
+    rowsBehind: 0,
+    findNodeByAddress: (address) => (address.includes('10.1.0.11') ? 'node-1' : null),
   });
 };
 
@@ -40,7 +40,7 @@ describe('syncReplica', () => {
       leader: 'node-1',
       sync: { from: 'tcp:10.1.0.11:6641', node: 'node-1', connected: true, behind: 0, exclude: [] },
     });
-    const one = replica({ status: active, connected: false }, { name: 'node-1' });
+    const one = replica({ status: active, isConnectedToUpstream: false }, { name: 'node-1' });
     expect(one).toMatchObject({ kind: 'active', role: 'active', leads: true, leader: 'node-1' });
     expect(one).not.toHaveProperty('sync');
   });
@@ -49,8 +49,8 @@ describe('syncReplica', () => {
     ['paused', {}, 'paused', 'frozen', false],
     ['stopped', { answers: false }, 'stopped', 'gone', false],
     ['a server that does not respond', { answers: false }, 'running', 'unknown', false],
-    ['a server that was stopped', { answers: false, absent: true, stopped: true }, 'running', 'stopped', false],
-    ['a node that never had a server', { answers: false, absent: true, status: null }, 'running', 'none', true],
+    ['a server that was stopped', { answers: false, isAbsent: true, isStopped: true }, 'running', 'stopped', false],
+    ['a node that never had a server', { answers: false, isAbsent: true, status: null }, 'running', 'none', true],
     ['not asked yet', null, 'running', 'unknown', false],
     ['a status that is out of date', { status: null }, 'running', 'unknown', true],
   ])('%s', (_name, source, state, kind, isKnown) => {
@@ -63,8 +63,8 @@ describe('syncReplica', () => {
       'outOfSync',
     );
     const alive = replica({ status: active }, { name: 'node-1' });
-    const lost = replica({ connected: false });
-    expect(getReplicationStatus(lost, database([alive, lost], { protocol: 'ovsdb-sync' }))?.why).toBe(
+    const lost = replica({ isConnectedToUpstream: false });
+    expect(getReplicationStatus(lost, database([alive, lost], { protocol: 'ovsdb-sync' }))?.reason).toBe(
       'no connection to node-1',
     );
     const well = replica({});

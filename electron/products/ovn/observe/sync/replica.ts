@@ -7,13 +7,13 @@ import type { SyncStatus } from './status.ts';
 export interface SyncServerFacts {
   readonly answers: boolean;
   /** Whether no server listens. */
-  readonly absent: boolean;
+  readonly isAbsent: boolean;
   /** Whether no server listens, although the node has had one. */
-  readonly stopped: boolean;
+  readonly isStopped: boolean;
   readonly lastAnswerAt: Millis | null;
   readonly status: SyncStatus | null;
   /** Whether a backup is connected to the server that it replicates from. Null if that is unknown. */
-  readonly connected: boolean | null;
+  readonly isConnectedToUpstream: boolean | null;
 }
 
 /**
@@ -23,28 +23,28 @@ export interface SyncServerFacts {
  */
 export function buildSyncReplica(facts: {
   readonly node: WatchedNode;
-  readonly source: SyncServerFacts | null;
+  readonly server: SyncServerFacts | null;
   readonly asking: boolean;
   /** By how many rows a backup is behind the server that it replicates. Null while that is unknown. */
-  readonly behind: number | null;
-  readonly nodeAt: (address: string) => string | null;
+  readonly rowsBehind: number | null;
+  readonly findNodeByAddress: (address: string) => string | null;
 }): Replica {
-  const { node, source, asking, behind, nodeAt } = facts;
-  const kind = getKind(node, source);
-  const status = source?.status ?? null;
+  const { node, server, asking, rowsBehind, findNodeByAddress } = facts;
+  const kind = getKind(node, server);
+  const status = server?.status ?? null;
   const isActive = status === null ? null : status.state === 'active';
   // The address of the server that this one replicates from, e.g. `tcp:172.28.31.11:6641`.
-  const upstreamAddress = status?.from ?? null;
-  const upstreamNode = upstreamAddress === null ? null : nodeAt(upstreamAddress);
+  const upstreamAddress = status?.source ?? null;
+  const upstreamNode = upstreamAddress === null ? null : findNodeByAddress(upstreamAddress);
   return createReplica({
     node: node.name,
     kind,
     role: status?.state ?? null,
-    status: status?.line ?? null,
+    status: status?.sourceLine ?? null,
     leads: isActive,
     votes: status === null ? null : false,
     leader: isActive === true ? node.name : upstreamNode,
-    ...(node.detached.length > 0 ? { cut: true as const } : {}),
+    ...(node.disconnectedAddresses.length > 0 ? { cut: true as const } : {}),
     // Only a backup that replicates from a server has `sync`, the details of its replication.
     ...(upstreamAddress === null || isActive === true || status === null
       ? {}
@@ -52,15 +52,15 @@ export function buildSyncReplica(facts: {
           sync: {
             from: upstreamAddress,
             node: upstreamNode,
-            connected: source?.connected ?? null,
-            behind,
-            exclude: status.exclude,
+            connected: server?.isConnectedToUpstream ?? null,
+            behind: rowsBehind,
+            exclude: status.excludedTables,
             mode: 'async',
           },
         }),
     source: 'ovn-appctl ovsdb-server/sync-status',
-    observedAt: source?.lastAnswerAt ?? null,
-    answers: node.state === 'running' && (source?.answers === true || kind === 'none'),
+    observedAt: server?.lastAnswerAt ?? null,
+    answers: node.state === 'running' && (server?.answers === true || kind === 'none'),
     ...(asking ? { asking: true as const } : {}),
   });
 }
@@ -70,7 +70,7 @@ function getKind({ state }: WatchedNode, server: SyncServerFacts | null): Replic
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || server === null) return 'unknown';
-  if (!server.answers && server.absent) return server.stopped ? 'stopped' : 'none';
+  if (!server.answers && server.isAbsent) return server.isStopped ? 'stopped' : 'none';
   if (!server.answers) return 'unknown';
   if (server.status === null) return 'unknown';
   return server.status.state === 'active' ? 'active' : 'standby';

@@ -7,7 +7,7 @@ const rows = (...lines: string[]): OvsdbRowDigests =>
   new Map(
     lines.map((line) => {
       const [uuid = '', table = '', name = '', digest = ''] = line.split(' ');
-      return [uuid, { table, name, digest }];
+      return [uuid, { table, name, hash: digest }];
     }),
   );
 const source = rows('1 Logical_Switch a x', '2 Logical_Switch b x', '3 Address_Set s x');
@@ -16,28 +16,32 @@ describe('Behind', () => {
   test('a row counts after it has been missing, different or surplus for 300 ms', () => {
     const over = new RowLagMeter();
     const copy = rows('1 Logical_Switch a old', '4 Logical_Switch gone x');
-    expect(over.measure(source, copy, [], 0)).toEqual({ rows: 0, lagging: 0, young: true });
-    expect(over.measure(source, copy, [], 299)).toEqual({ rows: 0, lagging: 0, young: true });
-    expect(over.measure(source, copy, [], 300)).toEqual({ rows: 4, lagging: 0, young: true });
-    expect(over.measure(source, source, [], 301)).toEqual({ rows: 0, lagging: 0, young: false });
+    expect(over.measure(source, copy, [], 0)).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: true });
+    expect(over.measure(source, copy, [], 299)).toEqual({ rowsBehind: 0, overdueRows: 0, hasRecentDifferences: true });
+    expect(over.measure(source, copy, [], 300)).toEqual({ rowsBehind: 4, overdueRows: 0, hasRecentDifferences: true });
+    expect(over.measure(source, source, [], 301)).toEqual({
+      rowsBehind: 0,
+      overdueRows: 0,
+      hasRecentDifferences: false,
+    });
   });
 
   test('a row that keeps changing does not count, because the time starts again with each value', () => {
     const over = new RowLagMeter();
     const copy = rows('1 Logical_Switch a 0');
     for (let now = 0; now < 1000; now += 200)
-      expect(over.measure(rows(`1 Logical_Switch a ${now + 1}`), copy, [], now).rows).toBe(0);
+      expect(over.measure(rows(`1 Logical_Switch a ${now + 1}`), copy, [], now).rowsBehind).toBe(0);
   });
 
   test('tables that are not replicated do not count', () => {
     const over = new RowLagMeter();
     const copy = rows('1 Logical_Switch a x', '2 Logical_Switch b x', '9 Address_Set own x');
     expect(over.measure(source, copy, ['OVN_Northbound:Address_Set'], 0)).toEqual({
-      rows: 0,
-      lagging: 0,
-      young: false,
+      rowsBehind: 0,
+      overdueRows: 0,
+      hasRecentDifferences: false,
     });
-    expect(over.measure(source, copy, [], 0).young).toBe(true);
+    expect(over.measure(source, copy, [], 0).hasRecentDifferences).toBe(true);
   });
 });
 

@@ -33,7 +33,7 @@ export function diffOvsdbRows(
     [...rows].filter(([uuid, row]) => !excludedNames.has(row.table) && matches(uuid, row)).map(([, row]) => row);
   return {
     missing: select(sourceRows, (uuid) => !replicaRows.has(uuid)),
-    changed: select(sourceRows, (uuid, row) => replicaRows.has(uuid) && replicaRows.get(uuid)?.digest !== row.digest),
+    changed: select(sourceRows, (uuid, row) => replicaRows.has(uuid) && replicaRows.get(uuid)?.hash !== row.hash),
     surplus: select(replicaRows, (uuid) => !sourceRows.has(uuid)),
   };
 }
@@ -58,19 +58,23 @@ export class RowLagMeter {
     replicaRows: OvsdbRowDigests,
     excludedTables: readonly string[],
     now: Millis,
-  ): { readonly rows: number; readonly lagging: number; readonly young: boolean } {
+  ): { readonly rowsBehind: number; readonly overdueRows: number; readonly hasRecentDifferences: boolean } {
     const excludedNames = stripDatabaseNames(excludedTables);
     const differingSince = new Map<string, Millis>();
     const noteDifference = (key: string) => differingSince.set(key, this.#differingSince.get(key) ?? now);
     for (const [uuid, row] of sourceRows)
-      if (!excludedNames.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest)
-        noteDifference(`${uuid} ${row.digest}`);
+      if (!excludedNames.has(row.table) && replicaRows.get(uuid)?.hash !== row.hash)
+        noteDifference(`${uuid} ${row.hash}`);
     for (const [uuid, row] of replicaRows)
       if (!excludedNames.has(row.table) && !sourceRows.has(uuid)) noteDifference(uuid);
     this.#differingSince = differingSince;
     const countOlderThan = (ageMs: number) => [...differingSince.values()].filter((at) => now - at >= ageMs).length;
     const overdueRows = countOlderThan(catchUpTimeoutMs);
-    return { rows: countOlderThan(replicationGraceMs), lagging: overdueRows, young: overdueRows < differingSince.size };
+    return {
+      rowsBehind: countOlderThan(replicationGraceMs),
+      overdueRows,
+      hasRecentDifferences: overdueRows < differingSince.size,
+    };
   }
 }
 

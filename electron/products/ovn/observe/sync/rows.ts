@@ -16,7 +16,7 @@ export interface OvsdbRowDigest {
   /** The row's name, or an empty string if it has none. */
   readonly name: string;
   /** A hash of all columns except the ephemeral ones, which are not replicated. */
-  readonly digest: string;
+  readonly hash: string;
 }
 
 /** The digests of all rows of a replica, by UUID. */
@@ -45,11 +45,11 @@ export class SyncRows {
     const { sockets, node, database, now } = options;
     this.#connection = new OvsdbConnection({
       sockets,
-      socket: database.socket,
+      socketPath: database.socket,
       name: `contents of ${database.name} on ${node}`,
       now,
-      probe: null,
-      onSession: (session) => void this.#monitor(session),
+      inactivityProbe: null,
+      onSessionOpened: (session) => void this.#monitor(session),
       onChange: () => {},
     });
   }
@@ -91,7 +91,7 @@ export class SyncRows {
     for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: OvsdbRow }>>))
       for (const [uuid, { new: row }] of Object.entries(rows)) {
         if (row === undefined) this.#rows.delete(uuid);
-        else this.#rows.set(uuid, { table, name: getRowName(row), digest: hashRow(row) });
+        else this.#rows.set(uuid, { table, name: getRowName(row), hash: hashRow(row) });
       }
     this.options.onChange();
   }

@@ -10,7 +10,7 @@ const database = {
   ...ovsdbSync,
   name: 'OVN_Northbound',
   socket: '/run/nb.sock',
-  ctl: '/run/nb.ctl',
+  controlSocket: '/run/nb.ctl',
 } as const;
 
 /**
@@ -26,7 +26,7 @@ function server(status = 'state: active\n') {
       write: (line) => {
         const { id, method } = JSON.parse(line) as { id: number; method: string };
         asked.push(method);
-        const result = path === database.ctl ? status : {};
+        const result = path === database.controlSocket ? status : {};
         queueMicrotask(() => text(JSON.stringify({ id, result, error: null })));
       },
       onText: (listener) => (text = listener),
@@ -86,7 +86,7 @@ test('an established connection is checked every few seconds, and at once after 
     const made = new SyncSource({ sockets, node: 'node-2', database, now: () => Date.now(), onChange: () => {} });
     source = made;
     await vi.advanceTimersByTimeAsync(500);
-    expect(made.connected).toBe(true);
+    expect(made.isConnectedToUpstream).toBe(true);
     const checks = () => asked.filter((one) => one === 'sockets').length;
     const questions = () => asked.filter((one) => one === 'ovsdb-server/sync-status').length;
     expect(checks()).toBe(1);
@@ -119,7 +119,7 @@ test.each([
       now: () => 5,
       onChange: () => {
         if (!made.settled) return;
-        expect([made.absent, made.stopped, made.asking]).toEqual([true, isThere, false]);
+        expect([made.isAbsent, made.isStopped, made.asking]).toEqual([true, isThere, false]);
         resolve();
       },
     });

@@ -54,10 +54,10 @@ export class SyncSource {
       ...options,
       pollCommand: 'sync-status',
       pollIntervalMs: syncPollIntervalMs,
-      onSession: () => (this.#isStatusCurrent = false),
-      begin: async () => undefined,
-      onBegun: () => void this.poll(),
-      poll: (session) => this.#pollStatus(session),
+      onSessionOpened: () => (this.#isStatusCurrent = false),
+      sendFirstRequests: async () => undefined,
+      onReady: () => void this.poll(),
+      requestStatus: (session) => this.#pollStatus(session),
       onChange: () => this.#handleServerChange(),
     });
   }
@@ -73,23 +73,23 @@ export class SyncSource {
 
   /** Whether the server responds, or the node reports that no server listens. */
   get nodeResponds(): boolean {
-    return this.answers || this.absent;
+    return this.answers || this.isAbsent;
   }
 
   /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
     const { asking, responds } = this.#server;
-    return asking || (responds && this.#status === null) || (this.absent && !this.#isAbsenceExplained);
+    return asking || (responds && this.#status === null) || (this.isAbsent && !this.#isAbsenceExplained);
   }
 
   /** Whether no server listens on this node. */
-  get absent(): boolean {
-    return this.#server.absent;
+  get isAbsent(): boolean {
+    return this.#server.hasNoListener;
   }
 
   /** Whether no server listens, although one has run before: it has responded earlier, or there is a database file. */
-  get stopped(): boolean {
-    return this.absent && (this.#status !== null || this.#hasDatabaseFile === true);
+  get isStopped(): boolean {
+    return this.isAbsent && (this.#status !== null || this.#hasDatabaseFile === true);
   }
 
   /**
@@ -108,13 +108,15 @@ export class SyncSource {
   }
 
   /** Whether the server's process has an established connection to its upstream; null while unknown. */
-  get connected(): boolean | null {
+  get isConnectedToUpstream(): boolean | null {
     return this.#isConnectedToUpstream;
   }
 
   /** Whether everything that can be known at present has been read. */
   get settled(): boolean {
-    return this.answers || (this.absent && this.#isAbsenceExplained) || (!this.absent && this.#server.silent);
+    return (
+      this.answers || (this.isAbsent && this.#isAbsenceExplained) || (!this.isAbsent && this.#server.isUnresponsive)
+    );
   }
 
   /** The monitors of the current session, for reading the contents. Null while the server does not respond. */
@@ -126,7 +128,7 @@ export class SyncSource {
    * How current the server's contents are, for choosing the server to read from. An active server ranks higher than a
    * read-only one, which may be behind.
    */
-  get rank(): 0 | 2 {
+  get freshnessRank(): 0 | 2 {
     return this.status?.state === 'active' ? 2 : 0;
   }
 
@@ -150,8 +152,8 @@ export class SyncSource {
   }
 
   #handleServerChange(): void {
-    if (this.absent) this.#firstAbsentAt ??= this.options.now();
-    if (this.absent && this.#status === null) this.#checkForDatabaseFile();
+    if (this.isAbsent) this.#firstAbsentAt ??= this.options.now();
+    if (this.isAbsent && this.#status === null) this.#checkForDatabaseFile();
     this.options.onChange('role');
   }
 
@@ -197,7 +199,7 @@ export class SyncSource {
       const timeoutMs = this.#statusReadAt === null ? firstResponseTimeoutMs : statusTimeoutMs;
       const response = await session.call('ovsdb-server/sync-status', [], timeoutMs);
       const status = parseOvsdbSyncStatus(typeof response === 'string' ? response : '');
-      const connected = await this.#isConnectedTo(status.from);
+      const connected = await this.#isConnectedTo(status.source);
       const previousResult = [this.#status, this.#isConnectedToUpstream];
       const isFirstOfSession = !this.#isStatusCurrent;
       this.#isStatusCurrent = true;
@@ -219,10 +221,14 @@ export class SyncSource {
     const { sockets, database, now } = this.options;
     if (upstream === null) return false;
     const wasConnectedToUpstream =
-      this.#isConnectedToUpstream === true && upstream === this.#status?.from && this.#connectionsReadAt !== null;
+      this.#isConnectedToUpstream === true && upstream === this.#status?.source && this.#connectionsReadAt !== null;
     if (wasConnectedToUpstream && now() - (this.#connectionsReadAt ?? 0) < connectionCacheMs) return true;
     this.#connectionsReadAt = now();
-    const connections = await readProcessConnections(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeoutMs);
+    const connections = await readProcessConnections(
+      sockets,
+      database.controlSocket.replace(/\.ctl$/, '.pid'),
+      statusTimeoutMs,
+    );
     return connections === null ? null : connections.some(isConnectionTo(upstream));
   }
 }

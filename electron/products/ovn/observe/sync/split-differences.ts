@@ -3,7 +3,7 @@ import type { OvsdbRowDigest } from './rows.ts';
 
 /** Compares the replicas of a database on two nodes. */
 interface PairwiseComparer {
-  difference(source: string, replica: string): RowDifference | null;
+  getRowDifference(source: string, replica: string): RowDifference | null;
 }
 
 /**
@@ -13,7 +13,7 @@ interface PairwiseComparer {
  */
 export function describeSplitDifferences(comparer: PairwiseComparer, nodes: readonly string[]): string | null {
   const pairs = nodes.flatMap((a, index) =>
-    nodes.slice(index + 1).map((b) => ({ a, b, diff: comparer.difference(a, b) })),
+    nodes.slice(index + 1).map((b) => ({ a, b, diff: comparer.getRowDifference(a, b) })),
   );
   if (pairs.length === 0 || pairs.some(({ diff }) => diff === null)) return null;
   /**
@@ -56,5 +56,5 @@ export function describeSplitDifferences(comparer: PairwiseComparer, nodes: read
 
 /** Removes duplicates of a row that several replicas have, identifying it by its name or else its contents. */
 function deduplicateRows(rows: readonly OvsdbRowDigest[]): readonly OvsdbRowDigest[] {
-  return [...new Map(rows.map((row) => [`${row.table} ${row.name === '' ? row.digest : row.name}`, row])).values()];
+  return [...new Map(rows.map((row) => [`${row.table} ${row.name === '' ? row.hash : row.name}`, row])).values()];
 }

@@ -23,24 +23,33 @@ describe('readSyncStatus on what was recorded', () => {
   test('reads an active server, a backup, and a backup that does not replicate all tables', () => {
     const of = (node: string, n: number) =>
       parseOvsdbSyncStatus(recorded.filter((one) => one.node === node)[n]?.answer ?? '');
-    expect(of('db1', 0)).toEqual({ state: 'active', from: null, line: null, replicating: false, exclude: [] });
+    expect(of('db1', 0)).toEqual({
+      state: 'active',
+      source: null,
+      sourceLine: null,
+      isReplicating: false,
+      excludedTables: [],
+    });
     expect(of('db2', 0)).toEqual({
       state: 'backup',
-      from: 'tcp:10.233.0.11:6641',
-      line: 'replicating: tcp:10.233.0.11:6641',
-      replicating: true,
-      exclude: [],
+      source: 'tcp:10.233.0.11:6641',
+      sourceLine: 'replicating: tcp:10.233.0.11:6641',
+      isReplicating: true,
+      excludedTables: [],
     });
-    expect(of('db3', 0)).toMatchObject({ from: 'tcp:10.233.0.11:6641', exclude: ['OVN_Northbound:Address_Set'] });
+    expect(of('db3', 0)).toMatchObject({
+      source: 'tcp:10.233.0.11:6641',
+      excludedTables: ['OVN_Northbound:Address_Set'],
+    });
   });
 
   test('reads a backup whose source has never responded', () => {
     const connecting = recorded.find(({ answer }) => answer.includes('connecting: '));
     expect(parseOvsdbSyncStatus(last(connecting?.answer ?? ''))).toMatchObject({
       state: 'backup',
-      from: 'tcp:192.0.2.254:6641',
-      line: 'connecting: tcp:192.0.2.254:6641',
-      replicating: false,
+      source: 'tcp:192.0.2.254:6641',
+      sourceLine: 'connecting: tcp:192.0.2.254:6641',
+      isReplicating: false,
     });
   });
 });
@@ -50,8 +59,8 @@ describe('readSyncStatus in other words', () => {
     const text =
       'database: OVN_Northbound\nstate: backup\nreplicating: tcp:10.1.0.11:6641\nexclude: OVN_Northbound:A,OVN_Northbound:B\n';
     expect(parseOvsdbSyncStatus(text)).toMatchObject({
-      from: 'tcp:10.1.0.11:6641',
-      exclude: ['OVN_Northbound:A', 'OVN_Northbound:B'],
+      source: 'tcp:10.1.0.11:6641',
+      excludedTables: ['OVN_Northbound:A', 'OVN_Northbound:B'],
     });
   });
 
@@ -59,7 +68,7 @@ describe('readSyncStatus in other words', () => {
     ['state: backup\nnot connected to ssl:10.1.0.11:6641\n', 'ssl:10.1.0.11:6641'],
     ['state: backup\nReplication to (tcp:10.1.0.11:6641) failed\n', 'tcp:10.1.0.11:6641'],
   ])('%j is not replicating', (text, from) => {
-    expect(parseOvsdbSyncStatus(text)).toMatchObject({ from, replicating: false });
+    expect(parseOvsdbSyncStatus(text)).toMatchObject({ source: from, isReplicating: false });
   });
 
   test.each(['', 'nothing', 'state: standby', '"ovsdb-server/sync-status" is not a valid command'])(

@@ -8,21 +8,21 @@ export interface SyncStatus {
   /** The role, as printed. */
   readonly state: 'active' | 'backup';
   /** The server that a backup replicates from (its source), e.g. `tcp:172.28.31.11:6641`. Null for an active server. */
-  readonly from: string | null;
+  readonly source: string | null;
   /**
    * The line about the source as printed, e.g. `replicating: tcp:…`, `connecting: tcp:…`, `not connected to tcp:…`.
    * Null for an active server.
    */
-  readonly line: string | null;
+  readonly sourceLine: string | null;
   /**
    * Whether the line about the source begins with `replicating`. It still does long after the source has died, so this
    * does not prove that replication works.
    */
-  readonly replicating: boolean;
+  readonly isReplicating: boolean;
   /**
    * Tables that are not replicated, e.g. `OVN_Northbound:Address_Set`. Only printed while the server is replicating.
    */
-  readonly exclude: readonly string[];
+  readonly excludedTables: readonly string[];
 }
 
 const sourceLinePattern = /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s,)]+)/;
@@ -43,9 +43,9 @@ export function parseOvsdbSyncStatus(text: string): SyncStatus {
   const line = lines.find((one) => sourceLinePattern.test(one)) ?? null;
   return {
     state,
-    from: line === null ? null : (sourceLinePattern.exec(line)?.[1] ?? null),
-    line,
-    replicating: line?.startsWith('replicating: ') === true,
-    exclude: (readField('exclude') ?? '').split(',').filter((table) => table !== ''),
+    source: line === null ? null : (sourceLinePattern.exec(line)?.[1] ?? null),
+    sourceLine: line,
+    isReplicating: line?.startsWith('replicating: ') === true,
+    excludedTables: (readField('exclude') ?? '').split(',').filter((table) => table !== ''),
   };
 }

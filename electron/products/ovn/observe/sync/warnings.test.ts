@@ -3,20 +3,20 @@ import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import { activeBackup } from '../../../../../test/fakes/shared/replicas.ts';
 import { diffOvsdbRows, type RowDifference } from './row-lag.ts';
 import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
-import { listActiveBackupWarnings, type SyncSubject } from './warnings.ts';
+import { listActiveBackupWarnings, type ActiveBackupDatabase } from './warnings.ts';
 
-const row = (name: string) => ({ table: 'Logical_Switch', name, digest: name });
+const row = (name: string) => ({ table: 'Logical_Switch', name, hash: name });
 const nothing: RowDifference = { missing: [], changed: [], surplus: [] };
 
 /** Returns the warnings of one lab at a time. */
 const make =
-  (subject: SyncSubject, lasting = new ProblemDebouncer()) =>
+  (subject: ActiveBackupDatabase, lasting = new ProblemDebouncer()) =>
   (now: number) =>
-    lasting.round(now, (lasts) => listActiveBackupWarnings({ lab: 'a', subjects: [subject] }, lasts));
+    lasting.runRound(now, (lasts) => listActiveBackupWarnings({ lab: 'a', subjects: [subject] }, lasts));
 
 /** Warnings about a database that has been in this state for four seconds. */
 function warned(view: DatabaseView, found: RowDifference | null = nothing) {
-  const warnings = make({ view: () => view, difference: () => found });
+  const warnings = make({ getView: () => view, getRowDifference: () => found });
   warnings(0);
   return warnings(4000);
 }
@@ -44,7 +44,7 @@ describe('the warnings of active-backup', () => {
     const split = activeBackup(['active', 'active']);
     let found: RowDifference | null = null;
     const lasting = new ProblemDebouncer();
-    const warnings = make({ view: () => split, difference: () => found }, lasting);
+    const warnings = make({ getView: () => split, getRowDifference: () => found }, lasting);
     const at = (now: number) => [warnings(now)[0]?.message, lasting.waiting];
     const message = 'OVN NB is split: node-1 and node-2 are active, and both accept writes.';
     expect(at(0)).toEqual([undefined, true]);
@@ -67,12 +67,15 @@ describe('the warnings of active-backup', () => {
     const view = activeBackup(['active', 'active', 'active']);
     const compared = (source: string, copy: string) =>
       diffOvsdbRows(holds[source] ?? new Map<string, never>(), holds[copy] ?? new Map<string, never>());
-    const warnings = make({ view: () => view, difference: compared });
+    const warnings = make({ getView: () => view, getRowDifference: compared });
     warnings(0);
     expect(warnings(4000)[0]?.message).toBe(
       'OVN NB is split: node-1, node-2 and node-3 are active, and all accept writes. Only on node-1: 1 row: Logical_Switch a. Only on node-3: 1 row: Logical_Switch c. Missing on node-3: 1 row: Logical_Switch ab.',
     );
-    const silent = { view: () => view, difference: (a: string, b: string) => (b === 'node-3' ? null : compared(a, b)) };
+    const silent = {
+      getView: () => view,
+      getRowDifference: (a: string, b: string) => (b === 'node-3' ? null : compared(a, b)),
+    };
     const unknown = make(silent);
     unknown(0);
     expect(unknown(4000)[0]?.message).toMatch(/all accept writes\. Their rows have not been compared yet\.$/);
@@ -158,7 +161,7 @@ describe('the warnings of active-backup', () => {
   });
 
   test('a short interruption causes no warning', () => {
-    const warnings = make({ view: () => activeBackup(['active', 'active']), difference: () => nothing });
+    const warnings = make({ getView: () => activeBackup(['active', 'active']), getRowDifference: () => nothing });
     expect(warnings(0)).toEqual([]);
     expect(warnings(499)).toEqual([]);
     expect(warnings(500)).toHaveLength(1);

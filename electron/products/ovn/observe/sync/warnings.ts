@@ -6,7 +6,7 @@ import { advise, actionRemedy, quoteRemedy, type Advice } from '../../../../../s
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
 import { isHeldReadOnly } from './held.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { describeSplitDifferences } from './split-differences.ts';
 import type { RowDifference } from './row-lag.ts';
 
@@ -14,21 +14,21 @@ import type { RowDifference } from './row-lag.ts';
  * How long each problem must persist before it is reported. After a promotion the servers report their roles one by
  * one, and a backup needs a moment to connect.
  */
-const debounceMs = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
+const debounceMs = { role: 500, connection: 2000, stopped: 2000, unresponsive: 3000 };
 /** How long the first comparison of the rows in a split brain may take. */
 const firstComparisonTimeoutMs = 5000;
 
 /** An active-backup database, as the warnings need it. */
-export interface SyncSubject {
-  view(): DatabaseView;
+export interface ActiveBackupDatabase {
+  getView(): DatabaseView;
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
-  difference(source: string, replica: string): RowDifference | null;
+  getRowDifference(source: string, replica: string): RowDifference | null;
 }
 
 export interface SyncWarningFacts {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
-  readonly subjects: readonly SyncSubject[];
+  readonly subjects: readonly ActiveBackupDatabase[];
 }
 
 /**
@@ -40,7 +40,7 @@ export function listActiveBackupWarnings(
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   return subjects.flatMap((subject) => {
-    const database = subject.view();
+    const database = subject.getView();
     const { state } = getQuorum(database);
     if (state === 'split') return splitWarnings(lab, subject, hasPersisted);
     if (state === 'no-leader') return noActiveWarnings(lab, database, hasPersisted);
@@ -58,8 +58,8 @@ export function listActiveBackupWarnings(
  * Returns the warning about several active servers. Without a failover manager, it offers one repair per possible
  * survivor.
  */
-function splitWarnings(lab: string, subject: SyncSubject, hasPersisted: HasPersisted): readonly Warning[] {
-  const database = subject.view();
+function splitWarnings(lab: string, subject: ActiveBackupDatabase, hasPersisted: HasPersisted): readonly Warning[] {
+  const database = subject.getView();
   const { id, short: shortName, promotedBy: failoverManager } = database;
   const { leaders } = getQuorum(database);
   const differences = describeSplitDifferences(subject, leaders);
@@ -179,11 +179,11 @@ function backupDownWarnings(
   const isStopped = kind === 'stopped';
   const isDown = !answers && asking !== true && (isStopped || kind === 'unknown');
   if (failoverManager !== undefined || !isDown) return [];
-  if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.silent)) return [];
+  if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.unresponsive)) return [];
   const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped
     ? advise(lab, 'Start it in its last role', actionRemedy('start-servers', node))
-    : { ...restart, ...unknownCause(restart.fix) };
+    : { ...restart, ...adviseUnknownCause(restart.fix) };
   const message = `The server of ${shortName} on ${node} ${isStopped ? 'is stopped' : 'does not respond'}, so it cannot take over.`;
   return [{ code: 'replica/stopped', message, ...advice, node, database: id, unfinished: true }];
 }
@@ -206,7 +206,7 @@ function outOfSyncWarnings(
   const isSourceABackup = source?.answers === true && source.leads === false;
   const code = isSourceABackup ? 'replica/backup-of-backup' : 'replica/not-in-sync';
   const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
-  const message = `The copy of ${shortName} on ${node} is not in sync: ${replication.why}.${status}`;
+  const message = `The copy of ${shortName} on ${node} is not in sync: ${replication.reason}.${status}`;
   const { leader } = getQuorum(database);
   // A failover manager such as Pacemaker sets the source of its backups itself, and would undo a manual change.
   const canRepointByHand = failoverManager === undefined && leader !== null && leader !== sync?.node;
@@ -223,6 +223,6 @@ function outOfSyncWarnings(
               settings: { source: leader },
             },
       )
-    : unknownCause();
+    : adviseUnknownCause();
   return [{ code, message, ...advice, node, database: id }];
 }

@@ -20,17 +20,17 @@ export interface SyncWatchOptions {
   readonly sockets: (nodeId: string) => NodeSockets;
   readonly now: () => Millis;
   /** Returns the lab's node with this address, or null for a virtual address. */
-  readonly nodeAt: (address: string) => string | null;
+  readonly findNodeByAddress: (address: string) => string | null;
   /** The failover manager that promotes a backup, e.g. `Pacemaker`. Omitted if the user does it. */
-  readonly promotedBy?: string;
+  readonly failoverManager?: string;
   readonly isDiskFull: (node: string, database: ObservedOvnDatabase) => boolean;
   readonly onChange: () => void;
   /** Called when a poll has shown no change. */
-  readonly onConfirm: () => void;
+  readonly onUnchanged: () => void;
 }
 
 /** The interval between two polls of each server. A problem counts as new for `fastPollingDurationMs`. */
-const pollIntervalMs = { healthy: syncPollIntervalMs, newProblem: 100, stalled: 500 };
+const pollIntervalMs = { healthy: syncPollIntervalMs, newProblem: 100, oldProblem: 500 };
 const fastPollingDurationMs = 30_000;
 /** How long changes of rows are collected, to compare them together. */
 const compareDelayMs = 150;
@@ -83,7 +83,7 @@ export class SyncWatch {
           node: node.name,
           database,
           now,
-          onChange: () => this.#scheduleComparison(this.measured ? compareDelayMs : firstCompareDelayMs),
+          onChange: () => this.#scheduleComparison(this.areAllBackupsCompared ? compareDelayMs : firstCompareDelayMs),
         }),
         { asking: false },
       ),
@@ -98,51 +98,51 @@ export class SyncWatch {
    * The sources whose rows may be shown. Impaired active servers are left out if a healthy active server exists,
    * because a backup that cannot write reports itself as active, and its rows are stale.
    */
-  get readable(): readonly SyncSource[] {
-    const activeReplicas = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
+  get readableSources(): readonly SyncSource[] {
+    const activeReplicas = this.getView().replicas.filter(({ answers, leads }) => answers && leads === true);
     const impairedNodes = activeReplicas.filter(({ impaired }) => impaired !== undefined).map(({ node }) => node);
     const hasHealthyActive = impairedNodes.length !== activeReplicas.length;
     return hasHealthyActive ? this.sources.filter(({ node }) => !impairedNodes.includes(node)) : this.sources;
   }
 
   /** Sets the nodes whose servers are observed. */
-  nodes(nodes: readonly WatchedNode[]): void {
-    this.#sources.set(nodes);
-    this.#rowSources.set(nodes);
+  setNodes(nodes: readonly WatchedNode[]): void {
+    this.#sources.syncWithNodes(nodes);
+    this.#rowSources.syncWithNodes(nodes);
     for (const id of this.#failedWriteDetectors.keys())
       if (!nodes.some((node) => node.id === id)) this.#failedWriteDetectors.delete(id);
     this.#handleChange('role');
     for (const source of this.sources) void source.poll();
   }
 
-  view(): DatabaseView {
+  getView(): DatabaseView {
     this.#view ??= this.#buildView();
     return this.#view;
   }
 
   asking(node: string): boolean {
-    return this.#sources.asking(node);
+    return this.#sources.isAwaitingFirstResponse(node);
   }
 
   /**
    * Discards the cached view. Call it when something that this class does not poll has changed, such as `isDiskFull`.
    */
-  refresh(): void {
+  invalidateView(): void {
     this.#view = null;
   }
 
   /** Whether every backup that follows its upstream server has been compared with it at least once. */
-  get measured(): boolean {
+  get areAllBackupsCompared(): boolean {
     const awaitsComparison = (replica: Replica) =>
-      getReplicationStatus(replica, this.view())?.state === 'follows' && replica.sync?.behind === null;
-    return !this.view().replicas.some(awaitsComparison);
+      getReplicationStatus(replica, this.getView())?.state === 'follows' && replica.sync?.behind === null;
+    return !this.getView().replicas.some(awaitsComparison);
   }
 
   /**
    * Returns how the replica on `replicaNode` differs from that on `upstreamNode`, or null while the rows of either are
    * unknown.
    */
-  difference(upstreamNode: string, replicaNode: string): RowDifference | null {
+  getRowDifference(upstreamNode: string, replicaNode: string): RowDifference | null {
     const upstreamRows = this.#getRows(upstreamNode);
     const replicaRows = this.#getRows(replicaNode);
     return upstreamRows === null || replicaRows === null ? null : diffOvsdbRows(upstreamRows, replicaRows);
@@ -175,7 +175,7 @@ export class SyncWatch {
       // If one server has a new role, others may have one too.
       for (const source of this.sources) void source.poll();
     }
-    if (change === 'same' && !this.#hasProblem) this.options.onConfirm();
+    if (change === 'same' && !this.#hasProblem) this.options.onUnchanged();
     else this.options.onChange();
   }
 
@@ -184,11 +184,11 @@ export class SyncWatch {
    * there is a problem.
    */
   #adjustPollInterval(): void {
-    const quorum = getQuorum(this.view());
+    const quorum = getQuorum(this.getView());
     const previousLeaderlessSince = this.#leaderlessTimer.since;
     this.#leaderlessTimer.record(quorum.leaders.length > 0, this.options.now());
     if (previousLeaderlessSince !== this.#leaderlessTimer.since) this.#view = null;
-    const view = this.view();
+    const view = this.getView();
     // A replica without a replication status, such as the active one, has no problem either.
     const isReplicationFine = (replica: Replica) =>
       ['follows', 'behind', undefined].includes(getReplicationStatus(replica, view)?.state);
@@ -204,7 +204,7 @@ export class SyncWatch {
     this.#setPollInterval(hasProblem ? pollIntervalMs.newProblem : pollIntervalMs.healthy);
     if (hasProblem)
       this.#cancelSlowdown = nodeTimers.after(fastPollingDurationMs, () =>
-        this.#setPollInterval(pollIntervalMs.stalled),
+        this.#setPollInterval(pollIntervalMs.oldProblem),
       );
   }
 
@@ -228,8 +228,8 @@ export class SyncWatch {
    * only active server is taken as its upstream.
    */
   #measureLags(): void {
-    const { replicas } = this.view();
-    const { leader } = getQuorum(this.view());
+    const { replicas } = this.getView();
+    const { leader } = getQuorum(this.getView());
     let hasLagChanged = false;
     let needsRecheck = false;
     for (const { node, sync } of replicas) {
@@ -240,13 +240,13 @@ export class SyncWatch {
       const replicaRows = this.#getRows(node);
       const lag =
         upstreamRows === null || replicaRows === null || sync === undefined
-          ? { rows: null, lagging: 0, young: false }
+          ? { rowsBehind: null, overdueRows: 0, hasRecentDifferences: false }
           : lagState.meter.measure(upstreamRows, replicaRows, sync.exclude, this.options.now());
-      hasLagChanged ||= lag.rows !== lagState.rows || lag.lagging !== lagState.lagging;
+      hasLagChanged ||= lag.rowsBehind !== lagState.rows || lag.overdueRows !== lagState.lagging;
       // Some rows have only just begun to differ.
-      needsRecheck ||= lag.young;
-      lagState.rows = lag.rows;
-      lagState.lagging = lag.lagging;
+      needsRecheck ||= lag.hasRecentDifferences;
+      lagState.rows = lag.rowsBehind;
+      lagState.lagging = lag.overdueRows;
     }
     if (needsRecheck) this.#scheduleComparison(compareDelayMs);
     if (hasLagChanged) this.#handleChange('facts');
@@ -274,20 +274,20 @@ export class SyncWatch {
    */
   #buildView(): DatabaseView {
     const { id, title, short, ports } = this.database;
-    const { nodeAt, promotedBy } = this.options;
+    const { findNodeByAddress, failoverManager } = this.options;
     const replicas = this.#sources.nodes.map((node) => {
       const lagState = this.#lagByNode.get(node.name);
       const replica = buildSyncReplica({
         node,
-        source: this.#sources.get(node.name) ?? null,
+        server: this.#sources.get(node.name) ?? null,
         asking: this.asking(node.name),
-        behind: lagState?.rows ?? null,
-        nodeAt,
+        rowsBehind: lagState?.rows ?? null,
+        findNodeByAddress,
       });
       const failedWrite = this.#failedWriteDetectors.get(node.id)?.reason ?? null;
       const impaired = diagnoseSyncImpairment(replica, {
-        short,
-        lagging: lagState?.lagging ?? 0,
+        databaseName: short,
+        laggingRows: lagState?.lagging ?? 0,
         failedWrite,
         isDiskFull: this.options.isDiskFull(node.name, this.database),
       });
@@ -302,7 +302,7 @@ export class SyncWatch {
       ...(ports === undefined ? {} : { ports }),
       electionTimer: null,
       linkCommands: { standby: formatSyncStatusCommand(this.database) },
-      ...(promotedBy === undefined ? {} : { promotedBy }),
+      ...(failoverManager === undefined ? {} : { promotedBy: failoverManager }),
       replicas,
       ...(outage === null ? {} : { outage }),
       ...(this.#leaderlessTimer.since === null ? {} : { leaderlessSince: this.#leaderlessTimer.since }),

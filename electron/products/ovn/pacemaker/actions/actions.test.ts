@@ -27,7 +27,7 @@ describe('the actions of Pacemaker', () => {
       request: buildPacemakerRequest(),
       subnets,
       image: 'tag',
-      found: runningPacemakerListing,
+      resources: runningPacemakerListing,
       view,
       node,
       settings: { ...own, ...settings },

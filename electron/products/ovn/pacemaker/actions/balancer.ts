@@ -5,7 +5,7 @@ import type { NodeCommand, Step } from '../../../../core/steps/step.ts';
 import type { OvnSubnets } from '../../info.ts';
 import type { ActionRequest } from '../../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import {
   haproxyBackends,
   configureHaproxyStep,
@@ -15,7 +15,7 @@ import {
   assertBalancerRunning,
   transactCheckTitle,
 } from '../balancer.ts';
-import { getMasterIp, formatMasterRemotes } from '../commands.ts';
+import { getVirtualIp, formatMasterRemotes } from '../commands.ts';
 import { listPromotedNodes, describeMissingPromotion } from '../health.ts';
 import type { ServerCheck } from '../haproxy-config.ts';
 import { getPacemakerSettings } from '../settings.ts';
@@ -89,18 +89,18 @@ function assertHasBalancer({ request }: Pick<ActionRequest, 'request'>): void {
 const getSubnets = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 
 const listMembers = (actionRequest: ActionRequest): readonly string[] =>
-  excludeBalancer(actionRequest.found)
+  excludeBalancer(actionRequest.resources)
     .nodes.map(({ node }) => node)
     .toSorted();
 
 function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, healthCheck: ServerCheck): Step {
-  assertBalancerRunning(actionRequest.request, actionRequest.found);
+  assertBalancerRunning(actionRequest.request, actionRequest.resources);
   return configureHaproxyStep(
     title,
     listMembers(actionRequest),
     getSubnets(actionRequest),
     getPacemakerSettings(actionRequest.request),
-    { check: healthCheck, reload: true },
+    { healthCheck, shouldReload: true },
   );
 }
 
@@ -165,7 +165,7 @@ function describeFailedCheck(view: LabView): string | null {
  */
 function buildSixWriteCommands(actionRequest: ActionRequest): readonly NodeCommand[] {
   const { nb: balancerRemote } = formatMasterRemotes(
-    getMasterIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
+    getVirtualIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
     getPacemakerSettings(actionRequest.request),
   );
   const writeLoopScript =
@@ -177,7 +177,7 @@ function buildSixWriteCommands(actionRequest: ActionRequest): readonly NodeComma
     ' ',
   );
   return [
-    on(executingNode, 'sh', '-c', writeLoopScript, 'sh', balancerRemote),
-    on(promotedNode, 'ovn-nbctl', ...cleanupArgs),
+    nodeCommand(executingNode, 'sh', '-c', writeLoopScript, 'sh', balancerRemote),
+    nodeCommand(promotedNode, 'ovn-nbctl', ...cleanupArgs),
   ];
 }

@@ -1,7 +1,7 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { ovndbClone, pcs, ovndbResource } from '../commands.ts';
 import { listPromotedNodes, describeMissingPacemakerHealth } from '../health.ts';
 import { getPacemakerSettings } from '../settings.ts';
@@ -37,11 +37,11 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
       const node = requireClusterMember(actionRequest);
       const controlNode = chooseControlNode(actionRequest);
       const database = actionRequest.settings['database'] === 'sb' ? 'sb' : 'nb';
-      const { monitor } = getPacemakerSettings(actionRequest.request);
+      const { monitorIntervalSeconds } = getPacemakerSettings(actionRequest.request);
       const members = (actionRequest.view?.members ?? [])
         .filter(({ status }) => status === 'online')
         .map(({ name }) => name);
-      const longestMonitorSeconds = Math.max(monitor.promoted, monitor.unpromoted);
+      const longestMonitorSeconds = Math.max(monitorIntervalSeconds.promoted, monitorIntervalSeconds.unpromoted);
       // Pacemaker looks healthy until its next monitor operation, so first wait for it to list the failure.
       const unmet = (view: LabView) => {
         const isFailureListed = view.warnings.some(
@@ -54,7 +54,7 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
         `${listPromotedNodes(view).join()} is promoted; the failure is in the warnings until it is cleaned up`;
       return [
         commandsStep('kill', `Kill the ${database.toUpperCase()} server of ${node}`, [
-          [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database}_db.pid`)],
+          [nodeCommand(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database}_db.pid`)],
         ]),
         {
           ...waitForEffectStep(
@@ -91,7 +91,7 @@ export const pacemakerFailureActions: readonly RecipeAction[] = [
           ],
         ]),
         restartDatabasesStep(controlNode),
-        commandsStep('status', 'Show the status that an operator sees', [[on(controlNode, 'crm_mon', '-1')]]),
+        commandsStep('status', 'Show the status that an operator sees', [[nodeCommand(controlNode, 'crm_mon', '-1')]]),
         waitForEffectStep(
           controlNode,
           'Wait until the databases differ from what Pacemaker says',

@@ -2,7 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import type { StepOf } from '../../../../core/steps/step.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../../core/recipes/lab.ts';
-import { on } from '../../../../core/recipes/commands.ts';
+import { nodeCommand } from '../../../../core/recipes/commands.ts';
 import { balancerNode } from '../balancer.ts';
 import { listCorosyncNodes } from '../deploy.ts';
 import { choosePacemakerPeer } from '../resize.ts';
@@ -60,6 +60,14 @@ export function waitForEffectStep(
   unmet: (view: LabView) => string | null,
   describeResult: (view: LabView) => string,
 ): StepOf<'wait'> {
-  const script = [on(executingNode, 'crm_resource', '--wait', '--timeout=90')];
-  return { kind: 'wait', id: 'settled', title, timeout: effectTimeoutMs, unmet, describeResult, script };
+  const script = [nodeCommand(executingNode, 'crm_resource', '--wait', '--timeout=90')];
+  return {
+    kind: 'wait',
+    id: 'settled',
+    title,
+    timeout: effectTimeoutMs,
+    unmet,
+    describeResult,
+    exportedCommands: script,
+  };
 }

@@ -1,4 +1,4 @@
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { recoverQuorumAction } from '../../../../core/recipes/recover-quorum.ts';
 import type { OvnSubnets } from '../../info.ts';
 import { createOvsdbFileComparer } from '../../recovery/file-comparer.ts';
@@ -13,17 +13,17 @@ import { getDemoPortName } from '../../workloads/demo-ports.ts';
  * vote (corosync-quorumtool(8)), and pcs removes the lost nodes from its configuration.
  */
 export const pacemakerRecoverAction = recoverQuorumAction({
-  comparedByFiles: ['nb'],
-  disposableDatabases: ['corosync', 'sb'],
+  databasesComparedByFiles: ['nb'],
+  disposableDatabaseIds: ['corosync', 'sb'],
   createComparer: () => createOvsdbFileComparer((id) => `/var/lib/ovn/ovn${id}_db.db`),
-  steps: ({ node, view, request, subnets }, lostNodes) => {
+  planSteps: ({ node, view, request, subnets }, lostNodes) => {
     const settings = getPacemakerSettings(request);
     // Only nodes that are still members can be removed with pcs. Without a view, all count as members.
     const isMember = (lostNode: string) => view?.members.some(({ name }) => name === lostNode) ?? true;
     const lostMembers = lostNodes.filter(isMember);
     const removeMembersCommand = pcs(node, 'cluster node remove', ...lostMembers, '--force', '--skip-offline');
     return [
-      commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
+      commandsStep('votes', 'Expect one vote', [[nodeCommand(node, 'corosync-quorumtool', '-e', '1')]], {
         timeout: 60_000,
         // The command is retried, because Corosync still counts the lost nodes until its token has timed out.
         isTemporaryRefusal: (output) => output.includes('CS_ERR_INVALID_PARAM'),
@@ -40,7 +40,11 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         { timeout: 180_000 },
       ),
       ...(settings.hasLoadBalancer
-        ? [configureHaproxyStep('Remove them from HAProxy', [node], subnets as OvnSubnets, settings, { reload: true })]
+        ? [
+            configureHaproxyStep('Remove them from HAProxy', [node], subnets as OvnSubnets, settings, {
+              shouldReload: true,
+            }),
+          ]
         : []),
       {
         kind: 'wait',
@@ -49,13 +53,13 @@ export const pacemakerRecoverAction = recoverQuorumAction({
         node,
         timeout: 120_000,
         unmet: describeMissingPromotion,
-        script: [],
+        exportedCommands: [],
       },
       commandsStep('forget', 'Remove the lost chassis', [
         lostNodes.flatMap((lostNode) => [
-          on(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', lostNode),
+          nodeCommand(node, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', lostNode),
           ...(settings.demo
-            ? [on(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(lostNode))]
+            ? [nodeCommand(node, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(lostNode))]
             : []),
         ]),
       ]),

@@ -2,7 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import type { EntityView } from '../../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
-import { commandsStep, on } from '../../../../core/recipes/commands.ts';
+import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
 import { ovndbClone, pcs, ovndbResource, virtualIpResource } from '../commands.ts';
 import { listPromotedNodes, describeMissingPromotion } from '../health.ts';
@@ -30,7 +30,7 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
         forceParameter,
       ],
     },
-    needs: 'corosync',
+    requiredDatabaseId: 'corosync',
     plan: (actionRequest) => {
       const node = requireClusterMember(actionRequest);
       const executingNode = chooseControlNode(actionRequest);
@@ -145,7 +145,7 @@ export const pacemakerResourceActions: readonly RecipeAction[] = [
     plan: (actionRequest) => {
       const executingNode = chooseControlNode(actionRequest);
       return [
-        commandsStep('scores', 'Show the scores', [[on(executingNode, 'crm_simulate', '-sL')]]),
+        commandsStep('scores', 'Show the scores', [[nodeCommand(executingNode, 'crm_simulate', '-sL')]]),
         {
           ...waitForEffectStep(
             executingNode,

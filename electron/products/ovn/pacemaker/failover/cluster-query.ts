@@ -3,8 +3,8 @@ import { LabError } from '../../../../../shared/errors.ts';
 /** A read-only command to run on a node of a Pacemaker cluster, e.g. a simulation. */
 export interface ClusterQueryRequest {
   /** As long as the cluster does not change, queries with the same key have the same result. */
-  readonly label: string;
-  readonly words: readonly string[];
+  readonly cacheKey: string;
+  readonly argv: readonly string[];
   readonly stdin?: string;
   /** The node on which it must run. Omitted if any node will do. */
   readonly node?: string;
@@ -32,6 +32,6 @@ export async function runRequiredQuery(
   const lastErrorLine = result.stderr.trim().split('\n').at(-1) ?? '';
   throw new LabError(
     'source/unreadable',
-    lastErrorLine === '' ? `${query.words[0]}: exit code ${result.exitCode}` : lastErrorLine,
+    lastErrorLine === '' ? `${query.argv[0]}: exit code ${result.exitCode}` : lastErrorLine,
   );
 }

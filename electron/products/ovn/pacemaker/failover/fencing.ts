@@ -39,9 +39,9 @@ export async function findFencingFailure(
   for (const node of remainingNodes) {
     const runStonithAdmin = (...args: readonly string[]) =>
       runQuery({
-        label: `${node}: stonith_admin ${args.join(' ')}`,
+        cacheKey: `${node}: stonith_admin ${args.join(' ')}`,
         node,
-        words: ['stonith_admin', ...args, statusTimeoutOption],
+        argv: ['stonith_admin', ...args, statusTimeoutOption],
       });
     const capableDevices = (await runStonithAdmin('--list', target)).stdout.split('\n').map((line) => line.trim());
     const devicesToQuery = listUsableFenceDevices(cib).filter(

@@ -8,21 +8,23 @@ import { listPacemakerFailoverWarnings } from './warnings.ts';
 
 const outlookOf = async (name: string): Promise<FailoverOutlook> => ({
   forecast: await forecastRecordedCase(name),
-  failure: null,
+  forecastError: null,
 });
 
 /** All servers are in sync, so that only Pacemaker can be against a failover. */
-const databaseWith = (outlook: FailoverOutlook, active = outlook.forecast?.active ?? 'node-2') => {
+const databaseWith = (outlook: FailoverOutlook, active = outlook.forecast?.activeNode ?? 'node-2') => {
   const nodes = ['node-1', 'node-2', 'node-3'];
   const roles = nodes.map((node) => (node === active ? 'active' : 'backup'));
   return addFailoverPredictions(activeBackup(roles, nodes.indexOf(active) + 1, { promotedBy: 'Pacemaker' }), outlook);
 };
 
 const expendable = (outlook: FailoverOutlook) =>
-  ['node-1', 'node-2', 'node-3'].filter((node) => canWriteTo(databaseWith(outlook), [node]).can);
+  ['node-1', 'node-2', 'node-3'].filter((node) => canWriteTo(databaseWith(outlook), [node]).canWrite);
 
 const warningsOf = (outlook: FailoverOutlook, ms = 0) =>
-  evaluateAfterDebounce(ms, (lasts) => listPacemakerFailoverWarnings(outlook, { database: 'nb', others: [] }, lasts));
+  evaluateAfterDebounce(ms, (lasts) =>
+    listPacemakerFailoverWarnings(outlook, { databaseId: 'nb', otherWarnings: [] }, lasts),
+  );
 
 it('a healthy cluster can lose any node, and does not name a successor among equals', async () => {
   const outlook = await outlookOf('healthy');
@@ -90,7 +92,7 @@ it.each([
   expect(warningsOf(outlook)).toMatchObject([
     { code: 'replica/blocked', message: `node-3 cannot take over: ${why}.`, fix },
   ]);
-  expect(canWriteTo(databaseWith(outlook), ['node-1', 'node-2']).can).toBe(false);
+  expect(canWriteTo(databaseWith(outlook), ['node-1', 'node-2']).canWrite).toBe(false);
 });
 
 it('a rule that forbids every other promotion is named at the nodes, and not a third time', async () => {
@@ -149,7 +151,7 @@ it('quotes what the scheduler says about the cause, and not what it says about e
 describe('without a forecast that explains it', () => {
   it('advises nothing for an unknown cause, and waits whether it lasts', async () => {
     const losses = [{ lostNodes: ['node-2'], obstacle: { predictedAction: 'promote no server', repairs: null } }];
-    const outlook = { forecast: { ...(await forecastRecordedCase('healthy')), losses }, failure: null };
+    const outlook = { forecast: { ...(await forecastRecordedCase('healthy')), losses }, forecastError: null };
     expect(warningsOf(outlook)).toEqual([]);
     expect(warningsOf(outlook, 5000)).toEqual([
       {
@@ -164,8 +166,10 @@ describe('without a forecast that explains it', () => {
 
   it('promises no failover if the simulation failed', () => {
     const failure = { node: 'node-1', text: 'crm_simulate did not end within 30 s' };
-    expect(expendable({ forecast: null, failure })).toEqual(['node-1', 'node-3']);
-    expect(warningsOf({ forecast: null, failure }, 5000)).toMatchObject([{ code: 'failover/unknown', quote: failure }]);
+    expect(expendable({ forecast: null, forecastError: failure })).toEqual(['node-1', 'node-3']);
+    expect(warningsOf({ forecast: null, forecastError: failure }, 5000)).toMatchObject([
+      { code: 'failover/unknown', quote: failure },
+    ]);
   });
 
   it('ignores a forecast from before a failover', async () => {
@@ -178,7 +182,9 @@ it('leaves out a repair that another warning advises, whatever the wording of th
   const command = 'pcs property set stonith-enabled=false';
   const fixesBeside = (fix: string, commands: readonly string[]) => {
     const others = [{ warning: { code: 'resource/failed', message: '', fix }, commands }] as const;
-    return listPacemakerFailoverWarnings(outlook, { database: 'nb', others }, () => true).map((warning) => warning.fix);
+    return listPacemakerFailoverWarnings(outlook, { databaseId: 'nb', otherWarnings: others }, () => true).map(
+      (warning) => warning.fix,
+    );
   };
   expect(fixesBeside('Turn fencing off.', [command])).toEqual([]);
   expect(fixesBeside(`Do not run ${command}.`, [])).toContain(command);

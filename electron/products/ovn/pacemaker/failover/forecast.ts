@@ -24,7 +24,7 @@ export interface FailoverObstacle {
 export interface SimulatedLoss {
   readonly lostNodes: readonly string[];
   /** The node that is promoted afterwards. Null if several nodes have the same promotion score. */
-  readonly active?: string | null;
+  readonly activeNode?: string | null;
   readonly obstacle?: FailoverObstacle;
 }
 
@@ -34,7 +34,7 @@ export interface SimulatedLoss {
  */
 export interface FailoverForecast {
   /** The node that is promoted now. Null if clients cannot write. */
-  readonly active: string | null;
+  readonly activeNode: string | null;
   /** Why Pacemaker will not restore writes. Null if clients can write, or if Pacemaker is about to restore them. */
   readonly currentObstacle: FailoverObstacle | null;
   /**
@@ -43,7 +43,7 @@ export interface FailoverForecast {
    */
   readonly losses: readonly SimulatedLoss[];
   /** The backups on which Pacemaker would run no server, or which it would not promote even as the last node. */
-  readonly passedOver: readonly { readonly node: string; readonly obstacle: FailoverObstacle }[];
+  readonly blockedBackups: readonly { readonly node: string; readonly obstacle: FailoverObstacle }[];
   /** A repair for every setting or recorded failure that could be reverted, whether it blocks a failover or not. */
   readonly repairs: readonly ConfigurationRepair[];
   /** Whether the configuration has rules with dates, so that the forecast can change although the cluster does not. */
@@ -54,7 +54,7 @@ export interface ForecastOptions {
   readonly runQuery: ClusterQueryRunner;
   /** The node on which queries run by default, and on which `crm_mon` has reported the cluster's state. */
   readonly node: string;
-  readonly mon: CrmMon;
+  readonly crmMon: CrmMon;
   /** The resource that manages the databases. */
   readonly resource: string;
 }
@@ -72,53 +72,61 @@ const maxRepairsToSearch = 24;
  * 3. Find out for each backup whether something keeps it from taking over.
  * @throws LabError if Pacemaker's tools fail
  */
-export async function forecastFailovers({ runQuery, node, mon, resource }: ForecastOptions): Promise<FailoverForecast> {
-  const { stdout: cib } = await runRequiredQuery(runQuery, { label: 'cib', words: ['cibadmin', '--query', '--local'] });
-  const onlineNodes = mon.nodes.filter((one) => one.online).map(({ name }) => name);
-  const scheduler = new PacemakerScheduler({ runQuery, node, resource, online: onlineNodes, cib });
+export async function forecastFailovers({
+  runQuery,
+  node,
+  crmMon,
+  resource,
+}: ForecastOptions): Promise<FailoverForecast> {
+  const { stdout: cib } = await runRequiredQuery(runQuery, {
+    cacheKey: 'cib',
+    argv: ['cibadmin', '--query', '--local'],
+  });
+  const onlineNodes = crmMon.nodes.filter((one) => one.online).map(({ name }) => name);
+  const scheduler = new PacemakerScheduler({ runQuery, node, resource, onlineNodes, cib });
   const commonFields = { repairs: scheduler.repairs, dependsOnTime: cib.includes('<date_expression') };
-  const currentPlacement = scheduler.judge(
-    mon.instances.flatMap(({ id, role, nodes }) =>
+  const currentPlacement = scheduler.judgePlacements(
+    crmMon.instances.flatMap(({ id, role, nodes }) =>
       nodes.filter((one) => onlineNodes.includes(one)).map((one) => ({ resource: id, node: one, role })),
     ),
   );
   const simulateLoss = async (nodes: readonly string[]): Promise<SimulatedLoss> => {
     const lostNodes = nodes.toSorted();
     const outcome = await scheduler.simulateFailure(lostNodes);
-    if (outcome.works) return { lostNodes, active: outcome.isTie ? null : outcome.active };
+    if (outcome.canClientsWrite) return { lostNodes, activeNode: outcome.isTie ? null : outcome.activeNode };
     return {
       lostNodes,
       obstacle: {
         predictedAction: outcome.predictedAction,
-        ...(await findCause(scheduler, lostNodes, ({ works }) => works)),
+        ...(await findCause(scheduler, lostNodes, ({ canClientsWrite }) => canClientsWrite)),
       },
     };
   };
-  const canWriteNow = 'active' in currentPlacement;
+  const canWriteNow = 'activeNode' in currentPlacement;
   if (!canWriteNow)
     return {
       ...commonFields,
-      active: null,
+      activeNode: null,
       currentObstacle: (await simulateLoss(/* lost nodes */ [])).obstacle ?? null,
       losses: [],
-      passedOver: [],
+      blockedBackups: [],
     };
 
-  const { active } = currentPlacement;
+  const { activeNode } = currentPlacement;
   const losses = onlineNodes.length < 2 ? [] : await Promise.all(onlineNodes.map((one) => simulateLoss([one])));
   // Follow the order of succession: lose the active node, then also its successor, and so on.
-  const succession = [active];
+  const succession = [activeNode];
   while (succession.length < onlineNodes.length) {
     const outcome = await scheduler.simulateFailure(succession.toSorted());
     if (succession.length > 1) losses.push(await simulateLoss(succession));
-    if (!outcome.works) break;
-    succession.push(outcome.active);
+    if (!outcome.canClientsWrite) break;
+    succession.push(outcome.activeNode);
   }
-  const backups = onlineNodes.filter((one) => one !== active);
+  const backups = onlineNodes.filter((one) => one !== activeNode);
   // A backup has an obstacle if Pacemaker would run no server on it, or would not promote it even as the last node.
   const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
     const runsServerOnBackup = ({ servingNodes }: SchedulerOutcome) => servingNodes.includes(backup);
-    const hasServer = mon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
+    const hasServer = crmMon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
     if (!hasServer && !runsServerOnBackup(await scheduler.simulateFailure([])))
       return { predictedAction: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
     if (succession.includes(backup)) return undefined;
@@ -130,7 +138,7 @@ export async function forecastFailovers({ runQuery, node, mon, resource }: Forec
     const obstacle = obstacles[index];
     return obstacle === undefined ? [] : [{ node: backup, obstacle }];
   });
-  return { ...commonFields, active, currentObstacle: null, losses, passedOver: blockedBackups };
+  return { ...commonFields, activeNode, currentObstacle: null, losses, blockedBackups };
 }
 
 /**

@@ -5,7 +5,7 @@ import type { ExecOptions } from '../../../../engines/node-access.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 import { FailoverForecaster } from './forecaster.ts';
 
-const { mon, runQuery } = loadRecordedSimulation('healthy');
+const { crmMon, runQuery } = loadRecordedSimulation('healthy');
 /** The programs that were run, and the file in the node. */
 let ran: string[];
 let kept: string;
@@ -17,18 +17,18 @@ async function exec(_id: string, [program = '', ...words]: readonly string[], { 
   if (program === 'dd' || hangs) return { exitCode: 0, stdout: '', stderr: '', timedOut: hangs };
   const lost = words.flatMap((word) => /^--node-fail=(.*)/.exec(word)?.[1] ?? []);
   const label = program === 'cibadmin' ? 'cib' : `without ${lost.join(' ')}`;
-  return { ...(await runQuery({ label, words })), timedOut: false };
+  return { ...(await runQuery({ cacheKey: label, argv: words })), timedOut: false };
 }
 
 const lab = {
   engine: { exec },
   nodes: { findByName: () => undefined, getState: () => 'running' },
-  sockets: () => ({ timeoutFactor: 1, stream: () => Readable.from([Buffer.from(kept)]) }),
+  getSockets: () => ({ timeoutFactor: 1, stream: () => Readable.from([Buffer.from(kept)]) }),
   now: () => Date.now(),
   reportChange: () => {},
 } as unknown as ObservedLab;
 
-const state = (digest: string) => ({ node: 'node-1', mon: { ...mon, digest } });
+const state = (digest: string) => ({ node: 'node-1', crmMon: { ...crmMon, digest } });
 const simulations = () => ran.splice(0).filter((program) => program === 'crm_simulate').length;
 
 async function opened(): Promise<FailoverForecaster> {
@@ -48,7 +48,7 @@ afterEach(() => void vi.useRealTimers());
 
 it('simulates at once, and never again while nothing changes', async () => {
   const forecaster = await opened();
-  expect([simulations(), forecaster.forecast?.active]).toEqual([4, 'node-2']);
+  expect([simulations(), forecaster.forecast?.activeNode]).toEqual([4, 'node-2']);
   forecaster.setState(state('first'));
   await vi.advanceTimersByTimeAsync(600_000);
   expect(ran).toEqual([]);
@@ -57,7 +57,7 @@ it('simulates at once, and never again while nothing changes', async () => {
 it('runs nothing in a new process, because the node has the answers', async () => {
   await opened();
   ran = [];
-  expect([(await opened()).forecast?.active, ran]).toEqual(['node-2', []]);
+  expect([(await opened()).forecast?.activeNode, ran]).toEqual(['node-2', []]);
 });
 
 it('waits for the end of a series of changes, but not forever', async () => {
@@ -78,8 +78,8 @@ it('drops its forecast if a tool hangs, and tries again', async () => {
   hangs = true;
   forecaster.setState(state('second'));
   await vi.advanceTimersByTimeAsync(1001);
-  expect([forecaster.forecast, forecaster.failure?.text]).toEqual([null, 'cibadmin did not end within 30 s']);
+  expect([forecaster.forecast, forecaster.forecastError?.text]).toEqual([null, 'cibadmin did not end within 30 s']);
   hangs = false;
   await vi.advanceTimersByTimeAsync(5001);
-  expect([forecaster.forecast?.active, forecaster.failure]).toEqual(['node-2', null]);
+  expect([forecaster.forecast?.activeNode, forecaster.forecastError]).toEqual(['node-2', null]);
 });

@@ -16,20 +16,20 @@ export const forecastTimingMs = {
    * How long the cluster must stay unchanged before it is simulated. A failover is a series of changes, and must not be
    * slowed down.
    */
-  quiet: 1000,
+  quietPeriod: 1000,
   /** The longest delay after the first of many changes. Then the cluster is simulated even if it is still changing. */
-  latest: 10_000,
+  maxDelay: 10_000,
   /** The delay before a failed simulation is retried. */
-  retry: 5000,
+  retryDelay: 5000,
   /** The interval between two forecasts if one of Pacemaker's rules depends on the date or time. */
-  dated: 60_000,
-  tool: 30_000,
+  timeDependentInterval: 60_000,
+  commandTimeout: 30_000,
 } as const;
 
 /** The state of a Pacemaker cluster, as `crm_mon` reports it on one node. */
 export interface PacemakerClusterState {
   readonly node: string;
-  readonly mon: CrmMon;
+  readonly crmMon: CrmMon;
 }
 
 /**
@@ -44,7 +44,7 @@ export class FailoverForecaster implements ObserverPart {
    */
   forecast: FailoverForecast | null = null;
   /** Why the last attempt failed, or null if it succeeded. */
-  failure: Quote | null = null;
+  forecastError: Quote | null = null;
   #currentState: PacemakerClusterState | null = null;
   /** The digest of the state that the last attempt was for. */
   #simulatedDigest: string | null = null;
@@ -55,7 +55,7 @@ export class FailoverForecaster implements ObserverPart {
   readonly #closing = new AbortController();
 
   constructor(
-    private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'sockets' | 'now' | 'reportChange'>,
+    private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'getSockets' | 'now' | 'reportChange'>,
     private readonly resource: string,
   ) {}
 
@@ -66,7 +66,7 @@ export class FailoverForecaster implements ObserverPart {
 
   /** Whether the current state has not been simulated yet. */
   get waiting(): boolean {
-    return this.#currentState !== null && this.#currentState.mon.digest !== this.#simulatedDigest;
+    return this.#currentState !== null && this.#currentState.crmMon.digest !== this.#simulatedDigest;
   }
 
   /**
@@ -76,7 +76,7 @@ export class FailoverForecaster implements ObserverPart {
   setState(state: PacemakerClusterState | null): void {
     const previousState = this.#currentState;
     this.#currentState = state;
-    if (state?.mon.digest !== previousState?.mon.digest) this.#schedule();
+    if (state?.crmMon.digest !== previousState?.crmMon.digest) this.#schedule();
   }
 
   close(): void {
@@ -90,9 +90,9 @@ export class FailoverForecaster implements ObserverPart {
     if (this.#isSimulating || this.#currentState === null) return;
     const now = this.lab.now();
     this.#firstChangeAt ??= now;
-    const remainingMs = this.#firstChangeAt + forecastTimingMs.latest - now;
+    const remainingMs = this.#firstChangeAt + forecastTimingMs.maxDelay - now;
     const isFirstSimulation = this.#simulatedDigest === null;
-    this.#attemptAfter(isFirstSimulation ? 0 : Math.max(0, Math.min(forecastTimingMs.quiet, remainingMs)));
+    this.#attemptAfter(isFirstSimulation ? 0 : Math.max(0, Math.min(forecastTimingMs.quietPeriod, remainingMs)));
   }
 
   #attemptAfter(delayMs: number): void {
@@ -107,28 +107,28 @@ export class FailoverForecaster implements ObserverPart {
     this.#firstChangeAt = null;
     try {
       this.forecast = await this.#simulate(state);
-      this.failure = null;
+      this.forecastError = null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // Record the failure only if the state is unchanged and the node still runs. Otherwise the change may have caused
       // it.
-      const isStateUnchanged = this.#currentState?.mon.digest === state.mon.digest;
+      const isStateUnchanged = this.#currentState?.crmMon.digest === state.crmMon.digest;
       if (isStateUnchanged && this.lab.nodes.getState(state.node) === 'running') {
         this.forecast = null;
-        this.failure = { node: state.node, text: error.message };
+        this.forecastError = { node: state.node, text: error.message };
       }
-      return this.#finishAttempt(state, forecastTimingMs.retry);
+      return this.#finishAttempt(state, forecastTimingMs.retryDelay);
     }
-    this.#finishAttempt(state, this.forecast.dependsOnTime ? forecastTimingMs.dated : null);
+    this.#finishAttempt(state, this.forecast.dependsOnTime ? forecastTimingMs.timeDependentInterval : null);
   }
 
   /**
    * Records that an attempt has finished, and schedules the next.
    * @param repeatAfterMs the delay until the same state is simulated again, or null for never
    */
-  #finishAttempt({ mon }: PacemakerClusterState, repeatAfterMs: number | null): void {
+  #finishAttempt({ crmMon }: PacemakerClusterState, repeatAfterMs: number | null): void {
     this.#isSimulating = false;
-    this.#simulatedDigest = mon.digest;
+    this.#simulatedDigest = crmMon.digest;
     if (this.waiting) this.#schedule();
     else if (repeatAfterMs !== null) this.#attemptAfter(repeatAfterMs);
     if (!this.#closing.signal.aborted) this.lab.reportChange();
@@ -138,28 +138,28 @@ export class FailoverForecaster implements ObserverPart {
    * Makes the forecast for a state. The results of commands are cached in a file on the node, so that other Quorate
    * processes need not run them again. A forecast that depends on the time is not cached.
    */
-  async #simulate({ node, mon }: PacemakerClusterState): Promise<FailoverForecast> {
-    const { engine, nodes, sockets } = this.lab;
+  async #simulate({ node, crmMon }: PacemakerClusterState): Promise<FailoverForecast> {
+    const { engine, nodes, getSockets } = this.lab;
     const getNodeId = (name: string) => nodes.findByName(name)?.id ?? name;
-    const timeoutMs = forecastTimingMs.tool * sockets(getNodeId(node)).timeoutFactor;
-    const cachedResults = await readCachedQueryResults(sockets(getNodeId(node)), mon.digest, timeoutMs);
+    const timeoutMs = forecastTimingMs.commandTimeout * getSockets(getNodeId(node)).timeoutFactor;
+    const cachedResults = await readCachedQueryResults(getSockets(getNodeId(node)), crmMon.digest, timeoutMs);
     const results = new Map(Object.entries(cachedResults).map(([label, result]) => [label, Promise.resolve(result)]));
     const runQueryOnNode: ClusterQueryRunner = async ({
-      words,
+      argv,
       stdin,
       node: targetNode = node,
     }): Promise<ClusterQueryResult> => {
-      const options = { timeout: timeoutMs, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
-      const { timedOut, ...result } = await engine.exec(getNodeId(targetNode), words, options);
-      if (timedOut) throw new LabError('source/silent', `${words[0]} did not end within ${timeoutMs / 1000} s`);
+      const options = { timeoutMs, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
+      const { timedOut, ...result } = await engine.exec(getNodeId(targetNode), argv, options);
+      if (timedOut) throw new LabError('source/silent', `${argv[0]} did not end within ${timeoutMs / 1000} s`);
       return result;
     };
     const runCachedQuery: ClusterQueryRunner = (query) => {
-      const result = results.get(query.label) ?? runQueryOnNode(query);
-      results.set(query.label, result);
+      const result = results.get(query.cacheKey) ?? runQueryOnNode(query);
+      results.set(query.cacheKey, result);
       return result;
     };
-    const forecast = await forecastFailovers({ runQuery: runCachedQuery, node, mon, resource: this.resource });
+    const forecast = await forecastFailovers({ runQuery: runCachedQuery, node, crmMon, resource: this.resource });
     const hasNewResults = results.size > Object.keys(cachedResults).length;
     if (!forecast.dependsOnTime && hasNewResults) {
       const resolvedResults = await Promise.all(
@@ -167,8 +167,8 @@ export class FailoverForecaster implements ObserverPart {
       );
       // The results are only cached if the cluster has not changed meanwhile, because otherwise they may belong to
       // another state.
-      if (this.#currentState?.mon.digest === mon.digest)
-        await writeCachedQueryResults(engine, getNodeId(node), mon.digest, Object.fromEntries(resolvedResults));
+      if (this.#currentState?.crmMon.digest === crmMon.digest)
+        await writeCachedQueryResults(engine, getNodeId(node), crmMon.digest, Object.fromEntries(resolvedResults));
     }
     return forecast;
   }

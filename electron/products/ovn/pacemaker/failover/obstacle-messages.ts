@@ -1,5 +1,5 @@
 import type { Advice } from '../../../../../shared/verdict/remedy.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import type { FailoverObstacle } from './forecast.ts';
 import type { ConfigurationRepair } from './repairs.ts';
 
@@ -14,7 +14,7 @@ export const formatRepairCauses = (repairs: readonly ConfigurationRepair[]): str
  * advice says that the cause is unknown.
  */
 export function adviseCibRepairs(repairs: readonly ConfigurationRepair[] | null): Advice {
-  if (repairs === null || repairs.length === 0) return unknownCause();
+  if (repairs === null || repairs.length === 0) return adviseUnknownCause();
   const command = repairs.map((repair) => repair.command).join(' && ');
   const remedyOfOnlyRepair = repairs.length === 1 ? repairs[0]?.remedy : undefined;
   // Unless one action makes the repair, the remedy is to type the command.

@@ -56,7 +56,7 @@ export async function writeCachedQueryResults(
 ): Promise<void> {
   try {
     const stdin = JSON.stringify({ state: clusterState, answers: results });
-    await engine.exec(containerId, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeout: 10_000 });
+    await engine.exec(containerId, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeoutMs: 10_000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
   }

@@ -240,11 +240,11 @@ function findConstraintRepairs(
   const addedConstraintRepairs = constraintElements
     .filter((element) => !isRecipeConstraint(element))
     .map((element): CibRepair => {
-      const { id, text, resources, leftByMove } = parseCibConstraint(element);
+      const { id, text, resources, isLeftByMove } = parseCibConstraint(element);
       return {
         name: 'constraint',
         cause: `the constraint ${id} says ${text}`,
-        ...(leftByMove
+        ...(isLeftByMove
           ? buildClearRepair(resources[0] ?? '')
           : { command: formatShellLine(['pcs', 'constraint', 'delete', id]) }),
         ...(element.tagName === 'rsc_location' ? { isPerNode: true } : {}),

@@ -17,14 +17,14 @@ export type SchedulerOutcome = {
 } & (
   | {
       /** Clients can write. */
-      readonly works: true;
+      readonly canClientsWrite: true;
       /** The promoted node. */
-      readonly active: string;
+      readonly activeNode: string;
       /** Whether another node has the same promotion score, and could be promoted instead. */
       readonly isTie: boolean;
     }
   | {
-      readonly works: false;
+      readonly canClientsWrite: false;
       /** What Pacemaker would do, as a phrase that follows "Pacemaker would", e.g. `promote no server`. */
       readonly predictedAction: string;
     }
@@ -37,7 +37,7 @@ export interface SchedulerOptions {
   /** The resource that manages the databases. */
   readonly resource: string;
   /** The nodes on which Pacemaker is online. */
-  readonly online: readonly string[];
+  readonly onlineNodes: readonly string[];
   /** The output of `cibadmin --query`. */
   readonly cib: string;
 }
@@ -84,7 +84,9 @@ export class PacemakerScheduler {
    * Judges whether clients can write with this placement of resources. Returns the promoted node if they can, otherwise
    * what is wrong.
    */
-  judge(placements: readonly ResourcePlacement[]): { readonly active: string } | { readonly predictedAction: string } {
+  judgePlacements(
+    placements: readonly ResourcePlacement[],
+  ): { readonly activeNode: string } | { readonly predictedAction: string } {
     const listNodes = (resource: string, role: string) =>
       placements
         .filter((placement) => placement.resource === resource && placement.role === role)
@@ -95,7 +97,7 @@ export class PacemakerScheduler {
     if (promoted.length > 1) return { predictedAction: `have ${formatList(promoted)} promoted at the same time` };
     const [addressResource] = this.#addressResources;
     const addressNodes = this.#addressResources.flatMap((placement) => listNodes(placement, 'Started'));
-    if (addressResource === undefined || addressNodes.includes(active)) return { active };
+    if (addressResource === undefined || addressNodes.includes(active)) return { activeNode: active };
     return {
       predictedAction: `promote ${active}, but run ${addressResource} on ${formatList(addressNodes) || 'no node'}`,
     };
@@ -105,35 +107,38 @@ export class PacemakerScheduler {
   async #simulate(cacheKey: string, cibXml: string, failedNodes: readonly string[]): Promise<SchedulerOutcome> {
     const { runQuery, node, resource } = this.options;
     const result = await runRequiredQuery(runQuery, {
-      label: cacheKey,
-      words: buildCrmSimulateArgv(failedNodes),
+      cacheKey,
+      argv: buildCrmSimulateArgv(failedNodes),
       stdin: cibXml,
     });
-    const { before, after, fences, favourites, complaints } = parseCrmSimulation(result, failedNodes);
-    const fencingFailure = await this.#findFirstFencingFailure(fences, failedNodes);
+    const { placementsBefore, placementsAfter, fencingTargets, topScoringNodes, errorsAndWarnings } =
+      parseCrmSimulation(result, failedNodes);
+    const fencingFailure = await this.#findFirstFencingFailure(fencingTargets, failedNodes);
     // While Pacemaker waits for a fencing that cannot succeed, the resources stay where they are.
-    const placements = fencingFailure === null ? after : before;
-    const judgement = this.judge(placements);
+    const placements = fencingFailure === null ? placementsAfter : placementsBefore;
+    const judgement = this.judgePlacements(placements);
     const commonFields = {
       servingNodes: placements
         .filter((placement) => placement.resource === resource)
         .map((placement) => placement.node),
       quotes: [
         ...(fencingFailure?.quote === undefined ? [] : [fencingFailure.quote]),
-        ...complaints.map((text) => ({ node, text })),
+        ...errorsAndWarnings.map((text) => ({ node, text })),
       ],
     };
     if ('predictedAction' in judgement)
       return {
         ...commonFields,
-        works: false,
+        canClientsWrite: false,
         predictedAction:
           fencingFailure === null ? judgement.predictedAction : `wait for the fencing of ${fencingFailure.target}`,
       };
-    const { active } = judgement;
-    const wasPromoted = before.some((placement) => placement.node === active && placement.role === 'Promoted');
-    const isTie = !wasPromoted && favourites.some((favourite) => favourite !== active);
-    return { ...commonFields, works: true, active, isTie };
+    const { activeNode } = judgement;
+    const wasPromoted = placementsBefore.some(
+      (placement) => placement.node === activeNode && placement.role === 'Promoted',
+    );
+    const isTie = !wasPromoted && topScoringNodes.some((favourite) => favourite !== activeNode);
+    return { ...commonFields, canClientsWrite: true, activeNode, isTie };
   }
 
   /** Returns why the surviving nodes could not fence one of the targets, or null if they could fence all. */
@@ -141,8 +146,8 @@ export class PacemakerScheduler {
     targets: readonly string[],
     failedNodes: readonly string[],
   ): Promise<FencingFailure | null> {
-    const { runQuery, online } = this.options;
-    const survivors = online.filter((node) => !failedNodes.includes(node) && !targets.includes(node));
+    const { runQuery, onlineNodes } = this.options;
+    const survivors = onlineNodes.filter((node) => !failedNodes.includes(node) && !targets.includes(node));
     for (const target of targets) {
       const failure = await findFencingFailure(runQuery, this.#parseCibXml(), target, survivors);
       if (failure !== null) return failure;

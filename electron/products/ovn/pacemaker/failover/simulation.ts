@@ -21,19 +21,19 @@ export interface ResourcePlacement {
 /** The parsed output of `crm_simulate`: what Pacemaker's scheduler would do, if every action succeeds. */
 export interface CrmSimulation {
   /** The placement before the scheduler's actions, without the nodes that fail. */
-  readonly before: readonly ResourcePlacement[];
-  readonly after: readonly ResourcePlacement[];
+  readonly placementsBefore: readonly ResourcePlacement[];
+  readonly placementsAfter: readonly ResourcePlacement[];
   /** The nodes that the scheduler would fence first. */
-  readonly fences: readonly string[];
+  readonly fencingTargets: readonly string[];
   /**
    * The nodes with the highest promotion score. If there are several, the order of the instances decides which is
    * promoted.
    */
-  readonly favourites: readonly string[];
+  readonly topScoringNodes: readonly string[];
   /**
    * The scheduler's errors and warnings, errors first, each once and without the name of the function that logged it.
    */
-  readonly complaints: readonly string[];
+  readonly errorsAndWarnings: readonly string[];
 }
 
 /**
@@ -62,13 +62,13 @@ export function parseCrmSimulation(
   const listMessagesOfLevel = (level: string) =>
     [...stderr.matchAll(new RegExp(`^\\(\\w+\\)\\s+${level}: ([^|\\n]+)`, 'gm'))].map(([, text = '']) => text.trim());
   return {
-    before: listPlacements(xmlChild(root, 'cluster_status'), failedNodes),
-    after: listPlacements(xmlChild(root, 'revised_cluster_status'), failedNodes),
-    fences: xmlDescendants(root, 'fencing_action')
+    placementsBefore: listPlacements(xmlChild(root, 'cluster_status'), failedNodes),
+    placementsAfter: listPlacements(xmlChild(root, 'revised_cluster_status'), failedNodes),
+    fencingTargets: xmlDescendants(root, 'fencing_action')
       .filter((one) => xmlAttribute(one, 'op') !== 'on')
       .map((one) => xmlAttribute(one, 'target')),
-    favourites: scores.filter(({ score }) => score === highestScore).map(({ node }) => node),
-    complaints: [...new Set([...listMessagesOfLevel('error'), ...listMessagesOfLevel('warning')])].filter(
+    topScoringNodes: scores.filter(({ score }) => score === highestScore).map(({ node }) => node),
+    errorsAndWarnings: [...new Set([...listMessagesOfLevel('error'), ...listMessagesOfLevel('warning')])].filter(
       (text) => !routineMessagePattern.test(text),
     ),
   };

@@ -1,6 +1,6 @@
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import type { FailoverObstacle } from './forecast.ts';
 import {
   adviseObstacleRemoval,
@@ -8,7 +8,7 @@ import {
   formatRepairCauses,
   describeFailoverObstacle,
 } from './obstacle-messages.ts';
-import { isNodeSpecificObstacle, type FailoverOutlook } from './predictions.ts';
+import { deservesNodeWarning, type FailoverOutlook } from './predictions.ts';
 
 /**
  * How long a problem without a known cause must persist before it is reported. It may be an intermediate state of a
@@ -30,14 +30,23 @@ export interface WarningWithCommands {
  * @param otherWarnings warnings that are shown anyway. A repair that one of them advises is not repeated
  */
 export function listPacemakerFailoverWarnings(
-  { forecast, failure: simulationFailure }: FailoverOutlook,
-  { database, others }: { readonly database: string; readonly others: readonly WarningWithCommands[] },
+  { forecast, forecastError: simulationFailure }: FailoverOutlook,
+  {
+    databaseId,
+    otherWarnings,
+  }: { readonly databaseId: string; readonly otherWarnings: readonly WarningWithCommands[] },
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (simulationFailure !== null && hasPersisted('no forecast', unknownCauseDebounceMs)) {
     const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
     return [
-      { code: 'failover/unknown', message, ...unknownCause(), quote: simulationFailure, node: simulationFailure.node },
+      {
+        code: 'failover/unknown',
+        message,
+        ...adviseUnknownCause(),
+        quote: simulationFailure,
+        node: simulationFailure.node,
+      },
     ];
   }
   if (forecast === null) return [];
@@ -59,21 +68,21 @@ export function listPacemakerFailoverWarnings(
     if (isSuppressed) return [];
     return [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands: commands ?? [] }];
   };
-  const { currentObstacle, passedOver: blockedBackups, losses } = forecast;
+  const { currentObstacle, blockedBackups, losses } = forecast;
   if (currentObstacle !== null) {
     const causesSuffix = currentObstacle.repairs === null ? '' : `: ${formatRepairCauses(currentObstacle.repairs)}`;
     const message = `Unless something is changed, Pacemaker will ${currentObstacle.predictedAction}${causesSuffix}.`;
-    return buildWarningUnlessSuppressed({ code: 'failover/stuck', message }, currentObstacle, others).map(
+    return buildWarningUnlessSuppressed({ code: 'failover/stuck', message }, currentObstacle, otherWarnings).map(
       ({ warning }) => warning,
     );
   }
   const backupWarnings = blockedBackups
-    .filter(({ obstacle }) => isNodeSpecificObstacle(forecast, obstacle))
+    .filter(({ obstacle }) => deservesNodeWarning(forecast, obstacle))
     .flatMap(({ node, obstacle }) =>
       buildWarningUnlessSuppressed(
-        { code: 'replica/blocked', message: `${describeBlockedTakeover(node, obstacle)}.`, node, database },
+        { code: 'replica/blocked', message: `${describeBlockedTakeover(node, obstacle)}.`, node, database: databaseId },
         obstacle,
-        others,
+        otherWarnings,
       ),
     );
   const nodeLossWarnings = losses.flatMap(({ lostNodes, obstacle }) => {
@@ -82,7 +91,7 @@ export function listPacemakerFailoverWarnings(
     if (!isSingleNodeLoss || obstacle === undefined) return [];
     const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;
     return buildWarningUnlessSuppressed({ code: 'failover/blocked', message, node }, obstacle, [
-      ...others,
+      ...otherWarnings,
       ...backupWarnings,
     ]);
   });

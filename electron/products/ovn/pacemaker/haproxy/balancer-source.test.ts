@@ -29,11 +29,11 @@ it('a balancer is late for a while before it counts as not responding', async ()
   const sockets = { open, timeoutFactor: 1 } as unknown as NodeSockets;
   const source = new BalancerSource({ sockets, node: 'balancer', now: () => Date.now(), onChange: () => {} });
   await vi.advanceTimersByTimeAsync(100);
-  expect([source.answers, source.late]).toEqual([true, false]);
+  expect([source.answers, source.isResponseLate]).toEqual([true, false]);
   answers = false;
   await vi.advanceTimersByTimeAsync(5000);
-  expect([source.answers, source.late]).toEqual([false, true]);
+  expect([source.answers, source.isResponseLate]).toEqual([false, true]);
   await vi.advanceTimersByTimeAsync(6000);
-  expect([source.answers, source.late]).toEqual([false, false]);
+  expect([source.answers, source.isResponseLate]).toEqual([false, false]);
   source.close();
 });

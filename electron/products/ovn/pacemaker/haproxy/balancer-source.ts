@@ -6,14 +6,14 @@ import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { parseShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 
 /** Polls come faster while HAProxy does not respond, or a backend has no server that is UP. */
-const timingMs = { usual: 1000, withoutServer: 250, timeout: 2000 };
+const timingMs = { usualInterval: 1000, fastInterval: 250, pollTimeout: 2000 };
 
 /** The path of the `stats socket` in HAProxy's configuration. */
 export const statsSocket = '/var/lib/haproxy/stats.sock';
 
 /** A server, with the time at which it last went UP or DOWN. */
 export interface WatchedServer extends ServerStat {
-  readonly since: Millis | null;
+  readonly changedAt: Millis | null;
 }
 
 export interface WatchedBackend extends BackendStat {
@@ -39,24 +39,30 @@ export class BalancerSource extends PolledSource {
   }
 
   /** Whether the node responds, but HAProxy does not run on it. */
-  get absent(): boolean {
+  get isHaproxyStopped(): boolean {
     return this.#isHaproxyStopped;
   }
 
   /** Whether HAProxy has not responded for a while, but may only be slow. */
-  get late(): boolean {
+  get isResponseLate(): boolean {
     return !this.#isHaproxyStopped && this.mayBeSlow;
   }
 
   override get settled(): boolean {
-    return !this.asking && !this.late;
+    return !this.asking && !this.isResponseLate;
   }
 
   protected async pollOnce(): Promise<void> {
     const { sockets, node, now } = this.options;
     const onAbsent = () => (this.#isHaproxyStopped = true);
     try {
-      const request = { node, socket: statsSocket, line: 'show stat', timeout: timingMs.timeout, onAbsent };
+      const request = {
+        node,
+        socketPath: statsSocket,
+        line: 'show stat',
+        timeoutMs: timingMs.pollTimeout,
+        onNoListener: onAbsent,
+      };
       this.#backends = addChangeTimes(parseShowStat(await querySocket(sockets, request)), this.#backends, now());
       this.#isHaproxyStopped = false;
       this.recordResponse();
@@ -71,8 +77,8 @@ export class BalancerSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    const hasServerForEachBackend = this.#backends.every(({ servers }) => servers.some(({ up }) => up));
-    return this.answers && hasServerForEachBackend ? timingMs.usual : timingMs.withoutServer;
+    const hasServerForEachBackend = this.#backends.every(({ servers }) => servers.some(({ isUp }) => isUp));
+    return this.answers && hasServerForEachBackend ? timingMs.usualInterval : timingMs.fastInterval;
   }
 }
 
@@ -89,12 +95,12 @@ function addChangeTimes(
   return backends.map((backend) => ({
     ...backend,
     servers: backend.servers.map((server) => {
-      const changedAt = server.lastChange === null ? null : now - server.lastChange * 1000;
+      const changedAt = server.secondsSinceChange === null ? null : now - server.secondsSinceChange * 1000;
       const previousServers = previousBackends.find(({ name }) => name === backend.name)?.servers;
-      const previousChangedAt = previousServers?.find(({ name }) => name === server.name)?.since ?? null;
+      const previousChangedAt = previousServers?.find(({ name }) => name === server.name)?.changedAt ?? null;
       const isSameChange =
         changedAt !== null && previousChangedAt !== null && Math.abs(changedAt - previousChangedAt) < 2000;
-      return { ...server, since: isSameChange ? previousChangedAt : changedAt };
+      return { ...server, changedAt: isSameChange ? previousChangedAt : changedAt };
     }),
   }));
 }

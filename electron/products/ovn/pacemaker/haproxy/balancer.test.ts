@@ -6,15 +6,15 @@ import { evaluateAfterDebounce } from '../../../../../test/fakes/products/after-
 import { ProblemDebouncer } from '../../../../core/observers/problem-debouncer.ts';
 import { listBalancerWarnings } from './warnings.ts';
 
-const backends = [{ name: 'nb', database: 'nb', short: 'OVN NB' }];
+const backends = [{ name: 'nb', database: 'nb', databaseShortName: 'OVN NB' }];
 const server = (number: number, status: string, check: string, sessions = 0): WatchedServer => ({
   name: `node-${number}`,
   status,
-  up: status.startsWith('UP'),
-  check,
-  lastChange: 5,
-  sessions,
-  since: null,
+  isUp: status.startsWith('UP'),
+  lastCheckResult: check,
+  secondsSinceChange: 5,
+  sessionCount: sessions,
+  changedAt: null,
 });
 const up = (number: number, check = 'L7OK') => server(number, 'UP', check);
 const down = (number: number, check = 'L7TOUT') => server(number, 'DOWN', check);
@@ -26,21 +26,22 @@ function facts(servers: readonly WatchedServer[], more: Partial<BalancerFacts> =
     cut: false,
     answers: true,
     asking: false,
-    absent: false,
+    isHaproxyStopped: false,
     lastAnswerAt: 1,
-    stats: servers.length === 0 ? [] : [{ name: 'nb', status: servers.some((one) => one.up) ? 'UP' : 'DOWN', servers }],
+    lastKnownBackends:
+      servers.length === 0 ? [] : [{ name: 'nb', status: servers.some((one) => one.isUp) ? 'UP' : 'DOWN', servers }],
     ...more,
   };
 }
 
 const warned = (of: BalancerFacts, promoted: readonly string[] | null = ['node-1'], after = 60_000) =>
-  evaluateAfterDebounce(after, (lasts) => listBalancerWarnings({ balancer: of, backends, promoted }, lasts)).map(
-    ({ code, message }) => `${code}: ${message}`,
-  );
+  evaluateAfterDebounce(after, (lasts) =>
+    listBalancerWarnings({ balancer: of, backends, promotedNodes: promoted }, lasts),
+  ).map(({ code, message }) => `${code}: ${message}`);
 
 describe('the backends of a balancer', () => {
   it('are on each server that is up, and say why the others are not', () => {
-    const [entity] = buildBackendEntities(facts([{ ...up(1), sessions: 3 }, down(2), down(3, 'L4CON')]), backends);
+    const [entity] = buildBackendEntities(facts([{ ...up(1), sessionCount: 3 }, down(2), down(3, 'L4CON')]), backends);
     expect(entity).toMatchObject({ kind: 'backend', name: 'nb', state: 'UP', on: [{ node: 'node-1', state: 'UP' }] });
     expect(entity?.facts.map(({ label, value }) => `${label}: ${value}`)).toEqual([
       'Database: OVN NB',
@@ -61,7 +62,9 @@ describe('the backends of a balancer', () => {
 
   it('show since when a server has its state', () => {
     const since = new Date(2026, 10, 21, 12, 3, 4).getTime();
-    expect(describeHaproxyServer({ ...up(1), since, sessions: 1 })).toBe('UP since 12:03:04, L7OK, 1 session');
+    expect(describeHaproxyServer({ ...up(1), changedAt: since, sessionCount: 1 })).toBe(
+      'UP since 12:03:04, L7OK, 1 session',
+    );
   });
 });
 
@@ -71,7 +74,7 @@ describe('the problem of a balancer', () => {
     [{ state: 'paused', answers: false }, 'is paused'],
     [{ state: 'stopped', answers: false }, 'does not run'],
     [{ cut: true }, 'is cut off'],
-    [{ answers: false, absent: true }, 'runs, but HAProxy on it does not'],
+    [{ answers: false, isHaproxyStopped: true }, 'runs, but HAProxy on it does not'],
     [{ answers: false }, 'does not respond'],
     [{ answers: false, asking: true }, null],
     [{ state: 'unreachable', answers: false }, null],
@@ -113,7 +116,7 @@ describe('the warnings about a balancer', () => {
       for (const promoted of [['node-2'], ['node-1', 'node-2'], [], null])
         expect(warned(both, promoted, 5900)).toEqual([]);
       expect(warned(both, ['node-2'])).toEqual([
-        `balancer/several-servers: balancer considers node-1 and node-2 active in OVN NB, and sends clients to each in turn. Pacemaker promoted node-2: HAProxy has not noticed yet (node-1 ${old.status} ${old.check}).`,
+        `balancer/several-servers: balancer considers node-1 and node-2 active in OVN NB, and sends clients to each in turn. Pacemaker promoted node-2: HAProxy has not noticed yet (node-1 ${old.status} ${old.lastCheckResult}).`,
       ]);
       expect(warned(both, null)).toEqual([
         expect.stringContaining('It is unknown which of them Pacemaker promoted (node-1'),
@@ -128,8 +131,8 @@ describe('the warnings about a balancer', () => {
     const lasting = new ProblemDebouncer();
     const at = (now: number, ...servers: readonly WatchedServer[]) =>
       lasting
-        .round(now, (lasts) =>
-          listBalancerWarnings({ balancer: facts(servers), backends, promoted: ['node-2'] }, lasts),
+        .runRound(now, (lasts) =>
+          listBalancerWarnings({ balancer: facts(servers), backends, promotedNodes: ['node-2'] }, lasts),
         )
         .map(({ message }) => message);
     at(0, up(1), server(2, 'UP', 'INI'));

@@ -13,8 +13,8 @@ export function buildBackendEntities(
 ): readonly EntityView[] {
   const balancerProblem = describeBalancerProblem(balancer);
   const areStatsCurrent = balancer.answers && !balancer.cut;
-  return backends.flatMap(({ name, short }): readonly EntityView[] => {
-    const backendStats = balancer.stats.find((one) => one.name === name);
+  return backends.flatMap(({ name, databaseShortName }): readonly EntityView[] => {
+    const backendStats = balancer.lastKnownBackends.find((one) => one.name === name);
     if (backendStats === undefined && areStatsCurrent) return [];
     const servers = areStatsCurrent ? (backendStats?.servers ?? []) : [];
     return [
@@ -23,9 +23,9 @@ export function buildBackendEntities(
         name,
         state: areStatsCurrent ? (backendStats?.status ?? null) : 'unknown',
         pending: false,
-        on: servers.filter(({ up }) => up).map((server) => ({ node: server.name, state: server.status })),
+        on: servers.filter(({ isUp }) => isUp).map((server) => ({ node: server.name, state: server.status })),
         facts: [
-          { id: 'database', label: 'Database', value: short },
+          { id: 'database', label: 'Database', value: databaseShortName },
           ...(balancerProblem === null ? [] : [{ label: 'Why', value: `${balancer.node} ${balancerProblem}` }]),
           ...servers.map(buildServerFact),
         ],
@@ -38,11 +38,18 @@ export function buildBackendEntities(
  * Describes a server's status, last health check and sessions, e.g. `UP since 12:03:04, L7OK, 5 sessions` or
  * `DOWN since 12:03:04, L7TOUT`.
  */
-export function describeHaproxyServer({ status, check: checkResult, since, sessions }: WatchedServer): string {
+export function describeHaproxyServer({
+  status,
+  lastCheckResult: checkResult,
+  changedAt,
+  sessionCount,
+}: WatchedServer): string {
   const parts = [
-    `${status}${since === null ? '' : ` since ${formatTimeOfDay(since)}`}`,
+    `${status}${changedAt === null ? '' : ` since ${formatTimeOfDay(changedAt)}`}`,
     ...(checkResult === null ? [] : [checkResult]),
-    ...(sessions === null || sessions === 0 ? [] : [`${sessions} ${sessions === 1 ? 'session' : 'sessions'}`]),
+    ...(sessionCount === null || sessionCount === 0
+      ? []
+      : [`${sessionCount} ${sessionCount === 1 ? 'session' : 'sessions'}`]),
   ];
   return parts.join(', ');
 }
@@ -51,7 +58,7 @@ export function describeHaproxyServer({ status, check: checkResult, since, sessi
 const formatTimeOfDay = (at: Millis): string => new Date(at).toTimeString().slice(0, 8);
 
 function buildServerFact(server: WatchedServer): EntityFact {
-  const { name, status, check: checkResult } = server;
+  const { name, status, lastCheckResult: checkResult } = server;
   return {
     id: 'server',
     label: name,

@@ -9,7 +9,7 @@ export interface HaproxyBackend {
   /** The id of the database, e.g. `nb`. */
   readonly database: string;
   /** The short name of the database, e.g. `OVN NB`. */
-  readonly short: string;
+  readonly databaseShortName: string;
 }
 
 /** Everything that is known about the node that runs HAProxy in front of OVN's databases. */
@@ -24,17 +24,23 @@ export interface BalancerFacts {
   /** Whether the first response is outstanding, or a response is late. */
   readonly asking: boolean;
   /** Whether the node responds, but HAProxy does not run on it. */
-  readonly absent: boolean;
+  readonly isHaproxyStopped: boolean;
   readonly lastAnswerAt: Millis | null;
   /** The backends in HAProxy's last response. */
-  readonly stats: readonly WatchedBackend[];
+  readonly lastKnownBackends: readonly WatchedBackend[];
 }
 
 /**
  * Describes why the balancer cannot serve clients, as a phrase that follows its name, e.g. `is paused`. Returns null if
  * it can, or if that is not known yet.
  */
-export function describeBalancerProblem({ state, cut, answers, asking, absent }: BalancerFacts): string | null {
+export function describeBalancerProblem({
+  state,
+  cut,
+  answers,
+  asking,
+  isHaproxyStopped,
+}: BalancerFacts): string | null {
   if (state === null || state === 'gone') return 'is gone';
   if (state === 'paused') return 'is paused';
   if (state === 'stopped' || state === 'created') return 'does not run';
@@ -42,5 +48,5 @@ export function describeBalancerProblem({ state, cut, answers, asking, absent }:
   if (state === 'unreachable') return null;
   if (cut) return 'is cut off';
   if (answers || asking) return null;
-  return absent ? 'runs, but HAProxy on it does not' : 'does not respond';
+  return isHaproxyStopped ? 'runs, but HAProxy on it does not' : 'does not respond';
 }

@@ -3,16 +3,16 @@ import type { WatchedServer } from './balancer-source.ts';
 import type { BalancerFacts } from './facts.ts';
 import { diagnoseBalancerOutage } from './observe-balancer.ts';
 
-const backend = { name: 'nb', database: 'nb', short: 'OVN NB' };
+const backend = { name: 'nb', database: 'nb', databaseShortName: 'OVN NB' };
 const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, active: string | null = 'node-1') => {
   const servers = ['node-1', 'node-2', 'node-3'].map((name): WatchedServer => ({
     name,
-    up: up.includes(name),
+    isUp: up.includes(name),
     status: up.includes(name) ? 'UP' : 'DOWN',
-    check: null,
-    lastChange: null,
-    sessions: null,
-    since: null,
+    lastCheckResult: null,
+    secondsSinceChange: null,
+    sessionCount: null,
+    changedAt: null,
   }));
   const facts: BalancerFacts = {
     node: 'balancer',
@@ -20,9 +20,9 @@ const outage = (up: readonly string[], change: Partial<BalancerFacts> = {}, acti
     cut: false,
     answers: true,
     asking: false,
-    absent: false,
+    isHaproxyStopped: false,
     lastAnswerAt: 1,
-    stats: [{ name: 'nb', status: 'UP', servers }],
+    lastKnownBackends: [{ name: 'nb', status: 'UP', servers }],
     ...change,
   };
   return diagnoseBalancerOutage(facts, backend, active);

@@ -14,7 +14,7 @@ import { buildBackendEntities } from './entities.ts';
 import type { HaproxyBackend, BalancerFacts } from './facts.ts';
 import { listBalancerWarnings } from './warnings.ts';
 
-export interface BalancerSources {
+export interface BalancerWatchOptions {
   /** The name of the balancer's node, which is also its role (`auxiliaryRole`). */
   readonly node: string;
   readonly backends: readonly HaproxyBackend[];
@@ -30,13 +30,13 @@ export interface BalancerSources {
  */
 export function watchBalancer(
   lab: ObservedLab,
-  { node, backends, resource, openClusterWatch }: BalancerSources,
+  { node, backends, resource, openClusterWatch }: BalancerWatchOptions,
 ): ProductWatch {
   const isBalancer = ({ labels }: FoundNode) => getAuxiliaryRole(labels) === node;
   const sources = lab.openSources((options) => new BalancerSource(options), isBalancer);
   const observeCluster = lab.nestWatch(openClusterWatch, (foundNode) => !isBalancer(foundNode));
   return {
-    current: (hasPersisted) => {
+    getObservations: (hasPersisted) => {
       const cluster = observeCluster();
       const balancer = collectFacts(node, sources);
       const balancerObservation = toObserved('show stat of HAProxy', balancer);
@@ -57,7 +57,10 @@ export function watchBalancer(
         ),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
         answers: new Map([...cluster.answers, [node, balancerObservation]]),
-        warnings: [...listBalancerWarnings({ balancer, backends, promoted }, hasPersisted), ...cluster.warnings],
+        warnings: [
+          ...listBalancerWarnings({ balancer, backends, promotedNodes: promoted }, hasPersisted),
+          ...cluster.warnings,
+        ],
       };
     },
   };
@@ -68,16 +71,16 @@ function collectFacts(node: string, sources: NodeSources<BalancerSource>): Balan
   const [balancerNode] = sources.nodes;
   const source = sources.get(node);
   const isRunning = balancerNode?.state === 'running';
-  const disconnectedAddresses = balancerNode?.detached ?? [];
+  const disconnectedAddresses = balancerNode?.disconnectedAddresses ?? [];
   return {
     node,
     state: balancerNode?.state ?? null,
     cut: disconnectedAddresses.length > 0,
     answers: isRunning && source?.answers === true,
-    asking: sources.asking(node) || (isRunning && source?.late === true),
-    absent: source?.absent === true,
+    asking: sources.isAwaitingFirstResponse(node) || (isRunning && source?.isResponseLate === true),
+    isHaproxyStopped: source?.isHaproxyStopped === true,
     lastAnswerAt: source?.lastAnswerAt ?? null,
-    stats: source?.backends ?? [],
+    lastKnownBackends: source?.backends ?? [],
   };
 }
 
@@ -121,13 +124,13 @@ function mergeEntities(
  */
 export function diagnoseBalancerOutage(
   facts: BalancerFacts,
-  { name, short }: HaproxyBackend,
+  { name, databaseShortName }: HaproxyBackend,
   activeNode: string | null,
 ): DatabaseOutage | null {
-  const servers = facts.stats.find((one) => one.name === name)?.servers;
+  const servers = facts.lastKnownBackends.find((one) => one.name === name)?.servers;
   if (activeNode === null || servers === undefined || !facts.answers || facts.cut) return null;
-  const nodesUp = servers.filter((server) => server.up).map((server) => server.name);
-  if (nodesUp.length === 0) return { why: `${facts.node} has no server for ${short}` };
+  const nodesUp = servers.filter((server) => server.isUp).map((server) => server.name);
+  if (nodesUp.length === 0) return { why: `${facts.node} has no server for ${databaseShortName}` };
   const inactiveNodesUp = nodesUp.filter((node) => node !== activeNode);
   if (inactiveNodesUp.length === 0) return null;
   const affectsOnlySomeClients = inactiveNodesUp.length < nodesUp.length;

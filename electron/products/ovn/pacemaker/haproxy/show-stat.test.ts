@@ -16,8 +16,15 @@ describe('show stat', () => {
       ['sb', 'UP'],
     ]);
     expect(backends[0]?.servers).toEqual([
-      { name: 'node-1', status: 'UP', up: true, check: 'L7OK', lastChange: 34, sessions: 3 },
-      { name: 'node-2', status: 'DOWN', up: false, check: 'L7TOUT', lastChange: 34, sessions: 0 },
+      { name: 'node-1', status: 'UP', isUp: true, lastCheckResult: 'L7OK', secondsSinceChange: 34, sessionCount: 3 },
+      {
+        name: 'node-2',
+        status: 'DOWN',
+        isUp: false,
+        lastCheckResult: 'L7TOUT',
+        secondsSinceChange: 34,
+        sessionCount: 0,
+      },
     ]);
   });
 
@@ -28,9 +35,30 @@ describe('show stat', () => {
         name: 'nb',
         status: 'UP',
         servers: [
-          { name: 'p1', status: 'UP', up: true, check: 'L7OK', lastChange: null, sessions: null },
-          { name: 'p2', status: 'DOWN', up: false, check: 'L7TOUT', lastChange: null, sessions: null },
-          { name: 'p3', status: 'DOWN', up: false, check: 'L4CON', lastChange: null, sessions: null },
+          {
+            name: 'p1',
+            status: 'UP',
+            isUp: true,
+            lastCheckResult: 'L7OK',
+            secondsSinceChange: null,
+            sessionCount: null,
+          },
+          {
+            name: 'p2',
+            status: 'DOWN',
+            isUp: false,
+            lastCheckResult: 'L7TOUT',
+            secondsSinceChange: null,
+            sessionCount: null,
+          },
+          {
+            name: 'p3',
+            status: 'DOWN',
+            isUp: false,
+            lastCheckResult: 'L4CON',
+            secondsSinceChange: null,
+            sessionCount: null,
+          },
         ],
       },
     ]);
@@ -46,8 +74,8 @@ describe('show stat', () => {
   ])('sends to a server that is %s: %s', (status, up) => {
     expect(parseShowStat(cut(`nb,p1,${status},`, 'nb,BACKEND,UP,'))[0]?.servers[0]).toMatchObject({
       status,
-      up,
-      check: null,
+      isUp: up,
+      lastCheckResult: null,
     });
   });
 

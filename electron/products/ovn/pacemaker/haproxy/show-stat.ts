@@ -9,16 +9,16 @@ export interface ServerStat {
    */
   readonly status: string;
   /** Whether it gets new connections: its status begins with `UP`, or is `no check`. */
-  readonly up: boolean;
+  readonly isUp: boolean;
   /**
    * The result of the last check, e.g. `L7OK`, `L7TOUT` or `L4CON`, without the `* ` of a running check. Null before
    * the first check.
    */
-  readonly check: string | null;
+  readonly lastCheckResult: string | null;
   /** The seconds since it went up or down, or null if the column is missing. */
-  readonly lastChange: number | null;
+  readonly secondsSinceChange: number | null;
   /** The number of current sessions, or null if the column is missing. */
-  readonly sessions: number | null;
+  readonly sessionCount: number | null;
 }
 
 /** One backend and its servers, in the order of the configuration. */
@@ -65,10 +65,10 @@ function parseServer(row: ReadonlyMap<string, string>): ServerStat {
   return {
     name: row.get('svname') ?? '',
     status,
-    up: status.startsWith('UP') || status === 'no check',
-    check: check.replace(/^\* /, '') || null,
-    lastChange: parseCount(row.get('lastchg')),
-    sessions: parseCount(row.get('scur')),
+    isUp: status.startsWith('UP') || status === 'no check',
+    lastCheckResult: check.replace(/^\* /, '') || null,
+    secondsSinceChange: parseCount(row.get('lastchg')),
+    sessionCount: parseCount(row.get('scur')),
   };
 }
 

@@ -12,13 +12,13 @@ import { describeBalancerProblem, type HaproxyBackend, type BalancerFacts } from
  * takes 2 s. So during a failover, the old and the new server can both be UP for 5 s. When HAProxy starts, all servers
  * are UP.
  */
-const debounceMs = { noServer: 500, differs: 4000, several: 6000 };
+const debounceMs = { noServerUp: 500, wrongServerUp: 4000, severalServersUp: 6000 };
 
 export interface BalancerWarningFacts {
   readonly balancer: BalancerFacts;
   readonly backends: readonly HaproxyBackend[];
   /** The nodes that are promoted according to Pacemaker, or null if that is unknown. */
-  readonly promoted: readonly string[] | null;
+  readonly promotedNodes: readonly string[] | null;
 }
 
 /** Returns the warnings about a load balancer, and about differences between its view and Pacemaker's. */
@@ -32,20 +32,21 @@ export function listBalancerWarnings(facts: BalancerWarningFacts, hasPersisted: 
  * has promoted.
  */
 function listBackendWarnings(
-  { balancer, backends, promoted: promotedNodes }: BalancerWarningFacts,
+  { balancer, backends, promotedNodes }: BalancerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const { node, answers, stats } = balancer;
+  const { node, answers, lastKnownBackends } = balancer;
   if (!answers) return [];
-  return backends.flatMap(({ name, database, short: databaseName }): readonly Warning[] => {
-    const servers = stats.find((one) => one.name === name)?.servers;
+  return backends.flatMap(({ name, database, databaseShortName: databaseName }): readonly Warning[] => {
+    const servers = lastKnownBackends.find((one) => one.name === name)?.servers;
     if (servers === undefined) return [];
-    const upServers = servers.filter((server) => server.up);
+    const upServers = servers.filter((server) => server.isUp);
     const upNames = upServers.map((server) => server.name);
     if (upNames.length === 0) {
-      if (!hasPersisted(`${name} none`, debounceMs.noServer)) return [];
+      if (!hasPersisted(`${name} none`, debounceMs.noServerUp)) return [];
       // `MAINT` means that a server was disabled by hand, in which case its last check is irrelevant.
-      const describeCheck = ({ status, check }: WatchedServer) => (status === 'MAINT' ? status : (check ?? status));
+      const describeCheck = ({ status, lastCheckResult }: WatchedServer) =>
+        status === 'MAINT' ? status : (lastCheckResult ?? status);
       const checks = servers.map((server) => `${server.name} ${describeCheck(server)}`).join(', ');
       const message = `${node} has no server for ${databaseName} (${checks}), so clients cannot connect.`;
       const disabledPromotedServer = servers.find(
@@ -69,7 +70,7 @@ function listBackendWarnings(
     }
     const isAnotherPromoted = promotedNodes !== null && promotedNodes.length === 1 && promotedNodes[0] !== upNames[0];
     if (!isAnotherPromoted) return [];
-    if (!hasPersisted(`${name} differs`, debounceMs.differs)) return [];
+    if (!hasPersisted(`${name} differs`, debounceMs.wrongServerUp)) return [];
     const message = `${node} sends clients of ${databaseName} to ${formatList(upNames)}, but Pacemaker promoted ${formatList(promotedNodes)}.`;
     return [
       { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
@@ -89,7 +90,7 @@ function explainSeveralServers(
   hasPersisted: HasPersisted,
 ): { readonly text: string; readonly advice: Advice } | null {
   // `L4OK` is the result of a check that only connects. `L7OK` means that the server has accepted the test write.
-  if (upServers.every(({ check }) => check === 'L4OK')) {
+  if (upServers.every(({ lastCheckResult }) => lastCheckResult === 'L4OK')) {
     const text = 'Its check only opens a connection, which standbys also accept. They refuse the writes of clients.';
     return {
       text,
@@ -98,17 +99,20 @@ function explainSeveralServers(
   }
   // A server's last check may be from before a failover. So several writable servers only count as a split brain if
   // that persists, or Pacemaker confirms it.
-  const writableServers = upServers.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
-  const haveStayedWritable = hasPersisted(`${backend} takes writes ${writableServers.join(' ')}`, debounceMs.several);
+  const writableServers = upServers.filter(({ lastCheckResult }) => lastCheckResult === 'L7OK').map(({ name }) => name);
+  const haveStayedWritable = hasPersisted(
+    `${backend} takes writes ${writableServers.join(' ')}`,
+    debounceMs.severalServersUp,
+  );
   const areSeveralPromoted = writableServers.filter((name) => promotedNodes?.includes(name)).length > 1;
   if (writableServers.length > 1 && (haveStayedWritable || areSeveralPromoted)) {
     const text = `${writableServers.length === 2 ? 'Both accept' : `${formatList(writableServers)} accept`} writes: the database is split.`;
     return { text, advice: { fix: 'Demote one of them.' } };
   }
-  if (!hasPersisted(`${backend} several`, debounceMs.several)) return null;
+  if (!hasPersisted(`${backend} several`, debounceMs.severalServersUp)) return null;
   const unpromotedServers = upServers.filter(({ name }) => promotedNodes?.includes(name) !== true);
   const statuses = (unpromotedServers.length > 0 ? unpromotedServers : upServers).map(
-    ({ name, status, check }) => `${name} ${formatStatus(status, check)}`,
+    ({ name, status, lastCheckResult }) => `${name} ${formatStatus(status, lastCheckResult)}`,
   );
   let promotionText: string;
   if (promotedNodes === null) promotionText = 'It is unknown which of them Pacemaker promoted';
@@ -137,12 +141,12 @@ const unavailableWarning = (balancer: BalancerFacts, problem: string): Warning =
   node: balancer.node,
 });
 
-function suggestBalancerRepair({ node, state, cut, absent }: BalancerFacts): Advice {
+function suggestBalancerRepair({ node, state, cut, isHaproxyStopped }: BalancerFacts): Advice {
   if (state === null || state === 'gone')
     return { fix: 'Finish the lab, which creates the node again.', remedies: [{ do: 'finish' }] };
   if (cut) return { fix: `Reconnect ${node}` };
   if (state !== 'running') return { fix: `${state === 'paused' ? 'Resume' : 'Start'} ${node}` };
-  return absent
+  return isHaproxyStopped
     ? adviseCommandOnNode(node, 'If it does not start, its log says why. Start it', 'sv start haproxy')
     : { fix: `Restart ${node}.`, remedies: [{ do: 'restart', nodes: [node] }] };
 }

@@ -17,7 +17,7 @@ export interface PacemakerConstraint {
    * Whether `pcs resource move-with-constraint` or `ban` created it. Such a constraint stays until
    * `pcs resource clear`.
    */
-  readonly leftByMove: boolean;
+  readonly isLeftByMove: boolean;
   /**
    * Set for a location constraint. `appliesTo` tells whether it applies to a node, and is omitted for a rule that
    * depends on more than node names.
@@ -118,7 +118,7 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
         id,
         resources: [getAttribute('first'), getAttribute('then')],
         text,
-        leftByMove,
+        isLeftByMove: leftByMove,
         ...(firstAction === 'promote' ? { relation: 'afterPromotion' } : {}),
       };
     }
@@ -130,7 +130,7 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
         id,
         resources: [getAttribute('rsc'), getAttribute('with-rsc')],
         text,
-        leftByMove,
+        isLeftByMove: leftByMove,
         relation: 'colocated',
       };
     }
@@ -146,12 +146,17 @@ export function parseCibConstraint(element: Element): PacemakerConstraint {
         id,
         resources: [getAttribute('rsc')],
         text,
-        leftByMove,
+        isLeftByMove: leftByMove,
         location: parseLocation(getAttribute('node'), score, rule),
       };
     }
     default:
-      return { id, resources: [getAttribute('rsc')].filter(Boolean), text: `${element.tagName} ${id}`, leftByMove };
+      return {
+        id,
+        resources: [getAttribute('rsc')].filter(Boolean),
+        text: `${element.tagName} ${id}`,
+        isLeftByMove: leftByMove,
+      };
   }
 }
 

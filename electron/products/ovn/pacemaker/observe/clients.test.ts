@@ -8,9 +8,11 @@ const warnings = [
 ] as const;
 
 const marked = (unfinished: readonly string[], services: readonly string[]) =>
-  markFormingWarnings({ warnings, unfinished: new Set(unfinished), services: new Map([['node-1', services]]) }).map(
-    (one) => one.unfinished === true,
-  );
+  markFormingWarnings({
+    warnings,
+    unfinishedMembers: new Set(unfinished),
+    services: new Map([['node-1', services]]),
+  }).map((one) => one.unfinished === true);
 
 it('marks all warnings of a new cluster, those about a new node, and none of a complete lab', () => {
   expect(marked(['node-1', 'node-2'], ['pacemaker'])).toEqual([true, true, true]);

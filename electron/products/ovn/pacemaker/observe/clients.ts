@@ -5,7 +5,7 @@ import { probeClients, type ProbedDatabase } from '../../../../core/observers/cl
 import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/observers/observed-lab.ts';
 import { createOvsdbProbe } from '../../client/probe.ts';
 import { ovnSources } from '../../info.ts';
-import { getMasterIp, formatMasterRemotes } from '../commands.ts';
+import { getVirtualIp, formatMasterRemotes } from '../commands.ts';
 import { getPacemakerSettings } from '../settings.ts';
 import { getPacemakerTlsFiles } from '../tls.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
@@ -22,12 +22,12 @@ export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatc
       const id = database.id === 'sb' ? 'sb' : 'nb';
       const usesTls = settings[`${id}Protocol`] === 'ssl';
       const probe = probeClients(lab, {
-        ...createOvsdbProbe(lab, database, { getTls: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
+        ...createOvsdbProbe(lab, database, { getTlsFiles: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
         getAddress: ({ node }, acceptsWrites) => {
           // Only the server that accepts writes is behind the shared address, so other servers get no address.
           const mgmtSubnetPrefix = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
           return acceptsWrites && mgmtSubnetPrefix !== undefined
-            ? formatMasterRemotes(getMasterIp({ mgmt: mgmtSubnetPrefix, underlay: '' }, settings), settings)[id]
+            ? formatMasterRemotes(getVirtualIp({ mgmt: mgmtSubnetPrefix, underlay: '' }, settings), settings)[id]
             : null;
         },
       });
@@ -36,7 +36,7 @@ export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatc
   );
   const probeDatabase = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
   return {
-    current: () => {
+    getObservations: () => {
       const observations = observeInner();
       const probeResults = observations.databases.map(probeDatabase);
       return {
@@ -55,9 +55,9 @@ export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatc
  */
 export function markFormingWarnings({
   warnings,
-  unfinished: unfinishedNodes = new Set(),
+  unfinishedMembers: unfinishedNodes = new Set(),
   services,
-}: Pick<Observations, 'warnings' | 'unfinished' | 'services'>): readonly Warning[] {
+}: Pick<Observations, 'warnings' | 'unfinishedMembers' | 'services'>): readonly Warning[] {
   const isNewCluster = unfinishedNodes.size > 0 && ![...services.values()].flat().includes('chassis');
   return warnings.map((warning) =>
     isNewCluster || unfinishedNodes.has(warning.node ?? '') ? { ...warning, unfinished: true } : warning,

@@ -15,15 +15,15 @@ export interface QuorumtoolStatus {
   readonly nodeId: string;
   /** The id of the membership, e.g. `1.9`: the id of the node that represents it, and a hexadecimal sequence number. */
   readonly ringId: string;
-  readonly quorate: boolean;
+  readonly isQuorate: boolean;
   readonly expectedVotes: number;
   readonly totalVotes: number;
   /** The number of votes needed for a quorum. */
-  readonly needed: number;
+  readonly quorumVotes: number;
   /** The flags as printed, e.g. `2Node`, `Quorate`, `WaitForAll`. */
   readonly flags: readonly string[];
   /** Whether the tool prints `Activity blocked`, as it does without a quorum. */
-  readonly blocked: boolean;
+  readonly isActivityBlocked: boolean;
   readonly members: readonly CorosyncMember[];
 }
 
@@ -41,12 +41,12 @@ export function parseQuorumtool(text: string): QuorumtoolStatus {
   return {
     nodeId: readField('Node ID'),
     ringId: readField('Ring ID'),
-    quorate: readField('Quorate') === 'Yes',
+    isQuorate: readField('Quorate') === 'Yes',
     expectedVotes: Number(readField('Expected votes')),
     totalVotes: Number(readField('Total votes')),
-    needed: parseInt(readField('Quorum'), 10),
+    quorumVotes: parseInt(readField('Quorum'), 10),
     flags: readField('Flags').split(/\s+/).filter(Boolean),
-    blocked: /^Quorum:.*Activity blocked/m.test(text),
+    isActivityBlocked: /^Quorum:.*Activity blocked/m.test(text),
     // A row of the table has the node id, the votes and the name, e.g. `  1  1 node-1 (local)`.
     members: [...text.matchAll(/^ +([0-9]+) +([0-9]+) +(\S+)( \(local\))?$/gm)].map(
       ([, id = '', votes, name = '', localMarker]) => ({

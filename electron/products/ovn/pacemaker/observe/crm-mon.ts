@@ -45,7 +45,7 @@ export interface ResourceFailureHistory {
    * Whether the resource has failed as often as its `migration-threshold` allows. It then cannot run on this node until
    * the failures are cleaned up.
    */
-  readonly blocked: boolean;
+  readonly hasReachedThreshold: boolean;
   /** The time of the last failure, as printed. Null if it is not known. */
   readonly lastFailure: string | null;
 }
@@ -54,10 +54,10 @@ export interface ResourceFailureHistory {
 export interface FailedResourceAction {
   readonly node: string;
   /** `RESOURCE_ACTION_INTERVAL`, e.g. `ovndb_servers_demote_0`. */
-  readonly key: string;
-  readonly task: string;
+  readonly operationKey: string;
+  readonly actionName: string;
   /** The sequence number of the action on its node. */
-  readonly call: string;
+  readonly callId: string;
   /** What the action returned, e.g. `not running`, or why it returned nothing, e.g. `Timed Out`. */
   readonly result: string;
   readonly reason: string;
@@ -66,8 +66,8 @@ export interface FailedResourceAction {
 }
 
 /** Returns the id of the resource whose action failed. */
-export const getFailedResourceId = ({ key, task }: FailedResourceAction): string =>
-  key.slice(0, key.lastIndexOf(`_${task}_`));
+export const getFailedResourceId = ({ operationKey, actionName }: FailedResourceAction): string =>
+  operationKey.slice(0, operationKey.lastIndexOf(`_${actionName}_`));
 
 /** The state of the cluster, as `crm_mon` reports it on one node. */
 export interface CrmMon {
@@ -79,12 +79,12 @@ export interface CrmMon {
   /** The name of the designated controller, the node that makes the decisions. Null while there is none. */
   readonly dc: string | null;
   /** Whether the partition of this node has quorum. */
-  readonly quorate: boolean;
+  readonly hasQuorum: boolean;
   readonly noQuorumPolicy: string;
   readonly nodes: readonly ClusterNode[];
   readonly instances: readonly ResourceInstance[];
-  readonly history: readonly ResourceFailureHistory[];
-  readonly failures: readonly FailedResourceAction[];
+  readonly failureHistories: readonly ResourceFailureHistory[];
+  readonly failedActions: readonly FailedResourceAction[];
 }
 
 /**
@@ -110,7 +110,7 @@ export function parseCrmMon(text: string): CrmMon {
       .update(text.replace(/<last_update [^>]*>|last_updated="[^"]*"/g, ''))
       .digest('hex'),
     dc: isXmlAttributeTrue(dc, 'present') ? xmlAttribute(dc, 'name') : null,
-    quorate: isXmlAttributeTrue(dc, 'with_quorum'),
+    hasQuorum: isXmlAttributeTrue(dc, 'with_quorum'),
     noQuorumPolicy: xmlAttribute(xmlChild(summary, 'cluster_options'), 'no-quorum-policy'),
     nodes: xmlChildren(xmlChild(root, 'nodes'), 'node').map((node) => ({
       name: xmlAttribute(node, 'name'),
@@ -121,10 +121,10 @@ export function parseCrmMon(text: string): CrmMon {
       attributes: attributesByNode.get(xmlAttribute(node, 'name')) ?? {},
     })),
     instances: xmlDescendants(xmlChild(root, 'resources'), 'resource').map(readInstance),
-    history: xmlChildren(xmlChild(root, 'node_history'), 'node').flatMap((node) =>
+    failureHistories: xmlChildren(xmlChild(root, 'node_history'), 'node').flatMap((node) =>
       xmlChildren(node, 'resource_history').map((resource) => readFailureHistory(node, resource)),
     ),
-    failures: xmlChildren(xmlChild(root, 'failures'), 'failure').map(readFailedAction),
+    failedActions: xmlChildren(xmlChild(root, 'failures'), 'failure').map(readFailedAction),
   };
 }
 
@@ -136,7 +136,7 @@ function readFailureHistory(node: Element, resource: Element): ResourceFailureHi
     node: xmlAttribute(node, 'name'),
     resource: xmlAttribute(resource, 'id'),
     failCount,
-    blocked: failCount >= threshold,
+    hasReachedThreshold: failCount >= threshold,
     lastFailure: xmlAttribute(resource, 'last-failure') || null,
   };
 }
@@ -145,9 +145,9 @@ function readFailedAction(failure: Element): FailedResourceAction {
   const hasReturned = xmlAttribute(failure, 'status') === 'complete';
   return {
     node: xmlAttribute(failure, 'node'),
-    key: xmlAttribute(failure, 'op_key'),
-    task: xmlAttribute(failure, 'task'),
-    call: xmlAttribute(failure, 'call'),
+    operationKey: xmlAttribute(failure, 'op_key'),
+    actionName: xmlAttribute(failure, 'task'),
+    callId: xmlAttribute(failure, 'call'),
     result: xmlAttribute(failure, hasReturned ? 'exitstatus' : 'status'),
     reason: xmlAttribute(failure, 'exitreason'),
     at: xmlAttribute(failure, 'last-rc-change'),

@@ -39,16 +39,19 @@ export function buildPacemakerEntities(
     const placementExplanation =
       primaryPlacement === undefined || cib === null || scores === null
         ? null
-        : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, mon: clusterStatus });
-    const failCountsText = clusterStatus.history
+        : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, status: clusterStatus });
+    const failCountsText = clusterStatus.failureHistories
       .filter((entry) => entry.resource === resource && entry.failCount > 0)
-      .map(({ node, failCount, blocked }) => `${blocked ? 'blocked after a failure' : failCount} on ${node}`)
+      .map(
+        ({ node, failCount, hasReachedThreshold }) =>
+          `${hasReachedThreshold ? 'blocked after a failure' : failCount} on ${node}`,
+      )
       .join(', ');
-    const failuresText = clusterStatus.failures
-      .filter(({ key }) => key.startsWith(`${resource}_`))
-      .map(({ task, node, result, reason, at }) => {
+    const failuresText = clusterStatus.failedActions
+      .filter(({ operationKey }) => operationKey.startsWith(`${resource}_`))
+      .map(({ actionName, node, result, reason, at }) => {
         const reasonSuffix = reason === '' ? '' : ` (${reason})`;
-        return `${task} on ${node}: ${result}${reasonSuffix} at ${at}`;
+        return `${actionName} on ${node}: ${result}${reasonSuffix} at ${at}`;
       })
       .join('; ');
     return {

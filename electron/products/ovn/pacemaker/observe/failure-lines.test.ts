@@ -17,9 +17,9 @@ const results = [
 ].join('');
 const failure = {
   node: 'node-2',
-  key: 'ovndb_servers_monitor_15000',
-  task: 'monitor',
-  call: '16',
+  operationKey: 'ovndb_servers_monitor_15000',
+  actionName: 'monitor',
+  callId: '16',
   result: 'Timed Out',
   reason: '',
   at: '',
@@ -33,5 +33,5 @@ it('finds the line of a failure, even if the same monitor has succeeded since', 
 });
 
 it('does not take the line of another call', () => {
-  expect(findFailureLogLine({ ...failure, call: '1' }, results, now)).toBeNull();
+  expect(findFailureLogLine({ ...failure, callId: '1' }, results, now)).toBeNull();
 });

@@ -72,7 +72,7 @@ export class FailureLines implements ObserverPart {
     ];
     try {
       return (
-        await this.lab.engine.exec(containerId, argv, { timeout: searchTimeoutMs, signal: this.#abortOnClose.signal })
+        await this.lab.engine.exec(containerId, argv, { timeoutMs: searchTimeoutMs, signal: this.#abortOnClose.signal })
       ).stdout;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -81,7 +81,8 @@ export class FailureLines implements ObserverPart {
   }
 }
 
-const getFailureKey = ({ node, key, call, at }: FailedResourceAction): string => `${node} ${key} ${call} ${at}`;
+const getFailureKey = ({ node, operationKey, callId, at }: FailedResourceAction): string =>
+  `${node} ${operationKey} ${callId} ${at}`;
 
 /**
  * Finds the last line of `logText` that reports this failure. Pacemaker 2.1 logs `Result of monitor operation for
@@ -89,12 +90,12 @@ const getFailureKey = ({ node, key, call, at }: FailedResourceAction): string =>
  * result are skipped, because a recurring action has the same call id each time.
  */
 export function findFailureLogLine(
-  { node, key, call }: FailedResourceAction,
+  { node, operationKey, callId }: FailedResourceAction,
   logText: string,
   now: number,
 ): Quote | null {
-  const line = parseLogLines(logText, pacemakerLog, { node, before: null, changedAt: now }).findLast(
-    ({ text }) => text.includes(`call=${call} key=${key}`) && !/: (?:ok|promoted|Cancelled) \|/.test(text),
+  const line = parseLogLines(logText, pacemakerLog, { node, previousLine: null, modifiedAt: now }).findLast(
+    ({ text }) => text.includes(`call=${callId} key=${operationKey}`) && !/: (?:ok|promoted|Cancelled) \|/.test(text),
   );
   return line === undefined ? null : quoteLogLine(line);
 }

@@ -31,11 +31,13 @@ export function buildPacemakerMembers(
 }
 
 /** Returns a fact with the fail counts of a node, e.g. `ovndb_servers: 2`, or no fact if nothing has failed on it. */
-function listFailCountFacts({ history }: CrmMon, node: string): readonly EntityFact[] {
-  const failedResources = history.filter((one) => one.node === node && one.failCount > 0);
+function listFailCountFacts({ failureHistories }: CrmMon, node: string): readonly EntityFact[] {
+  const failedResources = failureHistories.filter((one) => one.node === node && one.failCount > 0);
   if (failedResources.length === 0) return [];
   const value = failedResources
-    .map(({ resource, failCount, blocked }) => `${resource}: ${blocked ? 'blocked' : failCount}`)
+    .map(
+      ({ resource, failCount, hasReachedThreshold }) => `${resource}: ${hasReachedThreshold ? 'blocked' : failCount}`,
+    )
     .join(', ');
   return [{ label: 'Fail count', value }];
 }

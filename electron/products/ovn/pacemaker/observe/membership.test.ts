@@ -13,7 +13,7 @@ const facts = (node: string, change: Partial<MembershipFacts> = {}): MembershipF
   cut: false,
   answers: true,
   asking: false,
-  lastAnswerAt: 1,
+  lastResponseAt: 1,
   clusterView: buildPacemakerOpinion(node),
   ...change,
 });
@@ -34,7 +34,7 @@ const none = {
   unstartedServices: [],
   configuredNodes: [],
   corosync: null,
-  links: null,
+  corosyncLinks: null,
   pacemaker: null,
   stoppedDaemons: ['corosync', 'pacemaker'] as const,
   unresponsiveDaemons: [],
@@ -87,12 +87,15 @@ describe('the membership', () => {
   it('needs as many votes as Corosync says: one of two with two_node', () => {
     const pair = ['p1', 'p2'].map((node) => {
       const own = buildPacemakerOpinion(node);
-      const corosync = own.corosync === null ? null : { ...own.corosync, needed: 1, flags: ['2Node', 'Quorate'] };
+      const corosync = own.corosync === null ? null : { ...own.corosync, quorumVotes: 1, flags: ['2Node', 'Quorate'] };
       const links =
-        own.links === null
+        own.corosyncLinks === null
           ? null
-          : { ...own.links, links: own.links.links.map((link) => ({ ...link, nodes: link.nodes.slice(0, 2) })) };
-      return facts(node, { clusterView: { ...own, corosync, links } });
+          : {
+              ...own.corosyncLinks,
+              links: own.corosyncLinks.links.map((link) => ({ ...link, nodes: link.nodes.slice(0, 2) })),
+            };
+      return facts(node, { clusterView: { ...own, corosync, corosyncLinks: links } });
     });
     expect(getQuorum(buildCorosyncView(pair, null))).toMatchObject({ voters: 2, needed: 1, canLose: 1 });
   });
@@ -132,7 +135,7 @@ describe('the membership', () => {
   });
 
   it('is not lost while nodes respond late but are present according to a Corosync with quorum', () => {
-    const late = { answers: false, lastAnswerAt: 5 };
+    const late = { answers: false, lastResponseAt: 5 };
     const view = buildCorosyncView(three({ p2: late, p3: late }), null);
     expect(getQuorum(view)).toMatchObject({ state: 'unknown', asking: true });
     // Its own Corosync says that it is alone.

@@ -28,7 +28,7 @@ export interface MembershipFacts {
   readonly cut: boolean;
   readonly answers: boolean;
   readonly asking: boolean;
-  readonly lastAnswerAt: Millis | null;
+  readonly lastResponseAt: Millis | null;
   /** The node's own view of the cluster. While the node does not respond, this is the last known view. */
   readonly clusterView: NodeClusterView | null;
 }
@@ -45,13 +45,14 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
   // The needed votes are read from one node's Corosync, preferably a quorate one. They are not always a majority: with
   // `two_node`, one of two is enough (votequorum(5)).
   const respondingNodes = nodeFacts.filter(({ answers, clusterView }) => answers && clusterView?.corosync != null);
-  const referenceNode = respondingNodes.find(({ clusterView }) => clusterView?.corosync?.quorate) ?? respondingNodes[0];
-  const neededVotes = referenceNode?.clusterView?.corosync?.needed;
+  const referenceNode =
+    respondingNodes.find(({ clusterView }) => clusterView?.corosync?.isQuorate) ?? respondingNodes[0];
+  const neededVotes = referenceNode?.clusterView?.corosync?.quorumVotes;
   const isDcUnknown = !nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
   // Corosync has a quorum although too few nodes respond to Quorate. So the members that it lists are present, and
   // their responses are only late.
   const lateMembers =
-    referenceNode?.clusterView?.corosync?.quorate === true && respondingNodes.length < (neededVotes ?? 0)
+    referenceNode?.clusterView?.corosync?.isQuorate === true && respondingNodes.length < (neededVotes ?? 0)
       ? referenceNode.clusterView.corosync.members
       : [];
   const isNamedAsDc = (node: string) =>
@@ -92,7 +93,7 @@ function getBehaviourWithoutQuorum(policy: string | undefined): Pick<DatabaseVie
 function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly KnownServer[] {
   const namesById = new Map<string, string>();
   const ids = new Set<string>();
-  const isCorosyncRunning = nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.links != null);
+  const isCorosyncRunning = nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.corosyncLinks != null);
   for (const { answers, clusterView } of nodeFacts) {
     if (clusterView === null) continue;
     for (const { id, name } of [
@@ -104,7 +105,7 @@ function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly Known
     if (!isCorosyncRunning) for (const { id } of clusterView.configuredNodes) ids.add(id);
     // The last known links of an unresponsive node may list nodes that have been removed since.
     if (isCorosyncRunning && !answers) continue;
-    for (const { id } of clusterView.links?.links[0]?.nodes ?? []) ids.add(id);
+    for (const { id } of clusterView.corosyncLinks?.links[0]?.nodes ?? []) ids.add(id);
   }
   return [...ids].toSorted().map((id) => {
     const name = namesById.get(id) ?? null;
@@ -130,21 +131,21 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
   let status: string | null = null;
   if (corosync !== null) {
     role = leads === true ? 'DC' : 'member';
-    const blockedSuffix = corosync.blocked ? ': Activity blocked' : '';
-    status = corosync.quorate ? 'Quorate' : `not quorate${blockedSuffix}`;
+    const blockedSuffix = corosync.isActivityBlocked ? ': Activity blocked' : '';
+    status = corosync.isQuorate ? 'Quorate' : `not quorate${blockedSuffix}`;
   }
   return createReplica({
     node,
     kind: classifyNode(facts, leads === true, isConfigured),
     role,
     status,
-    connected: corosync?.quorate ?? null,
+    connected: corosync?.isQuorate ?? null,
     leads,
     votes: clusterView === null ? null : corosync !== null,
     leader: dc !== null && servers.some((server) => server.node === dc) ? dc : null,
     serverId: corosync?.nodeId ?? null,
-    address: clusterView?.links?.links[0]?.address ?? null,
-    connections: (clusterView?.links?.links ?? []).flatMap((link) =>
+    address: clusterView?.corosyncLinks?.links[0]?.address ?? null,
+    connections: (clusterView?.corosyncLinks?.links ?? []).flatMap((link) =>
       link.nodes
         .filter(({ id }) => id !== ownServer?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
@@ -152,7 +153,7 @@ function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): 
     // pcs can be interrupted after the others list a node, but before that node gets its own configuration.
     servers: knowsNoServers ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
-    observedAt: facts.lastAnswerAt,
+    observedAt: facts.lastResponseAt,
     // A member whose Corosync is stopped counts as not responding. A node outside the cluster is not expected to run
     // Corosync.
     answers: answers && (corosync !== null || !isConfigured),

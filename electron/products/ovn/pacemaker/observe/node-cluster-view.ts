@@ -26,7 +26,7 @@ export interface NodeClusterView {
   /** The services that were never started on the node. A deploy starts `ovn-controller` last. */
   readonly unstartedServices: readonly string[];
   readonly corosync: QuorumtoolStatus | null;
-  readonly links: CfgtoolStatus | null;
+  readonly corosyncLinks: CfgtoolStatus | null;
   readonly pacemaker: CrmMon | null;
   /**
    * The daemons that are known not to run. A daemon that gave no response for an unknown reason is in neither this list
@@ -60,7 +60,7 @@ export function parseNodeClusterView(report: string): NodeClusterView {
     configuredNodes: parseCorosyncNodes(getReportPartText(parts, 'corosync-conf') ?? ''),
     unstartedServices: parseUnstartedServices(getReportPartText(parts, 'down') ?? ''),
     corosync,
-    links: parsePart(parts, 'corosync-cfgtool', parseCfgtool),
+    corosyncLinks: parsePart(parts, 'corosync-cfgtool', parseCfgtool),
     pacemaker,
     ...classifyDaemons(parts, corosync !== null, pacemaker !== null),
     storedCib: parsePart(parts, 'cib-stored', parseCib),
@@ -83,7 +83,7 @@ function classifyDaemons(
   hasCorosyncResponded: boolean,
   hasPacemakerResponded: boolean,
 ): Pick<NodeClusterView, 'stoppedDaemons' | 'unresponsiveDaemons'> {
-  const exitCodes = { corosync: parts.get('corosync-quorumtool')?.code, pacemaker: parts.get('crm_mon')?.code };
+  const exitCodes = { corosync: parts.get('corosync-quorumtool')?.exitCode, pacemaker: parts.get('crm_mon')?.exitCode };
   const daemonsWithoutResponse: ClusterDaemon[] = [
     ...(hasCorosyncResponded ? [] : (['corosync'] as const)),
     ...(hasPacemakerResponded ? [] : (['pacemaker'] as const)),
@@ -139,7 +139,7 @@ function parsePart<T>(parts: ReadonlyMap<string, ReportPart>, name: string, pars
 interface ReportPart {
   readonly text: string;
   /** 124 or 137 if the tool timed out. */
-  readonly code: number;
+  readonly exitCode: number;
 }
 
 /**
@@ -149,7 +149,7 @@ interface ReportPart {
 export function splitClusterStateReport(report: string): ReadonlyMap<string, ReportPart> {
   const parts = new Map<string, ReportPart>();
   for (const [, name = '', text = '', code = ''] of report.matchAll(/^=== ([a-z_-]+)\n([\s\S]*?)=== end ([0-9]+)$/gm)) {
-    parts.set(name, { text, code: Number(code) });
+    parts.set(name, { text, exitCode: Number(code) });
   }
   return parts;
 }
@@ -157,5 +157,5 @@ export function splitClusterStateReport(report: string): ReadonlyMap<string, Rep
 /** Returns the output in a part, or null if the part is missing or its tool failed. */
 export function getReportPartText(parts: ReadonlyMap<string, ReportPart>, name: string): string | null {
   const part = parts.get(name);
-  return part?.code === 0 ? part.text : null;
+  return part?.exitCode === 0 ? part.text : null;
 }

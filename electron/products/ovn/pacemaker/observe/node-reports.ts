@@ -32,7 +32,9 @@ export interface ReportedRole {
 export function chooseBestReport<T extends NodeReport>(reports: readonly T[]): T | null {
   // Each criterion outweighs all later ones.
   const getPenalty = ({ node, cut, clusterView }: T) =>
-    (clusterView?.pacemaker?.quorate === true ? 0 : 4) + (cut ? 2 : 0) + (clusterView?.pacemaker?.dc === node ? 0 : 1);
+    (clusterView?.pacemaker?.hasQuorum === true ? 0 : 4) +
+    (cut ? 2 : 0) +
+    (clusterView?.pacemaker?.dc === node ? 0 : 1);
   const reportsWithPacemaker = reports.filter(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
   return reportsWithPacemaker.toSorted((a, b) => getPenalty(a) - getPenalty(b))[0] ?? null;
 }

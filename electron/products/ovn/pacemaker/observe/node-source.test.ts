@@ -58,8 +58,8 @@ const open = () =>
     node: 'node-1',
     now: () => Date.now(),
     onChange: () => {},
-    onMembers: () => members++,
-    onConfirm: () => {},
+    onMembershipChange: () => members++,
+    onUnchanged: () => {},
   }));
 
 beforeEach(() => {
@@ -130,10 +130,10 @@ it('asks a node with an older image every second, and when it is resumed', async
   open();
   await vi.advanceTimersByTimeAsync(3500);
   expect(node.asked()).toEqual(['state', 'state', 'state', 'state']);
-  source.freeze(true);
+  source.setPaused(true);
   await vi.advanceTimersByTimeAsync(3000);
   expect([node.asked(), source.answers]).toEqual([[], false]);
-  source.freeze(false);
+  source.setPaused(false);
   await vi.advanceTimersByTimeAsync(10);
   expect([node.asked(), source.answers]).toEqual([['state'], true]);
 });
@@ -149,7 +149,7 @@ it('asks for the reasons at first and then only on request, and never shows outd
   node.says('changed');
   await vi.advanceTimersByTimeAsync(1000);
   expect([node.asked(), source.placementInputs]).toEqual([['state'], null]);
-  source.setRequestsReasons(true);
+  source.setRequestsPlacementInputs(true);
   await vi.advanceTimersByTimeAsync(1000);
   expect(node.asked()).toEqual(['state', 'why']);
   expect(source.placementInputs).not.toBeNull();
@@ -161,7 +161,7 @@ it('shows an answer without its reasons if they take long or never arrive', asyn
   const role = () => source.clusterView?.pacemaker?.instances.map((one) => one.role).includes('Promoted');
   node.report = part('crm_mon', mon);
   open();
-  source.setRequestsReasons(true);
+  source.setRequestsPlacementInputs(true);
   await vi.advanceTimersByTimeAsync(1000);
   expect([source.answers, role()]).toEqual([true, true]);
   node.report = part('crm_mon', mon.replace('role="Promoted"', 'role="Unpromoted"'));
@@ -201,19 +201,19 @@ it('asks every second if the node or its Pacemaker does not respond, and counts 
   node.report = part('corosync-quorumtool', readPacemakerFixture('quorumtool.txt')) + '=== crm_mon\n=== end 124\n';
   open();
   await vi.advanceTimersByTimeAsync(1500);
-  expect([source.answers, source.asking, source.late]).toEqual([true, false, true]);
+  expect([source.answers, source.asking, source.isResponseLate]).toEqual([true, false, true]);
   node.asked();
   await vi.advanceTimersByTimeAsync(3000);
   expect(node.asked()).toEqual(['state', 'state', 'state']);
   node.report = answer;
   await vi.advanceTimersByTimeAsync(1000);
-  expect(source.late).toBe(false);
+  expect(source.isResponseLate).toBe(false);
   node.answerIn = Infinity;
   node.says('changed');
   await vi.advanceTimersByTimeAsync(10_500);
-  expect([source.answers, source.late]).toEqual([false, true]);
+  expect([source.answers, source.isResponseLate]).toEqual([false, true]);
   await vi.advanceTimersByTimeAsync(5000);
-  expect(source.late).toBe(false);
+  expect(source.isResponseLate).toBe(false);
 });
 
 it('waits for the reasons of the first answer up to their time limit', async () => {

@@ -17,16 +17,16 @@ import {
  */
 const timingMs = {
   /** A watched node is polled if it has sent nothing for this long. */
-  quiet: 5000,
+  maxSilence: 5000,
   /** The interval between two polls of a watched node, i.e. one that reports its changes. */
-  watched: 15_000,
+  intervalWithWatch: 15_000,
   /** The interval between two polls of a node that is not watched, or does not respond. */
-  unwatched: 1000,
+  intervalWithoutWatch: 1000,
   /** The timeout of a poll. Each of the three tools that the node runs for it has 3 s. */
-  response: 10_000,
-  why: 4000,
+  pollTimeout: 10_000,
+  placementInputsTimeout: 4000,
   /** How long a response waits for its placement inputs before it is shown without them. */
-  reasons: 500,
+  placementInputsWait: 500,
 };
 /**
  * How long the planning of a run waits for a response that is late or incomplete. After that, the plan is made without
@@ -44,9 +44,9 @@ export interface NodeSourceOptions extends SourceOptions {
    * Called when the node reports a different membership. The other nodes should then be polled too, because a node that
    * hangs reports nothing by itself.
    */
-  readonly onMembers: () => void;
+  readonly onMembershipChange: () => void;
   /** Called when the node has sent a sign of life without a change, which confirms its previous state. */
-  readonly onConfirm: () => void;
+  readonly onUnchanged: () => void;
 }
 
 /** The socket of the service `cluster-state` in the node image. */
@@ -117,16 +117,16 @@ export class PacemakerNodeSource extends PolledSource {
    * Whether the last poll got no response or an incomplete one (one of the node's daemons was unresponsive), and
    * `lateResponseTimeoutMs` has not passed yet. The source is not settled meanwhile.
    */
-  get late(): boolean {
-    return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < lateResponseTimeoutMs;
+  get isResponseLate(): boolean {
+    return this.isActive && this.#lateSince !== null && performance.now() - this.#lateSince < lateResponseTimeoutMs;
   }
 
   override get settled(): boolean {
-    return !this.asking && !this.awaitsPlacementInputs && !this.late;
+    return !this.asking && !this.awaitsPlacementInputs && !this.isResponseLate;
   }
 
   /** Sets whether the placement inputs are requested after each change. */
-  setRequestsReasons(isEnabled: boolean): void {
+  setRequestsPlacementInputs(isEnabled: boolean): void {
     this.#requestsPlacementInputs = isEnabled;
     if (isEnabled && this.#clusterView?.pacemaker != null && this.#responseWithInputs !== this.#lastResponse)
       this.notifyChange();
@@ -135,7 +135,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Notes that something may have changed, and polls as soon as that does not put too much load on the node. */
   notifyChange(): void {
     this.#mayHaveChanged = true;
-    this.pollLater();
+    this.scheduleNextPoll();
   }
 
   override close(): void {
@@ -152,7 +152,7 @@ export class PacemakerNodeSource extends PolledSource {
     this.#polledAt = performance.now();
     if (this.#watchSocket === null && !this.#isWatchUnsupported) this.#openWatch();
     try {
-      const rawResponse = await this.#request('state', timingMs.response);
+      const rawResponse = await this.#request('state', timingMs.pollTimeout);
       const response = removeTimestamps(rawResponse);
       const clusterView = response === this.#lastResponse ? this.#clusterView : parseNodeClusterView(rawResponse);
       // The first poll always requests them, because the observer has not selected a node yet.
@@ -160,10 +160,10 @@ export class PacemakerNodeSource extends PolledSource {
       if (needsPlacementInputs && clusterView?.pacemaker != null && this.#responseWithInputs !== response) {
         // The response is held back until its placement inputs arrive, so that both are shown together. If they take
         // long, this timer shows the response without them.
-        const cancelTimer = nodeTimers.after(timingMs.reasons, () => {
+        const cancelTimer = nodeTimers.after(timingMs.placementInputsWait, () => {
           this.#acceptResponse(response, clusterView);
           this.recordResponse();
-          if (this.open) this.options.onChange();
+          if (this.isActive) this.options.onChange();
         });
         await this.#readPlacementInputs(response).finally(cancelTimer);
       }
@@ -193,9 +193,10 @@ export class PacemakerNodeSource extends PolledSource {
 
   /** Returns when the next poll is due if nothing changes. */
   #getRegularPollTime(): number {
-    if (!this.answers || !this.#isWatching || this.#lateSince !== null) return this.#polledAt + timingMs.unwatched;
+    if (!this.answers || !this.#isWatching || this.#lateSince !== null)
+      return this.#polledAt + timingMs.intervalWithoutWatch;
     const lastSignOfLifeAt = Math.max(this.#polledAt, this.#lastWatchLineAt);
-    return Math.min(this.#polledAt + timingMs.watched, lastSignOfLifeAt + timingMs.quiet);
+    return Math.min(this.#polledAt + timingMs.intervalWithWatch, lastSignOfLifeAt + timingMs.maxSilence);
   }
 
   /** Returns the earliest time of the next poll after a change. */
@@ -218,7 +219,7 @@ export class PacemakerNodeSource extends PolledSource {
     this.#clusterView = clusterView;
     this.#lastResponse = response;
     if (previousView !== null && getMembershipKey(previousView) !== getMembershipKey(clusterView))
-      this.options.onMembers();
+      this.options.onMembershipChange();
   }
 
   /** Whether the placement inputs for the last response have either arrived or timed out. */
@@ -229,7 +230,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Requests the placement inputs. They stay unknown if they do not arrive in time. */
   async #readPlacementInputs(response: string): Promise<void> {
     try {
-      this.#placementInputs = parsePlacementInputs(await this.#request('why', timingMs.why));
+      this.#placementInputs = parsePlacementInputs(await this.#request('why', timingMs.placementInputsTimeout));
       this.#responseWithInputs = response;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -248,8 +249,8 @@ export class PacemakerNodeSource extends PolledSource {
       if (/changed|watching/.test(text)) this.notifyChange();
       else if (this.answers && !this.isPollInProgress) {
         this.recordResponse();
-        this.pollLater();
-        this.options.onConfirm();
+        this.scheduleNextPoll();
+        this.options.onUnchanged();
       }
     });
     watch.onClose(() => {
@@ -264,7 +265,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Sends a request to `cluster-state`. @throws LabError 'source/silent' */
   #request(line: 'state' | 'why', timeoutMs: number): Promise<string> {
     const { sockets, node } = this.options;
-    return querySocket(sockets, { node, socket, line, timeout: timeoutMs });
+    return querySocket(sockets, { node, socketPath: socket, line, timeoutMs });
   }
 }
 
@@ -274,6 +275,6 @@ function removeTimestamps(rawResponse: string): string {
 }
 
 /** Returns a fingerprint of the membership, as this node sees it. */
-function getMembershipKey({ corosync, links, pacemaker }: NodeClusterView): string {
-  return JSON.stringify([corosync, links, pacemaker?.dc, pacemaker?.nodes]);
+function getMembershipKey({ corosync, corosyncLinks, pacemaker }: NodeClusterView): string {
+  return JSON.stringify([corosync, corosyncLinks, pacemaker?.dc, pacemaker?.nodes]);
 }

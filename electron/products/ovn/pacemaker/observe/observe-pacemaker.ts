@@ -27,7 +27,7 @@ import { PacemakerNodeSource } from './node-source.ts';
 import { listSelfReportedRoles } from './self-reported-roles.ts';
 import { listPacemakerWarnings } from './warnings.ts';
 
-export interface PacemakerSources {
+export interface PacemakerWatchOptions {
   /** The Pacemaker resource that manages the databases, e.g. `ovndb_servers`. */
   readonly resource: string;
   /** Creates the observer of the databases that this resource manages. */
@@ -35,7 +35,7 @@ export interface PacemakerSources {
 }
 
 /** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
-export function watchPacemaker(lab: ObservedLab, watchOptions: PacemakerSources): ProductWatch {
+export function watchPacemaker(lab: ObservedLab, watchOptions: PacemakerWatchOptions): ProductWatch {
   return new PacemakerWatch(lab, watchOptions);
 }
 
@@ -54,22 +54,26 @@ class PacemakerWatch implements ProductWatch {
 
   constructor(
     private readonly lab: ObservedLab,
-    private readonly watchOptions: PacemakerSources,
+    private readonly watchOptions: PacemakerWatchOptions,
   ) {
     this.#nodeSources = lab.openSources((options) => {
       const notifyOtherNodes = () =>
         this.#nodeSources.all.forEach((source) => {
           if (source.node !== options.node) source.notifyChange();
         });
-      return new PacemakerNodeSource({ ...options, onMembers: notifyOtherNodes, onConfirm: lab.reportUnchanged });
+      return new PacemakerNodeSource({
+        ...options,
+        onMembershipChange: notifyOtherNodes,
+        onUnchanged: lab.reportUnchanged,
+      });
     });
     this.#getManagedObservations = lab.nestWatch(watchOptions.openDatabaseWatch);
-    this.#forecaster = lab.add(new FailoverForecaster(lab, watchOptions.resource));
-    this.#failureLogLines = lab.add(new FailureLines(lab));
+    this.#forecaster = lab.addPart(new FailoverForecaster(lab, watchOptions.resource));
+    this.#failureLogLines = lab.addPart(new FailureLines(lab));
   }
 
   /** Passes the latest state on to the background tasks: the forecast, and the search for log lines. */
-  react(): void {
+  reactToChange(): void {
     const { state, leader } = getQuorum(this.#buildCorosyncMembership());
     // Corosync's leader is the DC. If no node responds, it is unknown whether there is one.
     if (state !== 'unknown') this.#leaderlessTimer.record(leader !== null, this.lab.now());
@@ -80,21 +84,21 @@ class PacemakerWatch implements ProductWatch {
     // responded sooner, because the DC has cached its earlier forecasts.
     const awaitsDc = this.#nodeSources.get(crmMon?.dc ?? '')?.asking === true && crmMon?.dc !== bestReport?.node;
     this.#forecaster.setState(
-      bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, mon: crmMon } : null,
+      bestReport !== null && hasResource && !awaitsDc ? { node: bestReport.node, crmMon } : null,
     );
-    if (crmMon != null) this.#failureLogLines.setFailures(crmMon.failures);
+    if (crmMon != null) this.#failureLogLines.setFailures(crmMon.failedActions);
   }
 
   /**
    * Returns the observations of the managed databases, extended by Corosync's membership, Pacemaker's members and
    * resources, the predicted failovers, outages of the virtual IP address, and the warnings about all of these.
    */
-  current(hasPersisted: HasPersisted): Observations {
+  getObservations(hasPersisted: HasPersisted): Observations {
     const managedObservations = this.#getManagedObservations();
     const reports = this.#collectReports();
     const bestReport = chooseBestReport(reports);
     // Only the best report needs the inputs from which Pacemaker decides where resources run.
-    for (const source of this.#nodeSources.all) source.setRequestsReasons(source.node === bestReport?.node);
+    for (const source of this.#nodeSources.all) source.setRequestsPlacementInputs(source.node === bestReport?.node);
     const bestSource = bestReport === null ? undefined : this.#nodeSources.get(bestReport.node);
     const observed: Observed = {
       source: bestReport === null ? 'crm_mon' : `crm_mon on ${bestReport.node}`,
@@ -111,7 +115,7 @@ class PacemakerWatch implements ProductWatch {
     const addressResourceNames =
       this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.watchOptions.resource);
     const addressResources = entities.filter(({ name }) => addressResourceNames.includes(name));
-    const failoverOutlook = crmMon === null ? { forecast: null, failure: null } : this.#forecaster;
+    const failoverOutlook = crmMon === null ? { forecast: null, forecastError: null } : this.#forecaster;
     const databases = managedObservations.databases.map((database): DatabaseView => {
       const outage = crmMon === null ? null : diagnoseAddressOutage(database, addressResources);
       return {
@@ -137,7 +141,7 @@ class PacemakerWatch implements ProductWatch {
         ]),
       ),
       // A node's deploy is unfinished until ovn-controller, the last of its services to start, has been started.
-      unfinished: new Set(
+      unfinishedMembers: new Set(
         reports
           .filter(({ clusterView }) => clusterView?.unstartedServices.includes('ovn-controller'))
           .map(({ node }) => node)
@@ -151,14 +155,14 @@ class PacemakerWatch implements ProductWatch {
             corosync,
             databases,
             reports,
-            placementInputs: placementInputs,
-            outlook: failoverOutlook,
+            placementInputs,
+            failoverOutlook,
             findLogLine: this.#failureLogLines.findLine,
-            addresses: addressResources,
+            addressResources,
             entities,
-            roles: listSelfReportedRoles(databases),
-            resource: this.watchOptions.resource,
-            running: this.lab.nodes.all
+            selfReportedRoles: listSelfReportedRoles(databases),
+            databaseResource: this.watchOptions.resource,
+            respondingNodes: this.lab.nodes.all
               .filter(({ node }) => this.#nodeSources.get(node)?.answers === true)
               .map(({ node }) => node),
           },
@@ -189,8 +193,8 @@ class PacemakerWatch implements ProductWatch {
         state: node.state,
         cut: isCutFromCorosync(node, findCorosyncAddress(reports[index]?.clusterView)),
         answers: reports[index]?.answers === true,
-        asking: this.#nodeSources.asking(node.node),
-        lastAnswerAt: this.#nodeSources.get(node.node)?.lastAnswerAt ?? null,
+        asking: this.#nodeSources.isAwaitingFirstResponse(node.node),
+        lastResponseAt: this.#nodeSources.get(node.node)?.lastAnswerAt ?? null,
         clusterView: reports[index]?.clusterView ?? null,
       })),
       this.#leaderlessTimer.since,
@@ -218,7 +222,7 @@ class PacemakerWatch implements ProductWatch {
     return toObserved('cluster-state', {
       lastAnswerAt: hasNeverResponded ? null : lastResponseAt,
       answers: (node.state === 'running' && source?.answers === true) || managedObservation?.answers === true,
-      asking: hasNeverResponded && this.#nodeSources.asking(node.node),
+      asking: hasNeverResponded && this.#nodeSources.isAwaitingFirstResponse(node.node),
     });
   }
 }
@@ -234,7 +238,7 @@ function isCutFromCorosync(node: FoundNode, corosyncAddress: string | undefined)
 
 /** Returns the address of a node's first Corosync link, if the node has reported it. */
 function findCorosyncAddress(clusterView: NodeReport['clusterView'] | undefined): string | undefined {
-  return clusterView?.links?.links[0]?.address;
+  return clusterView?.corosyncLinks?.links[0]?.address;
 }
 
 /**

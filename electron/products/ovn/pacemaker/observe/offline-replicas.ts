@@ -1,6 +1,6 @@
 import type { DatabaseView, Impairment } from '../../../../../shared/model/database.ts';
 import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { chooseBestReport, type NodeReport } from './node-reports.ts';
 
 /**
@@ -40,7 +40,7 @@ function explainOffline({ node, clusterView }: NodeReport, status: string, hasVo
   }
   if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
   const message = `${node} responds, but its status in Pacemaker is ${status}`;
-  if (hasVote) return { cause, message, ...unknownCause() };
+  if (hasVote) return { cause, message, ...adviseUnknownCause() };
   if (clusterView?.corosync == null)
     return {
       cause,

@@ -71,8 +71,8 @@ it('lists services that were never started on a node', () => {
 
 describe('crm_mon', () => {
   it('has the DC, the nodes and where each instance runs', () => {
-    const { dc, quorate, noQuorumPolicy, nodes, instances, failures } = parseCrmMon(recorded('crm-mon.xml'));
-    expect({ dc, quorate, noQuorumPolicy, failures }).toEqual({
+    const { dc, hasQuorum, noQuorumPolicy, nodes, instances, failedActions } = parseCrmMon(recorded('crm-mon.xml'));
+    expect({ dc, quorate: hasQuorum, noQuorumPolicy, failures: failedActions }).toEqual({
       dc: 'p2',
       quorate: true,
       noQuorumPolicy: 'stop',
@@ -92,16 +92,22 @@ describe('crm_mon', () => {
   });
 
   it('has failures and fail counts', () => {
-    const { failures, history } = parseCrmMon(recorded('crm-mon-failed.xml'));
-    expect(failures).toMatchObject([
-      { node: 'node-2', task: 'demote', result: 'not running', key: 'ovndb_servers_demote_0', reason: '' },
+    const { failedActions, failureHistories } = parseCrmMon(recorded('crm-mon-failed.xml'));
+    expect(failedActions).toMatchObject([
+      {
+        node: 'node-2',
+        actionName: 'demote',
+        result: 'not running',
+        operationKey: 'ovndb_servers_demote_0',
+        reason: '',
+      },
     ]);
-    expect(history.filter(({ failCount }) => failCount > 0)).toEqual([
+    expect(failureHistories.filter(({ failCount }) => failCount > 0)).toEqual([
       {
         node: 'node-2',
         resource: 'ovndb_servers',
         failCount: 2,
-        blocked: false,
+        hasReachedThreshold: false,
         lastFailure: 'Sat Nov 21 20:27:35 2026',
       },
     ]);
@@ -120,8 +126,8 @@ describe('crm_mon', () => {
       const text = recorded('crm-mon-failed.xml')
         .replace('fail-count="2"', `fail-count="${count}"`)
         .replace(/(migration-threshold=)"1000000"( fail-count)/, `$1"${threshold}"$2`);
-      const [first] = parseCrmMon(text).history.filter(({ failCount }) => failCount > 0);
-      return [first?.failCount, first?.blocked];
+      const [first] = parseCrmMon(text).failureHistories.filter(({ failCount }) => failCount > 0);
+      return [first?.failCount, first?.hasReachedThreshold];
     };
     expect(failed('2', '1000000')).toEqual([2, false]);
     expect(failed('1000000', '1000000')).toEqual([1_000_000, true]);
@@ -141,12 +147,12 @@ describe('Corosync', () => {
     expect(parseQuorumtool(recorded('quorumtool.txt'))).toEqual({
       nodeId: '1',
       ringId: '1.9',
-      quorate: true,
+      isQuorate: true,
       expectedVotes: 3,
       totalVotes: 3,
-      needed: 2,
+      quorumVotes: 2,
       flags: ['Quorate'],
-      blocked: false,
+      isActivityBlocked: false,
       members: [
         { id: '1', votes: 1, name: 'p1', local: true },
         { id: '2', votes: 1, name: 'p2', local: false },
@@ -205,7 +211,7 @@ describe('the configuration', () => {
 
   it('has constraints of earlier moves, and notify where it has no effect', () => {
     const moved = recorded('cib-moved.xml');
-    expect(parseCib(moved).constraints.filter(({ leftByMove }) => leftByMove)).toMatchObject([
+    expect(parseCib(moved).constraints.filter(({ isLeftByMove }) => isLeftByMove)).toMatchObject([
       { text: 'Promoted ovndb_servers-master prefers node-1 (score INFINITY)', resources: ['ovndb_servers-master'] },
     ]);
     const silent = recorded('cib.xml')
@@ -240,8 +246,8 @@ it('reads the scores that decide where resources run', () => {
 it('splits a report into its parts, without one that is incomplete', () => {
   const parts = splitClusterStateReport('=== a\nx\ny\n=== end 0\n=== b_c\n=== end 102\n=== crm_mon\n<pacem');
   expect([...parts]).toEqual([
-    ['a', { text: 'x\ny\n', code: 0 }],
-    ['b_c', { text: '', code: 102 }],
+    ['a', { text: 'x\ny\n', exitCode: 0 }],
+    ['b_c', { text: '', exitCode: 102 }],
   ]);
   expect([getReportPartText(parts, 'a'), getReportPartText(parts, 'b_c'), getReportPartText(parts, 'crm_mon')]).toEqual(
     ['x\ny\n', null, null],

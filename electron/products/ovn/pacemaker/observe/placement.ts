@@ -10,7 +10,7 @@ import { parseScoreValue, type PlacementScores } from './scores.ts';
 export function explainResourcePlacement(
   resource: string,
   hostNode: string,
-  { cib, scores, mon }: { readonly cib: Cib; readonly scores: PlacementScores; readonly mon: CrmMon },
+  { cib, scores, status: mon }: { readonly cib: Cib; readonly scores: PlacementScores; readonly status: CrmMon },
 ): string | null {
   // Pacemaker wraps a resource that runs on several nodes in a clone, which constraints can name instead.
   const cloneId = cib.resources.find(({ id }) => id === resource)?.clone ?? resource;
@@ -37,10 +37,10 @@ export function explainResourcePlacement(
     ...mon.nodes
       .filter(({ status }) => /standby|maintenance|OFFLINE|UNCLEAN/.test(status))
       .map(({ name, status }) => `${name} is ${status}`),
-    ...mon.history
+    ...mon.failureHistories
       .filter((one) => one.resource === resource && one.failCount > 0)
-      .map(({ node, failCount, blocked }) =>
-        blocked
+      .map(({ node, failCount, hasReachedThreshold }) =>
+        hasReachedThreshold
           ? `blocked on ${node} after a failure`
           : `it failed ${failCount} ${failCount === 1 ? 'time' : 'times'} on ${node}`,
       ),

@@ -106,13 +106,13 @@ it('warns about a disabled resource once, with the command that enables it', () 
 });
 
 describe('a resource that Pacemaker does not manage', () => {
-  const reports = reportsWith(loadRecordedSimulation('maintenance').mon);
+  const reports = reportsWith(loadRecordedSimulation('maintenance').crmMon);
 
   it('has one warning, with the cause from the CIB', async () => {
-    const outlook = { forecast: await forecastRecordedCase('maintenance'), failure: null };
+    const outlook = { forecast: await forecastRecordedCase('maintenance'), forecastError: null };
     expect(
-      listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reports, { outlook })).filter(({ fix }) =>
-        fix?.startsWith('pcs'),
+      listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reports, { failoverOutlook: outlook })).filter(
+        ({ fix }) => fix?.startsWith('pcs'),
       ),
     ).toMatchObject([
       {

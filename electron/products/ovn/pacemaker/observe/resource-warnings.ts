@@ -2,7 +2,7 @@ import type { Warning } from '../../../../../shared/model/warning.ts';
 import { adviseCommand, actionRemedy, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
-import { unknownCause } from '../../../../core/recipes/causes.ts';
+import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { adviseCibRepairs, formatRepairCauses } from '../failover/obstacle-messages.ts';
 import { buildClearRepair } from '../failover/repairs.ts';
 import type { WarningWithCommands } from '../failover/warnings.ts';
@@ -41,11 +41,11 @@ const withCommand = (warning: Warning, command: string, remedy?: Remedy): Warnin
  * `pcs resource create … promotable … meta notify=true` sets it on the primitive instead: the status then looks fine,
  * but nothing is replicated.
  */
-function notifyWarnings({ placementInputs, resource }: PacemakerWarningFacts): readonly WarningWithCommands[] {
-  const resourceConfig = placementInputs?.cib?.resources.find(({ id }) => id === resource);
+function notifyWarnings({ placementInputs, databaseResource }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+  const resourceConfig = placementInputs?.cib?.resources.find(({ id }) => id === databaseResource);
   if (resourceConfig === undefined || resourceConfig.clone === null || resourceConfig.notify === 'clone') return [];
   const problem =
-    resourceConfig.notify === 'primitive' ? `is set on ${resource}, where it has no effect` : 'is not set';
+    resourceConfig.notify === 'primitive' ? `is set on ${databaseResource}, where it has no effect` : 'is not set';
   const message = `notify=true ${problem}. Backups are not told which server was promoted, so they do not replicate.`;
   const command = `pcs resource meta ${resourceConfig.clone} notify=true`;
   return [withCommand({ code: 'resource/silent-notify', message }, command, actionRemedy('mend-notify'))];
@@ -66,19 +66,21 @@ function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningW
  * until something fails.
  */
 function unmanagedWarnings(
-  { reports, resource, outlook }: PacemakerWarningFacts,
+  { reports, databaseResource, failoverOutlook }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
   const instances = chooseBestReport(reports)?.clusterView?.pacemaker?.instances ?? [];
-  const unmanagedInstances = instances.filter(({ id, managed }) => id === resource && !managed);
-  const repairs = (outlook.forecast?.repairs ?? []).filter(({ name }) => /^(?:is-managed|maintenance)/.test(name));
+  const unmanagedInstances = instances.filter(({ id, managed }) => id === databaseResource && !managed);
+  const repairs = (failoverOutlook.forecast?.repairs ?? []).filter(({ name }) =>
+    /^(?:is-managed|maintenance)/.test(name),
+  );
   if (unmanagedInstances.length === 0) return [];
   // Each repair names a setting that is a cause. If there is none yet, wait for the next forecast.
   if (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)) return [];
   const nodes = unmanagedInstances.flatMap((instance) => instance.nodes).toSorted();
   const locationText = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
   const causeText = repairs.length === 0 ? '' : `: ${formatRepairCauses(repairs)}`;
-  const message = `Pacemaker does not manage ${resource}${locationText}${causeText}. If it fails there, it is not repaired.`;
+  const message = `Pacemaker does not manage ${databaseResource}${locationText}${causeText}. If it fails there, it is not repaired.`;
   const commands = repairs.map(({ command }) => command);
   return [{ warning: { code: 'resource/unmanaged', message, ...adviseCibRepairs(repairs) }, commands }];
 }
@@ -89,17 +91,19 @@ function unmanagedWarnings(
  */
 function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): readonly WarningWithCommands[] {
   const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
-  return (pacemakerStatus?.failures ?? []).map((failure) => {
-    const { task, node, result, reason } = failure;
+  return (pacemakerStatus?.failedActions ?? []).map((failure) => {
+    const { actionName, node, result, reason } = failure;
     const resource = getFailedResourceId(failure);
-    const history = pacemakerStatus?.history.find((entry) => entry.node === node && entry.resource === resource);
+    const history = pacemakerStatus?.failureHistories.find(
+      (entry) => entry.node === node && entry.resource === resource,
+    );
     const failCount = history?.failCount ?? 0;
-    const outcome = result === 'Timed Out' ? `${task} timed out` : `${task} returned "${result}"`;
+    const outcome = result === 'Timed Out' ? `${actionName} timed out` : `${actionName} returned "${result}"`;
     const command = `pcs resource cleanup ${resource}`;
     const cleanupAdvice = adviseCommand(command, actionRemedy('cleanup'));
     // A resource is blocked on a node once it has failed there as often as `migration-threshold` allows.
-    const isBlocked = history?.blocked === true;
-    const wouldFailAgain = isBlocked && (task === 'start' || task === 'stop');
+    const isBlocked = history?.hasReachedThreshold === true;
+    const wouldFailAgain = isBlocked && (actionName === 'start' || actionName === 'stop');
     const quote = findLogLine(failure) ?? (reason === '' ? null : { node, text: reason });
     const warning: Warning = {
       code: 'resource/failed',
@@ -107,7 +111,7 @@ function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): reado
         ? `${resource} is blocked on ${node} after a failure: ${outcome}.`
         : `${resource} failed on ${node}: ${outcome}${failCount > 0 ? ` (fail count ${failCount})` : ''}.`,
       ...(wouldFailAgain
-        ? unknownCause(`When it is repaired, let Pacemaker try again: \`${command}\``)
+        ? adviseUnknownCause(`When it is repaired, let Pacemaker try again: \`${command}\``)
         : cleanupAdvice),
       ...(quote === null ? {} : { quote }),
       node,
@@ -119,7 +123,7 @@ function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): reado
 /** Warns about constraints left by a move or ban, which keep a resource from moving to another node by itself. */
 function leftoverConstraintWarnings({ placementInputs }: PacemakerWarningFacts): readonly WarningWithCommands[] {
   return (placementInputs?.cib?.constraints ?? [])
-    .filter((constraint) => constraint.leftByMove)
+    .filter((constraint) => constraint.isLeftByMove)
     .map(({ text, resources }) => {
       const { command, remedy } = buildClearRepair(resources[0] ?? '');
       const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;

@@ -3,14 +3,14 @@ import type { DatabaseView } from '../../../../../shared/model/database.ts';
 /** The role that a database server reports for itself, to be compared with the role that Pacemaker lists. */
 export interface SelfReportedRole {
   readonly database: string;
-  readonly short: string;
+  readonly databaseShortName: string;
   readonly node: string;
   readonly state: 'active' | 'backup';
   /**
    * The line in the output of `sync-status` that names the server from which a backup replicates. Null for an active
    * server.
    */
-  readonly line: string | null;
+  readonly sourceStatusLine: string | null;
 }
 
 /** Lists the self-reported role of each active-backup server that responds. */
@@ -22,10 +22,10 @@ export function listSelfReportedRoles(databases: readonly DatabaseView[]): reado
         .filter(({ answers, role }) => answers && (role === 'active' || role === 'backup'))
         .map(({ node, role, status }) => ({
           database: id,
-          short,
+          databaseShortName: short,
           node,
           state: role === 'active' ? ('active' as const) : ('backup' as const),
-          line: role === 'active' ? null : status,
+          sourceStatusLine: role === 'active' ? null : status,
         })),
     );
 }

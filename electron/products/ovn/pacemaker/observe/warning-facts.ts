@@ -18,17 +18,17 @@ export interface PacemakerWarningFacts {
   /** The configuration and scores that explain where resources run, or null while they are unknown. */
   readonly placementInputs: PlacementInputs | null;
   /** The forecast of what Pacemaker would do after node failures. */
-  readonly outlook: FailoverOutlook;
+  readonly failoverOutlook: FailoverOutlook;
   /** Returns the line of Pacemaker's log about a failure, or null if it is not known. */
   readonly findLogLine: (failure: FailedResourceAction) => Quote | null;
   /** The resources that hold the virtual IP address which clients use. */
-  readonly addresses: readonly EntityView[];
+  readonly addressResources: readonly EntityView[];
   /** All Pacemaker resources, as Quorate displays them. */
   readonly entities: readonly EntityView[];
   /** The role that each database server reports for itself. */
-  readonly roles: readonly SelfReportedRole[];
+  readonly selfReportedRoles: readonly SelfReportedRole[];
   /** The Pacemaker resource that manages the databases. */
-  readonly resource: string;
+  readonly databaseResource: string;
   /** The names of the nodes that run and respond. */
-  readonly running: readonly string[];
+  readonly respondingNodes: readonly string[];
 }

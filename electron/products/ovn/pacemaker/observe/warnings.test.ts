@@ -90,15 +90,15 @@ it('warns about two promoted nodes, and about two nodes with the same address', 
 describe('a database server whose role differs from what Pacemaker says', () => {
   const role = (node: string, state: SelfReportedRole['state'], line: string | null): SelfReportedRole => ({
     database: 'nb',
-    short: 'OVN NB',
+    databaseShortName: 'OVN NB',
     node,
     state,
-    line,
+    sourceStatusLine: line,
   });
 
   it('has a warning once this lasts', () => {
     const idle = buildPacemakerWarningFacts(buildPacemakerReports(), {
-      roles: [
+      selfReportedRoles: [
         role('p1', 'active', null),
         role('p2', 'backup', 'connecting: tcp:192.0.2.254:6641'),
         role('p3', 'backup', 'replicating: tcp:10.233.0.100:6641'),
@@ -118,7 +118,7 @@ describe('a database server whose role differs from what Pacemaker says', () => 
       },
     ]);
     const active = listDebouncedPacemakerWarnings(
-      buildPacemakerWarningFacts(buildPacemakerReports(), { roles: [role('p3', 'active', null)] }),
+      buildPacemakerWarningFacts(buildPacemakerReports(), { selfReportedRoles: [role('p3', 'active', null)] }),
     );
     expect(active[0]?.message).toBe('OVN NB on p3 is active, but Pacemaker lists ovndb_servers there as Unpromoted.');
   });
@@ -159,6 +159,8 @@ it('warns about a lost quorum with the effect of the policy, and about a node ou
     'The cluster has no quorum: 1 of 3 nodes responds, 2 are needed. Pacemaker continues anyway (no-quorum-policy=ignore).',
   );
   expect(
-    listDebouncedPacemakerWarnings(buildPacemakerWarningFacts(buildPacemakerReports(), { running: ['p1', 'p9'] })),
+    listDebouncedPacemakerWarnings(
+      buildPacemakerWarningFacts(buildPacemakerReports(), { respondingNodes: ['p1', 'p9'] }),
+    ),
   ).toMatchObject([{ code: 'node/not-a-member', node: 'p9' }]);
 });

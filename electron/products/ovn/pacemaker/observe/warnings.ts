@@ -18,7 +18,7 @@ import type { PacemakerWarningFacts } from './warning-facts.ts';
  * How long each problem must persist before it is shown. The delays hide the states that a failover passes through, as
  * it promotes a server, moves the address and notifies the other nodes.
  */
-const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
+const debounceMs = { roleMismatch: 6000, nonMember: 5000, unresponsivePacemaker: 5000, missingAddress: 3000 };
 
 /**
  * Returns all warnings about a Pacemaker cluster.
@@ -46,17 +46,17 @@ export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted
  * which has a warning of its own.
  */
 function listForecastWarnings(
-  { reports, outlook, databases }: PacemakerWarningFacts,
+  { reports, failoverOutlook, databases }: PacemakerWarningFacts,
   otherWarnings: readonly WarningWithCommands[],
   hasPersisted: HasPersisted,
 ) {
   const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
   if (pacemakerStatus == null) return [];
-  const hasStoppedActing = !pacemakerStatus.quorate && pacemakerStatus.noQuorumPolicy !== 'ignore';
+  const hasStoppedActing = !pacemakerStatus.hasQuorum && pacemakerStatus.noQuorumPolicy !== 'ignore';
   if (hasStoppedActing) return [];
   return listPacemakerFailoverWarnings(
-    outlook,
-    { database: databases[0]?.id ?? '', others: otherWarnings },
+    failoverOutlook,
+    { databaseId: databases[0]?.id ?? '', otherWarnings },
     hasPersisted,
   );
 }
@@ -66,35 +66,38 @@ function listForecastWarnings(
  * itself notices neither.
  */
 function listRoleMismatchWarnings(
-  { roles, reports, resource, placementInputs }: PacemakerWarningFacts,
+  { selfReportedRoles, reports, databaseResource, placementInputs }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  const pacemakerRoles = listReportedRoles(reports).filter((one) => one.resource === resource);
-  const cloneResource = placementInputs?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
-  return roles.flatMap(({ database, short: databaseName, node, state, line: statusLine }) => {
-    const role = pacemakerRoles.find((one) => one.node === node)?.role;
-    if (role !== 'Promoted' && role !== 'Unpromoted') return [];
-    const expectedState = role === 'Promoted' ? 'active' : 'backup';
-    const matchesPacemaker = state === expectedState;
-    const isActiveOrReplicating = state === 'active' || statusLine?.startsWith('replicating: ') === true;
-    if (matchesPacemaker && isActiveOrReplicating) return [];
-    if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
-    const problem = matchesPacemaker
-      ? `replicates nothing, and Pacemaker does not notice. Its status is \`${statusLine ?? state}\``
-      : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${resource} there as ${role}`;
-    return [
-      {
-        code: 'resource/role-differs',
-        message: `${databaseName} on ${node} ${problem}.`,
-        ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
-        node,
-        // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
-        // in that case.
-        ...(matchesPacemaker ? { peers: [] } : {}),
-        database,
-      },
-    ];
-  });
+  const pacemakerRoles = listReportedRoles(reports).filter((one) => one.resource === databaseResource);
+  const cloneResource =
+    placementInputs?.cib?.resources.find(({ id }) => id === databaseResource)?.clone ?? databaseResource;
+  return selfReportedRoles.flatMap(
+    ({ database, databaseShortName: databaseName, node, state, sourceStatusLine: statusLine }) => {
+      const role = pacemakerRoles.find((one) => one.node === node)?.role;
+      if (role !== 'Promoted' && role !== 'Unpromoted') return [];
+      const expectedState = role === 'Promoted' ? 'active' : 'backup';
+      const matchesPacemaker = state === expectedState;
+      const isActiveOrReplicating = state === 'active' || statusLine?.startsWith('replicating: ') === true;
+      if (matchesPacemaker && isActiveOrReplicating) return [];
+      if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.roleMismatch)) return [];
+      const problem = matchesPacemaker
+        ? `replicates nothing, and Pacemaker does not notice. Its status is \`${statusLine ?? state}\``
+        : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${databaseResource} there as ${role}`;
+      return [
+        {
+          code: 'resource/role-differs',
+          message: `${databaseName} on ${node} ${problem}.`,
+          ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
+          node,
+          // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
+          // in that case.
+          ...(matchesPacemaker ? { peers: [] } : {}),
+          database,
+        },
+      ];
+    },
+  );
 }
 
 /**
@@ -102,14 +105,14 @@ function listRoleMismatchWarnings(
  * believes that the address is on some node, a refresh helps. Otherwise `listForecastWarnings` gives the cause.
  */
 function listMissingAddressWarnings(
-  { addresses, reports, databases }: PacemakerWarningFacts,
+  { addressResources, reports, databases }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   if (chooseBestReport(reports) === null) return [];
   const hasActiveServer = databases.some((database) => getQuorum(database).leaders.length > 0);
-  return addresses
+  return addressResources
     .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
-    .filter(({ name }) => hasPersisted(`address ${name}`, debounceMs.address))
+    .filter(({ name }) => hasPersisted(`address ${name}`, debounceMs.missingAddress))
     .map(({ name, on: believedLocations }) => ({
       code: 'address/nowhere',
       message: `No node has the address of ${name}, so clients cannot reach the databases.${believedLocations.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(believedLocations.map(({ node }) => node))}.`}`,
@@ -120,20 +123,20 @@ function listMissingAddressWarnings(
 function listUnresponsiveWarnings({ reports }: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const unresponsiveNodes = listUnresponsivePacemakers(reports);
   const [node] = unresponsiveNodes;
-  if (node === undefined || !hasPersisted('silent', debounceMs.silent)) return [];
-  const message = `Pacemaker runs on ${formatList(unresponsiveNodes)} but has not responded for ${debounceMs.silent / 1000} s, so the state of the cluster is unknown.`;
+  if (node === undefined || !hasPersisted('silent', debounceMs.unresponsivePacemaker)) return [];
+  const message = `Pacemaker runs on ${formatList(unresponsiveNodes)} but has not responded for ${debounceMs.unresponsivePacemaker / 1000} s, so the state of the cluster is unknown.`;
   return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
 }
 
 /** Warns about running nodes that Pacemaker does not list as members. */
 function listNonMemberWarnings(
-  { running, reports }: PacemakerWarningFacts,
+  { respondingNodes, reports }: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const members = chooseBestReport(reports)?.clusterView?.pacemaker?.nodes.map(({ name }) => name);
   if (members === undefined) return [];
-  return running
-    .filter((node) => !members.includes(node) && hasPersisted(`outsider ${node}`, debounceMs.outsider))
+  return respondingNodes
+    .filter((node) => !members.includes(node) && hasPersisted(`outsider ${node}`, debounceMs.nonMember))
     .map((node) => ({
       code: 'node/not-a-member',
       message: `${node} is running, but is not a member of the cluster.`,

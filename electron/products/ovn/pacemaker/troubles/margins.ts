@@ -4,15 +4,15 @@ import {
   dropRoutes,
   marginTrouble,
   dependsOnNodes,
-  survivesOnlyFollowers,
+  survivesOnlyFollowerLoss,
   expectsOutage,
 } from '../../../../core/recipes/troubles/verdict-troubles.ts';
 import { appctlScript, debianOvnFolders, signalNorthboundScript, bulkWriteScript } from '../../troubles/layout.ts';
-import { databaseClone, configureCluster, databaseResource } from './scripts.ts';
+import { databaseClone, buildConfigurationStep, databaseResource } from './scripts.ts';
 
 const killBackup: FaultStep = { on: 'follower', act: 'kill' };
 const killBackups: FaultStep = { on: 'followers', act: 'kill' };
-const setNoQuorumPolicy = (policy: string) => configureCluster(`pcs property set no-quorum-policy=${policy}`);
+const setNoQuorumPolicy = (policy: string) => buildConfigurationStep(`pcs property set no-quorum-policy=${policy}`);
 
 /**
  * Troubles that check the headline's fault tolerance where it depends on Corosync's votes, and on what Pacemaker does
@@ -59,8 +59,8 @@ export const pacemakerQuorumTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'backups-in-standby',
     title: 'Both backups are in standby',
-    stage: [configureCluster('pcs node standby "$follower" "$other"')],
-    margin: survivesOnlyFollowers,
+    stage: [buildConfigurationStep('pcs node standby "$follower" "$other"')],
+    margin: survivesOnlyFollowerLoss,
     warning: 'replica/blocked',
   }),
 ];
@@ -89,7 +89,7 @@ const waitUntilFollowerBlocked: FaultStep = {
 const buildPromotionScoreCommand = (score: string, node: string) =>
   `pcs constraint location ${databaseClone} rule role=Promoted score=${score} '#uname' eq ${node}`;
 const enableFencingFor = (hosts: string) =>
-  configureCluster(`pcs stonith create fence null hostlist="${hosts}"\npcs property set stonith-enabled=true`);
+  buildConfigurationStep(`pcs stonith create fence null hostlist="${hosts}"\npcs property set stonith-enabled=true`);
 
 /** Troubles that check the headline's fault tolerance where it depends on which nodes Pacemaker could promote. */
 export const pacemakerPromotionTroubles: readonly Trouble[] = [
@@ -104,7 +104,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     name: 'unmonitored-backup-hangs',
     title: 'The server of a backup hangs, and nothing monitors it',
     stage: [
-      configureCluster('pcs node maintenance "$follower"'),
+      buildConfigurationStep('pcs node maintenance "$follower"'),
       { on: 'follower', run: signalNorthboundScript(debianOvnFolders, 'STOP') },
     ],
     margin: survivesAnyNode,
@@ -126,9 +126,11 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     name: 'backups-unpromotable',
     title: 'No backup may be promoted',
     stage: [
-      configureCluster(`for one in $follower $other; do ${buildPromotionScoreCommand('-INFINITY', '$one')}; done`),
+      buildConfigurationStep(
+        `for one in $follower $other; do ${buildPromotionScoreCommand('-INFINITY', '$one')}; done`,
+      ),
     ],
-    margin: survivesOnlyFollowers,
+    margin: survivesOnlyFollowerLoss,
     warning: 'replica/blocked',
   }),
   marginTrouble({
@@ -137,13 +139,13 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     stage: [
       // Make this backup the preferred one. Both backups have a promotion score of 5, and the promoted server has 10,
       // so adding 3 prefers this backup without causing a switchover.
-      configureCluster(buildPromotionScoreCommand('3', '$follower')),
+      buildConfigurationStep(buildPromotionScoreCommand('3', '$follower')),
       {
         on: 'follower',
         run: `${serverCommandPrefix}/set-active-ovsdb-server tcp:192.0.2.254:6641\n${serverCommandPrefix}/connect-active-ovsdb-server\n${serverCommandPrefix}/set-sync-exclude-tables ''`,
       },
     ],
-    margin: survivesOnlyFollowers,
+    margin: survivesOnlyFollowerLoss,
     warning: 'replica/not-in-sync',
   }),
   // A backup that cannot write reports itself as active, so Pacemaker restarts it, which fails.
@@ -158,7 +160,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'databases-disabled',
     title: 'The databases are disabled',
-    stage: [configureCluster(`pcs resource disable ${databaseResource}`)],
+    stage: [buildConfigurationStep(`pcs resource disable ${databaseResource}`)],
     margin: expectsOutage,
     warning: 'resource/disabled',
   }),
@@ -166,7 +168,7 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     name: 'fencing-incomplete',
     title: 'The fencing device lacks the promoted node',
     stage: [enableFencingFor('$follower $other')],
-    margin: survivesOnlyFollowers,
+    margin: survivesOnlyFollowerLoss,
     warning: 'failover/blocked',
   }),
   marginTrouble({
@@ -179,18 +181,18 @@ export const pacemakerPromotionTroubles: readonly Trouble[] = [
     name: 'no-capacity',
     title: 'Only the promoted node has capacity',
     stage: [
-      configureCluster(
+      buildConfigurationStep(
         `pcs node utilization "$leader" cpu=2\npcs resource utilization ${databaseResource} cpu=1\npcs property set placement-strategy=utilization`,
       ),
     ],
-    margin: survivesOnlyFollowers,
+    margin: survivesOnlyFollowerLoss,
     warning: 'failover/blocked',
   }),
   marginTrouble({
     name: 'opt-in-forgotten',
     title: 'The cluster is opt-in, and one backup was forgotten',
     stage: [
-      configureCluster(`for id in $(crm_resource --list-raw | grep -v :) ${databaseClone}; do pcs constraint location "$id" prefers "$leader=0" "$follower=0"; done
+      buildConfigurationStep(`for id in $(crm_resource --list-raw | grep -v :) ${databaseClone}; do pcs constraint location "$id" prefers "$leader=0" "$follower=0"; done
 pcs property set symmetric-cluster=false`),
     ],
     margin: survivesAnyNode,

@@ -16,7 +16,7 @@ export const waitUntilIdleScript = '{ crm_resource --wait --timeout=60 || :; }';
  * Builds a fault step that runs an administrator's commands on the leader (the promoted node), then waits until
  * Pacemaker is idle.
  */
-export const configureCluster = (commands: string): FaultStep => ({
+export const buildConfigurationStep = (commands: string): FaultStep => ({
   on: 'leader',
   run: `${commands}\n${waitUntilIdleScript}`,
 });

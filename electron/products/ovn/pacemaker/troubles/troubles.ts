@@ -9,7 +9,7 @@ import { chassisClient } from '../../troubles/client.ts';
 import { appctlScript, debianOvnFolders, signalNorthboundScript } from '../../troubles/layout.ts';
 import { pacemakerNetworkTroubles } from './network.ts';
 import { pacemakerQuorumTroubles, pacemakerPromotionTroubles } from './margins.ts';
-import { databaseClone, configureCluster, databaseResource, waitUntilIdleScript } from './scripts.ts';
+import { databaseClone, buildConfigurationStep, databaseResource, waitUntilIdleScript } from './scripts.ts';
 
 /**
  * Declares a trouble that an administrator causes with a command on the promoted node. Nodes are named by role:
@@ -28,7 +28,7 @@ const commandTrouble = (
 ): Trouble => ({
   name,
   title,
-  stage: [configureCluster(script)],
+  stage: [buildConfigurationStep(script)],
   says: expectedWarning,
   expect: expectedHeadline,
   // Following the warning's advice reverts the setting, so the next test case can reuse the lab.

@@ -4,13 +4,13 @@ import type { Flag, FlagValues } from './flags.ts';
 
 /** The input, output and environment of a `microovn` command. Tests pass their own. */
 export interface CommandEnvironment {
-  out(text: string): void;
-  err(text: string): void;
+  print(text: string): void;
+  printError(text: string): void;
   /** Reads the next line of stdin without its line ending; `null` at the end of the input. */
   readLine(): Promise<string | null>;
   /** All of stdin. */
-  readAll(): Promise<string>;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readAllStdin(): Promise<string>;
+  readonly variables: Readonly<Record<string, string | undefined>>;
   hostName(): string;
   /** The address that `cluster bootstrap` uses, without port. `null` if no interface has one. */
   hostAddress(): string | null;
@@ -33,24 +33,24 @@ export type ArgumentRule = (args: readonly string[], commandPath: string) => str
 export interface MicroOvnCommand {
   readonly name: string;
   /** For the help, e.g. `NAME`. */
-  readonly usage?: string;
+  readonly argumentNames?: string;
   /** One line for the list of commands. */
-  readonly short: string;
+  readonly summary: string;
   /** First paragraph of the help. Default: `summary`. */
-  readonly long?: string;
+  readonly description?: string;
   readonly flags?: readonly Flag[];
-  readonly commands?: readonly MicroOvnCommand[];
+  readonly subcommands?: readonly MicroOvnCommand[];
   /** Default: any arguments. For the root command, an unknown argument is an unknown command. */
-  readonly args?: ArgumentRule;
+  readonly argumentRule?: ArgumentRule;
   /** Passes on all arguments without parsing them, including `--help`. */
-  readonly raw?: true;
+  readonly skipsFlagParsing?: true;
   /**
    * Runs the command. If it throws a CommandError, that is printed, and the exit code is 1. Instead of a function,
    * `'help'` (the default) prints the help on stdout, and `'usage'` prints the usage on stderr. Both exit with code 0.
    */
   readonly run?: ((invocation: MicroOvnInvocation) => Promise<void>) | 'help' | 'usage';
   /** Called instead of `run` for `--version`. */
-  readonly version?: (environment: CommandEnvironment) => Promise<void>;
+  readonly printVersion?: (environment: CommandEnvironment) => Promise<void>;
 }
 
 /** Creates a rule that accepts exactly `count` arguments. */

@@ -13,7 +13,7 @@ import { goQuote } from './go-text.ts';
 /** The input of a call. Parts that the endpoint does not use can be left out. */
 export type CallInput<E extends Endpoint> = Partial<ApiInput<E>> & {
   /** Default: 60. */
-  readonly timeout?: number;
+  readonly timeoutSeconds?: number;
 };
 
 /**
@@ -44,7 +44,12 @@ export class DaemonClient {
     const [method = '', template = ''] = endpoint.split(' ');
     const path = withQuery(withParameters(template, input.params ?? {}), input.query ?? {});
     const startedAt = performance.now();
-    const response = await this.sendRequest(method, path, input.body ?? null, input.timeout ?? DEFAULT_TIMEOUT_SECONDS);
+    const response = await this.sendRequest(
+      method,
+      path,
+      input.body ?? null,
+      input.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS,
+    );
     this.trace?.(`${method} ${path}: ${String(response.status)} in ${(performance.now() - startedAt).toFixed(0)} ms`);
     if (response.status === 200) return JSON.parse(response.body) as MicroOvnApi[E]['response'];
     throw new DaemonError(response.status, parseErrorText(response.status, response.body));

@@ -16,22 +16,22 @@ export async function dispatch(
   argv: readonly string[],
   environment: CommandEnvironment,
 ): Promise<number> {
-  const { path, rest } = findCommand([root], argv);
+  const { path, remainingArgv } = findCommand([root], argv);
   const command = path.at(-1) ?? root;
   try {
     // The root command takes no arguments. If no subcommand matched, a positional argument is a mistyped subcommand.
     const isRootCommand = path.length === 1;
-    if (command.commands !== undefined && isRootCommand) {
-      const unknownWord = findFirstPositional(rest, path);
+    if (command.subcommands !== undefined && isRootCommand) {
+      const unknownWord = findFirstPositional(remainingArgv, path);
       if (unknownWord !== undefined) return reportUnknownCommand(unknownWord, root, environment);
     }
     const isTopLevelHelp = command.name === 'help' && path.length === 2;
-    if (isTopLevelHelp) return printHelpTopic(root, rest, environment);
-    await executeCommand(path, rest, environment);
+    if (isTopLevelHelp) return printHelpTopic(root, remainingArgv, environment);
+    await executeCommand(path, remainingArgv, environment);
     return 0;
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
-    environment.err(`Error: ${thrown.message}\n`);
+    environment.printError(`Error: ${thrown.message}\n`);
     return 1;
   }
 }
@@ -40,12 +40,15 @@ export async function dispatch(
  * Descends through the subcommands named in the arguments, and removes their names from the arguments. The returned
  * `path` has the root command, then each subcommand.
  */
-function findCommand(path: CommandPath, argv: readonly string[]): { path: CommandPath; rest: readonly string[] } {
+function findCommand(
+  path: CommandPath,
+  argv: readonly string[],
+): { path: CommandPath; remainingArgv: readonly string[] } {
   const command = path.at(-1) ?? path[0];
   const [index] = findPositionalIndexes(argv, listFlags(command));
-  if (index === undefined) return { path, rest: argv };
-  const subcommand = command.commands?.find((candidate) => candidate.name === argv[index]);
-  if (subcommand === undefined) return { path, rest: argv };
+  if (index === undefined) return { path, remainingArgv: argv };
+  const subcommand = command.subcommands?.find((candidate) => candidate.name === argv[index]);
+  if (subcommand === undefined) return { path, remainingArgv: argv };
   const argvWithoutName = argv.filter((_, position) => position !== index);
   return findCommand([...path, subcommand], argvWithoutName);
 }
@@ -63,10 +66,10 @@ function findFirstPositional(argv: readonly string[], path: CommandPath): string
 function reportUnknownCommand(word: string, root: MicroOvnCommand, environment: CommandEnvironment): number {
   const suggestions = formatCobraSuggestions(
     word,
-    (root.commands ?? []).map(({ name }) => name),
+    (root.subcommands ?? []).map(({ name }) => name),
   );
-  environment.err(`Error: unknown command ${goQuote(word)} for ${goQuote(root.name)}${suggestions}\n`);
-  environment.err(`Run '${root.name} --help' for usage.\n`);
+  environment.printError(`Error: unknown command ${goQuote(word)} for ${goQuote(root.name)}${suggestions}\n`);
+  environment.printError(`Run '${root.name} --help' for usage.\n`);
   return 1;
 }
 
@@ -76,12 +79,12 @@ function reportUnknownCommand(word: string, root: MicroOvnCommand, environment: 
  */
 function printHelpTopic(root: MicroOvnCommand, argv: readonly string[], environment: CommandEnvironment): number {
   const { positional } = parseFlags(argv, GLOBAL_FLAGS);
-  const { path, rest } = findCommand([root], positional);
-  const isUnknownTopic = path.length === 1 && rest.length > 0;
+  const { path, remainingArgv } = findCommand([root], positional);
+  const isUnknownTopic = path.length === 1 && remainingArgv.length > 0;
   if (isUnknownTopic) {
-    const quotedTopic = rest.map((word) => `\`${word}\``).join(' ');
-    environment.err(`Unknown help topic [${quotedTopic}]\n${formatCobraUsage([root])}`);
-  } else environment.out(formatCobraHelp(path));
+    const quotedTopic = remainingArgv.map((word) => `\`${word}\``).join(' ');
+    environment.printError(`Unknown help topic [${quotedTopic}]\n${formatCobraUsage([root])}`);
+  } else environment.print(formatCobraHelp(path));
   return 0;
 }
 
@@ -96,15 +99,15 @@ async function executeCommand(
 ): Promise<void> {
   const command = path.at(-1) ?? path[0];
   // A command that skips flag parsing accepts any arguments, even `--help`.
-  const { positional, flags } = parseFlags(command.raw ? [] : argv, listFlags(command));
-  if (flags.bool('help') || command.run === undefined) return environment.out(formatCobraHelp(path));
-  const problem = command.args?.(positional, formatCommandPath(path)) ?? null;
+  const { positional, flags } = parseFlags(command.skipsFlagParsing ? [] : argv, listFlags(command));
+  if (flags.bool('help') || command.run === undefined) return environment.print(formatCobraHelp(path));
+  const problem = command.argumentRule?.(positional, formatCommandPath(path)) ?? null;
   if (problem !== null) throw new CommandError(problem);
-  if (command.version !== undefined && flags.bool('version')) return command.version(environment);
+  if (command.printVersion !== undefined && flags.bool('version')) return command.printVersion(environment);
   // Instead of a function, `run` can name the text to print.
-  if (command.run === 'help') return environment.out(formatCobraHelp(path));
-  if (command.run === 'usage') return environment.err(formatCobraUsage(path));
-  const trace = flags.bool('debug') ? (line: string) => environment.err(`${line}\n`) : undefined;
-  const daemon = new DaemonClient(getControlSocketPath(flags.text('state-dir'), environment.environment), trace);
+  if (command.run === 'help') return environment.print(formatCobraHelp(path));
+  if (command.run === 'usage') return environment.printError(formatCobraUsage(path));
+  const trace = flags.bool('debug') ? (line: string) => environment.printError(`${line}\n`) : undefined;
+  const daemon = new DaemonClient(getControlSocketPath(flags.text('state-dir'), environment.variables), trace);
   await command.run({ ...environment, args: positional, flags, daemon });
 }

@@ -23,7 +23,7 @@ export interface ParsedFlags {
 export class FlagValues {
   constructor(
     private readonly declaredFlags: readonly Flag[],
-    private readonly given: ReadonlyMap<string, readonly string[]>,
+    private readonly valuesByName: ReadonlyMap<string, readonly string[]>,
   ) {}
 
   /** Whether a bool flag is set. */
@@ -33,12 +33,14 @@ export class FlagValues {
 
   /** The last value that was given, the default value, or `''`. */
   text(name: string): string {
-    return this.given.get(name)?.at(-1) ?? this.declaredFlags.find((flag) => flag.name === name)?.defaultValue ?? '';
+    return (
+      this.valuesByName.get(name)?.at(-1) ?? this.declaredFlags.find((flag) => flag.name === name)?.defaultValue ?? ''
+    );
   }
 
   /** All values that were given, in order. */
   list(name: string): readonly string[] {
-    return this.given.get(name) ?? [];
+    return this.valuesByName.get(name) ?? [];
   }
 
   /** Value of an `integer` or `decimal` flag. */

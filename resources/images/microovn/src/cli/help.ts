@@ -21,7 +21,7 @@ export function formatCommandPath(path: CommandPath): string {
 /** Formats the output of `--help`, in the layout of Go's cobra. */
 export function formatCobraHelp(path: CommandPath): string {
   const command = path.at(-1) ?? path[0];
-  return `${command.long ?? command.short}\n\n${formatCobraUsage(path)}`;
+  return `${command.description ?? command.summary}\n\n${formatCobraUsage(path)}`;
 }
 
 /** Formats the part of the help from `Usage:` on. */
@@ -30,15 +30,15 @@ export function formatCobraUsage(path: CommandPath): string {
   const lines = ['Usage:'];
   if (command.run !== undefined) {
     lines.push(
-      `  ${[formatCommandPath(path), command.usage, '[flags]'].filter((word) => word !== undefined).join(' ')}`,
+      `  ${[formatCommandPath(path), command.argumentNames, '[flags]'].filter((word) => word !== undefined).join(' ')}`,
     );
   }
-  const commands = command.commands ?? [];
+  const commands = command.subcommands ?? [];
   if (commands.length > 0) {
     // cobra pads names to at least 11 characters.
     const width = Math.max(11, ...commands.map(({ name }) => name.length));
     lines.push(`  ${formatCommandPath(path)} [command]`, '', 'Available Commands:');
-    lines.push(...commands.map(({ name, short }) => `  ${name.padEnd(width)} ${short}`));
+    lines.push(...commands.map(({ name, summary }) => `  ${name.padEnd(width)} ${summary}`));
   }
   const commandFlags = command.flags ?? [];
   const isRootCommand = path.length === 1;

@@ -10,11 +10,11 @@ import { findFirstGlobalAddress } from './host-address.ts';
 export function createProcessEnvironment(): CommandEnvironment & { close(): void } {
   const stdinReader = createStdinReader();
   return {
-    out: (text) => void process.stdout.write(text),
-    err: (text) => void process.stderr.write(text),
+    print: (text) => void process.stdout.write(text),
+    printError: (text) => void process.stderr.write(text),
     readLine: stdinReader.readLine,
-    readAll: stdinReader.readAll,
-    environment: process.env,
+    readAllStdin: stdinReader.readAll,
+    variables: process.env,
     hostName: hostname,
     hostAddress: findHostAddress,
     packageVersion: queryPackageVersion,

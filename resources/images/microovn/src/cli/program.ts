@@ -11,25 +11,25 @@ import { waitreadyCommand } from './commands/waitready.ts';
 /** The root command of Quorate's imitation of `microovn`, with its subcommands in the order of the help. */
 export const microOvnRootCommand: MicroOvnCommand = {
   name: 'microovn',
-  short: 'OVN as a cluster',
-  long: `OVN as a cluster: members, databases and certificates managed together.
+  summary: 'OVN as a cluster',
+  description: `OVN as a cluster: members, databases and certificates managed together.
 
 This is Quorate's own microovn for its labs. It behaves like MicroOVN but is not
 Canonical's program. Start with "microovn cluster bootstrap" on the first node.`,
-  commands: [
+  subcommands: [
     certificatesCommand,
     clusterCommand,
     configCommand,
     disableCommand,
     enableCommand,
-    { name: 'help', usage: '[command]', short: 'Print help about a command', run: 'help' },
+    { name: 'help', argumentNames: '[command]', summary: 'Print help about a command', run: 'help' },
     microOvnInitCommand,
     microOvnStatusCommand,
     waitreadyCommand,
   ],
   run: 'help',
-  version: async ({ out, packageVersion }) => {
+  printVersion: async ({ print, packageVersion }) => {
     const [ovn, openvswitch] = await Promise.all([packageVersion('ovn-common'), packageVersion('openvswitch-common')]);
-    out(`microovn: ${VERSION}\novn: ${ovn}\nopenvswitch: ${openvswitch}\n`);
+    print(`microovn: ${VERSION}\novn: ${ovn}\nopenvswitch: ${openvswitch}\n`);
   },
 };

@@ -8,19 +8,19 @@ const REJECTED_WITHOUT_REASON = '';
  * default.
  */
 export class Prompter {
-  constructor(private readonly terminal: Pick<CommandEnvironment, 'out' | 'err' | 'readLine'>) {}
+  constructor(private readonly terminal: Pick<CommandEnvironment, 'print' | 'printError' | 'readLine'>) {}
 
   /**
    * Asks a question until the answer is y, yes, n or no, in upper or lower case.
    * @throws CommandError `EOF` at the end of the input, like the other methods
    */
-  async yesOrNo(question: string, defaultAnswer: boolean): Promise<boolean> {
+  async askYesOrNo(question: string, defaultAnswer: boolean): Promise<boolean> {
     for (;;) {
       const answer = await this.readAnswer(`${question} (yes/no) [default=${defaultAnswer ? 'yes' : 'no'}]: `);
       if (answer === '') return defaultAnswer;
       if (/^(y|yes)$/i.test(answer)) return true;
       if (/^(n|no)$/i.test(answer)) return false;
-      this.terminal.err('Invalid input, try again.\n\n');
+      this.terminal.printError('Invalid input, try again.\n\n');
     }
   }
 
@@ -29,7 +29,7 @@ export class Prompter {
    * @param defaultAnswer replaces an empty answer before it is checked
    * @param findProblem returns why an answer is rejected, or null to accept it
    */
-  async text(
+  async askText(
     question: string,
     defaultAnswer: string | null,
     findProblem: (answer: string) => string | null,
@@ -39,14 +39,14 @@ export class Prompter {
       const answer = (await this.readAnswer(prompt)) || (defaultAnswer ?? '');
       const problem = findProblem(answer);
       if (problem === null) return answer;
-      this.terminal.err(
+      this.terminal.printError(
         problem === REJECTED_WITHOUT_REASON ? 'Invalid input, try again.\n\n' : `Invalid input: ${problem}\n\n`,
       );
     }
   }
 
   private async readAnswer(prompt: string): Promise<string> {
-    this.terminal.out(prompt);
+    this.terminal.print(prompt);
     const line = await this.terminal.readLine();
     if (line === null) throw new CommandError('EOF');
     return line.trim();

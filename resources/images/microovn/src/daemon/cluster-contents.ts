@@ -17,19 +17,19 @@ export interface ClusterMemberRow {
    * The role that the leader wants the member to have, whereas `role` is the one in effect. Null until the member has
    * received its first heartbeat.
    */
-  readonly assignment: AssignedMemberRole | null;
+  readonly assignedRole: AssignedMemberRole | null;
   /** Set before the member leaves, so that the leader first gives the member's vote to another member. */
-  readonly leaving: boolean;
+  readonly isLeaving: boolean;
   /** Running services. */
   readonly services: readonly MicroOvnService[];
   /** Services that the member's join has not started yet. */
-  readonly planned: readonly MicroOvnService[];
+  readonly plannedServices: readonly MicroOvnService[];
   /** Order in which members joined, starting at 0. Numbers of removed members are not reused. */
-  readonly position: number;
+  readonly joinOrder: number;
   /** When the member joined, in milliseconds since 1970 by the clock of the member that accepted the join. */
-  readonly joined: number;
+  readonly joinedAtMs: number;
   /** When the member's daemon last announced its start, in milliseconds since 1970 by the member's own clock. */
-  readonly started: number;
+  readonly startedAtMs: number;
   /** Time of the last heartbeat that it responded to, in milliseconds since 1970. 0 if there was none. */
   readonly lastHeartbeat: number;
   readonly schemaInternal: number;
@@ -61,9 +61,9 @@ export const setColumns = { Member: ['services', 'planned', 'extensions'] } as c
 
 /** Converts the monitored OVSDB tables into the contents of the cluster database. */
 export function readClusterContents(tables: OvsdbTables): ClusterContents {
-  const rows = (name: string): readonly OvsdbRow[] => [...tables.table(name).values()];
+  const rows = (name: string): readonly OvsdbRow[] => [...tables.getTable(name).values()];
   return {
-    members: [...tables.table('Member')].map(readMember).sort((a, b) => a.position - b.position),
+    members: [...tables.getTable('Member')].map(readMember).sort((a, b) => a.joinOrder - b.joinOrder),
     tokens: rows('Token').map((row) => ({
       name: readStringColumn(row['name']),
       secretHash: readStringColumn(row['secret_hash']),
@@ -83,13 +83,13 @@ function readMember([uuid, row]: readonly [string, OvsdbRow]): ClusterMemberRow 
     certificate: readStringColumn(row['certificate']),
     // OVSDB leaves out default values. The default of an enumeration is its alphabetically first value.
     role: (readStringColumn(row['role']) || 'PENDING') as MemberRole,
-    assignment: assignment === '' ? null : (assignment as AssignedMemberRole),
-    leaving: row['leaving'] === true,
+    assignedRole: assignment === '' ? null : (assignment as AssignedMemberRole),
+    isLeaving: row['leaving'] === true,
     services: readStringSetColumn(row['services']) as readonly MicroOvnService[],
-    planned: readStringSetColumn(row['planned']) as readonly MicroOvnService[],
-    position: readNumberColumn(row['position']),
-    joined: readNumberColumn(row['joined']),
-    started: readNumberColumn(row['started']),
+    plannedServices: readStringSetColumn(row['planned']) as readonly MicroOvnService[],
+    joinOrder: readNumberColumn(row['position']),
+    joinedAtMs: readNumberColumn(row['joined']),
+    startedAtMs: readNumberColumn(row['started']),
     lastHeartbeat: readNumberColumn(row['last_heartbeat']),
     schemaInternal: readNumberColumn(row['schema_internal']),
     schemaExternal: readNumberColumn(row['schema_external']),

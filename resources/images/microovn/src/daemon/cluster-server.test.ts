@@ -10,8 +10,8 @@ test('reads the servers of cluster/status', () => {
     '',
   ].join('\n');
   expect(parseRaftServers(status)).toEqual([
-    { id: '5847', address: 'ssl:172.28.31.11:6645', isSelf: false },
-    { id: 'cfc8', address: 'ssl:[fd00::2]:6645', isSelf: true },
+    { id: '5847', raftAddress: 'ssl:172.28.31.11:6645', isSelf: false },
+    { id: 'cfc8', raftAddress: 'ssl:[fd00::2]:6645', isSelf: true },
   ]);
   expect(toRaftAddress('[fd00::2]:6686')).toBe('ssl:[fd00::2]:6645');
 });

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { runSystemProgram } from './command.ts';
 import { DATABASE_NAME } from './database-session.ts';
 import { writeFileIfChanged } from './flat-yaml.ts';
-import { bareAddress, bracketIpv6 } from './ovn-env.ts';
+import { extractIpAddress, bracketIpv6 } from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { describeThrownValue } from './refusal.ts';
 import { leaveRaft, readServerState, waitForServerState } from './server-state.ts';
@@ -27,7 +27,7 @@ export type ServerMode = 'raft' | 'relay' | 'none';
 interface RaftServer {
   /** Short id as printed, e.g. `a8c0`. */
   readonly id: string;
-  readonly address: string;
+  readonly raftAddress: string;
   readonly isSelf: boolean;
 }
 
@@ -43,7 +43,7 @@ export class ClusterServer {
   constructor(private readonly paths: MicroOvnPaths) {}
 
   get mode(): ServerMode {
-    if (!existsSync(this.paths.databaseMode)) return 'none';
+    if (!existsSync(this.paths.databaseOptionsFile)) return 'none';
     return this.#readDatabaseSpec().startsWith('relay:') ? 'relay' : 'raft';
   }
 
@@ -62,7 +62,7 @@ export class ClusterServer {
 
   /** Joins the Raft cluster as a voter. Returns when the replica is up to date. */
   async join(daemonAddress: string, voterDaemonAddresses: readonly string[]): Promise<void> {
-    await this.stop();
+    await this.stopAndDeleteReplica();
     const remotes = voterDaemonAddresses.map(toRaftAddress);
     const { databaseFile } = this.paths;
     await runSystemProgram('ovsdb-tool', [
@@ -76,15 +76,15 @@ export class ClusterServer {
     await this.waitUntilConnected(20_000);
     // If this member lost its replica earlier, its old server is still listed under the same address. Remove that
     // entry, which would count towards the quorum.
-    await this.#kickAll((server) => server.address === toRaftAddress(daemonAddress) && !server.isSelf);
+    await this.#kickAll((server) => server.raftAddress === toRaftAddress(daemonAddress) && !server.isSelf);
   }
 
   /** Runs the server as a non-voting relay of these voters, unless it already does. */
-  async relay(voterDaemonAddresses: readonly string[]): Promise<void> {
-    const remotes = voterDaemonAddresses.map((voter) => `ssl:${bracketIpv6(bareAddress(voter))}:${CLIENT_PORT}`);
+  async runAsRelay(voterDaemonAddresses: readonly string[]): Promise<void> {
+    const remotes = voterDaemonAddresses.map((voter) => `ssl:${bracketIpv6(extractIpAddress(voter))}:${CLIENT_PORT}`);
     const databaseSpec = `relay:${DATABASE_NAME}:${remotes.join(',')}`;
     if (this.mode === 'relay' && this.#readDatabaseSpec() === databaseSpec) return;
-    await this.stop();
+    await this.stopAndDeleteReplica();
     await this.#serve(databaseSpec);
   }
 
@@ -92,16 +92,16 @@ export class ClusterServer {
   async leave(): Promise<void> {
     if (this.mode === 'raft') {
       try {
-        const { databaseControl: control, databaseSocket: socket } = this.paths;
-        await leaveRaft({ control, socket }, DATABASE_NAME, 5000);
+        const { databaseControlSocket: control, databaseSocket: socket } = this.paths;
+        await leaveRaft({ controlSocket: control, clientSocket: socket }, DATABASE_NAME, 5000);
       } catch (error) {
         writeDaemonLog(`database: left without confirmation from the other servers: ${describeThrownValue(error)}`);
       }
     }
-    await this.stop();
+    await this.stopAndDeleteReplica();
   }
 
-  async stop(): Promise<void> {
+  async stopAndDeleteReplica(): Promise<void> {
     if (supervisor.isEnabled('cluster')) await supervisor.stop('cluster');
     this.#deleteFiles();
   }
@@ -117,12 +117,12 @@ export class ClusterServer {
    * by address (see `raft_lookup_server_best_match` in ovsdb/raft.c).
    */
   kickServer(raftAddress: string): Promise<void> {
-    return this.#kickAll((server) => server.address === raftAddress);
+    return this.#kickAll((server) => server.raftAddress === raftAddress);
   }
 
   /** Lists the Raft addresses of all servers as this node's server knows them, e.g. `ssl:172.28.31.11:6645`. */
   async listRaftAddresses(): Promise<readonly string[]> {
-    return (await this.#listServers()).map(({ address }) => address);
+    return (await this.#listServers()).map(({ raftAddress }) => raftAddress);
   }
 
   /** Waits until the server is connected to a majority. */
@@ -142,7 +142,7 @@ export class ClusterServer {
   async #kickAll(matches: (server: RaftServer) => boolean): Promise<void> {
     for (const { id } of (await this.#listServers()).filter(matches)) {
       try {
-        await unixctl(this.paths.databaseControl, 'cluster/kick', [DATABASE_NAME, id]);
+        await unixctl(this.paths.databaseControlSocket, 'cluster/kick', [DATABASE_NAME, id]);
       } catch (error) {
         // The leader's periodic heartbeat round may have kicked the same server in the meantime.
         if (!(error instanceof Error && error.message.includes('unknown server'))) throw error;
@@ -151,31 +151,31 @@ export class ClusterServer {
   }
 
   async #listServers(): Promise<readonly RaftServer[]> {
-    return parseRaftServers(await unixctl(this.paths.databaseControl, 'cluster/status', [DATABASE_NAME]));
+    return parseRaftServers(await unixctl(this.paths.databaseControlSocket, 'cluster/status', [DATABASE_NAME]));
   }
 
   /** Starts the server. @param databaseSpec what it serves: the path of the Raft replica, or `relay:NAME:REMOTES` */
   async #serve(databaseSpec: string): Promise<void> {
-    writeFileIfChanged(this.paths.databaseMode, `DATABASE='${databaseSpec}'\n`);
+    writeFileIfChanged(this.paths.databaseOptionsFile, `DATABASE='${databaseSpec}'\n`);
     await supervisor.start('cluster');
   }
 
   #readDatabaseSpec(): string {
-    return /^DATABASE='(.*)'$/m.exec(readFileSync(this.paths.databaseMode, 'utf8'))?.[1] ?? '';
+    return /^DATABASE='(.*)'$/m.exec(readFileSync(this.paths.databaseOptionsFile, 'utf8'))?.[1] ?? '';
   }
 
   #deleteFiles(): void {
-    mkdirSync(this.paths.database, { recursive: true, mode: 0o700 });
-    rmSync(this.paths.databaseMode, { force: true });
+    mkdirSync(this.paths.databaseDir, { recursive: true, mode: 0o700 });
+    rmSync(this.paths.databaseOptionsFile, { force: true });
     rmSync(this.paths.databaseFile, { force: true });
     rmSync(this.paths.databaseSocket, { force: true });
-    rmSync(this.paths.databaseControl, { force: true });
+    rmSync(this.paths.databaseControlSocket, { force: true });
   }
 }
 
 /** Converts a member's daemon address, `ip:6686`, to its Raft address. */
 export function toRaftAddress(daemonAddress: string): string {
-  return `ssl:${bracketIpv6(bareAddress(daemonAddress))}:${RAFT_PORT}`;
+  return `ssl:${bracketIpv6(extractIpAddress(daemonAddress))}:${RAFT_PORT}`;
 }
 
 /**
@@ -183,5 +183,9 @@ export function toRaftAddress(daemonAddress: string): string {
  */
 export function parseRaftServers(status: string): readonly RaftServer[] {
   const lines = status.matchAll(/^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)( \(self\))?/gm);
-  return [...lines].map(([, id = '', address = '', self]) => ({ id, address, isSelf: self !== undefined }));
+  return [...lines].map(([, id = '', address = '', self]) => ({
+    id,
+    raftAddress: address,
+    isSelf: self !== undefined,
+  }));
 }

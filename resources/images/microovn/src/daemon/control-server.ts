@@ -15,7 +15,13 @@ import {
 import { findMemberNameProblem } from '../names.ts';
 import { TransactionError } from './transaction.ts';
 import type { NodeMember } from './node-member.ts';
-import { listCentralAddresses, deleteConfig, insertConfig, purgeTokens, replaceAuthority } from './operations.ts';
+import {
+  listCentralAddresses,
+  deleteConfig,
+  insertConfig,
+  deleteExpiredTokens,
+  replaceAuthority,
+} from './operations.ts';
 import { readExpectedSchemaVersion } from './ovn-services.ts';
 import { findCentralAddressesProblem } from './ovn-env.ts';
 import type { PeerReissueResponse } from './peer-api.ts';
@@ -25,7 +31,7 @@ import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { removeMember } from './removal.ts';
 import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import { encodeJoinToken, createTokenSecret, secretHash } from './token.ts';
-import { findCaProblem, fingerprint } from './x509.ts';
+import { findCaProblem, computeFingerprint } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
 /** How long another member may take to accept a connection, or to respond to a simple query. */
@@ -66,29 +72,32 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
     },
     'POST /core/1.0/tokens': async ({ body }) => ({ token: await issueToken(requireLocalMember(), body) }),
     'GET /1.0/services': async () => {
-      const { members } = await requireLocalMember().database.ready();
+      const { members } = await requireLocalMember().database.waitForContents();
       return members.map(({ name, address, services }) => ({ name, address, services }));
     },
     'PUT /1.0/service/:name': ({ params, query }) =>
       changeServiceOnTarget(requireLocalMember(), query.target, 'PUT', `/1.0/service/${params.name}`, (localMember) =>
-        localMember.enable(params.name),
+        localMember.enableService(params.name),
       ),
     'DELETE /1.0/service/:name': ({ params, query }) => {
       const allowsLastCentral = query.allowDisableLastCentral === 'true';
       const path = `/1.0/service/${params.name}${allowsLastCentral ? '?allowDisableLastCentral=true' : ''}`;
       return changeServiceOnTarget(requireLocalMember(), query.target, 'DELETE', path, (localMember) =>
-        localMember.disable(params.name, allowsLastCentral),
+        localMember.disableService(params.name, allowsLastCentral),
       );
     },
     'GET /1.0/certificates': async () => {
       const localMember = requireLocalMember();
-      const { config } = await localMember.database.ready();
-      return localMember.pki.list(await localMember.certificateNames(), config.get(configKey.caAutoRenew) === 'yes');
+      const { config } = await localMember.database.waitForContents();
+      return localMember.pki.describeCertificates(
+        await localMember.listEnabledCertificates(),
+        config.get(configKey.caAutoRenew) === 'yes',
+      );
     },
     'PUT /1.0/certificates/:name': ({ params }) => reissueLocalCertificates(requireLocalMember(), params.name),
     'PUT /1.0/ca': ({ body }) => replaceCertificateAuthority(requireLocalMember(), body),
     'GET /1.0/config': async ({ query }) => {
-      const { config } = await requireLocalMember().database.ready();
+      const { config } = await requireLocalMember().database.waitForContents();
       return { value: config.get(validateConfigKey(query.key)) ?? null };
     },
     'PUT /1.0/config': async ({ body }) => {
@@ -96,23 +105,23 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
       const key = validateConfigKey(body.key);
       const problem = findCentralAddressesProblem(body.value, (text) => isIP(text) !== 0);
       if (problem !== null) throw new DaemonApiError(400, `configuration for key '${key}' not valid: ${problem}`);
-      await localMember.database.change(() => [deleteConfig(key), insertConfig(key, body.value)]);
+      await localMember.database.transactOnContents(() => [deleteConfig(key), insertConfig(key, body.value)]);
       return null;
     },
     'DELETE /1.0/config': async ({ query }) => {
       const localMember = requireLocalMember();
       const key = validateConfigKey(query.key);
-      await localMember.database.change(() => [deleteConfig(key)]);
+      await localMember.database.transactOnContents(() => [deleteConfig(key)]);
       return null;
     },
     'GET /1.0/ovsdb/schema/:database/active': async ({ params }) => {
       const localMember = requireLocalMember();
-      const centralAddresses = listCentralAddresses(await localMember.database.ready());
-      return { version: await localMember.services.activeSchema(params.database, centralAddresses) };
+      const centralAddresses = listCentralAddresses(await localMember.database.waitForContents());
+      return { version: await localMember.services.readActiveSchemaVersion(params.database, centralAddresses) };
     },
     'GET /1.0/ovsdb/schema/:database/expected/all': async ({ params }) => {
       const localMember = requireLocalMember();
-      const { members } = await localMember.database.ready();
+      const { members } = await localMember.database.waitForContents();
       return Promise.all(members.map((memberRow) => getExpectedSchema(localMember, memberRow, params.database)));
     },
   };
@@ -121,7 +130,7 @@ export function createControlHandlers(daemon: ControlledDaemon): ApiHandlers {
 async function listMembers(localMember: NodeMember): Promise<readonly ClusterMember[]> {
   let contents: ClusterContents;
   try {
-    contents = await localMember.database.ready();
+    contents = await localMember.database.waitForContents();
   } catch (error) {
     throw new DaemonApiError(500, `Failed to get cluster members: ${describeThrownValue(error)}`);
   }
@@ -152,7 +161,7 @@ async function issueToken(
   localMember: NodeMember,
   body: { name: string; expireAfterSeconds: number },
 ): Promise<string> {
-  const { name, expireAfterSeconds: expireAfterSeconds } = body;
+  const { name, expireAfterSeconds } = body;
   const problem = findMemberNameProblem(name);
   if (problem !== null) throw new DaemonApiError(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
   const secret = createTokenSecret();
@@ -161,7 +170,7 @@ async function issueToken(
   const expiresAt = expireAfterSeconds === 0 ? 0 : Math.ceil(now + expireAfterSeconds * 1000);
   const row = { name, secret_hash: secretHash(secret), expires: expiresAt };
   try {
-    await localMember.database.transact([purgeTokens(now), { op: 'insert', table: 'Token', row }]);
+    await localMember.database.transact([deleteExpiredTokens(now), { op: 'insert', table: 'Token', row }]);
   } catch (error) {
     if (!(error instanceof TransactionError) || error.kind !== 'unique') throw error;
     throw new DaemonApiError(
@@ -169,10 +178,10 @@ async function issueToken(
       'Failed to create "core_token_records" entry: UNIQUE constraint failed: core_token_records.name',
     );
   }
-  const { members } = await localMember.database.ready();
+  const { members } = await localMember.database.waitForContents();
   return encodeJoinToken({
     secret,
-    fingerprint: fingerprint(localMember.identity.cluster.certificate),
+    fingerprint: computeFingerprint(localMember.identity.clusterKeyPair.certificate),
     join_addresses: members.map((member) => member.address),
   });
 }
@@ -185,7 +194,7 @@ async function changeServiceOnTarget(
   path: string,
   changeLocally: (member: NodeMember) => Promise<ServiceChange>,
 ): Promise<ServiceChange> {
-  const { members } = await localMember.database.ready();
+  const { members } = await localMember.database.waitForContents();
   if (target === undefined || target === localMember.identity.name) return changeLocally(localMember);
   const memberRow = members.find(({ name }) => name === target);
   if (memberRow === undefined)
@@ -205,7 +214,7 @@ async function reissueLocalCertificates(
   localMember: NodeMember,
   requestedName: (typeof CERTIFICATE_NAMES)[number] | 'all',
 ): Promise<ReissueResult> {
-  const enabledCertificates = await localMember.certificateNames();
+  const enabledCertificates = await localMember.listEnabledCertificates();
   if (requestedName !== 'all' && !enabledCertificates.includes(requestedName))
     throw new DaemonApiError(
       400,
@@ -216,7 +225,7 @@ async function reissueLocalCertificates(
   const failed: (typeof CERTIFICATE_NAMES)[number][] = [];
   for (const name of requestedName === 'all' ? enabledCertificates : [requestedName]) {
     try {
-      await localMember.reissue([name]);
+      await localMember.reissueCertificates([name]);
       reissued.push(name);
     } catch (error) {
       writeDaemonLog(`certificates: ${name}: ${describeThrownValue(error)}`);
@@ -236,7 +245,7 @@ async function replaceCertificateAuthority(
   localMember: NodeMember,
   givenAuthority: { certificate: string; key: string } | null,
 ): Promise<CaResult> {
-  const contents = await localMember.database.ready();
+  const contents = await localMember.database.waitForContents();
   const caProblem = givenAuthority === null ? null : findCaProblem(givenAuthority);
   const isAlreadyInUse =
     givenAuthority !== null && caProblem === null && isCurrentCaCertificate(givenAuthority.certificate, contents);
@@ -247,7 +256,7 @@ async function replaceCertificateAuthority(
   const authority = givenAuthority ?? createCertificateAuthority();
   // Only a generated CA is renewed automatically.
   const autoRenew = givenAuthority === null;
-  await localMember.database.change(() => replaceAuthority(authority, autoRenew));
+  await localMember.database.transactOnContents(() => replaceAuthority(authority, autoRenew));
   const errors: string[] = [];
   const resultsByMember = await Promise.all(
     contents.members.map(async (memberRow) => {
@@ -281,7 +290,7 @@ async function reissueOnMember(
 /** Whether a certificate is that of the cluster's CA. Also true if the cluster has no CA. */
 function isCurrentCaCertificate(certificate: string, contents: ClusterContents): boolean {
   const currentCertificate = contents.config.get(configKey.caCertificate);
-  return fingerprint(certificate) === fingerprint(currentCertificate ?? certificate);
+  return computeFingerprint(certificate) === computeFingerprint(currentCertificate ?? certificate);
 }
 
 function validateConfigKey(key: string): string {

@@ -1,8 +1,13 @@
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
-import { type ControlRequest, DATABASE_TEXT, type ReadyResponse } from '../api.ts';
+import { type ControlRequest, DATABASE_ERROR_MESSAGES, type ReadyResponse } from '../api.ts';
 import { createControlHandlers } from './control-server.ts';
-import { bootstrapMicroOvnCluster, FormationError, joinMicroOvnCluster, rollBackUnfinished } from './formation.ts';
+import {
+  bootstrapMicroOvnCluster,
+  FormationError,
+  joinMicroOvnCluster,
+  rollBackUnfinishedFormation,
+} from './formation.ts';
 import { loadIdentity } from './identity.ts';
 import { keepLogsSmall } from './log-files.ts';
 import { NodeMember } from './node-member.ts';
@@ -29,7 +34,7 @@ export class Daemon {
   /** @param electionTimer the Raft election timer of new NB and SB databases, in milliseconds */
   constructor(
     private readonly paths: MicroOvnPaths,
-    private readonly electionTimer: number,
+    private readonly electionTimerMs: number,
   ) {}
 
   /**
@@ -38,14 +43,14 @@ export class Daemon {
    */
   async start(): Promise<void> {
     makeFolders(this.paths);
-    keepLogsSmall(this.paths.logs);
-    await rollBackUnfinished(this.paths, this.#getMemberSettings());
+    keepLogsSmall(this.paths.logDir);
+    await rollBackUnfinishedFormation(this.paths, this.#getMemberSettings());
     const identity = loadIdentity(this.paths);
     if (identity !== null) {
       const member = new NodeMember(this.paths, identity, this.#getMemberSettings());
       this.#member = member;
       await member.listen();
-      void member.announce().catch((error: unknown) => writeDaemonLog(`announce: ${describeThrownValue(error)}`));
+      void member.announceStart().catch((error: unknown) => writeDaemonLog(`announce: ${describeThrownValue(error)}`));
       renewCertificates(member);
       renewCertificatesDaily(member);
     }
@@ -67,7 +72,7 @@ export class Daemon {
    * @throws DaemonApiError 503 if this node is not a member
    */
   requireMemberEvenIfRemoved(): NodeMember {
-    if (this.#member === null) throw new DaemonApiError(503, DATABASE_TEXT.uninitialised);
+    if (this.#member === null) throw new DaemonApiError(503, DATABASE_ERROR_MESSAGES.uninitialised);
     return this.#member;
   }
 
@@ -80,7 +85,7 @@ export class Daemon {
     if (member === null) return { database: 'uninitialised', name: null, address: null };
     const hasJustStarted = Date.now() - this.#startedAt < 10_000;
     const stateWithoutConnection = hasJustStarted ? 'starting' : 'offline';
-    const isConnected = member.database.snapshot !== null;
+    const isConnected = member.database.contents !== null;
     const database = isConnected ? 'online' : stateWithoutConnection;
     return { database, name: member.identity.name, address: member.identity.address };
   }
@@ -127,17 +132,17 @@ export class Daemon {
 
   stop(): void {
     this.#server?.close();
-    rmSync(this.paths.control, { force: true });
+    rmSync(this.paths.controlSocket, { force: true });
     this.#member?.close();
   }
 
   #getMemberSettings() {
-    return { electionTimer: this.electionTimer, onRemoved: () => this.resetAndExit() };
+    return { electionTimer: this.electionTimerMs, onRemoved: () => this.resetAndExit() };
   }
 
   /** Serves the control socket: the REST interface, and whole `microovn` command lines at `TYPED_COMMAND_PATH`. */
   async #serveControlSocket(): Promise<void> {
-    rmSync(this.paths.control, { force: true });
+    rmSync(this.paths.controlSocket, { force: true });
     const routes = createControlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;
     const handleRest = createRestListener(routes);
     const server = createServer((request, response) => {
@@ -146,9 +151,9 @@ export class Daemon {
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
-      server.listen(this.paths.control, resolve);
+      server.listen(this.paths.controlSocket, resolve);
     });
-    chmodSync(this.paths.control, 0o660);
+    chmodSync(this.paths.controlSocket, 0o660);
     this.#server = server;
   }
 }

@@ -51,9 +51,9 @@ export class DatabaseSession {
     try {
       await session.#startMonitors();
       await pollUntil(`${source.name} to catch up`, CATCH_UP_TIMEOUT_MS, () =>
-        Promise.resolve(session.snapshot().generation >= minGeneration ? true : null),
+        Promise.resolve(session.readContents().generation >= minGeneration ? true : null),
       );
-      if (session.#rpc.closed) throw new Error('closed');
+      if (session.#rpc.isClosed) throw new Error('closed');
       return session;
     } catch (error) {
       session.close();
@@ -67,7 +67,7 @@ export class DatabaseSession {
   }
 
   /** Whether the server is connected to a majority. */
-  get isConnected(): boolean {
+  get hasMajority(): boolean {
     return this.#serverStateRow?.['connected'] === true;
   }
 
@@ -76,7 +76,7 @@ export class DatabaseSession {
     return this.source.isLocal && this.#serverStateRow?.['leader'] === true;
   }
 
-  snapshot(): ClusterContents {
+  readContents(): ClusterContents {
     return readClusterContents(this.#contentTables);
   }
 
@@ -132,13 +132,13 @@ export class DatabaseSession {
     await this.#rpc.call('set_db_change_aware', [true], REQUEST_TIMEOUT_MS);
     const columns = ['name', 'model', 'connected', 'leader'];
     await startMonitor(this.#serverTables, ['_Server', 'server', { Database: [{ columns }] }], REQUEST_TIMEOUT_MS);
-    if (!this.isConnected) throw new Error('no majority');
+    if (!this.hasMajority) throw new Error('no majority');
     // `[{}]` selects all rows and columns of a table.
     const allTables = { Member: [{}], Token: [{}], Config: [{}], Cluster: [{}] };
     await startMonitor(this.#contentTables, [DATABASE_NAME, 'contents', allTables], INITIAL_CONTENTS_TIMEOUT_MS);
   }
 
   get #serverStateRow(): OvsdbRow | undefined {
-    return [...this.#serverTables.table('Database').values()].find((row) => row['name'] === DATABASE_NAME);
+    return [...this.#serverTables.getTable('Database').values()].find((row) => row['name'] === DATABASE_NAME);
   }
 }

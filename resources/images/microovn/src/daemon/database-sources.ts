@@ -1,9 +1,9 @@
 import { CLIENT_PORT } from './cluster-server.ts';
 import type { DatabaseSource } from './database-session.ts';
 import type { LocalMember } from './local-member.ts';
-import { bareAddress } from './ovn-env.ts';
+import { extractIpAddress } from './ovn-env.ts';
 import { connectPinned, connectUnix } from './streams.ts';
-import { fingerprint } from './x509.ts';
+import { computeFingerprint } from './x509.ts';
 
 /**
  * Lists the servers of MicroOVN's cluster database in order of preference: the member's own if it is in the Raft
@@ -15,7 +15,10 @@ export function listDatabaseSources({
   server,
   trustedMembers,
 }: LocalMember): readonly DatabaseSource[] {
-  const pinnedCertificates = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };
+  const pinnedCertificates = {
+    fingerprint: computeFingerprint(identity.clusterKeyPair.certificate),
+    clientKeyPair: identity.clusterKeyPair,
+  };
   const connectTimeoutMs = 1500;
   const rolesByPreference = ['voter', 'PENDING', 'spare', 'stand-by'];
   const rank = (role: string) => rolesByPreference.indexOf(role);
@@ -25,7 +28,7 @@ export function listDatabaseSources({
     .map(({ name, address }) => ({
       name,
       isLocal: false,
-      open: () => connectPinned(bareAddress(address), CLIENT_PORT, pinnedCertificates, connectTimeoutMs),
+      open: () => connectPinned(extractIpAddress(address), CLIENT_PORT, pinnedCertificates, connectTimeoutMs),
     }));
   const isLocalServerInRaftCluster = server.mode === 'raft';
   if (!isLocalServerInRaftCluster) return remoteSources;

@@ -90,46 +90,46 @@ function usesLocal(): Promise<true> {
 }
 
 test('skips a server without a majority, and uses the preferred one once it has one', async () => {
-  expect((await database.ready()).generation).toBe(5);
+  expect((await database.waitForContents()).generation).toBe(5);
   expect(database.usesLocalServer).toBe(false);
   expect(database.isLeader).toBe(false);
   local.connected = true;
-  database.reselect();
+  database.reselectServer();
   await usesLocal();
   expect(database.isLeader).toBe(true);
 });
 
 test('does not lose a change that arrives together with the initial contents', async () => {
   remote.next = 6;
-  expect((await database.ready()).generation).toBe(6);
+  expect((await database.waitForContents()).generation).toBe(6);
 });
 
 test('waits for a running transaction before it changes the server', async () => {
-  await database.ready();
+  await database.waitForContents();
   let release = (): void => {};
   remote.answer = new Promise((resolve) => (release = resolve));
   const done = database.transact([{ op: 'comment', comment: 'x' }]);
   await pollUntil('the transaction', 2000, () => Promise.resolve(remote.transactions > 0 ? true : null));
   local.connected = true;
-  database.reselect();
+  database.reselectServer();
   release();
   await expect(done).resolves.toBeUndefined();
   await usesLocal();
 });
 
 test('skips the preferred server while its contents are old', async () => {
-  await database.ready();
+  await database.waitForContents();
   local.connected = true;
   local.generation = 4;
-  database.reselect();
-  await pollUntil('the search to end', 5000, () => Promise.resolve(database.snapshot === null ? true : null));
-  expect((await database.ready()).generation).toBe(5);
+  database.reselectServer();
+  await pollUntil('the search to end', 5000, () => Promise.resolve(database.contents === null ? true : null));
+  expect((await database.waitForContents()).generation).toBe(5);
   expect(database.usesLocalServer).toBe(false);
 });
 
 test('fails at the time limit without a server', async () => {
   remote.close();
   local.close();
-  await pollUntil('the loss', 2000, () => Promise.resolve(database.snapshot === null ? true : null));
-  await expect(database.ready(50)).rejects.toThrow('context deadline exceeded');
+  await pollUntil('the loss', 2000, () => Promise.resolve(database.contents === null ? true : null));
+  await expect(database.waitForContents(50)).rejects.toThrow('context deadline exceeded');
 });

@@ -55,7 +55,7 @@ export class ClusterDatabase {
   }
 
   /** The contents. `null` while no server is connected to a majority. */
-  get snapshot(): ClusterContents | null {
+  get contents(): ClusterContents | null {
     return this.#session === null ? null : this.#contents;
   }
 
@@ -80,7 +80,7 @@ export class ClusterDatabase {
    * Starts a new search, in order to switch to this node's own server. Call this when that server may have started.
    * Pending transactions finish first, because closing the session would leave their outcome unknown.
    */
-  reselect(): void {
+  reselectServer(): void {
     if (this.usesLocalServer) return;
     if (this.#session === null) this.#skipSearchDelay?.();
     else if (this.#pendingTransactionCount > 0) this.#isSwitchToLocalPending = true;
@@ -99,7 +99,7 @@ export class ClusterDatabase {
    * Waits until the contents are available.
    * @throws DaemonApiError 500 `context deadline exceeded` at the timeout
    */
-  ready(timeoutMs = CALL_TIMEOUT_MS): Promise<ClusterContents> {
+  waitForContents(timeoutMs = CALL_TIMEOUT_MS): Promise<ClusterContents> {
     return this.waitFor((contents) => contents, timeoutMs, 'context deadline exceeded');
   }
 
@@ -111,7 +111,7 @@ export class ClusterDatabase {
   waitFor<T>(select: (contents: ClusterContents) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
     return new Promise((resolve, reject) => {
       const resolveIfFulfilled = (): boolean => {
-        const value = this.snapshot === null ? null : select(this.snapshot);
+        const value = this.contents === null ? null : select(this.contents);
         if (value === null) return false;
         clearTimeout(timer);
         unsubscribe();
@@ -134,7 +134,7 @@ export class ClusterDatabase {
    *   respond
    */
   async transact(operations: readonly OvsdbOperation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
-    await this.ready(timeoutMs);
+    await this.waitForContents(timeoutMs);
     const session = this.#session;
     if (session === null) throw new DaemonApiError(500, 'context deadline exceeded');
     let results: Json;
@@ -149,7 +149,7 @@ export class ClusterDatabase {
       this.#pendingTransactionCount--;
       if (this.#pendingTransactionCount === 0 && this.#isSwitchToLocalPending) {
         this.#isSwitchToLocalPending = false;
-        this.reselect();
+        this.reselectServer();
       }
     }
     checkTransactionResults(results);
@@ -161,13 +161,13 @@ export class ClusterDatabase {
    * for the new contents and calls `buildOperations` again.
    * @param buildOperations returns the operations for the current contents, or throws to refuse the change
    */
-  change(
+  transactOnContents(
     buildOperations: (contents: ClusterContents) => readonly OvsdbOperation[],
     timeoutMs = CALL_TIMEOUT_MS,
   ): Promise<void> {
     return this.#changeQueue.run(async () => {
       const deadlineAt = Date.now() + timeoutMs;
-      let contents = await this.ready(timeoutMs);
+      let contents = await this.waitForContents(timeoutMs);
       for (;;) {
         const operations = buildOperations(contents);
         try {
@@ -243,11 +243,11 @@ export class ClusterDatabase {
    */
   #onSessionChange(session: DatabaseSession): void {
     if (this.#session !== session) return;
-    if (!session.isConnected) {
+    if (!session.hasMajority) {
       session.close();
       return;
     }
-    this.#contents = session.snapshot();
+    this.#contents = session.readContents();
     this.#highestGeneration = Math.max(this.#highestGeneration, this.#contents.generation);
     this.#notify();
   }

@@ -14,7 +14,7 @@ import {
 import type { MemberSettings } from './local-member.ts';
 import { NodeMember } from './node-member.ts';
 import { buildInitialContents, toOvsdbSet, updateMember } from './operations.ts';
-import { bareAddress } from './ovn-env.ts';
+import { extractIpAddress } from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { callPeer } from './peer-client.ts';
 import { EXTENSIONS, type JoinResponse, type JoinRequest } from './peer-api.ts';
@@ -63,10 +63,10 @@ export async function bootstrapMicroOvnCluster(
     name,
     address,
     encapIp: request.encapsulationAddress ?? getDefaultEncapsulationIp(address),
-    server: newServerCertificate(name, address),
-    cluster: newClusterCertificate(name),
+    serverKeyPair: newServerCertificate(name, address),
+    clusterKeyPair: newClusterCertificate(name),
   };
-  writeFlatYaml(paths.unfinished, { action: 'bootstrap' });
+  writeFlatYaml(paths.formationMarkerFile, { action: 'bootstrap' });
   let memberToCleanUp: NodeMember | null = null;
   try {
     saveIdentity(paths, identity);
@@ -77,13 +77,15 @@ export async function bootstrapMicroOvnCluster(
     const { server: databaseServer, database: databaseClient } = newMember;
     const existingCentralAddresses: readonly string[] = [];
     await awaitAll([
-      newMember.exclusively(() => newMember.services.start(services, existingCentralAddresses, certificateAuthority)),
+      newMember.queueServiceChange(() =>
+        newMember.services.start(services, existingCentralAddresses, certificateAuthority),
+      ),
       newMember.listen(),
       (async () => {
         await databaseServer.create(address);
         // Switch the database client to the new server at once.
-        databaseClient.reselect();
-        const certificate = identity.server.certificate;
+        databaseClient.reselectServer();
+        const certificate = identity.serverKeyPair.certificate;
         const firstMember = { name, address, certificate, encapIp: identity.encapIp, planned: services };
         const autoRenewsCa = request.ca === undefined;
         await databaseClient.transact(
@@ -123,7 +125,7 @@ export async function joinMicroOvnCluster(
   writeFileIfChanged(paths.serverCertificate, serverKeyPair.certificate);
   writeFileIfChanged(paths.serverKey, serverKeyPair.key);
   const { join_addresses: addresses } = token;
-  writeFlatYaml(paths.unfinished, {
+  writeFlatYaml(paths.formationMarkerFile, {
     action: 'join',
     name,
     fingerprint: token.fingerprint,
@@ -142,7 +144,7 @@ export async function joinMicroOvnCluster(
       extensions: EXTENSIONS,
     });
   } catch (error) {
-    for (const file of [paths.serverCertificate, paths.serverKey, paths.unfinished]) rmSync(file);
+    for (const file of [paths.serverCertificate, paths.serverKey, paths.formationMarkerFile]) rmSync(file);
     throw error;
   }
   writeDaemonLog(`join: accepted with ${response.services.join(', ')}`);
@@ -152,8 +154,8 @@ export async function joinMicroOvnCluster(
       name,
       address,
       encapIp: encapsulationIp,
-      server: serverKeyPair,
-      cluster: response.cluster,
+      serverKeyPair,
+      clusterKeyPair: response.cluster,
     };
     // Save the truststore (the list of known members) before the identity: a daemon that crashes in between needs to
     // know the other members to undo the join.
@@ -163,10 +165,12 @@ export async function joinMicroOvnCluster(
     memberToCleanUp = newMember;
     const { services, centrals: existingCentralAddresses, authority: certificateAuthority } = response;
     await awaitAll([
-      newMember.exclusively(() => newMember.services.start(services, existingCentralAddresses, certificateAuthority)),
+      newMember.queueServiceChange(() =>
+        newMember.services.start(services, existingCentralAddresses, certificateAuthority),
+      ),
       newMember
         .listen()
-        .then(() => newMember.announce(FORMATION_TIMEOUT_MS))
+        .then(() => newMember.announceStart(FORMATION_TIMEOUT_MS))
         .then(() => writeDaemonLog('join: the cluster database answers')),
     ]);
     await finishFormation(newMember, services);
@@ -187,8 +191,8 @@ async function awaitAll(promises: readonly Promise<unknown>[]): Promise<void> {
 async function finishFormation(member: NodeMember, services: readonly MicroOvnService[]): Promise<void> {
   const { name } = member.identity;
   const buildOperations = () => [updateMember(name, { services: toOvsdbSet(services), planned: toOvsdbSet([]) })];
-  await member.database.change(buildOperations, FORMATION_TIMEOUT_MS);
-  rmSync(member.paths.unfinished);
+  await member.database.transactOnContents(buildOperations, FORMATION_TIMEOUT_MS);
+  rmSync(member.paths.formationMarkerFile);
   writeDaemonLog('formation: done');
 }
 
@@ -202,7 +206,7 @@ async function requestAdmission(token: JoinToken, clientKeyPair: KeyPair, body: 
   for (const address of addresses) {
     try {
       const call = { method: 'POST', path: '/core/internal/cluster', connectTimeoutMs: CONNECT_TIMEOUT_MS } as const;
-      const tlsOptions = { fingerprint: token.fingerprint, client: clientKeyPair };
+      const tlsOptions = { fingerprint: token.fingerprint, clientKeyPair };
       return (await callPeer(address, tlsOptions, {
         ...call,
         body,
@@ -219,7 +223,7 @@ async function requestAdmission(token: JoinToken, clientKeyPair: KeyPair, body: 
 function checkNameAndAddress({ name, address }: ControlRequest): void {
   const problem = findMemberNameProblem(name);
   if (problem !== null) throw new DaemonApiError(400, `Cluster member name "${name}" is not a valid FQDN: ${problem}`);
-  const ipAddress = bareAddress(address);
+  const ipAddress = extractIpAddress(address);
   const interfaceAddresses = Object.values(networkInterfaces()).flat();
   if (!interfaceAddresses.some((entry) => entry?.address === ipAddress))
     throw new DaemonApiError(400, `Address "${address}" is not one of this system's`);
@@ -232,7 +236,7 @@ function checkNameAndAddress({ name, address }: ControlRequest): void {
 function getDefaultEncapsulationIp(address: string): string {
   const underlay = process.env['QUORATE_UNDERLAY'];
   // The variable holds an address with a prefix length, such as `/24`.
-  return underlay === undefined || underlay === '' ? bareAddress(address) : underlay.replace(/\/\d+$/, '');
+  return underlay === undefined || underlay === '' ? extractIpAddress(address) : underlay.replace(/\/\d+$/, '');
 }
 
 /**
@@ -240,14 +244,16 @@ function getDefaultEncapsulationIp(address: string): string {
  * tries to remove this node from the cluster: as a member if its identity was saved, and otherwise through a request to
  * another member.
  */
-export async function rollBackUnfinished(paths: MicroOvnPaths, settings: MemberSettings): Promise<void> {
-  const marker = readFlatYaml(paths.unfinished);
+export async function rollBackUnfinishedFormation(paths: MicroOvnPaths, settings: MemberSettings): Promise<void> {
+  const marker = readFlatYaml(paths.formationMarkerFile);
   if (marker === null) return;
   writeDaemonLog(`start: rolls back an unfinished ${marker['action'] ?? 'change'}`);
   const identity = loadIdentity(paths);
   if (marker['action'] === 'join' && identity !== null) {
     const member = new NodeMember(paths, identity, settings);
-    await member.database.ready(5000).catch((error: unknown) => writeDaemonLog(`start: ${describeThrownValue(error)}`));
+    await member.database
+      .waitForContents(5000)
+      .catch((error: unknown) => writeDaemonLog(`start: ${describeThrownValue(error)}`));
     await member.leave();
     member.close();
   } else if (marker['action'] === 'join') await withdrawJoin(paths, marker);
@@ -263,7 +269,7 @@ async function withdrawJoin(paths: MicroOvnPaths, marker: Readonly<Record<string
       const certificate = readFileSync(paths.serverCertificate, 'utf8');
       const client = { certificate, key: readFileSync(paths.serverKey, 'utf8') };
       const call = { method: 'DELETE', path, connectTimeoutMs: 2000, responseTimeoutMs: 10_000 } as const;
-      await callPeer(address, { fingerprint, client }, call);
+      await callPeer(address, { fingerprint, clientKeyPair: client }, call);
       return;
     } catch (error) {
       writeDaemonLog(`start: ${describeThrownValue(error)}`);

@@ -1,7 +1,7 @@
 import { toRaftAddress } from './cluster-server.ts';
 import type { OvsdbOperation } from './transaction.ts';
 import type { LocalMember } from './local-member.ts';
-import { deleteMember, purgeTokens, updateMember } from './operations.ts';
+import { deleteMember, deleteExpiredTokens, updateMember } from './operations.ts';
 import { describeThrownValue } from './refusal.ts';
 import { type AssignedMemberRole, assignRoles, type RoleCandidate } from './roles.ts';
 import type { ClusterMemberRow, ClusterContents } from './cluster-contents.ts';
@@ -38,8 +38,8 @@ export class Heartbeat {
   #retryTimer: NodeJS.Timeout | null = null;
   readonly #regularTimer: NodeJS.Timeout;
 
-  constructor(private readonly member: LocalMember) {
-    member.database.onChange(() => this.#onDatabaseChange());
+  constructor(private readonly localMember: LocalMember) {
+    localMember.database.onChange(() => this.#onDatabaseChange());
     this.#regularTimer = setInterval(() => void this.#requestRound(/* isRegularRound */ true), INTERVAL_MS);
     this.#regularTimer.unref();
   }
@@ -52,13 +52,15 @@ export class Heartbeat {
 
   /** Starts a round if this member leads and the membership has changed since the last check. */
   #onDatabaseChange(): void {
-    const { isLeader, snapshot } = this.member.database;
-    if (!isLeader || snapshot === null) {
+    const { isLeader, contents } = this.localMember.database;
+    if (!isLeader || contents === null) {
       this.#membershipSignature = '';
       this.#missedRoundsByMember.clear();
       return;
     }
-    const signature = snapshot.members.map(({ name, started, leaving }) => `${name} ${started} ${leaving}`).join(',');
+    const signature = contents.members
+      .map(({ name, startedAtMs, isLeaving }) => `${name} ${startedAtMs} ${isLeaving}`)
+      .join(',');
     if (signature === this.#membershipSignature) return;
     this.#membershipSignature = signature;
     void this.#requestRound(/* isRegularRound */ false);
@@ -81,13 +83,13 @@ export class Heartbeat {
   }
 
   async #runRound(isRegularRound: boolean): Promise<void> {
-    const { database, identity } = this.member;
-    const initialSnapshot = database.snapshot;
+    const { database, identity } = this.localMember;
+    const initialSnapshot = database.contents;
     if (!database.isLeader || initialSnapshot === null) return;
     const respondingNames = new Set<string>();
     await Promise.all(
       initialSnapshot.members.map(async (other) => {
-        if (await this.member.isResponsive(other, PROBE_TIMEOUT_MS)) respondingNames.add(other.name);
+        if (await this.localMember.isResponsive(other, PROBE_TIMEOUT_MS)) respondingNames.add(other.name);
       }),
     );
     for (const { name } of initialSnapshot.members) {
@@ -95,8 +97,8 @@ export class Heartbeat {
       else if (isRegularRound) this.#missedRoundsByMember.set(name, (this.#missedRoundsByMember.get(name) ?? 0) + 1);
     }
     if (this.#isStopped || !database.isLeader) return;
-    await this.#removeServers(database.snapshot ?? initialSnapshot, respondingNames, isRegularRound);
-    await database.change((snapshot) => this.#planUpdates(snapshot, respondingNames, identity.name));
+    await this.#removeServers(database.contents ?? initialSnapshot, respondingNames, isRegularRound);
+    await database.transactOnContents((snapshot) => this.#planUpdates(snapshot, respondingNames, identity.name));
     // On a busy machine, a joining member can miss its first round. It should not have to wait for the next
     // regular one.
     const hasUnresponsiveNewMember = initialSnapshot.members.some(
@@ -128,15 +130,15 @@ export class Heartbeat {
     snapshot: ClusterContents,
     respondingNames: ReadonlySet<string>,
   ): ReadonlyMap<string, AssignedMemberRole> {
-    const stayingMembers = snapshot.members.filter(({ name, leaving }) => !leaving || !respondingNames.has(name));
+    const stayingMembers = snapshot.members.filter(({ name, isLeaving }) => !isLeaving || !respondingNames.has(name));
     const isMemberLeaving = stayingMembers.length < snapshot.members.length;
     const candidates = stayingMembers.map((member): RoleCandidate => ({
       name: member.name,
       // A new member that is still applying its first assignment counts as having that role.
-      role: member.role === 'PENDING' ? (member.assignment ?? 'PENDING') : member.role,
+      role: member.role === 'PENDING' ? (member.assignedRole ?? 'PENDING') : member.role,
       online: isMemberLeaving ? respondingNames.has(member.name) : this.#isOnline(member, respondingNames),
     }));
-    return assignRoles(candidates, this.member.identity.name);
+    return assignRoles(candidates, this.localMember.identity.name);
   }
 
   /**
@@ -152,16 +154,16 @@ export class Heartbeat {
     const assignments = this.#computeAssignments(snapshot, respondingNames);
     const updates = snapshot.members.flatMap((member) => {
       const hasJoinTimedOut =
-        member.role === 'PENDING' && !respondingNames.has(member.name) && member.joined < now - PENDING_TIMEOUT_MS;
+        member.role === 'PENDING' && !respondingNames.has(member.name) && member.joinedAtMs < now - PENDING_TIMEOUT_MS;
       if (hasJoinTimedOut) return [deleteMember(member.name)];
       const assignment = assignments.get(member.name);
       const changedColumns: { [column: string]: string | number } = {};
       if (respondingNames.has(member.name)) changedColumns['last_heartbeat'] = now;
-      if (assignment !== undefined && assignment !== member.assignment) changedColumns['assignment'] = assignment;
+      if (assignment !== undefined && assignment !== member.assignedRole) changedColumns['assignment'] = assignment;
       // In three cases the role takes effect without any action by the member.
       const isLeaderThatAlreadyVotes = assignment === 'voter' && member.name === ownName;
       const isNewSpareWithoutReplica =
-        assignment === 'spare' && member.role === 'PENDING' && member.assignment === null;
+        assignment === 'spare' && member.role === 'PENDING' && member.assignedRole === null;
       const isVoterRemovedFromRaft =
         assignment !== 'voter' && member.role === 'voter' && !respondingNames.has(member.name);
       const takesEffectAtOnce = isLeaderThatAlreadyVotes || isNewSpareWithoutReplica || isVoterRemovedFromRaft;
@@ -169,7 +171,7 @@ export class Heartbeat {
         changedColumns['role'] = assignment;
       return Object.keys(changedColumns).length === 0 ? [] : [updateMember(member.name, changedColumns)];
     });
-    return [purgeTokens(now), ...updates];
+    return [deleteExpiredTokens(now), ...updates];
   }
 
   /**
@@ -181,7 +183,7 @@ export class Heartbeat {
     respondingNames: ReadonlySet<string>,
     isRegularRound: boolean,
   ): Promise<void> {
-    const { server, database } = this.member;
+    const { server, database } = this.localMember;
     const assignments = this.#computeAssignments(snapshot, respondingNames);
     for (const other of snapshot.members) {
       const losesVote = other.role === 'voter' && assignments.get(other.name) !== 'voter';
@@ -192,7 +194,7 @@ export class Heartbeat {
     }
     if (!isRegularRound) return;
     const serverAddresses = await server.listRaftAddresses();
-    const voters = snapshot.members.filter((other) => other.assignment === 'voter' || other.role === 'voter');
+    const voters = snapshot.members.filter((other) => other.assignedRole === 'voter' || other.role === 'voter');
     const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
     const strayAddresses = serverAddresses.filter((address) => !voterAddresses.has(address));
     // Remove a server that belongs to no voter only when it is seen in two rounds in a row.
@@ -209,6 +211,8 @@ export class Heartbeat {
     // Someone has removed these voters' servers by hand. Their assignment stays `voter`, so recording the role `spare`
     // makes them join Raft again.
     if (votersWithoutServer.length > 0)
-      await database.change(() => votersWithoutServer.map((other) => updateMember(other.name, { role: 'spare' })));
+      await database.transactOnContents(() =>
+        votersWithoutServer.map((other) => updateMember(other.name, { role: 'spare' })),
+      );
   }
 }

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readFlatYaml, writeFlatYaml, writeFileIfChanged } from './flat-yaml.ts';
-import { bareAddress } from './ovn-env.ts';
+import { extractIpAddress } from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { issueCertificate, type KeyPair } from './x509.ts';
 
@@ -15,12 +15,12 @@ export interface MemberIdentity {
   /** The address of its Geneve tunnels. */
   readonly encapIp: string;
   /** The certificate and key that identify this member to others. */
-  readonly server: KeyPair;
+  readonly serverKeyPair: KeyPair;
   /**
    * The certificate and key that all members share, for the API between members (port 6686) and for the cluster
    * database.
    */
-  readonly cluster: KeyPair;
+  readonly clusterKeyPair: KeyPair;
 }
 
 /** What this node stores about another member in its truststore, so that it is available without the database. */
@@ -38,8 +38,8 @@ export function newServerCertificate(name: string, address: string): KeyPair {
       ['O', 'MicroOVN'],
       ['CN', name],
     ],
-    days: VALIDITY_DAYS,
-    alternativeNames: [name, bareAddress(address)],
+    validityDays: VALIDITY_DAYS,
+    alternativeNames: [name, extractIpAddress(address)],
   });
 }
 
@@ -50,22 +50,22 @@ export function newClusterCertificate(name: string): KeyPair {
       ['O', 'MicroOVN'],
       ['CN', name],
     ],
-    days: VALIDITY_DAYS,
+    validityDays: VALIDITY_DAYS,
     alternativeNames: [name],
   });
 }
 
 export function saveIdentity(paths: MicroOvnPaths, identity: MemberIdentity): void {
-  writeFileIfChanged(paths.serverCertificate, identity.server.certificate);
-  writeFileIfChanged(paths.serverKey, identity.server.key);
-  writeFileIfChanged(paths.clusterCertificate, identity.cluster.certificate);
-  writeFileIfChanged(paths.clusterKey, identity.cluster.key);
-  writeFlatYaml(paths.daemon, { name: identity.name, address: identity.address, encap_ip: identity.encapIp });
+  writeFileIfChanged(paths.serverCertificate, identity.serverKeyPair.certificate);
+  writeFileIfChanged(paths.serverKey, identity.serverKeyPair.key);
+  writeFileIfChanged(paths.clusterCertificate, identity.clusterKeyPair.certificate);
+  writeFileIfChanged(paths.clusterKey, identity.clusterKeyPair.key);
+  writeFlatYaml(paths.daemonConfigFile, { name: identity.name, address: identity.address, encap_ip: identity.encapIp });
 }
 
 /** Loads this node's identity from the state directory, or returns `null` if the node is not a member. */
 export function loadIdentity(paths: MicroOvnPaths): MemberIdentity | null {
-  const values = readFlatYaml(paths.daemon);
+  const values = readFlatYaml(paths.daemonConfigFile);
   if (values === null) return null;
   const { name, address, encap_ip: encapIp } = values;
   if (name === undefined || address === undefined || encapIp === undefined) return null;
@@ -77,8 +77,8 @@ export function loadIdentity(paths: MicroOvnPaths): MemberIdentity | null {
     name,
     address,
     encapIp,
-    server: readKeyPair(paths.serverCertificate, paths.serverKey),
-    cluster: readKeyPair(paths.clusterCertificate, paths.clusterKey),
+    serverKeyPair: readKeyPair(paths.serverCertificate, paths.serverKey),
+    clusterKeyPair: readKeyPair(paths.clusterCertificate, paths.clusterKey),
   };
 }
 

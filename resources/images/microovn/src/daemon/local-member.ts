@@ -29,9 +29,9 @@ export interface LocalMember {
   getOwnRow(contents: ClusterContents): ClusterMemberRow;
   callMember(address: string, call: PeerRequest): Promise<unknown>;
   isResponsive(member: ClusterMemberRow, timeoutMs: number): Promise<boolean>;
-  enable(service: MicroOvnService): Promise<ServiceChange>;
-  disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange>;
+  enableService(service: MicroOvnService): Promise<ServiceChange>;
+  disableService(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange>;
   /** Reissues the certificates that are not from the cluster's current CA. */
-  adoptAuthority(): Promise<void>;
+  reissueOutdatedCertificates(): Promise<void>;
   leave(): Promise<void>;
 }

@@ -7,7 +7,7 @@ import { Heartbeat } from './heartbeat.ts';
 import { type MemberIdentity, loadTruststore, saveTruststore, type TrustedMember } from './identity.ts';
 import type { LocalMember, MemberSettings } from './local-member.ts';
 import { listAnnouncedAddresses, listCentralAddresses, deleteMember, toOvsdbSet, updateMember } from './operations.ts';
-import { bareAddress } from './ovn-env.ts';
+import { extractIpAddress } from './ovn-env.ts';
 import { OvnServices } from './ovn-services.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { callPeer, type PeerRequest } from './peer-client.ts';
@@ -19,7 +19,7 @@ import { RoleKeeper } from './role-keeper.ts';
 import { getClusterAuthority, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
 import type { PinnedCertificates } from './streams.ts';
 import { SerialQueue } from './until.ts';
-import { fingerprint } from './x509.ts';
+import { computeFingerprint } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
 const RENEW_DAYS = 10;
@@ -53,15 +53,18 @@ export class NodeMember implements LocalMember {
     readonly settings: MemberSettings,
   ) {
     const { name, address, encapIp } = identity;
-    this.#peerCredentials = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.server };
+    this.#peerCredentials = {
+      fingerprint: computeFingerprint(identity.clusterKeyPair.certificate),
+      clientKeyPair: identity.serverKeyPair,
+    };
     this.#trustedMembers = loadTruststore(paths);
-    this.pki = new Pki(paths.pki, name);
+    this.pki = new Pki(paths.pkiDir, name);
     this.server = new ClusterServer(paths);
     this.services = new OvnServices(
       paths,
-      { name, address, encapIp, electionTimer: settings.electionTimer },
+      { name, address, encapIp, electionTimerMs: settings.electionTimer },
       this.pki,
-      () => this.database.snapshot && listAnnouncedAddresses(this.database.snapshot),
+      () => this.database.contents && listAnnouncedAddresses(this.database.contents),
     );
     this.database = new ClusterDatabase(() => listDatabaseSources(this));
     this.#heartbeat = new Heartbeat(this);
@@ -71,10 +74,10 @@ export class NodeMember implements LocalMember {
 
   /** Serves the REST API for the other members, over TLS. */
   async listen(): Promise<void> {
-    const { cluster, address } = this.identity;
+    const { clusterKeyPair, address } = this.identity;
     const options = {
-      key: cluster.key,
-      cert: cluster.certificate,
+      key: clusterKeyPair.key,
+      cert: clusterKeyPair.certificate,
       ca: [],
       requestCert: true,
       // Each request is authorised by the fingerprint of its certificate. A joining node has a certificate that
@@ -85,15 +88,15 @@ export class NodeMember implements LocalMember {
     await new Promise<void>((resolve, reject) => {
       httpsServer.once('error', (error) => reject(new Error(`listen ${address}: ${error.message}`)));
       const port = Number(address.slice(address.lastIndexOf(':') + 1));
-      httpsServer.listen(port, bareAddress(address), resolve);
+      httpsServer.listen(port, extractIpAddress(address), resolve);
     });
     this.#httpsServer = httpsServer;
   }
 
   /** Records in the database that this member has started. The leader then sends heartbeats immediately. */
-  async announce(timeoutMs?: number): Promise<void> {
+  async announceStart(timeoutMs?: number): Promise<void> {
     const buildOperations = () => [updateMember(this.identity.name, { started: Date.now(), leaving: false })];
-    await this.database.change(buildOperations, timeoutMs);
+    await this.database.transactOnContents(buildOperations, timeoutMs);
   }
 
   getOwnRow(contents: ClusterContents): ClusterMemberRow {
@@ -104,7 +107,7 @@ export class NodeMember implements LocalMember {
 
   /** Whether the cluster has removed this member while it was unreachable. */
   get wasRemovedByForce(): boolean {
-    const contents = this.database.snapshot;
+    const contents = this.database.contents;
     return contents !== null && !this.#isLeaving && !contents.members.some(({ name }) => name === this.identity.name);
   }
 
@@ -113,7 +116,7 @@ export class NodeMember implements LocalMember {
     return this.#trustedMembers;
   }
 
-  trust(members: readonly TrustedMember[]): void {
+  setTrustedMembers(members: readonly TrustedMember[]): void {
     this.#trustedMembers = members.map(({ name, address, role, certificate }) => ({
       name,
       address,
@@ -144,14 +147,14 @@ export class NodeMember implements LocalMember {
   }
 
   /** Runs a change of this node's services after all earlier changes have finished. */
-  exclusively<T>(work: () => Promise<T>): Promise<T> {
+  queueServiceChange<T>(work: () => Promise<T>): Promise<T> {
     return this.#workQueue.run(work);
   }
 
   /** Starts a service on this member. */
-  enable(service: MicroOvnService): Promise<ServiceChange> {
-    return this.exclusively(async () => {
-      const contents = await this.database.ready();
+  enableService(service: MicroOvnService): Promise<ServiceChange> {
+    return this.queueServiceChange(async () => {
+      const contents = await this.database.waitForContents();
       const { services, name } = this.getOwnRow(contents);
       if (services.includes(service)) throw new DaemonApiError(409, 'this service is already enabled');
       await this.services.start([service], listCentralAddresses(contents), getClusterAuthority(contents));
@@ -163,9 +166,9 @@ export class NodeMember implements LocalMember {
    * Stops a service on this member. Stopping the cluster's last `central` deletes the OVN databases, so it needs
    * `allowLastCentral`.
    */
-  disable(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange> {
-    return this.exclusively(async () => {
-      const contents = await this.database.ready();
+  disableService(service: MicroOvnService, allowLastCentral: boolean): Promise<ServiceChange> {
+    return this.queueServiceChange(async () => {
+      const contents = await this.database.waitForContents();
       const { services, name } = this.getOwnRow(contents);
       if (!services.includes(service)) throw new DaemonApiError(409, 'this service is not enabled');
       const hasOtherCentrals = contents.members.some(
@@ -183,10 +186,10 @@ export class NodeMember implements LocalMember {
     name: string,
     changeServices: (currentServices: readonly MicroOvnService[]) => readonly MicroOvnService[],
   ): Promise<ServiceChange> {
-    await this.database.change((contents) => [
+    await this.database.transactOnContents((contents) => [
       updateMember(name, { services: toOvsdbSet(changeServices(this.getOwnRow(contents).services)) }),
     ]);
-    const updatedContents = await this.database.ready();
+    const updatedContents = await this.database.waitForContents();
     const environmentGenerated = await this.#updateOvnEnv(updatedContents);
     return {
       centrals: updatedContents.members.filter((member) => member.services.includes('central')).length,
@@ -195,29 +198,29 @@ export class NodeMember implements LocalMember {
   }
 
   /** Reissues certificates of this member with the CA of the cluster. */
-  async reissue(names: readonly CertificateName[]): Promise<void> {
-    const authority = getClusterAuthority(await this.database.ready());
-    await this.exclusively(async () => this.pki.issue(names, authority));
+  async reissueCertificates(names: readonly CertificateName[]): Promise<void> {
+    const authority = getClusterAuthority(await this.database.waitForContents());
+    await this.queueServiceChange(async () => this.pki.issue(names, authority));
   }
 
   /** Reissues the certificates that are not from the cluster's current certificate authority (CA). */
-  async adoptAuthority(): Promise<void> {
-    const contents = await this.database.ready();
+  async reissueOutdatedCertificates(): Promise<void> {
+    const contents = await this.database.waitForContents();
     const names = listRequiredCertificates(this.getOwnRow(contents).services);
-    await this.exclusively(async () => this.pki.adopt(names, getClusterAuthority(contents)));
+    await this.queueServiceChange(async () => this.pki.switchToCa(names, getClusterAuthority(contents)));
   }
 
   /** Returns the names of the certificates that this member's services need. */
-  async certificateNames(): Promise<readonly CertificateName[]> {
-    return listRequiredCertificates(this.getOwnRow(await this.database.ready()).services);
+  async listEnabledCertificates(): Promise<readonly CertificateName[]> {
+    return listRequiredCertificates(this.getOwnRow(await this.database.waitForContents()).services);
   }
 
   /** Renews this member's certificates that are invalid or expire within `days`. */
-  async renew(days = RENEW_DAYS): Promise<void> {
-    const contents = await this.database.ready();
-    const names = await this.certificateNames();
+  async renewCertificates(days = RENEW_DAYS): Promise<void> {
+    const contents = await this.database.waitForContents();
+    const names = await this.listEnabledCertificates();
     const staleNames = this.pki.listStale(names, getClusterAuthority(contents).certificate, days);
-    if (staleNames.length > 0) await this.reissue(staleNames);
+    if (staleNames.length > 0) await this.reissueCertificates(staleNames);
   }
 
   /**
@@ -234,19 +237,21 @@ export class NodeMember implements LocalMember {
         writeDaemonLog(`leave: ${stepName}: ${describeThrownValue(error)}`);
       }
     };
-    const contents = this.database.snapshot;
+    const contents = this.database.contents;
     const ownRow = contents?.members.find((member) => member.name === this.identity.name);
-    const ownServices = ownRow === undefined ? [] : [...ownRow.services, ...ownRow.planned];
+    const ownServices = ownRow === undefined ? [] : [...ownRow.services, ...ownRow.plannedServices];
     for (const service of ['chassis', 'central', 'switch'] as const) {
       if (!ownServices.includes(service)) continue;
       if (ownRow?.services.includes(service) === true) {
-        await runLoggingFailure(`disable ${service}`, () => this.disable(service, /* allowLastCentral */ false));
+        await runLoggingFailure(`disable ${service}`, () => this.disableService(service, /* allowLastCentral */ false));
       } else {
         // An unfinished join has only planned this service, so the row does not list it as enabled.
         await runLoggingFailure(`stop ${service}`, () => this.services.stop(service, /* hasOtherCentrals */ true));
       }
     }
-    await runLoggingFailure('remove the record', () => this.database.change(() => [deleteMember(this.identity.name)]));
+    await runLoggingFailure('remove the record', () =>
+      this.database.transactOnContents(() => [deleteMember(this.identity.name)]),
+    );
     this.#heartbeat.stop();
     await runLoggingFailure('leave the database', () => this.server.leave());
   }
@@ -265,20 +270,21 @@ export class NodeMember implements LocalMember {
    * certificates and `ovn.env`. At most one such update is queued, because it reads the newest contents when it runs.
    */
   #onDatabaseChange(): void {
-    const contents = this.database.snapshot;
+    const contents = this.database.contents;
     if (contents === null || this.#isLeaving) return;
-    if (contents.members.length > 0) this.trust(contents.members);
+    if (contents.members.length > 0) this.setTrustedMembers(contents.members);
     if (this.#isUpdateQueued) return;
     this.#isUpdateQueued = true;
-    void this.exclusively(async () => {
+    void this.queueServiceChange(async () => {
       this.#isUpdateQueued = false;
-      const latestContents = this.database.snapshot;
+      const latestContents = this.database.contents;
       if (latestContents === null || this.#isLeaving) return;
       const ownRow = latestContents.members.find((member) => member.name === this.identity.name);
       // A member with `planned` services is still in its bootstrap or join, which must not be disturbed.
-      if (ownRow === undefined || ownRow.planned.length > 0) return;
+      if (ownRow === undefined || ownRow.plannedServices.length > 0) return;
       const authority = getClusterAuthority(latestContents);
-      if (!this.pki.trusts(authority.certificate)) this.pki.adopt(listRequiredCertificates(ownRow.services), authority);
+      if (!this.pki.trusts(authority.certificate))
+        this.pki.switchToCa(listRequiredCertificates(ownRow.services), authority);
       await this.#updateOvnEnv(latestContents);
     }).catch((error: unknown) => writeDaemonLog(`environment: ${describeThrownValue(error)}`));
   }

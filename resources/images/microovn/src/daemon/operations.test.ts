@@ -16,13 +16,13 @@ function member(name: string, position: number, part: Partial<ClusterMemberRow>)
     address: `10.0.0.${position}:6686`,
     certificate: '',
     role: 'voter',
-    assignment: 'voter',
-    leaving: false,
+    assignedRole: 'voter',
+    isLeaving: false,
     services: [],
-    planned: [],
-    position,
-    joined: 0,
-    started: 0,
+    plannedServices: [],
+    joinOrder: position,
+    joinedAtMs: 0,
+    startedAtMs: 0,
     lastHeartbeat: 0,
     schemaInternal: 1,
     schemaExternal: 1,
@@ -43,7 +43,7 @@ const central = { services: ['central'] } as const;
 
 test('the first three members get central, including those that are still joining', () => {
   expect(chooseDefaultServices(snapshot([member('a', 1, central), member('b', 2, central)]))).toContain('central');
-  const promised = member('c', 3, { planned: ['central', 'switch'] });
+  const promised = member('c', 3, { plannedServices: ['central', 'switch'] });
   expect(chooseDefaultServices(snapshot([member('a', 1, central), member('b', 2, central), promised]))).toEqual([
     'chassis',
     'switch',
@@ -52,7 +52,7 @@ test('the first three members get central, including those that are still joinin
 });
 
 test('central addresses are those of the running members, oldest first, unless a list is set', () => {
-  const members = [member('a', 1, central), member('b', 2, { planned: ['central'] }), member('c', 3, central)];
+  const members = [member('a', 1, central), member('b', 2, { plannedServices: ['central'] }), member('c', 3, central)];
   expect(listCentralAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.3']);
   expect(listCentralAddresses(snapshot(members, [[configKey.centralIps, '10.9.9.9,fd00::1']]))).toEqual([
     '10.9.9.9',
@@ -63,8 +63,8 @@ test('central addresses are those of the running members, oldest first, unless a
 test('clients also get the address of a member that is still joining with central', () => {
   const members = [
     member('a', 1, central),
-    member('b', 2, { planned: ['central'] }),
-    member('c', 3, { planned: ['switch'] }),
+    member('b', 2, { plannedServices: ['central'] }),
+    member('c', 3, { plannedServices: ['switch'] }),
   ];
   expect(listAnnouncedAddresses(snapshot(members))).toEqual(['10.0.0.1', '10.0.0.2']);
 });

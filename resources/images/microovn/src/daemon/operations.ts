@@ -1,5 +1,5 @@
 import type { MicroOvnService } from '../api.ts';
-import { bareAddress } from './ovn-env.ts';
+import { extractIpAddress } from './ovn-env.ts';
 import type { OvsdbOperation } from './transaction.ts';
 import { EXTENSIONS, SCHEMA_VERSIONS } from './peer-api.ts';
 import { configKey, type ClusterMemberRow, type ClusterContents } from './cluster-contents.ts';
@@ -23,7 +23,7 @@ export interface NewMember {
 export function insertMember(member: NewMember, contents: ClusterContents | null): OvsdbOperation {
   const { name, address, certificate, encapIp, planned } = member;
   // `position` is the order of joining, from 0, so the last position of an empty cluster is -1.
-  const lastPosition = Math.max(-1, ...(contents?.members ?? []).map((other) => other.position));
+  const lastPosition = Math.max(-1, ...(contents?.members ?? []).map((other) => other.joinOrder));
   const row = {
     name,
     address,
@@ -85,7 +85,7 @@ export function deleteConfig(key: string): OvsdbOperation {
 }
 
 /** Deletes the tokens that expired before `now`. A token whose `expires` is 0 never expires. */
-export function purgeTokens(now: number): OvsdbOperation {
+export function deleteExpiredTokens(now: number): OvsdbOperation {
   const where = [
     ['expires', '<', now],
     ['expires', '!=', 0],
@@ -115,7 +115,9 @@ export function toOvsdbSet(values: readonly string[]): OvsdbOperation[string] {
  * unless the user has configured the database servers in `ovn.central-ips`.
  */
 export function chooseDefaultServices(contents: ClusterContents): readonly MicroOvnService[] {
-  const centrals = contents.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
+  const centrals = contents.members.filter(({ services, plannedServices }) =>
+    [...services, ...plannedServices].includes('central'),
+  );
   const needsCentral = centrals.length < DEFAULT_CENTRAL_COUNT && !contents.config.has(configKey.centralIps);
   return needsCentral ? ['central', 'chassis', 'switch'] : ['chassis', 'switch'];
 }
@@ -129,7 +131,7 @@ export function listCentralAddresses(contents: ClusterContents): readonly string
   if (configuredIps !== undefined) return configuredIps.split(',');
   return contents.members
     .filter((member: ClusterMemberRow) => member.services.includes('central'))
-    .map((member) => bareAddress(member.address));
+    .map((member) => extractIpAddress(member.address));
 }
 
 /**
@@ -137,6 +139,9 @@ export function listCentralAddresses(contents: ClusterContents): readonly string
  * restart when the join completes.
  */
 export function listAnnouncedAddresses(contents: ClusterContents): readonly string[] {
-  const members = contents.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));
+  const members = contents.members.map((member) => ({
+    ...member,
+    services: [...member.services, ...member.plannedServices],
+  }));
   return listCentralAddresses({ ...contents, members });
 }

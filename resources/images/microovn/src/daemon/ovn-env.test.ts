@@ -1,13 +1,13 @@
 import { isIP } from 'node:net';
 import { expect, test } from 'vitest';
-import { bareAddress, findCentralAddressesProblem, ovnEnvironmentFile } from './ovn-env.ts';
+import { extractIpAddress, findCentralAddressesProblem, formatOvnEnvironmentFile } from './ovn-env.ts';
 
 function value(text: string, name: string): string | undefined {
   return new RegExp(`^${name}="(.*)"$`, 'm').exec(text)?.[1];
 }
 
 test('the initial address of the only central is its own', () => {
-  const text = ovnEnvironmentFile({ centrals: ['10.0.0.1'], local: '10.0.0.1' });
+  const text = formatOvnEnvironmentFile({ centrals: ['10.0.0.1'], localAddress: '10.0.0.1' });
   expect(text.split('\n')[0]).toMatch(/^#/);
   expect(text.split('\n').slice(1)).toEqual([
     'OVN_INITIAL_NB="10.0.0.1"',
@@ -20,14 +20,14 @@ test('the initial address of the only central is its own', () => {
 });
 
 test('the initial address is the first central on another node, and IPv6 addresses are in brackets before a port', () => {
-  const text = ovnEnvironmentFile({ centrals: ['10.0.0.1', 'fd00::2'], local: '10.0.0.1' });
+  const text = formatOvnEnvironmentFile({ centrals: ['10.0.0.1', 'fd00::2'], localAddress: '10.0.0.1' });
   expect(value(text, 'OVN_INITIAL_NB')).toBe('fd00::2');
   expect(value(text, 'OVN_SB_CONNECT')).toBe('ssl:10.0.0.1:6642,ssl:[fd00::2]:6642');
-  expect(bareAddress('[fd00::2]:6686')).toBe('fd00::2');
+  expect(extractIpAddress('[fd00::2]:6686')).toBe('fd00::2');
 });
 
 test('only the local address is set without a central', () => {
-  const text = ovnEnvironmentFile({ centrals: [], local: '10.0.0.1' });
+  const text = formatOvnEnvironmentFile({ centrals: [], localAddress: '10.0.0.1' });
   expect([value(text, 'OVN_INITIAL_SB'), value(text, 'OVN_NB_CONNECT')]).toEqual(['', '']);
 });
 

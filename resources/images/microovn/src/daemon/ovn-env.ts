@@ -8,7 +8,7 @@ export interface OvnEnvironment {
    */
   readonly centrals: readonly string[];
   /** The address of this member, without port. */
-  readonly local: string;
+  readonly localAddress: string;
 }
 
 export const NB_PORT = 6641;
@@ -25,20 +25,20 @@ export function bracketIpv6(address: string): string {
 }
 
 /** Strips the port and brackets from `ip:port` or `[ip]:port`. */
-export function bareAddress(address: string): string {
+export function extractIpAddress(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }
 
 /** Returns the contents of `data/env/ovn.env`, which MicroOVN's wrappers for the OVN programs read. */
-export function ovnEnvironmentFile({ centrals, local }: OvnEnvironment): string {
+export function formatOvnEnvironmentFile({ centrals, localAddress }: OvnEnvironment): string {
   // A new database server joins another one if there is any, and otherwise its own address.
-  const serverToJoin = centrals.find((address) => address !== local) ?? centrals[0] ?? '';
+  const serverToJoin = centrals.find((address) => address !== localAddress) ?? centrals[0] ?? '';
   const values = {
     OVN_INITIAL_NB: serverToJoin,
     OVN_INITIAL_SB: serverToJoin,
     OVN_NB_CONNECT: buildOvsdbRemotes(centrals, NB_PORT),
     OVN_SB_CONNECT: buildOvsdbRemotes(centrals, SB_PORT),
-    OVN_LOCAL_IP: local,
+    OVN_LOCAL_IP: localAddress,
   };
   const lines = Object.entries(values).map(([name, value]) => `${name}="${value}"\n`);
   return `# Written by the MicroOVN daemon; changes are overwritten.\n${lines.join('')}`;

@@ -3,7 +3,14 @@ import { join } from 'node:path';
 import type { OvnDatabase, MicroOvnService } from '../api.ts';
 import { runSystemProgram } from './command.ts';
 import { writeFileIfChanged } from './flat-yaml.ts';
-import { bareAddress, bracketIpv6, buildOvsdbRemotes, NB_PORT, ovnEnvironmentFile, SB_PORT } from './ovn-env.ts';
+import {
+  extractIpAddress,
+  bracketIpv6,
+  buildOvsdbRemotes,
+  NB_PORT,
+  formatOvnEnvironmentFile,
+  SB_PORT,
+} from './ovn-env.ts';
 import type { MicroOvnPaths } from './paths.ts';
 import { listRequiredCertificates, type Pki } from './pki.ts';
 import { describeThrownValue } from './refusal.ts';
@@ -16,8 +23,8 @@ import type { KeyPair } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
 const databases = {
-  nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT },
-  sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, client: SB_PORT },
+  nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, clientPort: NB_PORT },
+  sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, clientPort: SB_PORT },
 } as const;
 const bothDatabases: readonly OvnDatabase[] = ['nb', 'sb'];
 
@@ -29,7 +36,7 @@ export interface OvnMemberSettings {
   /** The member's IP address for Geneve tunnels. */
   readonly encapIp: string;
   /** Election timer of new NB and SB databases. */
-  readonly electionTimer: number;
+  readonly electionTimerMs: number;
 }
 
 /** The timeout for joining a database cluster. Longer than two elections with MicroOVN's election timer of 16 s. */
@@ -55,7 +62,7 @@ export class OvnServices {
      */
     private readonly getAnnouncedCentrals: () => readonly string[] | null,
   ) {
-    this.#localAddress = bareAddress(member.address);
+    this.#localAddress = extractIpAddress(member.address);
   }
 
   /**
@@ -89,7 +96,7 @@ export class OvnServices {
     const finalCentrals = listCurrentCentrals();
     this.writeEnvironment(finalCentrals);
     if (hasCentral) await supervisor.start('ovn-northd');
-    await this.setRemote(finalCentrals);
+    await this.setOvnRemote(finalCentrals);
     if (hasChassis) await supervisor.start('chassis');
     writeDaemonLog('services: all are started');
   }
@@ -108,13 +115,13 @@ export class OvnServices {
         await this.#exitDaemonAndStopUnit(
           'chassis',
           'ovn-controller',
-          join(this.paths.ovnRun, 'ovn-controller.pid'),
+          join(this.paths.ovnRunDir, 'ovn-controller.pid'),
           [],
         );
         this.pki.remove(['ovn-controller']);
         return;
       case 'switch':
-        await this.#exitDaemonAndStopUnit('switch', 'ovs-vswitchd', join(this.paths.switchRun, 'ovs-vswitchd.pid'), [
+        await this.#exitDaemonAndStopUnit('switch', 'ovs-vswitchd', join(this.paths.switchRunDir, 'ovs-vswitchd.pid'), [
           '--cleanup',
         ]);
         await supervisor.stop('switch-database');
@@ -124,8 +131,8 @@ export class OvnServices {
   /** Writes `ovn.env`. Returns whether it has changed. */
   writeEnvironment(centrals: readonly string[]): boolean {
     return writeFileIfChanged(
-      this.paths.environment,
-      ovnEnvironmentFile({ centrals, local: this.#localAddress }),
+      this.paths.ovnEnvironmentFile,
+      formatOvnEnvironmentFile({ centrals, localAddress: this.#localAddress }),
       0o644,
     );
   }
@@ -142,14 +149,17 @@ export class OvnServices {
         writeDaemonLog(`environment: ${what}: ${describeThrownValue(error)}`);
       }
     };
-    if (services.includes('switch')) await runLoggingFailure('ovn-remote', () => this.setRemote(centrals));
+    if (services.includes('switch')) await runLoggingFailure('ovn-remote', () => this.setOvnRemote(centrals));
     if (services.includes('central')) await runLoggingFailure('northd', () => supervisor.restart('ovn-northd'));
     if (services.includes('chassis')) {
       // Make ovn-controller forget what it knows of the old Southbound cluster, so that it accepts a new one.
       await runLoggingFailure('controller', () =>
-        this.#sendControlCommand('ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), this.paths.ovnRun, [
-          'sb-cluster-state-reset',
-        ]),
+        this.#sendControlCommand(
+          'ovn-controller',
+          join(this.paths.ovnRunDir, 'ovn-controller.pid'),
+          this.paths.ovnRunDir,
+          ['sb-cluster-state-reset'],
+        ),
       );
     }
   }
@@ -158,7 +168,7 @@ export class OvnServices {
    * Sets `ovn-remote` in Open vSwitch to the Southbound addresses of the centrals, or removes it if there are none.
    * Does nothing unless the database of Open vSwitch is enabled.
    */
-  async setRemote(centrals: readonly string[]): Promise<void> {
+  async setOvnRemote(centrals: readonly string[]): Promise<void> {
     if (!supervisor.isEnabled('switch-database')) return;
     const remote = buildOvsdbRemotes(centrals, SB_PORT);
     // An insert does not overwrite an existing key, so delete the old value first.
@@ -172,8 +182,8 @@ export class OvnServices {
   }
 
   /** Queries the schema version of the running database, trying the centrals in turn. */
-  async activeSchema(database: OvnDatabase, centrals: readonly string[]): Promise<string> {
-    const { name, client: clientPort } = databases[database];
+  async readActiveSchemaVersion(database: OvnDatabase, centrals: readonly string[]): Promise<string> {
+    const { name, clientPort } = databases[database];
     for (const central of centrals) {
       const server = `ssl:${bracketIpv6(central)}:${clientPort}`;
       try {
@@ -211,7 +221,7 @@ export class OvnServices {
 
   async #startDatabases(centrals: readonly string[]): Promise<void> {
     const otherCentrals = centrals.filter((address) => address !== this.#localAddress);
-    mkdirSync(this.paths.central, { recursive: true, mode: 0o700 });
+    mkdirSync(this.paths.centralDatabaseDir, { recursive: true, mode: 0o700 });
     await Promise.all(bothDatabases.map((database) => this.#createDatabaseFile(database, otherCentrals)));
     await supervisor.start(...bothDatabases.map((database) => databases[database].unit));
     await Promise.all(
@@ -244,7 +254,7 @@ export class OvnServices {
     }
     // bin/install.sh prepares these initial contents, which say where the servers listen for clients.
     const initialContentsFile = `/usr/local/lib/microovn/ovn-${database}.db`;
-    const electionTimerOption = `--election-timer=${this.member.electionTimer}`;
+    const electionTimerOption = `--election-timer=${this.member.electionTimerMs}`;
     await runSystemProgram('ovsdb-tool', [
       electionTimerOption,
       'create-cluster',
@@ -265,8 +275,8 @@ export class OvnServices {
         bothDatabases.map(async (database) => {
           const { name } = databases[database];
           try {
-            const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
-            await leaveRaft({ control, socket: this.#getDatabaseSocket(database) }, name, 30_000);
+            const control = join(this.paths.ovnRunDir, `ovn${database}_db.ctl`);
+            await leaveRaft({ controlSocket: control, clientSocket: this.#getDatabaseSocket(database) }, name, 30_000);
           } catch (error) {
             writeDaemonLog(`${name}: left without confirmation from the other servers: ${describeThrownValue(error)}`);
           }
@@ -315,11 +325,11 @@ export class OvnServices {
   }
 
   #getDatabaseFile(database: OvnDatabase): string {
-    return join(this.paths.central, `ovn${database}_db.db`);
+    return join(this.paths.centralDatabaseDir, `ovn${database}_db.db`);
   }
 
   #getDatabaseSocket(database: OvnDatabase): string {
-    return join(this.paths.ovnRun, `ovn${database}_db.sock`);
+    return join(this.paths.ovnRunDir, `ovn${database}_db.sock`);
   }
 }
 

@@ -14,34 +14,34 @@ export function buildMicroOvnPaths(stateDir: string) {
   const runDir = join(commonDir, 'run');
   const centralDatabaseDir = join(dataDir, 'central', 'db');
   return {
-    common: commonDir,
-    state: stateDir,
-    data: dataDir,
-    logs: join(commonDir, 'logs'),
-    control: join(stateDir, CONTROL_SOCKET),
-    daemon: join(stateDir, 'daemon.yaml'),
+    commonDir,
+    stateDir,
+    dataDir,
+    logDir: join(commonDir, 'logs'),
+    controlSocket: join(stateDir, CONTROL_SOCKET),
+    daemonConfigFile: join(stateDir, 'daemon.yaml'),
     /** Exists while a bootstrap or join is running. If it exists when the daemon starts, the node is reset. */
-    unfinished: join(stateDir, 'unfinished.yaml'),
+    formationMarkerFile: join(stateDir, 'unfinished.yaml'),
     serverCertificate: join(stateDir, 'server.crt'),
     serverKey: join(stateDir, 'server.key'),
     clusterCertificate: join(stateDir, 'cluster.crt'),
     clusterKey: join(stateDir, 'cluster.key'),
     truststore: join(stateDir, 'truststore'),
-    database: join(stateDir, 'database'),
+    databaseDir: join(stateDir, 'database'),
     databaseFile: join(stateDir, 'database', 'microovn.db'),
     /**
      * Holds the options of the runit service `cluster`, which serves MicroOVN's own database, as a shell assignment.
      */
-    databaseMode: join(stateDir, 'database', 'server.env'),
-    databaseRun: join(runDir, 'cluster'),
+    databaseOptionsFile: join(stateDir, 'database', 'server.env'),
+    databaseRunDir: join(runDir, 'cluster'),
     databaseSocket: join(runDir, 'cluster', 'db.sock'),
-    databaseControl: join(runDir, 'cluster', 'db.ctl'),
-    environment: join(dataDir, 'env', 'ovn.env'),
-    pki: join(dataDir, 'pki'),
-    central: centralDatabaseDir,
-    ovnRun: join(runDir, 'ovn'),
-    switchRun: join(runDir, 'switch'),
+    databaseControlSocket: join(runDir, 'cluster', 'db.ctl'),
+    ovnEnvironmentFile: join(dataDir, 'env', 'ovn.env'),
+    pkiDir: join(dataDir, 'pki'),
+    centralDatabaseDir,
+    ovnRunDir: join(runDir, 'ovn'),
+    switchRunDir: join(runDir, 'switch'),
     switchSocket: join(runDir, 'switch', 'db.sock'),
-    switchData: join(dataDir, 'switch', 'db'),
+    switchDatabaseDir: join(dataDir, 'switch', 'db'),
   } as const;
 }

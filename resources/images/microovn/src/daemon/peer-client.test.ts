@@ -5,11 +5,11 @@ import { afterEach, expect, test } from 'vitest';
 import { callPeer } from './peer-client.ts';
 import { DaemonApiError } from './refusal.ts';
 import { createRestListener, type RestHandler } from './rest.ts';
-import { fingerprint, issueCertificate } from './x509.ts';
+import { computeFingerprint, issueCertificate } from './x509.ts';
 
-const cluster = issueCertificate({ subject: [['CN', 'cluster']], days: 1 });
-const client = issueCertificate({ subject: [['CN', 'node-2']], days: 1, alternativeNames: ['node-2'] });
-const pinned = { fingerprint: fingerprint(cluster.certificate), client };
+const cluster = issueCertificate({ subject: [['CN', 'cluster']], validityDays: 1 });
+const client = issueCertificate({ subject: [['CN', 'node-2']], validityDays: 1, alternativeNames: ['node-2'] });
+const pinned = { fingerprint: computeFingerprint(cluster.certificate), clientKeyPair: client };
 const limits = { connectTimeoutMs: 2000, responseTimeoutMs: 2000 };
 
 let server: Server;
@@ -41,7 +41,7 @@ test('both ends see the certificate of the other, and parameters, query and body
 test('sends nothing to a server with another certificate', async () => {
   let requests = 0;
   const address = await serve({ 'POST /secret': () => Promise.resolve(++requests) });
-  const other = { fingerprint: fingerprint(client.certificate), client };
+  const other = { fingerprint: computeFingerprint(client.certificate), clientKeyPair: client };
   const call = { method: 'POST', path: '/secret', body: { secret: 's' }, ...limits } as const;
   await expect(callPeer(address, other, call)).rejects.toThrow(/does not show the certificate of the cluster/);
   expect(requests).toBe(0);

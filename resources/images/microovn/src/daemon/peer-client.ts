@@ -1,6 +1,6 @@
 import { request } from 'node:http';
 import type { ApiError } from '../api.ts';
-import { bareAddress } from './ovn-env.ts';
+import { extractIpAddress } from './ovn-env.ts';
 import { DaemonApiError, describeThrownValue } from './refusal.ts';
 import { connectPinned, type PinnedCertificates } from './streams.ts';
 
@@ -29,7 +29,12 @@ export async function callPeer(
   const url = `https://${address}${peerRequest.path}`;
   try {
     const port = Number(address.slice(address.lastIndexOf(':') + 1));
-    const socket = await connectPinned(bareAddress(address), port, pinnedCertificates, peerRequest.connectTimeoutMs);
+    const socket = await connectPinned(
+      extractIpAddress(address),
+      port,
+      pinnedCertificates,
+      peerRequest.connectTimeoutMs,
+    );
     const { status, text } = await sendRequest(socket, peerRequest);
     const value: unknown = JSON.parse(text);
     if (status === 200) return value;

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { OvnDatabase, MicroOvnService } from '../api.ts';
-import { acceptJoin } from './acceptance.ts';
+import { acceptJoin } from './accept-join.ts';
 import type { LocalMember } from './local-member.ts';
 import { deleteMember } from './operations.ts';
 import { readExpectedSchemaVersion } from './ovn-services.ts';
@@ -11,7 +11,7 @@ import { DaemonApiError } from './refusal.ts';
 import { transferVote } from './removal.ts';
 import type { RestHandler, RestInput } from './rest.ts';
 import { configKey } from './cluster-contents.ts';
-import { fingerprint } from './x509.ts';
+import { computeFingerprint } from './x509.ts';
 
 /** Builds the handlers for HTTPS requests from the MicroOVN daemons of other nodes. */
 export function buildPeerRoutes(localMember: LocalMember): Readonly<Record<string, RestHandler>> {
@@ -19,8 +19,8 @@ export function buildPeerRoutes(localMember: LocalMember): Readonly<Record<strin
   const membersOnly =
     (handler: RestHandler): RestHandler =>
     (input) => {
-      const peerFingerprint = fingerprint(getPeerCertificate(input));
-      if (!localMember.trustedMembers.some((other) => fingerprint(other.certificate) === peerFingerprint))
+      const peerFingerprint = computeFingerprint(getPeerCertificate(input));
+      if (!localMember.trustedMembers.some((other) => computeFingerprint(other.certificate) === peerFingerprint))
         throw new DaemonApiError(403, 'not authorized');
       return handler(input);
     };
@@ -33,11 +33,11 @@ export function buildPeerRoutes(localMember: LocalMember): Readonly<Record<strin
     // A node whose join has failed removes itself with this request. It must present the certificate in the record that
     // it deletes.
     'DELETE /core/internal/cluster/:name': async (input) => {
-      const peerFingerprint = fingerprint(getPeerCertificate(input));
-      await localMember.database.change((snapshot) => {
+      const peerFingerprint = computeFingerprint(getPeerCertificate(input));
+      await localMember.database.transactOnContents((snapshot) => {
         const record = snapshot.members.find(({ name }) => name === input.params['name']);
         if (record === undefined) return [];
-        if (fingerprint(record.certificate) !== peerFingerprint) throw new DaemonApiError(403, 'not authorized');
+        if (computeFingerprint(record.certificate) !== peerFingerprint) throw new DaemonApiError(403, 'not authorized');
         return [deleteMember(record.name)];
       });
     },
@@ -45,11 +45,11 @@ export function buildPeerRoutes(localMember: LocalMember): Readonly<Record<strin
     'POST /core/internal/hooks/pre-remove': membersOnly(async (input) => {
       await transferVote(localMember);
       await localMember.leave();
-      input.afterwards(localMember.settings.onRemoved);
+      input.afterResponse(localMember.settings.onRemoved);
     }),
-    'PUT /1.0/service/:name': membersOnly((input) => localMember.enable(getServiceParam(input))),
+    'PUT /1.0/service/:name': membersOnly((input) => localMember.enableService(getServiceParam(input))),
     'DELETE /1.0/service/:name': membersOnly((input) =>
-      localMember.disable(getServiceParam(input), input.query['allowDisableLastCentral'] === 'true'),
+      localMember.disableService(getServiceParam(input), input.query['allowDisableLastCentral'] === 'true'),
     ),
     'GET /1.0/ovsdb/schema/:database/expected': membersOnly((input) =>
       Promise.resolve({ version: readExpectedSchemaVersion(input.params['database'] as OvnDatabase) }),
@@ -75,7 +75,7 @@ export async function reissueAllCertificates(
     'the new CA has not reached this member',
   );
   const names = listRequiredCertificates(localMember.getOwnRow(snapshot).services);
-  await localMember.adoptAuthority();
+  await localMember.reissueOutdatedCertificates();
   return { services: names.map((name) => ({ name, success: true })) };
 }
 

@@ -17,7 +17,7 @@ test('a member needs the certificates of its services', () => {
 test('lists the issued certificates, whose files only root can read, and null for others', () => {
   const pki = new Pki(folder, 'node-1');
   pki.issue(['client'], createCertificateAuthority());
-  const list = pki.list(['client', 'ovn-controller'], true);
+  const list = pki.describeCertificates(['client', 'ovn-controller'], true);
   expect(list.ca).toMatchObject({ autoRenew: true, cert: { path: join(folder, 'cacert.pem'), present: true } });
   expect(list.services.client?.key).toEqual({ path: join(folder, 'client-privkey.pem'), present: true });
   expect(list.services['ovn-controller']).toMatchObject({ cert: { present: false }, expires: null });
@@ -32,7 +32,7 @@ test('finds certificates that are missing, from another CA, or expire soon', () 
   expect(pki.listStale(['client', 'ovn-northd'], old.certificate, 10)).toEqual(['ovn-northd']);
   pki.issue(['client'], fresh);
   expect(pki.listStale(['client', 'ovnnb'], fresh.certificate, 10)).toEqual(['ovnnb']);
-  const ending = issueCertificate({ subject: [['CN', 'node-1']], days: 9, issuer: fresh });
+  const ending = issueCertificate({ subject: [['CN', 'node-1']], validityDays: 9, issuer: fresh });
   writeFileSync(join(folder, 'client-cert.pem'), ending.certificate);
   writeFileSync(join(folder, 'client-privkey.pem'), ending.key);
   expect(pki.listStale(['client'], fresh.certificate, 10)).toEqual(['client']);
@@ -75,13 +75,13 @@ test('replaces the key after its certificate, and the CA last, because Open vSwi
 test('adopts a CA once, and completes an interrupted attempt', async () => {
   const pki = new Pki(folder, 'node-1');
   const [old, fresh] = [createCertificateAuthority(), createCertificateAuthority()];
-  pki.adopt(['client', 'ovnnb'], old);
-  expect(await replaced(() => pki.adopt(['client', 'ovnnb'], old))).toEqual([]);
+  pki.switchToCa(['client', 'ovnnb'], old);
+  expect(await replaced(() => pki.switchToCa(['client', 'ovnnb'], old))).toEqual([]);
   const key = readFileSync(pki.keyPath('ovnnb'), 'utf8');
-  expect(await replaced(() => pki.adopt(['client', 'ovnnb'], fresh))).toHaveLength(5);
+  expect(await replaced(() => pki.switchToCa(['client', 'ovnnb'], fresh))).toHaveLength(5);
   // Like after a crash between writing the certificate and the key.
   writeFileSync(pki.keyPath('ovnnb'), key);
-  expect(await replaced(() => pki.adopt(['client', 'ovnnb'], fresh))).toEqual([
+  expect(await replaced(() => pki.switchToCa(['client', 'ovnnb'], fresh))).toEqual([
     'ovnnb-cert.pem',
     'ovnnb-privkey.pem',
     'cacert.pem',
@@ -89,7 +89,7 @@ test('adopts a CA once, and completes an interrupted attempt', async () => {
 });
 
 test('fails to list the certificates without a CA', () => {
-  expect(() => new Pki(folder, 'n').list(['client'], true)).toThrow(
+  expect(() => new Pki(folder, 'n').describeCertificates(['client'], true)).toThrow(
     `open ${join(folder, 'cacert.pem')}: no such file or directory`,
   );
 });

@@ -17,7 +17,7 @@ export function createCertificateAuthority(): KeyPair {
       ['OU', 'MicroOVN CA'],
       ['CN', 'MicroOVN CA'],
     ],
-    days: CA_VALIDITY_DAYS,
+    validityDays: CA_VALIDITY_DAYS,
     isCa: true,
   });
 }
@@ -41,7 +41,7 @@ export function listRequiredCertificates(services: readonly MicroOvnService[]): 
 export class Pki {
   constructor(
     private readonly folder: string,
-    private readonly member: string,
+    private readonly memberName: string,
   ) {}
 
   get caPath(): string {
@@ -76,9 +76,9 @@ export class Pki {
         subject: [
           ['O', 'MicroOVN'],
           ['OU', name],
-          ['CN', this.member],
+          ['CN', this.memberName],
         ],
-        days: SERVICE_VALIDITY_DAYS,
+        validityDays: SERVICE_VALIDITY_DAYS,
         issuer: caKeyPair,
       });
       replaceFilesInOrder([
@@ -94,7 +94,7 @@ export class Pki {
    * Valid pairs are left alone, because a daemon that reads a pair during its replacement could load a key and a
    * certificate that do not match.
    */
-  adopt(names: readonly CertificateName[], caKeyPair: KeyPair): void {
+  switchToCa(names: readonly CertificateName[], caKeyPair: KeyPair): void {
     const outdatedNames = this.trusts(caKeyPair.certificate)
       ? this.listStale(names, caKeyPair.certificate, /* marginDays */ 0)
       : names;
@@ -129,7 +129,7 @@ export class Pki {
    * Describes this member's certificates.
    * @throws DaemonApiError 500 if the CA certificate is missing
    */
-  list(enabledNames: readonly CertificateName[], autoRenew: boolean): MemberCertificates {
+  describeCertificates(enabledNames: readonly CertificateName[], autoRenew: boolean): MemberCertificates {
     if (!existsSync(this.caPath)) throw new DaemonApiError(500, `open ${this.caPath}: no such file or directory`);
     const describeFile = (path: string) => ({ path, present: existsSync(path) });
     const describeCertificate = (name: CertificateName) =>

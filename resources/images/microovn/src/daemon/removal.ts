@@ -21,11 +21,11 @@ export async function transferVote(localMember: LocalMember): Promise<void> {
   if (localMember.server.mode !== 'raft') return;
   const { name } = localMember.identity;
   const { database } = localMember;
-  const others = (await database.ready()).members.filter((other) => other.name !== name);
+  const others = (await database.waitForContents()).members.filter((other) => other.name !== name);
   const responsiveFlags = await Promise.all(others.map((other) => localMember.isResponsive(other, PROBE_TIMEOUT_MS)));
   if (!responsiveFlags.includes(true)) throw new DaemonApiError(500, NO_VOTERS_MESSAGE);
   let previousHeartbeat = 0;
-  await database.change((contents) => {
+  await database.transactOnContents((contents) => {
     previousHeartbeat = localMember.getOwnRow(contents).lastHeartbeat;
     return [updateMember(name, { leaving: true })];
   });
@@ -38,7 +38,7 @@ export async function transferVote(localMember: LocalMember): Promise<void> {
     );
   } catch (error) {
     await database
-      .change(() => [updateMember(name, { leaving: false })])
+      .transactOnContents(() => [updateMember(name, { leaving: false })])
       .catch((failure: unknown) =>
         writeDaemonLog(`remove: ${name} is still marked as leaving: ${describeThrownValue(failure)}`),
       );
@@ -54,11 +54,11 @@ const NO_VOTERS_MESSAGE = 'Found no voters to transfer leadership to';
  *   newer one together with the new roles
  */
 function isVoteTransferred({ members }: ClusterContents, name: string, previousHeartbeat: number): boolean {
-  const stayingMembers = members.filter((other) => other.name !== name && !other.leaving);
+  const stayingMembers = members.filter((other) => other.name !== name && !other.isLeaving);
   const hasLeaderReassigned = members.some((other) => other.name === name && other.lastHeartbeat !== previousHeartbeat);
   const hasRemainingVoter = stayingMembers.some(({ role }) => role === 'voter');
   const areVotesAsAssigned = stayingMembers.every(
-    ({ role: actualRole, assignment: assignedRole }) => (actualRole === 'voter') === (assignedRole === 'voter'),
+    ({ role: actualRole, assignedRole }) => (actualRole === 'voter') === (assignedRole === 'voter'),
   );
   return hasLeaderReassigned && hasRemainingVoter && areVotesAsAssigned;
 }
@@ -73,7 +73,7 @@ function isVoteTransferred({ members }: ClusterContents, name: string, previousH
  * @returns whether this node has left
  */
 export async function removeMember(localMember: LocalMember, name: string, force: boolean): Promise<boolean> {
-  const contents = await localMember.database.ready();
+  const contents = await localMember.database.waitForContents();
   if (localMember.wasRemovedByForce) {
     if (name !== localMember.identity.name) throw createForciblyRemovedError(localMember.identity.name);
     await localMember.leave();
@@ -103,7 +103,7 @@ export async function removeMember(localMember: LocalMember, name: string, force
   } catch (error) {
     if (!force) throw new DaemonApiError(500, describeThrownValue(error));
     writeDaemonLog(`remove: ${name} by force: ${describeThrownValue(error)}`);
-    await localMember.database.change(() => [deleteMember(name)]);
+    await localMember.database.transactOnContents(() => [deleteMember(name)]);
     if (target.role === 'voter' && localMember.server.mode === 'raft')
       await localMember.server.kickMember(target.address);
   }

@@ -13,7 +13,7 @@ const RENEW_BEFORE_EXPIRY_DAYS = 10;
  */
 export function renewCertificates(member: NodeMember): void {
   renewAuthority(member)
-    .then(() => member.renew(RENEW_BEFORE_EXPIRY_DAYS))
+    .then(() => member.renewCertificates(RENEW_BEFORE_EXPIRY_DAYS))
     .catch((error: unknown) => writeDaemonLog(`renewal: ${describeThrownValue(error)}`));
 }
 
@@ -47,7 +47,7 @@ export function getMsUntilRenewal(now: Date, randomFraction: number): number {
  * soon. The members notice the new CA in the database, and reissue their certificates.
  */
 async function renewAuthority(member: NodeMember): Promise<void> {
-  const databaseContents = await member.database.ready();
+  const databaseContents = await member.database.waitForContents();
   const isGeneratedCa = databaseContents.config.get(configKey.caAutoRenew) === 'yes';
   if (
     !member.database.isLeader ||
@@ -55,5 +55,5 @@ async function renewAuthority(member: NodeMember): Promise<void> {
     !expiresWithinDays(getClusterAuthority(databaseContents).certificate, RENEW_BEFORE_EXPIRY_DAYS)
   )
     return;
-  await member.database.change(() => replaceAuthority(createCertificateAuthority(), /* autoRenew */ true));
+  await member.database.transactOnContents(() => replaceAuthority(createCertificateAuthority(), /* autoRenew */ true));
 }

@@ -11,19 +11,27 @@ import * as supervisor from './supervisor.ts';
 export async function resetNode(paths: MicroOvnPaths, keepsBackup: boolean): Promise<void> {
   await supervisor.stop(...supervisor.allUnits);
   if (keepsBackup) {
-    const backupFolder = join(paths.common, `backup_${Math.floor(Date.now() / 1000)}`);
+    const backupFolder = join(paths.commonDir, `backup_${Math.floor(Date.now() / 1000)}`);
     mkdirSync(backupFolder, { recursive: true, mode: 0o700 });
-    for (const folder of [paths.data, paths.logs])
-      if (existsSync(folder)) renameSync(folder, join(backupFolder, folder === paths.data ? 'data' : 'logs'));
-  } else rmSync(paths.data, { recursive: true, force: true });
-  for (const entry of existsSync(paths.state) ? readdirSync(paths.state) : [])
-    if (join(paths.state, entry) !== paths.control) rmSync(join(paths.state, entry), { recursive: true, force: true });
+    for (const folder of [paths.dataDir, paths.logDir])
+      if (existsSync(folder)) renameSync(folder, join(backupFolder, folder === paths.dataDir ? 'data' : 'logs'));
+  } else rmSync(paths.dataDir, { recursive: true, force: true });
+  for (const entry of existsSync(paths.stateDir) ? readdirSync(paths.stateDir) : [])
+    if (join(paths.stateDir, entry) !== paths.controlSocket)
+      rmSync(join(paths.stateDir, entry), { recursive: true, force: true });
   makeFolders(paths);
 }
 
 /** Creates the folders that the programs need. */
 export function makeFolders(paths: MicroOvnPaths): void {
-  mkdirSync(paths.state, { recursive: true, mode: 0o711 });
-  for (const folder of [paths.data, paths.logs, paths.databaseRun, paths.ovnRun, paths.switchRun, paths.switchData])
+  mkdirSync(paths.stateDir, { recursive: true, mode: 0o711 });
+  for (const folder of [
+    paths.dataDir,
+    paths.logDir,
+    paths.databaseRunDir,
+    paths.ovnRunDir,
+    paths.switchRunDir,
+    paths.switchDatabaseDir,
+  ])
     mkdirSync(folder, { recursive: true, mode: 0o700 });
 }

@@ -10,7 +10,7 @@ export interface RestInput {
   readonly body: unknown;
   readonly request: IncomingMessage;
   /** Runs `work` after the response was sent. */
-  afterwards(work: () => void): void;
+  afterResponse(work: () => void): void;
 }
 
 export type RestHandler = (input: RestInput) => Promise<unknown>;
@@ -67,7 +67,7 @@ async function handleRequest(
       query: Object.fromEntries(url.searchParams),
       body,
       request,
-      afterwards: (work) => response.once('close', work),
+      afterResponse: (work) => response.once('close', work),
     });
     sendJson(response, 200, value ?? null);
   } catch (error) {

@@ -30,7 +30,7 @@ export class RoleKeeper {
       const { database, server } = this.member;
       if (!database.usesLocalServer && server.mode === 'raft')
         void server.isConnected().then((isConnected) => {
-          if (isConnected && !this.#isStopped) database.reselect();
+          if (isConnected && !this.#isStopped) database.reselectServer();
         });
     }, POLL_INTERVAL_MS);
     this.#pollTimer.unref();
@@ -52,13 +52,13 @@ export class RoleKeeper {
     this.#isReconciling = true;
     while (this.#isReconcileRequested && !this.#isStopped) {
       this.#isReconcileRequested = false;
-      const snapshot = this.member.database.snapshot;
+      const snapshot = this.member.database.contents;
       const ownRecord = snapshot?.members.find(({ name }) => name === this.member.identity.name);
-      if (snapshot === null || ownRecord === undefined || ownRecord.assignment === null) continue;
+      if (snapshot === null || ownRecord === undefined || ownRecord.assignedRole === null) continue;
       try {
-        await this.#applyRole(ownRecord.assignment, ownRecord, snapshot);
+        await this.#applyRole(ownRecord.assignedRole, ownRecord, snapshot);
       } catch (error) {
-        writeDaemonLog(`role: ${ownRecord.assignment}: ${describeThrownValue(error)}`);
+        writeDaemonLog(`role: ${ownRecord.assignedRole}: ${describeThrownValue(error)}`);
         this.#scheduleRetry();
       }
     }
@@ -77,22 +77,22 @@ export class RoleKeeper {
           if (voterAddresses.length === 0) return;
           writeDaemonLog(`role: becomes a voter beside ${voterAddresses.join(', ')}`);
           await server.join(ownRecord.address, voterAddresses);
-          database.reselect();
+          database.reselectServer();
         }
         break;
       }
       case 'stand-by':
         if (server.mode === 'raft') await this.#giveUpVote();
-        if (voterAddresses.length > 0) await server.relay(voterAddresses);
+        if (voterAddresses.length > 0) await server.runAsRelay(voterAddresses);
         break;
       case 'spare':
         if (server.mode === 'raft') await this.#giveUpVote();
-        else if (server.mode === 'relay') await server.stop();
+        else if (server.mode === 'relay') await server.stopAndDeleteReplica();
         break;
     }
     if (ownRecord.role !== role) {
       writeDaemonLog(`role: is ${role} now`);
-      await database.change(() => [updateMember(ownRecord.name, { role })]);
+      await database.transactOnContents(() => [updateMember(ownRecord.name, { role })]);
     }
   }
 
@@ -109,9 +109,9 @@ export class RoleKeeper {
       await server.leave();
     } catch (error) {
       writeDaemonLog(`role: its server was removed already: ${describeThrownValue(error)}`);
-      await server.stop();
+      await server.stopAndDeleteReplica();
     }
-    database.reselect();
+    database.reselectServer();
   }
 
   #scheduleRetry(): void {

@@ -52,8 +52,8 @@ export async function waitForServerState(socketPath: string, database: string, s
 
 /** The paths of an ovsdb-server's sockets. */
 export interface ServerSockets {
-  readonly control: string;
-  readonly socket: string;
+  readonly controlSocket: string;
+  readonly clientSocket: string;
 }
 
 /** The timeout for the election of another leader. */
@@ -65,17 +65,17 @@ const STEP_DOWN_TIMEOUT_MS = 2000;
  * repeat the request only after an election timer of 16 s (ovsdb/raft.c, raft_leave).
  */
 export async function leaveRaft(
-  { control, socket }: ServerSockets,
+  { controlSocket, clientSocket }: ServerSockets,
   database: string,
   timeoutMs: number,
 ): Promise<void> {
-  if (parseLeader(await unixctl(control, 'cluster/status', [database])) === 'self') {
-    await stepDown(control, database).catch((error: unknown) =>
+  if (parseLeader(await unixctl(controlSocket, 'cluster/status', [database])) === 'self') {
+    await stepDown(controlSocket, database).catch((error: unknown) =>
       writeDaemonLog(`${database}: ${describeThrownValue(error)}`),
     );
   }
-  await unixctl(control, 'cluster/leave', [database]);
-  await waitForServerState(socket, database, 'gone', timeoutMs);
+  await unixctl(controlSocket, 'cluster/leave', [database]);
+  await waitForServerState(clientSocket, database, 'gone', timeoutMs);
 }
 
 /**

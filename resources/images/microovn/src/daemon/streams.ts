@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectSecurely, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { JsonRpcSession, type Json, type TextStream, type Timers } from '../../../../../shared/ovsdb/session.ts';
-import { fingerprint, type KeyPair } from './x509.ts';
+import { computeFingerprint, type KeyPair } from './x509.ts';
 
 /** The timers that JSON-RPC sessions use, backed by `setTimeout`. */
 export const nodeTimers: Timers = {
@@ -40,7 +40,7 @@ export function connectUnix(path: string, timeoutMs: number): Promise<Socket> {
 export interface PinnedCertificates {
   /** SHA-256 of the certificate that the other side must have. */
   readonly fingerprint: string;
-  readonly client: KeyPair;
+  readonly clientKeyPair: KeyPair;
 }
 
 /** TLS contexts are cached, because loading a key takes about as long as a handshake. */
@@ -56,16 +56,16 @@ export async function connectPinned(
   pinned: PinnedCertificates,
   timeoutMs: number,
 ): Promise<TLSSocket> {
-  const { key, certificate } = pinned.client;
+  const { key, certificate } = pinned.clientKeyPair;
   // Without `ca`, Node would load all public authorities, although only the fingerprint counts.
   const secureContext =
-    secureContextCache.get(pinned.client) ?? createSecureContext({ key, cert: certificate, ca: [] });
-  secureContextCache.set(pinned.client, secureContext);
+    secureContextCache.get(pinned.clientKeyPair) ?? createSecureContext({ key, cert: certificate, ca: [] });
+  secureContextCache.set(pinned.clientKeyPair, secureContext);
   const socket = connectSecurely({ host, port, secureContext, rejectUnauthorized: false });
   socket.setNoDelay(true);
   await waitUntilConnected(socket, 'secureConnect', timeoutMs);
   const peerCertificate = socket.getPeerX509Certificate();
-  if (peerCertificate === undefined || fingerprint(peerCertificate) !== pinned.fingerprint) {
+  if (peerCertificate === undefined || computeFingerprint(peerCertificate) !== pinned.fingerprint) {
     socket.destroy();
     throw new Error(`${host}:${port} does not show the certificate of the cluster`);
   }

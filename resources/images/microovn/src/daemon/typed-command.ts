@@ -20,7 +20,11 @@ export async function runTypedCommand(request: IncomingMessage, response: Server
     const argv = (await readBody(request)).split('\0').slice(0, -1);
     const out = (text: string) => void (stdout += text);
     const err = (text: string) => void (stderr += text);
-    exitCode = await dispatch(microOvnRootCommand, argv, { ...createProcessEnvironment(), out, err });
+    exitCode = await dispatch(microOvnRootCommand, argv, {
+      ...createProcessEnvironment(),
+      print: out,
+      printError: err,
+    });
   } catch (error) {
     stderr += `Error: ${describeThrownValue(error)}\n`;
   }

@@ -8,7 +8,7 @@ import {
   findCaProblem,
   listCertificateDnsNames,
   getCertificateExpiry,
-  fingerprint,
+  computeFingerprint,
   isIssuedBy,
   issueCertificate,
 } from './x509.ts';
@@ -26,7 +26,7 @@ const ca = issueCertificate({
     ['OU', 'MicroOVN CA'],
     ['CN', 'MicroOVN CA'],
   ],
-  days: 3650,
+  validityDays: 3650,
   isCa: true,
 });
 
@@ -37,7 +37,7 @@ test('creates a CA and a signed certificate that openssl accepts', () => {
       ['OU', 'ovnnb'],
       ['CN', 'node-1'],
     ],
-    days: 730,
+    validityDays: 730,
     issuer: ca,
   });
   writeFileSync(join(folder, 'ca.pem'), ca.certificate);
@@ -56,7 +56,7 @@ test('creates a CA and a signed certificate that openssl accepts', () => {
 test('reads the same names and fingerprint as openssl', () => {
   const server = issueCertificate({
     subject: [['CN', 'node-1']],
-    days: 60_000,
+    validityDays: 60_000,
     alternativeNames: ['node-1', '172.28.31.11'],
   });
   writeFileSync(join(folder, 'server.pem'), server.certificate);
@@ -65,7 +65,7 @@ test('reads the same names and fingerprint as openssl', () => {
   expect(read.subjectAltName).toBe('DNS:node-1, IP Address:172.28.31.11');
   expect(getCertificateExpiry(server.certificate).getUTCFullYear()).toBeGreaterThan(2100);
   const printed = openssl('x509', '-noout', '-fingerprint', '-sha256', '-in', 'server.pem');
-  expect(printed.trim().split('=')[1]?.replaceAll(':', '').toLowerCase()).toBe(fingerprint(server.certificate));
+  expect(printed.trim().split('=')[1]?.replaceAll(':', '').toLowerCase()).toBe(computeFingerprint(server.certificate));
 });
 
 test.each(['rsa:2048', 'ed25519'])("signs with a user's CA of type %s", (type) => {
@@ -81,7 +81,7 @@ test.each(['rsa:2048', 'ed25519'])("signs with a user's CA of type %s", (type) =
     certificate: openssl('x509', '-in', 'user.pem'),
     key: openssl('pkey', '-in', 'user.key'),
   };
-  const leaf = issueCertificate({ subject: [['CN', 'n']], days: 10, issuer: user });
+  const leaf = issueCertificate({ subject: [['CN', 'n']], validityDays: 10, issuer: user });
   writeFileSync(join(folder, 'by-user.pem'), leaf.certificate);
   expect(openssl('verify', '-CAfile', 'user.pem', 'by-user.pem')).toBe('by-user.pem: OK\n');
   expect(isIssuedBy(leaf.certificate, user.certificate)).toBe(true);
@@ -89,7 +89,7 @@ test.each(['rsa:2048', 'ed25519'])("signs with a user's CA of type %s", (type) =
 });
 
 test('returns the reason why a pair cannot be a CA', () => {
-  const leaf = issueCertificate({ subject: [['CN', 'n']], days: 10, issuer: ca });
+  const leaf = issueCertificate({ subject: [['CN', 'n']], validityDays: 10, issuer: ca });
   const other = generateKeyPairSync('ec', { namedCurve: 'P-384' }).privateKey;
   expect(findCaProblem(ca)).toBeNull();
   expect(findCaProblem(leaf)).toMatch(/not a CA/);

@@ -22,7 +22,7 @@ export interface KeyPair {
 
 export interface CertificateRequest {
   readonly subject: DistinguishedName;
-  readonly days: number;
+  readonly validityDays: number;
   /**
    * Whether the certificate can sign certificates. If not, it is valid both for a TLS server and for a TLS client,
    * because every OVN daemon is both.
@@ -33,7 +33,7 @@ export interface CertificateRequest {
   /** The CA that signs it. Default: self-signed. */
   readonly issuer?: KeyPair;
   /** Default: now. */
-  readonly from?: Date;
+  readonly validFrom?: Date;
 }
 
 const BASIC_CONSTRAINTS_OID = '2.5.29.19';
@@ -54,28 +54,32 @@ const attributeOids = { O: '2.5.4.10', OU: '2.5.4.11', CN: '2.5.4.3' } as const;
 export function issueCertificate(request: CertificateRequest): KeyPair {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const subject = encodeName(request.subject);
-  const { signer, issuerName } =
-    request.issuer === undefined ? { signer: privateKey, issuerName: subject } : loadIssuer(request.issuer);
-  const validFrom = request.from ?? new Date();
-  const algorithm = getSignatureAlgorithm(signer);
+  const { signingKey, issuerName } =
+    request.issuer === undefined ? { signingKey: privateKey, issuerName: subject } : loadIssuer(request.issuer);
+  const validFrom = request.validFrom ?? new Date();
+  const algorithm = getSignatureAlgorithm(signingKey);
   const body = derSequence(
     // The version (2 means X.509 v3), then the serial number.
     der(derTag.explicit(0), derUnsigned(Buffer.from([2]))),
     derUnsigned(randomBytes(16)),
     algorithm.identifier,
     issuerName,
-    derSequence(derTime(validFrom), derTime(new Date(validFrom.getTime() + request.days * 86_400_000))),
+    derSequence(derTime(validFrom), derTime(new Date(validFrom.getTime() + request.validityDays * 86_400_000))),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
     // The extensions are the field with tag 3.
     der(derTag.explicit(3), derSequence(...encodeExtensions(request))),
   );
-  const signedCertificate = derSequence(body, algorithm.identifier, derBitString(sign(algorithm.digest, body, signer)));
+  const signedCertificate = derSequence(
+    body,
+    algorithm.identifier,
+    derBitString(sign(algorithm.digest, body, signingKey)),
+  );
   return { certificate: toPem(signedCertificate), key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() };
 }
 
 interface Issuer {
-  readonly signer: KeyObject;
+  readonly signingKey: KeyObject;
   readonly issuerName: Uint8Array;
 }
 
@@ -87,7 +91,7 @@ const issuerCache = new WeakMap<KeyPair, Issuer>();
 
 function loadIssuer(pair: KeyPair): Issuer {
   const issuer = issuerCache.get(pair) ?? {
-    signer: createPrivateKey(pair.key),
+    signingKey: createPrivateKey(pair.key),
     issuerName: readEncodedSubject(pair.certificate),
   };
   issuerCache.set(pair, issuer);
@@ -182,9 +186,9 @@ function toPem(bytes: Uint8Array): string {
 const fingerprintCache = new Map<string, string>();
 
 /** SHA-256 over the certificate, 64 lower-case hex digits. */
-export function fingerprint(certificate: string | X509Certificate): string {
+export function computeFingerprint(certificate: string | X509Certificate): string {
   if (typeof certificate !== 'string') return certificate.fingerprint256.replaceAll(':', '').toLowerCase();
-  const digest = fingerprintCache.get(certificate) ?? fingerprint(new X509Certificate(certificate));
+  const digest = fingerprintCache.get(certificate) ?? computeFingerprint(new X509Certificate(certificate));
   fingerprintCache.set(certificate, digest);
   return digest;
 }

@@ -15,12 +15,12 @@ const CA_TIMEOUT_SECONDS = 120;
 /** The command `microovn certificates`, which lists and renews the TLS certificates that OVN uses. */
 export const certificatesCommand: MicroOvnCommand = {
   name: 'certificates',
-  short: 'Show and renew the certificates OVN uses',
-  commands: [
+  summary: 'Show and renew the certificates OVN uses',
+  subcommands: [
     {
       name: 'list',
-      short: 'List the certificates of this member',
-      args: exactArgs(0),
+      summary: 'List the certificates of this member',
+      argumentRule: exactArgs(0),
       flags: [
         { name: 'format', shorthand: 'f', kind: 'text', usage: 'Output `FORMAT`: text or json', defaultValue: 'text' },
       ],
@@ -28,23 +28,23 @@ export const certificatesCommand: MicroOvnCommand = {
     },
     {
       name: 'regenerate-ca',
-      short: 'Generate a new CA and reissue all certificates in the cluster',
-      args: exactArgs(0),
-      run: async ({ daemon, out }) => {
-        out(formatCaResult(await daemon.call('PUT /1.0/ca', { body: null, timeout: CA_TIMEOUT_SECONDS })));
+      summary: 'Generate a new CA and reissue all certificates in the cluster',
+      argumentRule: exactArgs(0),
+      run: async ({ daemon, print }) => {
+        print(formatCaResult(await daemon.call('PUT /1.0/ca', { body: null, timeoutSeconds: CA_TIMEOUT_SECONDS })));
       },
     },
     {
       name: 'reissue',
-      usage: 'CERTIFICATE',
-      short: `Reissue a certificate of this member: ${CERTIFICATE_NAMES.join(', ')} or all`,
-      args: oneArgOf([...CERTIFICATE_NAMES, 'all']),
+      argumentNames: 'CERTIFICATE',
+      summary: `Reissue a certificate of this member: ${CERTIFICATE_NAMES.join(', ')} or all`,
+      argumentRule: oneArgOf([...CERTIFICATE_NAMES, 'all']),
       run: reissueCertificate,
     },
     {
       name: 'set-ca',
-      short: 'Use your own CA and reissue all certificates in the cluster',
-      args: exactArgs(0),
+      summary: 'Use your own CA and reissue all certificates in the cluster',
+      argumentRule: exactArgs(0),
       flags: [
         { name: 'cert', kind: 'text', usage: 'Certificate of the CA, PEM `FILE`' },
         { name: 'combined', kind: 'bool', usage: 'Read certificate and private key from stdin' },
@@ -52,25 +52,25 @@ export const certificatesCommand: MicroOvnCommand = {
       ],
       run: async (invocation) => {
         const body = await readAuthorityFromFlags(invocation);
-        invocation.out(
-          formatCaResult(await invocation.daemon.call('PUT /1.0/ca', { body, timeout: CA_TIMEOUT_SECONDS })),
+        invocation.print(
+          formatCaResult(await invocation.daemon.call('PUT /1.0/ca', { body, timeoutSeconds: CA_TIMEOUT_SECONDS })),
         );
       },
     },
   ],
 };
 
-async function listCertificates({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
+async function listCertificates({ daemon, flags, print }: MicroOvnInvocation): Promise<void> {
   const format = flags.text('format');
   if (format !== 'text' && format !== 'json') throw new CommandError(`unknown output format specified: ${format}`);
   const memberCertificates = await daemon.call('GET /1.0/certificates');
-  out(format === 'json' ? formatCertificatesJson(memberCertificates) : formatCertificatesText(memberCertificates));
+  print(format === 'json' ? formatCertificatesJson(memberCertificates) : formatCertificatesText(memberCertificates));
 }
 
-async function reissueCertificate({ daemon, args, out }: MicroOvnInvocation): Promise<void> {
+async function reissueCertificate({ daemon, args, print }: MicroOvnInvocation): Promise<void> {
   const name = CERTIFICATE_NAMES.find((candidate) => candidate === args[0]) ?? 'all';
   try {
-    out(formatReissueResult(await daemon.call('PUT /1.0/certificates/:name', { params: { name } })));
+    print(formatReissueResult(await daemon.call('PUT /1.0/certificates/:name', { params: { name } })));
   } catch (thrown) {
     const wasRefused = thrown instanceof DaemonError && thrown.status === 400;
     throw prefixCommandError(
@@ -84,14 +84,14 @@ async function reissueCertificate({ daemon, args, out }: MicroOvnInvocation): Pr
  * Reads the user's CA (certificate authority) for `set-ca`, in one of two forms: from stdin with `--combined`, or from
  * the files of `--cert` and `--key`.
  */
-async function readAuthorityFromFlags({ flags, readAll }: MicroOvnInvocation): Promise<CertificateAuthority> {
+async function readAuthorityFromFlags({ flags, readAllStdin }: MicroOvnInvocation): Promise<CertificateAuthority> {
   const [certificateFile, keyFile] = [flags.text('cert'), flags.text('key')];
   const hasFileFlag = certificateFile !== '' || keyFile !== '';
   const usesBothOrNeither = flags.bool('combined') === hasFileFlag;
   if (usesBothOrNeither) {
     throw new CommandError('you must use --combined xor (--key and --cert)');
   }
-  if (flags.bool('combined')) return splitPem(await readAll());
+  if (flags.bool('combined')) return splitPem(await readAllStdin());
   if (certificateFile === '' || keyFile === '')
     throw new CommandError('you must use either both or none of --key and --cert');
   return readAuthority(certificateFile, keyFile);

@@ -14,15 +14,15 @@ export const CONTROL_TIMEOUT_SECONDS = 300;
 /** The command `microovn cluster`, which forms a cluster and adds, lists and removes its members. */
 export const clusterCommand: MicroOvnCommand = {
   name: 'cluster',
-  short: 'Form, show and change the cluster',
-  args: noSubcommand,
+  summary: 'Form, show and change the cluster',
+  argumentRule: noSubcommand,
   run: 'usage',
-  commands: [
+  subcommands: [
     {
       name: 'add',
-      usage: 'NAME',
-      short: 'Generate a join token for a new member',
-      args: exactArgs(1),
+      argumentNames: 'NAME',
+      summary: 'Generate a join token for a new member',
+      argumentRule: exactArgs(1),
       flags: [
         {
           name: 'timeout',
@@ -35,20 +35,20 @@ export const clusterCommand: MicroOvnCommand = {
     },
     {
       name: 'bootstrap',
-      short: 'Form a new cluster with this node as its first member',
-      args: exactArgs(0),
+      summary: 'Form a new cluster with this node as its first member',
+      argumentRule: exactArgs(0),
       run: runBootstrap,
     },
     {
       name: 'join',
-      usage: 'TOKEN',
-      short: 'Join a cluster with a token from one of its members',
-      args: exactArgs(1),
+      argumentNames: 'TOKEN',
+      summary: 'Join a cluster with a token from one of its members',
+      argumentRule: exactArgs(1),
       run: runJoin,
     },
     {
       name: 'list',
-      short: 'List the members of the cluster',
+      summary: 'List the members of the cluster',
       flags: [
         {
           name: 'format',
@@ -62,9 +62,9 @@ export const clusterCommand: MicroOvnCommand = {
     },
     {
       name: 'remove',
-      usage: 'NAME',
-      short: 'Remove a member from the cluster',
-      args: exactArgs(1),
+      argumentNames: 'NAME',
+      summary: 'Remove a member from the cluster',
+      argumentRule: exactArgs(1),
       flags: [
         { name: 'force', shorthand: 'f', kind: 'bool', usage: 'Remove the records of a member that does not answer' },
       ],
@@ -72,9 +72,9 @@ export const clusterCommand: MicroOvnCommand = {
     },
     {
       name: 'sql',
-      usage: 'QUERY',
-      short: 'Not available: this cluster database does not support SQL',
-      raw: true,
+      argumentNames: 'QUERY',
+      summary: 'Not available: this cluster database does not support SQL',
+      skipsFlagParsing: true,
       run: runSql,
     },
   ],
@@ -82,16 +82,16 @@ export const clusterCommand: MicroOvnCommand = {
 
 async function runBootstrap({ daemon, ...environment }: MicroOvnInvocation): Promise<void> {
   const body = { action: 'bootstrap', name: environment.hostName(), address: getOwnAddress(environment) } as const;
-  await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
+  await daemon.call('POST /core/control', { body, timeoutSeconds: CONTROL_TIMEOUT_SECONDS });
 }
 
 async function runJoin({ daemon, args: [token = ''], ...environment }: MicroOvnInvocation): Promise<void> {
   const body = { action: 'join', name: environment.hostName(), address: getOwnAddress(environment), token } as const;
-  await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT_SECONDS });
+  await daemon.call('POST /core/control', { body, timeoutSeconds: CONTROL_TIMEOUT_SECONDS });
 }
 
-async function runAdd({ daemon, args: [name = ''], flags, out }: MicroOvnInvocation): Promise<void> {
-  out(`${await issueToken(daemon, name, flags.number('timeout'))}\n`);
+async function runAdd({ daemon, args: [name = ''], flags, print }: MicroOvnInvocation): Promise<void> {
+  print(`${await issueToken(daemon, name, flags.number('timeout'))}\n`);
 }
 
 /**
@@ -117,15 +117,15 @@ export async function issueToken(
 async function runRemove({ daemon, args: [name = ''], flags }: MicroOvnInvocation): Promise<void> {
   const query = flags.bool('force') ? { force: 'true' as const } : {};
   // A leaving member first leaves its databases, which takes up to 30 s for each.
-  await daemon.call('DELETE /core/1.0/cluster/:name', { params: { name }, query, timeout: 120 });
+  await daemon.call('DELETE /core/1.0/cluster/:name', { params: { name }, query, timeoutSeconds: 120 });
 }
 
-async function runList({ daemon, flags, out }: MicroOvnInvocation): Promise<void> {
+async function runList({ daemon, flags, print }: MicroOvnInvocation): Promise<void> {
   const format = flags.text('format');
   const formatMembers = FORMATTERS.get(format);
   if (formatMembers === undefined) throw new CommandError(`Invalid format ${goQuote(format)}`);
   // The daemon waits for each member that does not respond.
-  out(formatMembers(await daemon.call('GET /core/1.0/cluster', { timeout: 300 })));
+  print(formatMembers(await daemon.call('GET /core/1.0/cluster', { timeoutSeconds: 300 })));
 }
 
 const FORMATTERS: ReadonlyMap<string, (members: readonly ClusterMember[]) => string> = new Map([

@@ -5,44 +5,44 @@ import { prefixCommandError } from '../command-error.ts';
 /** The command `microovn config`, which reads and changes the options of the cluster. */
 export const configCommand: MicroOvnCommand = {
   name: 'config',
-  short: 'Show and change the options of the cluster',
-  commands: [
+  summary: 'Show and change the options of the cluster',
+  subcommands: [
     {
       name: 'delete',
-      usage: 'KEY',
-      short: 'Unset an option',
-      args: exactArgs(1),
-      run: async ({ daemon, args: [key = ''], out }) => {
+      argumentNames: 'KEY',
+      summary: 'Unset an option',
+      argumentRule: exactArgs(1),
+      run: async ({ daemon, args: [key = ''], print }) => {
         await withErrorPrefix('delete', key, () => daemon.call('DELETE /1.0/config', { query: { key } }));
-        out(`Successfully deleted config option '${key}'\n`);
+        print(`Successfully deleted config option '${key}'\n`);
       },
     },
     {
       name: 'get',
-      usage: 'KEY',
-      short: 'Print the value of an option; nothing when it is not set',
-      args: exactArgs(1),
-      run: async ({ daemon, args: [key = ''], out }) => {
+      argumentNames: 'KEY',
+      summary: 'Print the value of an option; nothing when it is not set',
+      argumentRule: exactArgs(1),
+      run: async ({ daemon, args: [key = ''], print }) => {
         const { value } = await withErrorPrefix('get', key, () => daemon.call('GET /1.0/config', { query: { key } }));
-        if (value !== null) out(`${value}\n`);
+        if (value !== null) print(`${value}\n`);
       },
     },
     {
       name: 'list',
-      short: 'List the available options',
-      args: exactArgs(0),
-      run: async ({ out }: MicroOvnInvocation) => {
-        out(`Available options:\n${CONFIG_KEYS.join('\n')}\n`);
+      summary: 'List the available options',
+      argumentRule: exactArgs(0),
+      run: async ({ print }: MicroOvnInvocation) => {
+        print(`Available options:\n${CONFIG_KEYS.join('\n')}\n`);
       },
     },
     {
       name: 'set',
-      usage: 'KEY VALUE',
-      short: 'Set an option',
-      args: exactArgs(2),
-      run: async ({ daemon, args: [key = '', value = ''], out }) => {
+      argumentNames: 'KEY VALUE',
+      summary: 'Set an option',
+      argumentRule: exactArgs(2),
+      run: async ({ daemon, args: [key = '', value = ''], print }) => {
         await withErrorPrefix('set', key, () => daemon.call('PUT /1.0/config', { body: { key, value } }));
-        out(`Successfully set config option '${key}'\n`);
+        print(`Successfully set config option '${key}'\n`);
       },
     },
   ],

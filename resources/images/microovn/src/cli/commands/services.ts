@@ -14,9 +14,9 @@ const NODE_FLAG: Flag = { name: 'node', kind: 'text', usage: '`NAME` of the targ
 /** The command `microovn enable SERVICE`, which starts an OVN service on a member. */
 export const enableCommand: MicroOvnCommand = {
   name: 'enable',
-  usage: 'SERVICE',
-  short: 'Start a service on a member: bgp, central, chassis or switch',
-  args: oneArgOf(SERVICE_NAMES),
+  argumentNames: 'SERVICE',
+  summary: 'Start a service on a member: bgp, central, chassis or switch',
+  argumentRule: oneArgOf(SERVICE_NAMES),
   flags: [
     { name: 'config', kind: 'list', usage: 'A `key=value` for the service; may be repeated' },
     { name: 'manual-bgpd-config', kind: 'bool', usage: 'Do not configure the BGP daemon automatically' },
@@ -26,7 +26,7 @@ export const enableCommand: MicroOvnCommand = {
     const { service, flags } = parseInvocation(invocation);
     checkConfig(service, flags.list('config'));
     await changeService(invocation, 'enable', (daemon, name, targetQuery) =>
-      daemon.call('PUT /1.0/service/:name', { params: { name }, query: targetQuery, timeout: TIMEOUT_SECONDS }),
+      daemon.call('PUT /1.0/service/:name', { params: { name }, query: targetQuery, timeoutSeconds: TIMEOUT_SECONDS }),
     );
   },
 };
@@ -34,9 +34,9 @@ export const enableCommand: MicroOvnCommand = {
 /** The command `microovn disable SERVICE`, which stops an OVN service on a member. */
 export const disableCommand: MicroOvnCommand = {
   name: 'disable',
-  usage: 'SERVICE',
-  short: 'Stop a service on a member: bgp, central, chassis or switch',
-  args: oneArgOf(SERVICE_NAMES),
+  argumentNames: 'SERVICE',
+  summary: 'Stop a service on a member: bgp, central, chassis or switch',
+  argumentRule: oneArgOf(SERVICE_NAMES),
   flags: [
     {
       name: 'allow-disable-last-central',
@@ -52,7 +52,7 @@ export const disableCommand: MicroOvnCommand = {
         query: invocation.flags.bool('allow-disable-last-central')
           ? { ...targetQuery, allowDisableLastCentral: 'true' }
           : targetQuery,
-        timeout: TIMEOUT_SECONDS,
+        timeoutSeconds: TIMEOUT_SECONDS,
       }),
     ),
 };
@@ -76,7 +76,7 @@ async function changeService(
   sendRequest: SendServiceRequest,
 ): Promise<void> {
   const { service, flags } = parseInvocation(invocation);
-  const { out, err, now, daemon } = invocation;
+  const { print, printError, now, daemon } = invocation;
   const targetMember = flags.text('node');
   let result: ServiceChange;
   try {
@@ -86,10 +86,11 @@ async function changeService(
     if (!(thrown instanceof CommandError)) throw thrown;
     throw prefixCommandError(new CommandError(`'${thrown.message}'`), `failed to ${verb} service '${service}': `);
   }
-  out(`Service ${service} ${verb}d\n`);
+  print(`Service ${service} ${verb}d\n`);
   const isVerbose = flags.bool('verbose');
-  if (isVerbose) out(`New Environment: ${result.environmentGenerated ? 'Generated' : 'Not Generated'}\n\n`);
-  for (const warning of listCentralWarnings(result.centrals, isVerbose)) err(`${formatGoLogPrefix(now())}${warning}\n`);
+  if (isVerbose) print(`New Environment: ${result.environmentGenerated ? 'Generated' : 'Not Generated'}\n\n`);
+  for (const warning of listCentralWarnings(result.centrals, isVerbose))
+    printError(`${formatGoLogPrefix(now())}${warning}\n`);
 }
 
 const BGP_ERROR_MESSAGES = {

@@ -12,22 +12,22 @@ const DATABASE_TITLES = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
  */
 export const microOvnStatusCommand: MicroOvnCommand = {
   name: 'status',
-  short: 'Show members, their services and the OVN databases',
-  run: async ({ daemon, out, now }) => {
+  summary: 'Show members, their services and the OVN databases',
+  run: async ({ daemon, print, now }) => {
     let members: readonly MemberServices[];
     try {
       members = await daemon.call('GET /1.0/services');
     } catch (thrown) {
       throw prefixCommandError(thrown, 'failed listing services: ');
     }
-    out(`MicroOVN deployment summary:\n${formatMembers(members)}OVN Database summary:\n`);
+    print(`MicroOVN deployment summary:\n${formatMembers(members)}OVN Database summary:\n`);
     // The requests run in parallel, and their texts are printed in this order.
     const summaries = [
       describeDatabase(daemon, 'nb'),
       describeDatabase(daemon, 'sb'),
       describeExpiredCertificates(daemon, now().getTime()),
     ];
-    for (const summary of summaries) out(await summary);
+    for (const summary of summaries) print(await summary);
   },
 };
 

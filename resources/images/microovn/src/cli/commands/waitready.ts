@@ -7,7 +7,7 @@ const POLL_INTERVAL_SECONDS = 0.5;
 /** The command `microovn waitready`, which polls the daemon until it responds. */
 export const waitreadyCommand: MicroOvnCommand = {
   name: 'waitready',
-  short: 'Wait until the daemon responds, with or without a cluster',
+  summary: 'Wait until the daemon responds, with or without a cluster',
   flags: [
     { name: 'timeout', shorthand: 't', kind: 'integer', usage: 'Give up after `SECONDS`; 0: never', defaultValue: '0' },
   ],
@@ -19,7 +19,7 @@ export const waitreadyCommand: MicroOvnCommand = {
         const remainingSeconds = (deadlineAt - performance.now()) / 1000;
         // One request gets the remaining time, but at least one poll interval and at most 30 s.
         await daemon.call('GET /core/1.0/ready', {
-          timeout: Math.max(POLL_INTERVAL_SECONDS, Math.min(remainingSeconds, 30)),
+          timeoutSeconds: Math.max(POLL_INTERVAL_SECONDS, Math.min(remainingSeconds, 30)),
         });
         return;
       } catch (thrown) {

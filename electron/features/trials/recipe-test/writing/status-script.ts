@@ -8,13 +8,13 @@ import { getLastOutputLines } from '../../scripted/last-lines.ts';
 const statusTimeoutMs = 3000;
 
 /** The result of running a recipe's status script. */
-export interface StatusRun {
+export interface StatusScriptResult {
   /** The role that the script printed. Null if it printed no valid line. */
   readonly role: string | null;
   /** What happened, as a check reports it: e.g. `role leader`, or why there is no valid line. */
   readonly summary: string;
   /** The printed fields that this kind of database does not use. */
-  readonly ignored: readonly string[];
+  readonly ignoredFields: readonly string[];
   readonly stdout: readonly string[];
   readonly stderr: readonly string[];
 }
@@ -27,12 +27,12 @@ export async function runStatusScript(
   lab: TestedLab,
   database: RecipeUnderTest['databases'][number],
   node: string,
-): Promise<StatusRun> {
+): Promise<StatusScriptResult> {
   const { status = '', user = null } = database;
-  const runOnce = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeoutMs);
+  const runOnce = () => lab.runScript(node, { text: status, user, variableScope: 'node' }, statusTimeoutMs);
   const firstAttempt = await runOnce();
   const { exitCode, stdout, stderr, timedOut } = firstAttempt.timedOut ? await runOnce() : firstAttempt;
-  const output = { ignored: [], stdout: getLastOutputLines(stdout), stderr: getLastOutputLines(stderr) };
+  const output = { ignoredFields: [], stdout: getLastOutputLines(stdout), stderr: getLastOutputLines(stderr) };
   if (timedOut) return { role: null, summary: `no line within ${statusTimeoutMs / 1000} s`, ...output };
   if (exitCode !== 0) return { role: null, summary: `exit code ${exitCode}`, ...output };
   const parsed = parseStatusLine(stdout);
@@ -41,12 +41,12 @@ export async function runStatusScript(
     role: parsed.status.role,
     summary: `role ${parsed.status.role}`,
     ...output,
-    ignored: listIgnoredFields(database, parsed.status),
+    ignoredFields: listIgnoredFields(database, parsed.status),
   };
 }
 
 /** Returns a status script's output as lines, for the details of a check. */
-export const formatStatusOutput = ({ stdout, stderr }: StatusRun): readonly string[] => [
+export const formatStatusOutput = ({ stdout, stderr }: StatusScriptResult): readonly string[] => [
   ...stdout.map((line) => `stdout: ${line}`),
   ...stderr.map((line) => `stderr: ${line}`),
 ];

@@ -9,8 +9,8 @@ import { requireEngine, type CliContext } from '../cli.ts';
 
 /** A deployed lab as `quorate apply` and `quorate export` read it. */
 export interface DeployedLabState extends CurrentLab {
-  readonly applied: AppliedActions;
-  readonly found: FoundResources;
+  readonly appliedActions: AppliedActions;
+  readonly resources: FoundResources;
 }
 
 /**
@@ -18,10 +18,10 @@ export interface DeployedLabState extends CurrentLab {
  * files, so the lab may be stopped.
  * @throws LabError 'engine/*'
  */
-export async function readPresentLab(cli: CliContext, labName: string): Promise<DeployedLabState | null> {
+export async function readDeployedLabState(cli: CliContext, labName: string): Promise<DeployedLabState | null> {
   await requireEngine(cli);
   const resources = await cli.engine.list(labName);
-  const { missing: listingErrors } = resources;
+  const { listingErrors } = resources;
   if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
   if (resources.nodes.length + resources.networks.length === 0) return null;
   const request = readLabRequest(labName, resources);
@@ -29,5 +29,5 @@ export async function readPresentLab(cli: CliContext, labName: string): Promise<
   const members = resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null).map(({ node }) => node);
   const followUps = request.then ?? [];
   const actions = [...followUps, ...appliedActions.actions];
-  return { request, members: members.toSorted(compareNames), actions, applied: appliedActions, found: resources };
+  return { request, members: members.toSorted(compareNames), actions, appliedActions, resources };
 }

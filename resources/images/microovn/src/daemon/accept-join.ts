@@ -30,7 +30,7 @@ export async function acceptJoin(
   let services: readonly MicroOvnService[] = [];
   try {
     // The callback checks the database's current contents, and returns the operations of the transaction.
-    await localMember.database.change((contents) => {
+    await localMember.database.transactOnContents((contents) => {
       const token = contents.tokens.find((other) => other.secretHash === hash);
       if (token === undefined) throw new DaemonApiError(404, 'CoreTokenRecord not found');
       const canExpire = token.expires !== 0;
@@ -60,7 +60,7 @@ export async function acceptJoin(
     /* timeoutMessage */ 'context deadline exceeded',
   );
   return {
-    cluster: localMember.identity.cluster,
+    cluster: localMember.identity.clusterKeyPair,
     authority: getClusterAuthority(contents),
     members: contents.members,
     services,

@@ -3,7 +3,7 @@ import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import { findStoppingHop, type TraceHop, type PacketTrace } from '../../../../shared/network/trace.ts';
 import { buildReplyProbe, checkReplyPassesNat, createReplyUncertaintyCheck, createNatReversal } from './reply.ts';
 import { explainBlockedArp } from './arp.ts';
-import { listTracedBackends, validateForcedBackendRun } from './backends.ts';
+import { listTracedBackends, validateForcedBackendPath } from './backends.ts';
 import { finaliseHops } from './draft.ts';
 import { buildTraceHops } from './hops.ts';
 import type { TraceProbe } from './probe.ts';
@@ -19,7 +19,7 @@ export type PacketTraceResult = Pick<
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
 > & {
   /** The flows that the packet matched in each switch or router. */
-  readonly passages: readonly DatapathTraversal[];
+  readonly traversals: readonly DatapathTraversal[];
 };
 
 /** The maximum number of a load balancer's backends that are traced. */
@@ -44,7 +44,7 @@ export async function tracePacketAndReply(
   const backends = listTracedBackends(unforcedPath);
   const backendResults: (PacketTraceResult & { readonly backend: string })[] = [];
   for (const backend of backends.slice(0, maxBackends)) {
-    const forcedPath = validateForcedBackendRun(
+    const forcedPath = validateForcedBackendPath(
       unforcedPath,
       await simulateForward((traceArgs) => ovnTrace([`--lb-dst=${backend}`, ...traceArgs])),
     );
@@ -75,7 +75,7 @@ async function evaluateSimulatedPath(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
   probe: TraceProbe,
-  { passages, simulation }: SimulatedPath,
+  { traversals, simulation }: SimulatedPath,
   ovnTrace: OvnTrace,
 ): Promise<PacketTraceResult> {
   const unparsedFlows = parseUnparsedFlows(simulation?.output ?? '');
@@ -88,21 +88,23 @@ async function evaluateSimulatedPath(
     const senderSwitchIndex = 1;
     return finaliseHops(
       pathHops.map((hop, index) =>
-        index === senderSwitchIndex ? { ...hop, text: blockedArpText, stops: 'maybe' } : { ...hop, stops: false },
+        index === senderSwitchIndex
+          ? { ...hop, text: blockedArpText, stopsPacket: 'maybe' }
+          : { ...hop, stopsPacket: false },
       ),
     );
   };
-  const hopsBeforeArpCheck = buildTraceHops(network, tunnels, probe, passages, { unparsed: unparsedFlows });
+  const hopsBeforeArpCheck = buildTraceHops(network, tunnels, probe, traversals, { unparsed: unparsedFlows });
   const hops = await markBlockedArp(probe, hopsBeforeArpCheck);
-  const forwardPath = { probe, passages, hops };
+  const forwardPath = { probe, passages: traversals, hops };
   const replyProbe = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
   // A trace without the state of the tunnels goes by the rules alone, and also ignores the state of ports and gateways.
-  const rulesOnlyHops = buildTraceHops(network, /* tunnels */ null, probe, passages);
+  const rulesOnlyHops = buildTraceHops(network, /* tunnels */ null, probe, traversals);
   const rulesMayDiffer = findStoppingHop(hopsBeforeArpCheck)?.text !== findStoppingHop(rulesOnlyHops)?.text;
   const buildResult = (replyHops: readonly TraceHop[]) => ({
     hops,
     answer: replyHops,
-    passages,
+    traversals,
     rulesMayDiffer,
     ...deriveVerdict(probe, hops, replyHops, /* isRulesOnly */ tunnels === null),
   });
@@ -112,8 +114,8 @@ async function evaluateSimulatedPath(
   const lastHop = hops.at(-1);
   const routerReply =
     lastHop?.kind === 'router' ? parseRouterReply(simulation.output, lastHop.inPort ?? '') : undefined;
-  if (routerReply !== undefined && !routerReply.outputs.includes(routerReply.inPort)) {
-    const isDroppedByRouter = routerReply.outputs.length === 0;
+  if (routerReply !== undefined && !routerReply.outputPorts.includes(routerReply.inPort)) {
+    const isDroppedByRouter = routerReply.outputPorts.length === 0;
     const explainUncertainty = () => (isDroppedByRouter ? null : 'It sends its answer another way than the ping came');
     return {
       ...buildResult(
@@ -127,11 +129,11 @@ async function evaluateSimulatedPath(
   }
   // Trace the reply from the receiver, with the NAT of the forward path undone.
   const replySimulation = await simulatePacket(network, replyProbe, ovnTrace, createNatReversal(network, forwardPath));
-  const explainUncertainty = createReplyUncertaintyCheck(network, forwardPath, replySimulation.passages);
+  const explainUncertainty = createReplyUncertaintyCheck(network, forwardPath, replySimulation.traversals);
   const replyHops = checkReplyPassesNat(
     network,
     forwardPath,
-    buildTraceHops(network, tunnels, replyProbe, replySimulation.passages, {
+    buildTraceHops(network, tunnels, replyProbe, replySimulation.traversals, {
       unparsed: unparsedFlows,
       explainUncertainty,
     }),

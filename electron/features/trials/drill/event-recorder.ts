@@ -11,7 +11,7 @@ import { findDatabaseLeader } from '../checks/stable.ts';
  * with its time since the fault. They come from the test client's connections and from the lab's observers. Each event
  * is recorded once, when it is first seen.
  */
-export class LapRecorder {
+export class DrillEventRecorder {
   readonly #events: DrillEvent[] = [];
   readonly #initialLeader: string | null;
   readonly #databaseHasLeader: boolean;
@@ -23,24 +23,24 @@ export class LapRecorder {
 
   constructor(
     private readonly faultAt: Millis,
-    private readonly database: string,
+    private readonly databaseId: string,
     /** The faulted node, whose reports on roles do not count. Null if that node can lead again. */
-    private readonly ignored: string | null,
+    private readonly ignoredNode: string | null,
     initialView: LabView,
     private readonly options: {
       /** What has to move off the faulted node, such as a gateway. */
       readonly failoverResources?: readonly FailoverResource[];
       /** Whether the test client reports each new leader, so that the views are not used for that. */
-      readonly isToldOfLeaders?: boolean;
+      readonly clientReportsLeaders?: boolean;
     } = {},
   ) {
-    const databaseView = initialView.databases.find(({ id }) => id === database);
+    const databaseView = initialView.databases.find(({ id }) => id === databaseId);
     this.#initialLeader = databaseView === undefined ? null : findDatabaseLeader(databaseView);
     this.#databaseHasLeader = databaseView?.traits.leaderless !== true;
     this.#initialAddressHolders = mapVirtualAddresses(initialView);
   }
 
-  get all(): readonly DrillEvent[] {
+  get sortedEvents(): readonly DrillEvent[] {
     return this.#events.toSorted((a, b) => a.ms - b.ms);
   }
 
@@ -67,12 +67,12 @@ export class LapRecorder {
   recordAddressArrival(title: string, at: Millis): void {
     if (at < this.faultAt || this.#hasAddressArrived) return;
     this.#hasAddressArrived = true;
-    this.drop('address');
+    this.remove('address');
     this.add('address', title, at);
   }
 
   /** Removes an event that was recorded too early, e.g. if the roles changed again. */
-  drop(id: string): void {
+  remove(id: string): void {
     const index = this.#events.findIndex((event) => event.id === id);
     if (index >= 0) this.#events.splice(index, 1);
   }
@@ -91,15 +91,15 @@ export class LapRecorder {
    * Records what a view shows: role changes, virtual addresses on other nodes, and resources that left the faulted
    * node.
    */
-  observe(view: LabView): void {
-    const database = view.databases.find(({ id }) => id === this.database);
+  recordViewChanges(view: LabView): void {
+    const database = view.databases.find(({ id }) => id === this.databaseId);
     if (database !== undefined) this.#recordRoleChanges(database, view.at);
     for (const [name, holders] of mapVirtualAddresses(view))
       if (holders !== '' && holders !== this.#initialAddressHolders.get(name))
         this.add('address', `${name} is on ${holders}`, view.at);
-    for (const { kind, name, findHost } of this.options.failoverResources ?? []) {
-      const node = findHost(view) ?? null;
-      if (node !== null && node !== this.ignored) this.add(kind, `The ${kind} ${name} is on ${node}`, view.at);
+    for (const { kind, name, findOwnerNode } of this.options.failoverResources ?? []) {
+      const node = findOwnerNode(view) ?? null;
+      if (node !== null && node !== this.ignoredNode) this.add(kind, `The ${kind} ${name} is on ${node}`, view.at);
     }
   }
 
@@ -109,16 +109,16 @@ export class LapRecorder {
    */
   #recordRoleChanges(database: DatabaseView, at: Millis): void {
     const candidate = database.replicas.find(
-      ({ node, role, answers }) => node !== this.ignored && answers && role === 'candidate',
+      ({ node, role, answers }) => node !== this.ignoredNode && answers && role === 'candidate',
     );
     if (candidate !== undefined) {
       const term = candidate.term === null ? '' : `, term ${candidate.term}`;
       this.add('candidate', `${candidate.node} asks for votes${term}`, at);
     }
-    if (this.options.isToldOfLeaders === true) return;
-    const leader = findDatabaseLeader(database, this.ignored);
+    if (this.options.clientReportsLeaders === true) return;
+    const leader = findDatabaseLeader(database, this.ignoredNode);
     if (leader === null) this.#wasLeaderless = true;
-    else if (leader !== this.ignored) this.recordLeader(leader, at, this.#wasLeaderless);
+    else if (leader !== this.ignoredNode) this.recordLeader(leader, at, this.#wasLeaderless);
   }
 }
 

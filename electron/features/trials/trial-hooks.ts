@@ -24,37 +24,37 @@ const finishRemedies = [{ do: 'finish' }] as const;
  * hooks refuse changes during an experiment, and clean up after interrupted trials. A trial is *open*, and has a
  * record, from its start until it has been cleaned up.
  */
-export const createTrialRules = (openTrials: OpenTrials, keepWriting: WritingCoordinator): TrialHooks => ({
+export const createTrialHooks = (openTrials: OpenTrials, keepWriting: WritingCoordinator): TrialHooks => ({
   // A lab is abandoned if the recipe test that deployed it was interrupted.
-  isAbandoned: async (lab) => {
+  isAbandonedTrialLab: async (lab) => {
     // `find` matches the record against the lab's containers, but the record of a recipe test lists none.
     const listNoNodes = () => Promise.resolve({ nodes: [] });
     const trial = await openTrials.find(lab, listNoNodes);
     return trial?.record.kind === 'recipe-test' && !trial.isRunning;
   },
-  planEnd: (deps, plans, lab) => planTrialCleanup(deps, plans, openTrials, lab),
+  planInterruptedTrialCleanup: (deps, plans, lab) => planTrialCleanup(deps, plans, openTrials, lab),
   refuseWhileRunning: async ({ labs }, lab) => {
-    const trial = await openTrials.find(lab, () => labs.find(lab));
+    const trial = await openTrials.find(lab, () => labs.requireResources(lab));
     // Only an experiment blocks other runs. A recipe test changes its labs through runs itself. During a drill, users
     // may want to inject a second fault.
     if (trial?.isRunning === true && trial.record.kind === 'experiment') throw createTrialBusyError(lab, trial);
   },
   // Once the user has changed the lab, an interrupted drill or proof is no longer rolled back.
   beforeChange: async ({ labs }, lab) => {
-    const trial = await openTrials.find(lab, () => labs.find(lab));
-    if (trial !== null && isDiscardable(trial)) await openTrials.forget(lab, trial.record.id);
+    const trial = await openTrials.find(lab, () => labs.requireResources(lab));
+    if (trial !== null && isDiscardable(trial)) await openTrials.removeRecord(lab, trial.record.id);
   },
   // Tells Keep writing which kind of run is about to change the lab.
   announceRun: ({ engine }, lab, kind) => keepWriting.announce(lab, kind, () => engine.list(lab)),
   // Returns the step that deletes the test rows that Keep writing has left behind, or null if there is nothing to do.
   planLeftoverRowRemoval: async (deps, lab) => {
-    if (!(await hasLeftoverRows(deps, keepWriting.open, lab))) return null;
+    if (!(await hasLeftoverRows(deps, keepWriting.openSessions, lab))) return null;
     // An incomplete lab may be unable to delete the rows, and that must not make `quorate finish` fail.
-    const { state } = await deps.labs.inspect(lab, { timeout: planInspectTimeoutMs });
-    return state === 'incomplete' ? null : leftoverRowsStep(deps, keepWriting.open, lab);
+    const { state } = await deps.labs.inspect(lab, { timeoutMs: planInspectTimeoutMs });
+    return state === 'incomplete' ? null : leftoverRowsStep(deps, keepWriting.openSessions, lab);
   },
   afterDestroy: async (lab) => {
-    for (const recordStore of [openTrials, keepWriting.open]) await recordStore.forget(lab);
+    for (const recordStore of [openTrials, keepWriting.openSessions]) await recordStore.removeRecord(lab);
   },
 });
 
@@ -80,7 +80,7 @@ export async function findTrialWarning(engines: Engines, openTrials: OpenTrials,
 
 /** Whether a node that the trial broke is still not running, or still detached from all networks. */
 const isStillBroken = ({ record }: OpenTrial, { nodes, networks }: FoundResources) =>
-  nodes.some(({ node, state, attached: attachedNetworks }) => {
+  nodes.some(({ node, state, attachedNetworks }) => {
     const isCut = networks.length > 0 && attachedNetworks.length === 0;
     return record.broken.includes(node) && (state !== 'running' || isCut);
   });

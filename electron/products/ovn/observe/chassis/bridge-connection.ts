@@ -21,7 +21,7 @@ const unassignedEtherTypes = { first: 0xf000, count: 0xf00 };
 /** The operations on an Open vSwitch bridge that the tunnel probe needs. Neither call rejects. */
 export interface ProbeBridge {
   /** Sends a frame out of these OpenFlow ports. @returns false if the bridge did not respond */
-  send(ports: readonly number[]): Promise<boolean>;
+  sendFrame(ports: readonly number[]): Promise<boolean>;
   /** Returns how many packets each of these ports has received, or null if the bridge did not respond. */
   readReceivedCounts(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
 }
@@ -30,7 +30,7 @@ export interface ProbeBridge {
  * An OpenFlow connection to a bridge of a node, like the one that `ovs-ofctl` makes. After it breaks, the next call
  * reopens it. Each call ends with a barrier: a request that the bridge only answers after all earlier ones.
  */
-export class BridgeLink implements ProbeBridge {
+export class BridgeConnection implements ProbeBridge {
   /**
    * The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. Null before
    * the first call, and after `close`.
@@ -44,7 +44,7 @@ export class BridgeLink implements ProbeBridge {
   /** The calls that await their barrier reply, by transaction id. */
   readonly #pendingCalls = new Map<
     number,
-    { readonly replies: OpenFlowMessage[]; readonly end: (answered: boolean) => void }
+    { readonly replies: OpenFlowMessage[]; readonly finish: (answered: boolean) => void }
   >();
 
   /** @param socketPath the path of the bridge's management socket */
@@ -54,11 +54,11 @@ export class BridgeLink implements ProbeBridge {
   ) {}
 
   /** A counter that increases with every call, so that callers can tell whether the bridge was used. */
-  get calls(): number {
+  get callCount(): number {
     return this.#nextTransactionId;
   }
 
-  async send(ports: readonly number[]): Promise<boolean> {
+  async sendFrame(ports: readonly number[]): Promise<boolean> {
     // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different EtherType,
     // so that it matches no cached flow.
     const etherType = unassignedEtherTypes.first + (this.#etherTypeCounter++ % unassignedEtherTypes.count);
@@ -95,7 +95,7 @@ export class BridgeLink implements ProbeBridge {
         this.#pendingCalls.delete(id);
         resolve(answered ? replies : null);
       };
-      this.#pendingCalls.set(id, { replies, end: finish });
+      this.#pendingCalls.set(id, { replies, finish });
       const barrier = { type: openFlowMessageType.barrierRequest, id, body: emptyBuffer };
       stream.write(Buffer.concat([...bodies.map((body) => ({ type, id, body })), barrier].map(encodeOpenFlow)));
     });
@@ -125,7 +125,7 @@ export class BridgeLink implements ProbeBridge {
       stream.write(encodeOpenFlow({ ...message, type: openFlowMessageType.echoReply }));
     else if (message.type === openFlowMessageType.barrierReply) {
       this.state = 'answers';
-      this.#pendingCalls.get(message.id)?.end(/* answered */ true);
+      this.#pendingCalls.get(message.id)?.finish(/* answered */ true);
     } else if (message.type !== openFlowMessageType.hello) this.#pendingCalls.get(message.id)?.replies.push(message);
   }
 
@@ -133,6 +133,6 @@ export class BridgeLink implements ProbeBridge {
     this.state = state;
     this.#stream?.destroy();
     this.#stream = null;
-    for (const { end: finish } of [...this.#pendingCalls.values()]) finish(/* answered */ false);
+    for (const { finish } of [...this.#pendingCalls.values()]) finish(/* answered */ false);
   }
 }

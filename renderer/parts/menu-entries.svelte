@@ -17,7 +17,7 @@
 
 {#snippet entryList(entries: readonly MenuEntry[])}
   {#each entries as item (item.id)}
-    {#if item.separator}<DropdownMenu.Separator class="menu-line" />{/if}
+    {#if item.hasSeparatorAbove}<DropdownMenu.Separator class="menu-line" />{/if}
     {#if 'items' in item}
       <DropdownMenu.Sub>
         <DropdownMenu.SubTrigger class="menu-item" textValue={item.title}>
@@ -55,9 +55,9 @@
         <span class="words">
           <span>{item.title}</span>
           {#if item.note}<small>{item.note}</small>{/if}
-          {#each item.lines ?? [] as line (line)}<code><Unbroken text={line} /></code>{/each}
+          {#each item.commandLines ?? [] as line (line)}<code><Unbroken text={line} /></code>{/each}
         </span>
-        {#if item.keys}<kbd>{item.keys}</kbd>{/if}
+        {#if item.shortcut}<kbd>{item.shortcut}</kbd>{/if}
       </DropdownMenu.Item>
     {/if}
   {/each}

@@ -57,8 +57,8 @@ export class LabScreenServices {
   /** The state of the upload dialog, or null while it is closed. */
   upload = $state.raw<UploadState | null>(null);
   readonly logs = new LogsState(() => {
-    this.lab.resize({ dockShown: true });
-    this.dock.show('logs');
+    this.lab.updateLayout({ dockShown: true });
+    this.dock.selectTab('logs');
   });
 
   constructor(
@@ -67,8 +67,8 @@ export class LabScreenServices {
   ) {
     const terminalOptions = new TerminalOptions(localStorage, navigator.platform);
     this.captures = new CaptureState(shell, lab, () => {
-      lab.resize({ dockShown: true });
-      this.dock.show('capture');
+      lab.updateLayout({ dockShown: true });
+      this.dock.selectTab('capture');
     });
     this.dock = new DockState(shell, lab, this.captures, sessionStorage, terminalOptions, (event) =>
       this.keys.handleTerminalKey(event),
@@ -85,19 +85,19 @@ export class LabScreenServices {
       lab,
       this.repairs,
       // Whether something else needs the screen: the side panel, a full-height dock or a run.
-      () => this.hasPanel || !this.dock.isCompact || shell.findRun(lab.name) !== null,
+      () => this.isSidePanelOpen || !this.dock.isCompact || shell.findRun(lab.name) !== null,
     );
     this.links = new LinkTasks(shell, lab);
     this.tests = new TestState(shell, lab);
     this.nodeTasks = new NodeTasks(shell, lab, {
       openShell: this.openShell,
       openLogs: (node) => this.openLogs(node),
-      openCapture: (node) => this.captures.open({ nodes: [node] }),
+      openCapture: (node) => this.captures.openDialog({ nodes: [node] }),
       openUpload: this.openUpload,
-      openNodeActions: (node) => this.menus.openNodeActions(node),
+      openNodeActions: (node) => this.menus.openRecipeActionsMenu(node),
       hasActions: (node) => this.actions.hasActions(node),
       // Wait one frame, so that the calling menu closes and restores the focus first.
-      openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
+      openBreakMenu: (node) => requestAnimationFrame(() => this.breaks.open(node)),
       findRejoinRepair: (node) => this.repairs.findRejoinRepair(node),
     });
     this.breaks = new BreakState(lab, this.nodeTasks, this.drills, this.links, new DiskTasks(shell, lab));
@@ -110,19 +110,19 @@ export class LabScreenServices {
       const node = lab.liveView?.nodes.find(({ state }) => state === 'running');
       if (node === undefined) return false;
       untrack(() => {
-        if (this.dock.tabs.shells.length === 0) this.showShell(node.name);
+        if (this.dock.tabs.shells.length === 0) this.showNodeTerminal(node.name);
       });
       return true;
     });
     this.keys = new LabKeys(lab, this.dock, {
-      openBreak: this.breaks.open,
+      openBreakMenu: this.breaks.open,
       addNode: () => void this.nodeTasks.askToAddMember(),
     });
   }
 
   /** Whether the side panel is open. */
-  get hasPanel(): boolean {
-    return this.lab.hasSelection && !this.doubleClick.isWaiting;
+  get isSidePanelOpen(): boolean {
+    return this.lab.hasSelection && !this.doubleClick.isWaitingForSecondClick;
   }
 
   /** Shows a terminal on a node and focuses it. */
@@ -134,9 +134,9 @@ export class LabScreenServices {
    * @param busyTerminalKeys the terminals that must not receive the command
    */
   readonly typeInto = (node: string, command: string, busyTerminalKeys: readonly string[] = []): void => {
-    this.lab.resize({ dockShown: true });
+    this.lab.updateLayout({ dockShown: true });
     const session = this.dock.openShell(node, busyTerminalKeys);
-    if (command !== '') session.type(command);
+    if (command !== '') session.sendCommand(command);
     void tick().then(() => session.focus());
   };
 
@@ -144,12 +144,12 @@ export class LabScreenServices {
    * Shows a terminal on a node without focusing it.
    * @param preferredKey the key of the terminal to prefer, if it is open in this page
    */
-  showShell(node: string, preferredKey: string | null = null): void {
+  showNodeTerminal(node: string, preferredKey: string | null = null): void {
     const terminals = this.dock.tabs.shells.filter((terminal) => terminal.node === node);
     const existingTerminal = terminals.find((terminal) => terminal.key === preferredKey) ?? terminals[0];
-    this.lab.resize({ dockShown: true });
-    if (existingTerminal === undefined) this.dock.newShell(node);
-    else this.dock.show(existingTerminal.key);
+    this.lab.updateLayout({ dockShown: true });
+    if (existingTerminal === undefined) this.dock.openNewShell(node);
+    else this.dock.selectTab(existingTerminal.key);
   }
 
   /** Opens the dialog that uploads files to a node. @param files the files that were dropped on the node, if any */

@@ -40,8 +40,9 @@
   const elapsedTime = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
 
   async function cancel(): Promise<void> {
-    const isConfirmed = await shell.questions.ask({ ...texts.cancel, cancelTitle: words.ask.continue });
-    if (isConfirmed && run.state === 'running') await shell.attempt(shell.client.call('run.cancel', { runId: run.id }));
+    const isConfirmed = await shell.questions.confirm({ ...texts.cancel, cancelTitle: words.confirmations.continue });
+    if (isConfirmed && run.state === 'running')
+      await shell.awaitOrShowError(shell.client.call('run.cancel', { runId: run.id }));
   }
 </script>
 
@@ -51,7 +52,7 @@
       <div class="grow">
         <h2 aria-live="polite">{title}</h2>
         <p class="sub t12">{subtitle}</p>
-        <p class="sub t12">{isBusy ? words.run.soFar(elapsedTime) : words.run.inTotal(elapsedTime)}</p>
+        <p class="sub t12">{isBusy ? words.run.timeSoFar(elapsedTime) : words.run.totalTime(elapsedTime)}</p>
       </div>
       {#if run.state === 'running'}
         <Button small onclick={() => void cancel()}>{words.run.cancel}</Button>

@@ -10,11 +10,11 @@ export interface OvnDaemon {
   /** The name of its program, e.g. `ovn-northd`. */
   readonly program: string;
   /** The folder with its pid file and its unixctl socket. */
-  readonly run: string;
+  readonly runFolder: string;
   /** The runit service that starts it, if there is one. */
   readonly service?: string;
   /** The product's command that starts that service, if it is not `sv up`. */
-  readonly start?: string;
+  readonly startCommand?: string;
 }
 
 /**
@@ -50,7 +50,7 @@ export async function readRunitWantedState(sockets: NodeSockets, service: string
  * A connection to the unixctl (control) socket of an OVN or Open vSwitch daemon. Like `ovn-appctl`, it finds the socket
  * by the daemon's pid. It stays open while the process lives. If the daemon does not respond, it finds out why.
  */
-export class DaemonLink {
+export class DaemonConnection {
   /** The arguments of the daemon's command line. Empty until its process has been found. */
   argv: readonly string[] = [];
   /** Whether the daemon is known to have run at some time. If false, its first start may still be to come. */
@@ -66,12 +66,12 @@ export class DaemonLink {
   constructor(
     private readonly sockets: NodeSockets,
     private readonly daemon: OvnDaemon,
-    private readonly onEnd: () => void = () => {},
+    private readonly onExit: () => void = () => {},
   ) {}
 
   /** The daemon's version, e.g. `25.03.0`. Null unless it is connected. */
   get version(): string | null {
-    return this.#session?.closed === false ? this.#version : null;
+    return this.#session?.isClosed === false ? this.#version : null;
   }
 
   /**
@@ -80,7 +80,7 @@ export class DaemonLink {
    */
   async query(...commands: readonly string[]): Promise<readonly string[] | UnresponsiveReason> {
     try {
-      const session = this.#session?.closed === false ? this.#session : await this.#connect();
+      const session = this.#session?.isClosed === false ? this.#session : await this.#connect();
       if (isUnresponsiveReason(session)) return session;
       const responses = await Promise.all(commands.map((command) => session.call(command, [], this.#timeoutMs)));
       this.hasRun = true;
@@ -122,7 +122,7 @@ export class DaemonLink {
    * Finds the daemon's process, opens its socket, and reads its version. If no process is running, returns the reason.
    */
   async #connect(): Promise<JsonRpcSession | UnresponsiveReason> {
-    const { program, run: runFolder } = this.daemon;
+    const { program, runFolder } = this.daemon;
     const pid = await this.#findProcess();
     if (isUnresponsiveReason(pid)) return pid;
     this.argv = (await this.#readFile(`/proc/${pid}/cmdline`)).split('\0');
@@ -134,7 +134,7 @@ export class DaemonLink {
     // because waiting for the socket would keep the old status on display.
     if (pid === this.#lastRespondingPid) socket.onAbsent(() => session.close());
     session.onClose(() => {
-      if (this.#session === session) this.onEnd();
+      if (this.#session === session) this.onExit();
     });
     this.#version = null;
     // The response is e.g. `ovn-northd 25.03.0`, with the version of its library in the next line.
@@ -149,7 +149,7 @@ export class DaemonLink {
    * because the pid may have been reused.
    */
   async #findProcess(): Promise<number | UnresponsiveReason> {
-    const { program, run: runFolder, service } = this.daemon;
+    const { program, runFolder, service } = this.daemon;
     const pid = /^\d+$/m.exec(await this.#readFile(`${runFolder}/${program}.pid`))?.[0];
     const stat = pid === undefined ? null : parseProcessStat(await this.#readFile(`/proc/${pid}/stat`));
     // The kernel truncates process names to 15 characters.

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { cluster, database, replica } from '../../../../test/fakes/shared/replicas.ts';
-import { LapRecorder } from './lap-recorder.ts';
+import { DrillEventRecorder } from './event-recorder.ts';
 import { describeInstability } from '../checks/stable.ts';
 
 const viewOf = (at: number, databases: LabView['databases'], entities: readonly Partial<EntityView>[] = []) =>
@@ -19,59 +19,59 @@ const promoted = (active: number, others: Partial<Parameters<typeof replica>[1]>
   );
 
 test('records a promotion and a moved address when they are first seen', () => {
-  const laps = new LapRecorder(1000, 'nb', 'node-1', viewOf(900, [promoted(1)], [vip('node-1')]));
-  laps.observe(viewOf(1100, [promoted(1)], [vip('node-1')]));
-  expect(laps.all).toEqual([]);
-  laps.observe(viewOf(5700, [promoted(2)], [vip()]));
-  laps.observe(viewOf(6100, [promoted(2)], [vip('node-2')]));
-  laps.observe(viewOf(7000, [promoted(2)], [vip('node-2')]));
-  expect(laps.all).toEqual([
+  const laps = new DrillEventRecorder(1000, 'nb', 'node-1', viewOf(900, [promoted(1)], [vip('node-1')]));
+  laps.recordViewChanges(viewOf(1100, [promoted(1)], [vip('node-1')]));
+  expect(laps.sortedEvents).toEqual([]);
+  laps.recordViewChanges(viewOf(5700, [promoted(2)], [vip()]));
+  laps.recordViewChanges(viewOf(6100, [promoted(2)], [vip('node-2')]));
+  laps.recordViewChanges(viewOf(7000, [promoted(2)], [vip('node-2')]));
+  expect(laps.sortedEvents).toEqual([
     { id: 'leader', title: 'node-2 leads', ms: 4700 },
     { id: 'address', title: 'VirtualIP is on node-2', ms: 5100 },
   ]);
 });
 
 test("takes the time of an address move from the kernel, not from the cluster manager's earlier announcement", () => {
-  const laps = new LapRecorder(1000, 'nb', 'node-1', viewOf(900, [promoted(1)], [vip('node-1')]));
+  const laps = new DrillEventRecorder(1000, 'nb', 'node-1', viewOf(900, [promoted(1)], [vip('node-1')]));
   laps.recordAddressArrival('VirtualIP is on node-1', 990);
-  laps.observe(viewOf(5600, [promoted(1)], [vip('node-2')]));
+  laps.recordViewChanges(viewOf(5600, [promoted(1)], [vip('node-2')]));
   laps.recordAddressArrival('VirtualIP is on node-2', 6050);
   laps.recordAddressArrival('VirtualIP is on node-2', 9000);
-  laps.observe(viewOf(9100, [promoted(1)], [vip('node-2')]));
-  expect(laps.all).toEqual([{ id: 'address', title: 'VirtualIP is on node-2', ms: 5050 }]);
+  laps.recordViewChanges(viewOf(9100, [promoted(1)], [vip('node-2')]));
+  expect(laps.sortedEvents).toEqual([{ id: 'address', title: 'VirtualIP is on node-2', ms: 5050 }]);
 });
 
 test('records the leader that the servers of a cluster report, and ignores an election on the broken node', () => {
-  const laps = new LapRecorder(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]), {
-    isToldOfLeaders: true,
+  const laps = new DrillEventRecorder(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]), {
+    clientReportsLeaders: true,
   });
   const asking = (n: number) =>
     database([1, 2, 3].map((one) => replica(one, { term: 4, ...(one === n ? { role: 'candidate' } : {}) })));
-  laps.observe(viewOf(1500, [asking(1)]));
-  expect(laps.all).toEqual([]);
-  laps.observe(viewOf(1900, [asking(3)]));
+  laps.recordViewChanges(viewOf(1500, [asking(1)]));
+  expect(laps.sortedEvents).toEqual([]);
+  laps.recordViewChanges(viewOf(1900, [asking(3)]));
   laps.recordLeader('node-3', 2010, false);
-  laps.observe(viewOf(2200, [cluster(['silent', 'silent', 'up'])]));
-  expect(laps.all).toEqual([
+  laps.recordViewChanges(viewOf(2200, [cluster(['silent', 'silent', 'up'])]));
+  expect(laps.sortedEvents).toEqual([
     { id: 'candidate', title: 'node-3 asks for votes, term 4', ms: 900 },
     { id: 'leader', title: 'node-3 leads', ms: 1010 },
   ]);
 });
 
 test("takes a cluster's new leader from the observers if its servers do not tell the canary", () => {
-  const laps = new LapRecorder(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]));
-  laps.observe(viewOf(1200, [cluster(['up', 'up', 'up'], false)]));
-  laps.observe(viewOf(1300, [cluster(['up', 'up', 'up'])]));
-  laps.observe(viewOf(5000, [cluster(['silent', 'up', 'up'])]));
-  expect(laps.all).toEqual([{ id: 'leader', title: 'node-2 leads', ms: 4000 }]);
+  const laps = new DrillEventRecorder(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]));
+  laps.recordViewChanges(viewOf(1200, [cluster(['up', 'up', 'up'], false)]));
+  laps.recordViewChanges(viewOf(1300, [cluster(['up', 'up', 'up'])]));
+  laps.recordViewChanges(viewOf(5000, [cluster(['silent', 'up', 'up'])]));
+  expect(laps.sortedEvents).toEqual([{ id: 'leader', title: 'node-2 leads', ms: 4000 }]);
 });
 
 test('does not record the old leader as a new one, unless its server was killed', () => {
-  const laps = new LapRecorder(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]));
+  const laps = new DrillEventRecorder(1000, 'nb', 'node-1', viewOf(900, [cluster(['up', 'up', 'up'])]));
   laps.recordLeader('node-1', 1100, false);
-  expect(laps.all).toEqual([]);
+  expect(laps.sortedEvents).toEqual([]);
   laps.recordLeader('node-1', 1100, true);
-  expect(laps.all).toEqual([{ id: 'leader', title: 'node-1 leads', ms: 100 }]);
+  expect(laps.sortedEvents).toEqual([{ id: 'leader', title: 'node-1 leads', ms: 100 }]);
 });
 
 test('roles are stable if all nodes that respond name the same leader, except the broken node', () => {
@@ -100,8 +100,8 @@ test('roles are stable if all nodes that respond name the same leader, except th
 test('records a leader that a supervisor restarted', () => {
   const before = viewOf(900, [promoted(1)]);
   const nobody = { ...promoted(1), replicas: promoted(1).replicas.map((one) => ({ ...one, leads: false })) };
-  const laps = new LapRecorder(1000, 'nb', null, before);
-  laps.observe(viewOf(1500, [nobody]));
-  laps.observe(viewOf(5000, [promoted(1)]));
-  expect(laps.all).toEqual([{ id: 'leader', title: 'node-1 leads', ms: 4000 }]);
+  const laps = new DrillEventRecorder(1000, 'nb', null, before);
+  laps.recordViewChanges(viewOf(1500, [nobody]));
+  laps.recordViewChanges(viewOf(5000, [promoted(1)]));
+  expect(laps.sortedEvents).toEqual([{ id: 'leader', title: 'node-1 leads', ms: 4000 }]);
 });

@@ -1,11 +1,11 @@
 import { isDropping, getAclStage } from '../../../../shared/network/acl-order.ts';
 import type { OwnedPort } from '../../../../shared/network/graph.ts';
 import { getRowTitle, type Acl, type LogicalNetwork, type LogicalRouter } from '../../../../shared/network/network.ts';
-import { isInSubnet, parseEndpoint, getSubnet } from '../../../lib/ip.ts';
+import { subnetContains, parseEndpoint, getSubnet } from '../../../lib/ip.ts';
 import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
 /** What a switch or router did with a traced packet. `text` has no full stop. */
-export interface PassageExplanation {
+export interface TraversalExplanation {
   readonly text: string;
   readonly stage: string | null;
   /** The ids of the Northbound rows that matched. */
@@ -14,7 +14,7 @@ export interface PassageExplanation {
 
 /** A matched flow that stems from one of the user's rows: an ACL, route, policy, NAT rule or load balancer. */
 interface Finding {
-  readonly id: string | null;
+  readonly rowId: string | null;
   readonly stage: string;
   readonly text: string;
   readonly drops?: boolean;
@@ -28,13 +28,13 @@ interface Finding {
  * @param outPort the port by which the packet left; null if it was dropped
  * @param getPortTitle returns the display name of a port
  */
-export function explainPassage(
+export function explainTraversal(
   network: LogicalNetwork,
   ingress: OwnedPort,
   traversal: DatapathTraversal,
   outPort: string | null,
   getPortTitle: (port: string) => string,
-): PassageExplanation {
+): TraversalExplanation {
   const findings = traversal.flows.flatMap((flow) => {
     const ruleFinding =
       ingress.kind === 'router'
@@ -43,7 +43,7 @@ export function explainPassage(
     const finding = ruleFinding ?? explainBalancerFlow(network, ingress.owner.loadBalancers, flow);
     return finding === null ? [] : [finding];
   });
-  const matchedRowIds = [...new Set(findings.flatMap(({ id }) => id ?? []))];
+  const matchedRowIds = [...new Set(findings.flatMap(({ rowId }) => rowId ?? []))];
   const lastFlow = traversal.flows.at(-1);
   if (outPort === null) {
     const droppingFinding = findings.findLast(({ drops }) => drops === true);
@@ -116,7 +116,12 @@ function explainAclFlow(
   const effect = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
     acl.action
   ];
-  return { id: acl.id, stage, text: `${formatAclTitle(acl)} ${effect ?? 'allows the packet'}`, drops: isDropping(acl) };
+  return {
+    rowId: acl.id,
+    stage,
+    text: `${formatAclTitle(acl)} ${effect ?? 'allows the packet'}`,
+    drops: isDropping(acl),
+  };
 }
 
 /** Finds the route, policy or NAT rule of a router behind a flow. */
@@ -138,7 +143,7 @@ function explainRouterFlow(
     const text = drops
       ? `The route for ${prefix} discards the packet`
       : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : getPortTitle(port)}${via}`;
-    return { id: route?.id ?? null, stage, text, drops };
+    return { rowId: route?.id ?? null, stage, text, drops };
   }
   // Second case, a policy. Its flow has the policy's own priority and match.
   const policy = router.policies.find(
@@ -148,18 +153,18 @@ function explainRouterFlow(
     let effect = 'allows the packet';
     if (drops) effect = 'drops the packet';
     else if (policy.action === 'reroute') effect = `sends it to ${policy.nextHops.join(' or ')}`;
-    return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
+    return { rowId: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
   }
   // Third case, a NAT rule. Its action is e.g. `ct_snat(172.16.0.1);` or `ct_dnat_in_czone(10.0.0.5);`.
   const [, natKind, translatedAddress] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
   if (translatedAddress === undefined) return null;
   const rule = router.nat.find(({ externalIp, logicalIp }) =>
     natKind === 'snat'
-      ? isInSubnet(externalIp, translatedAddress) && match.includes(`.src == ${logicalIp} `)
-      : isInSubnet(logicalIp, translatedAddress) && match.includes(`.dst == ${externalIp}`),
+      ? subnetContains(externalIp, translatedAddress) && match.includes(`.src == ${logicalIp} `)
+      : subnetContains(logicalIp, translatedAddress) && match.includes(`.dst == ${externalIp}`),
   );
   return {
-    id: rule?.id ?? null,
+    rowId: rule?.id ?? null,
     stage,
     text: `NAT changes the ${natKind === 'snat' ? 'source' : 'destination'} to ${translatedAddress}`,
   };
@@ -190,7 +195,7 @@ function explainBalancerFlow(
   const drops = !actions.includes('backends=');
   const choice = backends.length === 1 ? `sends it to ${backends[0]}` : `picks one of its ${backends.length} backends`;
   const effect = drops ? 'has no backend' : choice;
-  return { id: balancer.id, stage, text: `Load balancer ${getRowTitle(balancer)} ${effect}`, drops };
+  return { rowId: balancer.id, stage, text: `Load balancer ${getRowTitle(balancer)} ${effect}`, drops };
 }
 
 /** The reason for a drop, by the pipeline stage of the last flow (ovn-northd(8)). */

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { EngineTargetInfo } from '../../shared/model/engine.ts';
-  import { offersBothKinds, type Parameter } from '../../shared/model/request.ts';
+  import { offersContainersAndVms, type Parameter } from '../../shared/model/request.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import ParameterField from '../parts/parameter-field.svelte';
@@ -41,7 +41,7 @@
    * error.
    */
   const help = $derived.by(() => {
-    if (isChecking) return words.options.checkingPlace;
+    if (isChecking) return words.options.checkingTarget;
     const health = targets.find(({ name }) => name === targetName)?.health;
     if (health?.state !== 'ready') return '';
     const notes = (health.notes ?? []).map(({ message, fix }) => (fix === '' ? message : `${message} \`${fix}\``));
@@ -51,7 +51,7 @@
   const targetParameter = $derived<Parameter>({
     key: 'on',
     type: 'choice',
-    title: words.options.on,
+    title: words.options.engineTarget,
     help,
     default: targets.find(({ isDefault }) => isDefault)?.name ?? '',
     choices: [
@@ -77,7 +77,7 @@
     onValue={(value) => (targetName = String(value))}
   />
 {/if}
-{#if offersBothKinds(targetName)}
+{#if offersContainersAndVms(targetName)}
   <ParameterField
     parameter={vmParameter}
     value={usesVms}

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { LabError } from '../../../../../shared/errors.ts';
 import type { NodeSocket, NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
-import { DaemonLink } from './daemon-link.ts';
+import { DaemonConnection } from './daemon-connection.ts';
 
 const pid = { '/run/ovn-northd.pid': '412\n' };
 const process = (name: string, state: string) => ({ ...pid, '/proc/412/stat': `412 (${name}) ${state} 1 412\n` });
@@ -30,7 +30,11 @@ test.each([
   ['ended and was not waited for', process('ovn-northd', 'Z'), 'stopped', false],
   ['is on a node that does not respond', { '/run/ovn-northd.pid': null }, 'silent', false],
 ])('a daemon that %s', async (_, files, silence, hasRun) => {
-  const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run', service: 'northd' });
+  const link = new DaemonConnection(socketsWith(files), {
+    program: 'ovn-northd',
+    runFolder: '/run',
+    service: 'northd',
+  });
   expect([await link.diagnose(), link.hasRun]).toEqual([silence, hasRun]);
 });
 
@@ -38,7 +42,7 @@ test.each([
   ['was killed', pid, true],
   ['may not have started yet', {}, false],
 ])('a daemon without a service that %s', async (_, files, hasRun) => {
-  const link = new DaemonLink(socketsWith(files), { program: 'ovn-northd', run: '/run' });
+  const link = new DaemonConnection(socketsWith(files), { program: 'ovn-northd', runFolder: '/run' });
   expect([await link.diagnose(), link.hasRun]).toEqual(['stopped', hasRun]);
 });
 
@@ -61,7 +65,7 @@ test('waits for the socket of a daemon that starts, but not of one that ends', a
     };
   };
   const sockets = { stream, open, timeoutFactor: 1 } as unknown as NodeSockets;
-  const link = new DaemonLink(sockets, { program: 'ovn-northd', run: '/run' });
+  const link = new DaemonConnection(sockets, { program: 'ovn-northd', runFolder: '/run' });
   const askedSoon = () => Promise.race([link.query('status'), vi.advanceTimersByTimeAsync(100).then(() => 'waits')]);
   expect(await askedSoon()).toEqual(['active']);
   listens = false;
