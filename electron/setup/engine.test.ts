@@ -9,7 +9,9 @@ import { listKnownSockets } from '../engines/discovery/known-sockets.ts';
 const { ensureEngine } = (await import(join(import.meta.dirname, 'engine.mjs'))) as {
   ensureEngine(cli: string, kind: 'any'): Promise<string>;
 };
-const { engineTraces } = (await import(join(import.meta.dirname, 'docker.mjs'))) as { engineTraces(): string[] };
+const { listEngineTracePaths } = (await import(join(import.meta.dirname, 'docker.mjs'))) as {
+  listEngineTracePaths(): string[];
+};
 let folder = '';
 
 /** Puts a program on the PATH that only writes its arguments to a file. */
@@ -130,7 +132,7 @@ describe.runIf(process.platform === 'linux')('with Podman beside a stopped Docke
 it.runIf(process.platform === 'linux')('knows a trace of every engine that the app would find', () => {
   vi.stubEnv('XDG_RUNTIME_DIR', '/run/user/1000');
   const unknown = listKnownSockets(thisHost()).filter(
-    ({ path }) => !engineTraces().some((trace) => path.startsWith(trace)),
+    ({ path }) => !listEngineTracePaths().some((trace) => path.startsWith(trace)),
   );
   expect(unknown).toEqual([]);
 });

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 /** Imported dynamically, since the setup scripts are JavaScript without type declarations. */
-const { summary } = (await import(join(import.meta.dirname, 'summary.mjs'))) as {
-  summary(results: readonly object[], root: string): { text: string; last: string; isGreen: boolean };
+const { buildSummary } = (await import(join(import.meta.dirname, 'summary.mjs'))) as {
+  buildSummary(results: readonly object[], root: string): { text: string; last: string; isGreen: boolean };
 };
 
 const file = (name: string, seconds: number, more: object = {}) => ({
@@ -21,7 +21,7 @@ it('counts checks and tests, and names the ten slowest files of all suites', () 
   const files = Array.from({ length: 12 }, (_, at) => file(`${at}.test.ts`, at * 10));
   const engine = { suite: 'engine', report: { files: files.slice(0, 6), outside: [] } };
   const screens = { suite: 'screens', report: { files: files.slice(6), outside: [] } };
-  const { text, last, isGreen } = summary([types, engine, screens], '/project');
+  const { text, last, isGreen } = buildSummary([types, engine, screens], '/project');
   expect(text.split('\n').slice(1, 4)).toEqual([
     'Slowest files',
     '  110.0 s  test/11.test.ts',
@@ -34,7 +34,7 @@ it('counts checks and tests, and names the ten slowest files of all suites', () 
 it('lists a flaky file with its first error, and is green', () => {
   const once = [{ name: 'elects', text: 'Error: late' }];
   const engine = { suite: 'engine', report: { files: [file('raft.test.ts', 1, { once, skipped: 1 })], outside: [] } };
-  const { text, last, isGreen } = summary([engine], '/project');
+  const { text, last, isGreen } = buildSummary([engine], '/project');
   expect(text).toContain('\nFlaky: failed, then passed alone\ntest/raft.test.ts › elects\nError: late\n');
   expect(text).not.toContain('FAILED');
   expect({ last, isGreen }).toEqual({ last: '2 passed, 0 failed, 1 skipped', isGreen: true });
@@ -48,7 +48,7 @@ it('says why tests were skipped, once for each reason of a file', () => {
     { name: 'resumes', reason: '' },
   ];
   const engine = { suite: 'engine', report: { files: [file('a.test.ts', 1, { skips, skipped: 4 })], outside: [] } };
-  const { text, last } = summary([engine], '/project');
+  const { text, last } = buildSummary([engine], '/project');
   expect(text.split('\nSkipped\n')[1]?.split('\n')).toEqual([
     'test/a.test.ts › 2 tests: No Podman.',
     'test/a.test.ts › pauses: No cgroups.',
@@ -65,7 +65,7 @@ it('is red after failures in and outside of tests, and shows at most thirty line
     report: { files: [file('raft.test.ts', 1, { failures, failed: 1 })], outside: [] },
   };
   const lint = { suite: 'lint', report: { files: [], outside } };
-  const { text, last, isGreen } = summary([engine, lint], '/project');
+  const { text, last, isGreen } = buildSummary([engine, lint], '/project');
   expect(text).toContain('\nFAILED\nlint › exit code 2\na.ts:1: wrong\n\ntest/raft.test.ts › elects\nline 1\n');
   expect(text).toContain('line 30');
   expect(text).not.toContain('line 31');

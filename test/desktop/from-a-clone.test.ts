@@ -14,11 +14,11 @@ import { buildZipArchive } from './zip.ts';
  */
 const project = join(import.meta.dirname, '..', '..');
 const load = (name: string): Promise<unknown> => import(join(project, 'electron', 'setup', name));
-const { electronBinary, fetchElectron, runWindow, sandboxProblem } = (await load('window.mjs')) as {
-  electronBinary(root: string): string | null;
+const { findElectronBinary, fetchElectron, runWindow, findSandboxProblem } = (await load('window.mjs')) as {
+  findElectronBinary(root: string): string | null;
   fetchElectron(root: string, limit?: number): Promise<string | null>;
   runWindow(binary: string, root: string, startTime?: number): Promise<{ code: number; problem: string | null }>;
-  sandboxProblem(binary: string): string | null;
+  findSandboxProblem(binary: string): string | null;
 };
 const { runInBrowser } = (await load('browser.mjs')) as {
   runInBrowser(root: string, args: readonly string[], opens: boolean): Promise<number>;
@@ -70,10 +70,10 @@ afterEach(() => {
 describe.runIf(process.platform === 'linux')('npm start', () => {
   test('downloads Electron, and starts it with the app', async () => {
     await mirror('#!/bin/sh\nfor last; do :; done; echo "as node: $ELECTRON_RUN_AS_NODE" > "$last/started"\n');
-    expect(electronBinary(root)).toBeNull();
+    expect(findElectronBinary(root)).toBeNull();
     expect(await fetchElectron(root)).toBeNull();
     vi.stubEnv('ELECTRON_RUN_AS_NODE', '1');
-    expect(await runWindow(electronBinary(root) ?? '', root)).toEqual({ code: 0, problem: null });
+    expect(await runWindow(findElectronBinary(root) ?? '', root)).toEqual({ code: 0, problem: null });
     expect(readFileSync(join(root, 'started'), 'utf8')).toBe('as node: \n');
   });
 
@@ -83,7 +83,7 @@ describe.runIf(process.platform === 'linux')('npm start', () => {
     expect(await fetchElectron(root)).toMatch(/^Electron could not be downloaded \(.*404.*\)$/);
     await mirror(null);
     expect(await fetchElectron(root, 1000)).toBe('Electron could not be downloaded (it took more than 1 s)');
-    expect(electronBinary(root)).toBeNull();
+    expect(findElectronBinary(root)).toBeNull();
   });
 
   test('says why Electron ended at once, but not if it fails later', async () => {
@@ -96,9 +96,9 @@ describe.runIf(process.platform === 'linux')('npm start', () => {
     vi.spyOn(process, 'getuid').mockReturnValue(1000);
     const helper = program('chrome-sandbox', '');
     program('unshare', 'exit 0');
-    expect(sandboxProblem(join(root, 'electron'))).toBeNull();
+    expect(findSandboxProblem(join(root, 'electron'))).toBeNull();
     program('unshare', 'exit 1');
-    expect(sandboxProblem(join(root, 'electron'))).toContain(
+    expect(findSandboxProblem(join(root, 'electron'))).toContain(
       `sudo chown root '${helper}' && sudo chmod 4755 '${helper}'`,
     );
   });

@@ -49,7 +49,7 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate recipe test': /Further states that/,
   'quorate finish': /must be safe to repeat/,
   // Part of how to connect from a shell.
-  'quorate exec -n $lab $node -- x config trust add --quiet x$lab': /const token = /,
+  'quorate exec -n $lab $node -- x config trust add --quiet x$lab': /const createTokenCommand = /,
   'quorate cp --user NAME': /Choose another path/,
   'quorate recipe add FOLDER': /or the desktop app/,
   'quorate deploy FILE': /^\s*description: /,

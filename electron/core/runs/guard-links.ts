@@ -71,11 +71,11 @@ export function listReunions(
       const isReconnectedTo = (peer: string) => wasPartitioned(node, peer) && !isPartitioned(node, peer);
       const rejoinsStale = !inSyncNodes.includes(node) && connectedMembers.some(isReconnectedTo);
       // The nodes that a timed fault separates from `node`, and that may be promoted before the fault expires.
-      const possibleSuccessors = connectedMembers.filter(
+      const promotionCandidates = connectedMembers.filter(
         (peer) => isPartitioned(node, peer) && !isPartitionedAfterExpiry(node, peer) && mayKeepQuorum(peer),
       );
       const immediateReunions = rejoinsStale ? [reunion] : [];
-      const delayedReunions = possibleSuccessors.length > 0 ? [{ ...reunion, possibleSuccessors }] : [];
+      const delayedReunions = promotionCandidates.length > 0 ? [{ ...reunion, promotionCandidates }] : [];
       return [...immediateReunions, ...delayedReunions];
     });
   });

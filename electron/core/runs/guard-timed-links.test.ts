@@ -16,7 +16,7 @@ function labWithFaults(...ends: readonly number[]) {
   let links = ends.map((until) => ({ from: 'node-1', to: 'node-2', until }));
   const listing = (): object => ({ nodes: [], networks: [{ labels: {}, links }] });
   const find = vi.fn(async () => listing());
-  const connect = vi.fn(async () => ({ labs: { find } }) as never);
+  const connect = vi.fn(async () => ({ labs: { requireResources: find } }) as never);
   const keep = vi.fn(async () => void (links = []));
   const guard = vi.fn<typeof guardLinks>();
   guard.mockRejectedValue(new LabError('input/invalid', 'Writes would be lost.', { reason: 'loses-data' }));

@@ -35,6 +35,6 @@ export function listDetachedAddresses(node: FoundNode): readonly string[] {
  * `172.28.31.12:8443`. An address without a port is returned unchanged.
  */
 export function parseRaftHost(address: string): string {
-  const [, ovsdbHost, dqliteHost] = /^(?:(?:tcp|ssl):\[?([^\]]+?)\]?|([0-9.]+)):\d+$/.exec(address) ?? [];
-  return ovsdbHost ?? dqliteHost ?? address;
+  const [, hostAfterProtocol, bareHost] = /^(?:(?:tcp|ssl):\[?([^\]]+?)\]?|([0-9.]+)):\d+$/.exec(address) ?? [];
+  return hostAfterProtocol ?? bareHost ?? address;
 }

@@ -1,4 +1,3 @@
-/* oxlint-disable quorate/own-words -- the messages are those of the package yaml */
 import type { YAMLError } from 'yaml';
 
 /** A YAML syntax error, explained for users. */

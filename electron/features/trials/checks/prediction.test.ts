@@ -14,8 +14,8 @@ it('takes no headline as a prediction while a check of clients has begun to fail
   const confirmed = new Promise((resolve) => setTimeout(resolve, confirmedAt));
   const labs = {
     waitFor: () => new Promise(() => {}),
-    inspect: async (_: string, { warnings = false }) => {
-      if (warnings && Date.now() >= failsAt) await confirmed;
+    inspect: async (_: string, { waitsForWarnings = false }) => {
+      if (waitsForWarnings && Date.now() >= failsAt) await confirmed;
       return Date.now() < confirmedAt ? viewOf() : viewOf({ outage: { why: 'node-1 refuses clients' } });
     },
   };

@@ -154,7 +154,7 @@ test('does not call servers silent that end each connection, as they do for a wr
     return { close: () => {} } as never;
   };
   writer.close();
-  writer = openWriter({ client: { remotes: addresses, connect } });
+  writer = openWriter({ client: { addresses, connect } });
   await advanceFakeTime(500);
   await expect(writer.query((connection) => connection.registerSeries('d1'))).rejects.toThrow(
     'cannot connect to any server',

@@ -117,7 +117,7 @@ function parseDrill(args: string[]): ParsedLabAction | string {
     const suggestedOptions = positionals.map(
       (word) => `--${drillFaults.some((fault) => fault === word) ? 'fault' : 'target'} ${word}`,
     );
-    return `${describeSurplusArguments(positionals)} Did you mean \`${suggestedOptions.join(' ')}}\`?`;
+    return `${describeSurplusArguments(positionals)} Did you mean \`${suggestedOptions.join(' ')}\`?`;
   }
   const { limit, ...drillOptions } = values;
   const parsed = v.safeParse(v.object(drillInput), {
