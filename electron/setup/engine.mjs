@@ -28,8 +28,8 @@ export const needsDocker = () => !isEngineChosen() && canInstall() && docker.has
 
 /**
  * Makes sure that a container engine is usable. If none responds, it starts the installed Docker daemon, or installs
- * docker.io. If Docker denies access, it adds the user to its group. See `prefersDocker` for a machine that also has
- * Podman. All these changes need root or sudo, and the user's permission.
+ * docker.io. If Docker denies access, it adds the user to its group. See `shouldStartDockerBesidePodman` for a machine
+ * that also has Podman. All these changes need root or sudo, and the user's permission.
  * @param {string} cliPath the path of the built command line
  * @param {'docker' | 'any'} kind `docker` for the tests; `any` includes an installed Podman, whose service Quorate
  *   starts itself

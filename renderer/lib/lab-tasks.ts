@@ -82,7 +82,7 @@ function buildStopQuestion(lab: string, summary: LabSummary | undefined): Confir
 
 /**
  * Builds the confirmation that lists what a destroy removes. If the lab may have snapshots, the dialog has a checkbox
- * (`option`) that keeps them. While it is checked, `option.facts` and `option.note` replace the dialog's.
+ * (`option`) that keeps them. While it is checked, `option.affectedObjects` and `option.note` replace the dialog's.
  */
 async function buildDestroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
   const [view, terminals, snapshotsText] = await Promise.all([

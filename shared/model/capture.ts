@@ -156,7 +156,10 @@ export interface SequenceDiagram {
 /** The `text` of a packet that is only a TCP acknowledgement. */
 export const ackText = 'ACK';
 
-/** A chunk of a pcap file. `next` is the value with which to request the following one, and is null after the last. */
+/**
+ * A chunk of a pcap file. `nextOffsetBytes` is the value with which to request the following one, and is null after the
+ * last.
+ */
 export interface PcapChunk {
   readonly base64: string;
   readonly nextOffsetBytes: number | null;

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 
 /**
- * The limits on the number of nodes in a lab. `usual` is the maximum of most recipes, and no recipe allows more than
+ * The limits on the number of nodes in a lab. `usualMax` is the maximum of most recipes, and no recipe allows more than
  * `max`.
  */
 export const nodeLimits = { min: 1, usualMax: 9, max: 50 } as const;

@@ -44,8 +44,8 @@ interface TalliedDatabase {
 
 /**
  * Lists all requirements that writes currently depend on: those on the entry nodes, and for each database those on its
- * replicas, its present state, its failover manager, its cut links and its other components.
- * A requirement says that `count` of its `nodes` must survive. Spreading `unsatisfiable` into it makes it always fail.
+ * replicas, its present state, its failover manager, its cut links and its other components. A requirement says that
+ * `minSurvivors` of its `nodes` must survive. Spreading `unsatisfiable` into it makes it always fail.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
   const talliedDatabases = lab.databases.map((database) => ({ database, tally: getTally(database) }));

@@ -9,7 +9,7 @@ const withoutBackground = (cells: readonly StripCell[]) =>
  * Adjusts a verdict for a lab that is not fully formed, since counting votes does not reveal that. An interrupted
  * deploy gets a warning colour. A cluster that the user is still forming by hand gets none, although it cannot lose a
  * node yet.
- * @param verdict its `mark` is the status icon, and its `ground` is the background colour
+ * @param verdict its `mark` is the status icon
  */
 export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput, verdict: Verdict): Verdict {
   const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);

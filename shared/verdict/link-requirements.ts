@@ -120,7 +120,7 @@ const describeReachingNodes = (nodes: readonly string[]) =>
 
 /**
  * Returns the requirements for clients to reach a database despite link faults. Each requirement is a set of nodes, of
- * which `count` must survive.
+ * which `minSurvivors` must survive.
  * Clients run on the lab's nodes. So a surviving node has to reach the server that accepts writes, both now and after a
  * failover.
  */

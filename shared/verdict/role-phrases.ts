@@ -19,14 +19,14 @@ export interface RolePhrases {
   readonly activeNoun: string;
   /** `the active server`, `the primary` */
   readonly thePrimary: string;
-  /** `backup`, `standby` */
+  /** `backupNoun`, `standby` */
   readonly backupNoun: string;
 }
 
 /** Builds the phrases from the product's role names. */
 export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhrases {
   const { leader: activeRole, leaders: activeRolePlural, follower: backupRole } = traits.words;
-  // The role is a noun (`primary`) if it has a plural, and otherwise an adjective (`active`).
+  // The role is a noun (`primary`) if it has a plural, and otherwise an adjective (`formatActiveCount`).
   const isNoun = activeRolePlural !== undefined;
   return {
     formatActiveCount: (count) => `${count} ${plural(count, activeRole, activeRolePlural ?? activeRole)}`,

@@ -45,9 +45,9 @@ export interface WriteObstacle {
 }
 
 /**
- * One condition for writes: at least `count` of the nodes in `nodes` must survive. The inherited fields describe the
- * obstacle that arises otherwise. Every rule has this form, so the margin can be computed without searching all sets of
- * nodes.
+ * One condition for writes: at least `minSurvivors` of the nodes in `nodes` must survive. The inherited fields describe
+ * the obstacle that arises otherwise. Every rule has this form, so the margin can be computed without searching all
+ * sets of nodes.
  */
 export interface WriteRequirement extends WriteObstacle {
   readonly nodes: readonly string[];
@@ -55,11 +55,11 @@ export interface WriteRequirement extends WriteObstacle {
   readonly minSurvivors: number;
   /** The requirement only applies if all of these nodes are lost. */
   readonly appliesOnlyIfLost?: readonly string[];
-  /** The requirement does not apply if this node is lost. It is never one of `nodes` or `onlyIfLost`. */
+  /** The requirement does not apply if this node is lost. It is never one of `nodes` or `appliesOnlyIfLost`. */
   readonly appliesUnlessLost?: string;
   /**
    * Set if links are cut. Each group is a potential leader and the voters that it reaches. The survivors must then be
-   * in one group, and include its potential leader. Such a requirement has no `onlyIfLost`.
+   * in one group, and include its potential leader. Such a requirement has no `appliesOnlyIfLost`.
    */
   readonly groups?: readonly VoterGroup[];
 }
@@ -93,12 +93,12 @@ export function computeMargin(
   requirements: readonly WriteRequirement[],
   infallibleNodes: readonly string[] = [],
 ): number {
-  // To violate a requirement, all of its `onlyIfLost` nodes must fail, and enough of `nodes` to leave fewer than
-  // `count`.
+  // To violate a requirement, all of its `appliesOnlyIfLost` nodes must fail, and enough of `nodes` to leave fewer than
+  // `minSurvivors`.
   const failuresToViolate = requirements.map(({ nodes, minSurvivors, appliesOnlyIfLost = [], groups }) => {
     if (groups !== undefined) return countFailuresToBreakQuorum(groups, minSurvivors);
     const survivors = nodes.filter((node) => !appliesOnlyIfLost.includes(node));
-    // The requirement cannot be violated if that would need the failure of a node in `neverLost`.
+    // The requirement cannot be violated if that would need the failure of a node in `infallibleNodes`.
     const isSafe =
       appliesOnlyIfLost.some((node) => infallibleNodes.includes(node)) ||
       survivors.filter((node) => infallibleNodes.includes(node)).length >= minSurvivors;

@@ -29,8 +29,8 @@ export function procedureStep(id: string, title: string, run: StepOf<'procedure'
 }
 
 /**
- * Builds a command for `Recipe.waitUntilIdle`. It waits until a program has exited in a node, and meanwhile prints the
- * program's command lines.
+ * Builds a command for `Recipe.buildIdleWaitCommand`. It waits until a program has exited in a node, and meanwhile
+ * prints the program's command lines.
  *
  * A program keeps running if the backend that started it is killed, and would interfere with the next plan. Processes
  * with a terminal are ignored, because a user started them, and they may be waiting for a password. `ps` prints `?` for

@@ -6,14 +6,14 @@ import { findReplica } from './manual-promotion.ts';
 import type { NodeActionRequest } from './lab.ts';
 
 /**
- * The steps that surround the demotion of an old primary. Between `wakeSteps` and `reconnectStep` no other node can
+ * The steps that surround the demotion of an old primary. Between `wake` and `reconnectStep` no other node can
  * reach the old primary, and the recipe runs its own steps to make it refuse writes.
  */
 export interface IsolatedRestart {
   /** Steps that disconnect the node, and then start or resume it. */
   readonly wake: readonly Step[];
   readonly reconnectStep: Step;
-  /** True if `wakeSteps` start the node's servers, which then do not respond at once. */
+  /** True if `wake` start the node's servers, which then do not respond at once. */
   readonly startsServers: boolean;
 }
 
@@ -71,7 +71,7 @@ export function planIsolatedRestart(
     reconnectStep: buildNodeStep('reconnect', `Reconnect ${node}`, {
       // The id differs from the action's name for compatibility with released versions.
       id: 'restore-node',
-      // By the time this step runs, `wakeSteps` have disconnected every address.
+      // By the time this step runs, `wake` have disconnected every address.
       addresses: addresses.map((address) => ({ ...address, connected: false })),
     }),
     startsServers,

@@ -136,7 +136,7 @@ export function getRequestedRecipe(
 export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
 
 /**
- * Loads a recipe folder. A relative path needs `base`, the folder that it is relative to.
+ * Loads a recipe folder. A relative path needs `baseDirectory`, the folder that it is relative to.
  * @throws LabError 'input/*'
  */
 function loadRecipeFromFolder(path: string, { folders, baseDirectory }: RequestContext['recipes']): RecipeRules {

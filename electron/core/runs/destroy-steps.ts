@@ -20,7 +20,7 @@ export function buildDestroySteps(engine: Engine, lab: string, inventory: LabInv
   const nodes = nodesAndNetworks.nodes.map(({ node }) => node);
   const networks = nodesAndNetworks.networks.map(({ name }) => name);
   const timeoutMs = 120_000;
-  // A `work` step runs its own function. Its `lines` are the equivalent commands, for the command history.
+  // A `work` step runs its own function. Its `commandLines` are the equivalent commands, for the command history.
   const steps: readonly Step[] = [
     {
       kind: 'work',

@@ -81,7 +81,7 @@ export class PlannedSteps {
 
   /**
    * After a failure, restarts whatever the steps from `firstStepIndex` on have stopped. It runs only the undo commands
-   * of steps that set `undoAtOnce`.
+   * of steps that set `undoesWithoutAsking`.
    * @returns `error`, or an error that also reports the failure of the rollback
    */
   async rollBack<E>(error: E, firstStepIndex = 0): Promise<E | LabError> {

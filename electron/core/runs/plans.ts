@@ -332,7 +332,7 @@ export class RunPlanner {
       return keepSnapshots ? { ...inventory, snapshots: [] } : inventory;
     };
     const initialInventory = await readInventory();
-    // If the engine has nothing of the lab, `find` throws the error for an unknown lab.
+    // If the engine has nothing of the lab, `requireResources` throws the error for an unknown lab.
     if (initialInventory.nodesAndNetworks.nodes.length + initialInventory.nodesAndNetworks.networks.length === 0)
       await this.deps.labs.requireResources(lab);
     return {

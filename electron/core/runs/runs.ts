@@ -44,8 +44,8 @@ import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.
  * snapshots, disk faults and destroy. Most methods validate the request, start a run and return its id. The base class
  * `LiveRuns` manages the runs once they have started.
  *
- * A run starts through the inherited `begin`, which locks the lab and creates the plan, or through `beginChange`, which
- * adds the checks for an existing lab. A run's `equivalentRemedy` identifies the remedy that would make the same
+ * A run starts through the inherited `startRun`, which locks the lab and creates the plan, or through `beginChange`,
+ * which adds the checks for an existing lab. A run's `equivalentRemedy` identifies the remedy that would make the same
  * change. `trials.announceRun` tells the clients of Keep writing that a run is coming.
  */
 export class Runs extends LiveRuns {
@@ -64,7 +64,7 @@ export class Runs extends LiveRuns {
   /** Starts the deploy of a new lab. @throws LabError 'input/*' | 'engine/*', before anything is created */
   async deploy(input: RequestInput): Promise<{ readonly runId: string; readonly lab: string }> {
     const takenNames = await listTakenLabNames(this.deps.engine, input.name);
-    // There must be no await between here and `begin`, which reserves the name.
+    // There must be no await between here and `startRun`, which reserves the name.
     const request = this.#parseRequest(input, takenNames);
     const lab = request.name;
     const runId = await this.startRun(lab, (planner) => planner.deploy(request), {

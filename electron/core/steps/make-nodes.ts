@@ -11,8 +11,8 @@ import { skipCommand, trackCommand } from './track.ts';
  * Runs a step of the kind `nodes`, in three phases:
  * 1. Remove the containers of the nodes in `step.replacedNodes`.
  * 2. Create all missing containers in parallel. An existing container only gets the networks that it still lacks.
- * 3. Start the nodes that are not running, beginning with `step.startFirst`. Nodes with the `idle` label are never
- *    started.
+ * 3. Start the nodes that are not running, beginning with `step.nodeToStartFirst`. Nodes with the label `staysStopped`
+ *    are never started.
  */
 export async function runNodesStep(
   step: StepOf<'nodes'>,

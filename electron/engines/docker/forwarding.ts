@@ -61,7 +61,8 @@ function collectChainRules(allRules: string, chain: string): string {
  *   and the only network of LXD labs. If iptables also filters bridged packets, these networks do not work.
  * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. Packets that it accepts are still dropped by
  *   FORWARD, so nodes cannot reach external networks either (github.com/containers/netavark issue 977).
- * @returns at most one problem, with the `abilities` that nodes lose. If the rules cannot be read, it is only a warning
+ * @returns at most one problem, with the `missingAbilities` that nodes lose. If the rules cannot be read, it is only a
+ *   warning
  */
 export async function detectForwardingProblems(
   filter: PacketFilter = localPacketFilter,

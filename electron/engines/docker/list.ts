@@ -24,7 +24,7 @@ interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 
 
 /**
  * Lists the nodes, in any state, and the networks of one lab or all labs. If the engine fails, both lists are empty,
- * and `missing` holds the error message.
+ * and `listingErrors` holds the error message.
  */
 export async function listDockerResources(api: DockerApi, engineName: string, lab?: string): Promise<FoundResources> {
   try {

@@ -109,8 +109,8 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
 
 /**
  * Lists the snapshots of one lab or all labs, by grouping their labelled volumes and images.
- * @param options `measure` adds the copied volumes to the size of each node, which is slow. `onlyRecords` leaves out
- *   the saved nodes
+ * @param options `measure` adds the copied volumes to the size of each node, which is slow. `skipsSavedNodes` leaves
+ *   out the saved nodes
  */
 export async function listSnapshots(
   api: DockerApi,

@@ -311,7 +311,8 @@ export class Images {
   }
 
   /**
-   * Publishes the latest log line of an image to the subscribers of `watchLogLine`. Null means that the build is over.
+   * Publishes the latest log line of an image to the subscribers of `watchBuildLine`. Null means that the build is
+   * over.
    */
   private publishLogLine(name: string, line: string | null): void {
     if (line === null) this.latestLogLines.delete(name);

@@ -15,7 +15,7 @@ const listTimeoutMs = 4000;
 /**
  * Lists the nodes, in any state, and the networks of one lab or all labs in an Incus cluster. They are described by
  * *records*, the Incus profiles in which Quorate stores its metadata. If the cluster cannot be queried, the lists are
- * empty and `missing` holds the error message.
+ * empty and `listingErrors` holds the error message.
  */
 export async function listIncusResources(api: IncusApi, targetName: string, lab?: string): Promise<FoundResources> {
   try {

@@ -32,7 +32,7 @@ export function joinEngines(targets: EngineTargets): Engines {
         listing: await connectedEngine.engine.list(),
       })),
     );
-    // `missing` has the error messages of a listing that failed.
+    // `listingErrors` has the error messages of a listing that failed.
     const haveAllFailed = responses.every(({ listing }) => listing.listingErrors.length > 0);
     if (haveAllFailed)
       return { ...emptyListing, listingErrors: responses.flatMap(({ listing }) => listing.listingErrors) };

@@ -143,7 +143,7 @@ export class LabEngineIndex {
   }
 }
 
-/** A listing's `missing` holds a reason for each engine that could not be queried. */
+/** A listing's `listingErrors` holds a reason for each engine that could not be queried. */
 function isFromUnreachableEngine({ listingErrors }: FoundResources): boolean {
   return listingErrors.length > 0;
 }

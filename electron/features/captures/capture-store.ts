@@ -108,7 +108,7 @@ export class CaptureStore {
 
   /**
    * Returns the next part of the pcap file, which ends at a packet boundary.
-   * @param startIndex 0 for the first part, and then `next` of the previous part
+   * @param startIndex 0 for the first part, and then `nextOffsetBytes` of the previous part
    */
   readFilePart(startIndex: number): PcapChunk {
     let endIndex = startIndex;

@@ -7,7 +7,7 @@ import type { Results, UnfinishedRun } from './results.ts';
 
 /**
  * Records in {@link Results} how the run of each trial ended, and which steps it executed.
- * - When a run starts, it gets an entry in the `unfinished` list, in case its process is killed.
+ * - When a run starts, it gets an entry in the `unfinishedRuns` list, in case its process is killed.
  * - When it ends, its report is stored. The entry is removed, or gets the reason why the run did not complete.
  *
  * The trial itself stores its *figures*, the key numbers of its result.

@@ -7,7 +7,7 @@ import type { RollbackFailure } from './trial.ts';
 import type { Cancellable } from './condition-waiter.ts';
 
 /**
- * Runs one part of a lab's rollback. A failure is added to `TrialSubject.cleanupFailures`, and does not stop the later
+ * Runs one part of a lab's rollback. A failure is added to `TrialSubject.rollbackFailures`, and does not stop the later
  * parts.
  * @returns whether the part succeeded
  */
@@ -69,7 +69,7 @@ export interface TrialPlan {
 
 /**
  * Runs a trial's schedule, and then rolls its lab back, even after a failure or a cancellation. If this process is
- * killed, `quorate finish` does the rollback. `trial.cleanupFailures` lists what could not be rolled back.
+ * killed, `quorate finish` does the rollback. `trial.rollbackFailures` lists what could not be rolled back.
  * @throws LabError 'lab/busy' before anything is changed, or else the error of the schedule
  */
 export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: TrialPlan): Promise<void> {
@@ -89,7 +89,7 @@ export async function runTrial(stage: TrialSteps, trial: TrialSubject, plan: Tri
 
 /**
  * Stops the clients, ends the faults, checks the rows, removes them, and finishes the rollback record. A part that
- * fails is added to `trial.cleanupFailures`, and the later parts still run.
+ * fails is added to `trial.rollbackFailures`, and the later parts still run.
  */
 async function rollBack(
   stage: TrialSteps,

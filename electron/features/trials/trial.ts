@@ -24,7 +24,7 @@ export interface RollbackFailure {
 /**
  * The state of one trial (a drill, experiment or proof) in a user's lab: its test clients, their rows, its faults, and
  * the record from which the lab can be rolled back. Constructing it does not change the lab. `runTrial` drives it
- * through `begin`, `stopClients`, `removeRows`, `end` and `close`.
+ * through `begin`, `stopClients`, `removeRows`, `finishRollbackRecord` and `close`.
  */
 export class Trial {
   readonly name: string;

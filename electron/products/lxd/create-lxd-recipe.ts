@@ -27,7 +27,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
     image: dialect.kind,
     logs: [getLxdLogFile(dialect.kind)],
     listKnownPorts: () => [{ transport: 'TCP', port: apiPort, name: 'API, dqlite' }],
-    // `trace` shows that the next version has used a node's data: the file then contains the text.
+    // `usageMarker` shows that the next version has used a node's data: the file then contains the text.
     upgrade: {
       image: `${dialect.kind}-next`,
       usageMarker: { file: dialect.localDatabase, text: dialect.nextVersionPatchName },

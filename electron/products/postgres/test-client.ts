@@ -91,7 +91,7 @@ async function checkNewSession(session: PostgresClient, events: ConnectionEvents
 
 /**
  * Implements the test client's operations as SQL on the canary table. `write` returns false if the series is not
- * registered, and `read` returns whether a write exists.
+ * registered, and `hasWrite` returns whether a write exists.
  */
 function createConnection(session: PostgresClient, timeoutMs: number): TestConnection {
   // A terminated session is reported like an unresponsive server, so that the outcome of the write counts as unknown.

@@ -137,7 +137,7 @@ function predictQuorumOutcome(
   if (!losesVoter || state === 'unknown') return null;
   if (remainingVoterCount < neededVoters && obstacles.some(({ cause }) => cause === 'no-quorum'))
     return (databaseCount) => words.losesQuorum(databaseCount, remainingVoterCount, voters, neededVoters);
-  // `maybe` marks an obstacle that depends on which replica is elected.
+  // `isUncertain` marks an obstacle that depends on which replica is elected.
   if (obstacles.some(({ cause, isUncertain }) => cause === 'no-quorum' && isUncertain === true))
     return (databaseCount) => words.stopsTakingWrites(databaseCount, /* maybe */ true);
   // Too few voters remain, but that is no obstacle: this database accepts writes without a quorum.

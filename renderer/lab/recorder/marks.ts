@@ -230,7 +230,7 @@ export function findAdjacentEventTime(
   return cursorTime === null ? null : (burstTimes.find((at) => at > cursorTime) ?? null);
 }
 
-/** Lists the events within `reachMs` of a time or, if there are none, the last event before it. */
+/** Lists the events within `maxDistanceMs` of a time or, if there are none, the last event before it. */
 export function listEventsNear(events: readonly LabEvent[], at: number, maxDistanceMs: number): readonly LabEvent[] {
   const nearby = events.filter((event) => Math.abs(getEventTime(event) - at) <= maxDistanceMs);
   if (nearby.length > 0) return nearby;

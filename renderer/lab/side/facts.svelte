@@ -1,6 +1,6 @@
 <script lang="ts" module>
   /**
-   * A name and its value in the side panel. Unless `isProse` is set, the value is literal text that can be typed or was
+   * A name and its value in the side panel. Unless `plain` is set, the value is literal text that can be typed or was
    * printed by a program.
    */
   export interface Fact {

@@ -37,7 +37,7 @@
   });
   const isPast = $derived(lab.pastViews.shownTime !== null);
 
-  /** The order of the cells' background colours (`ground`), worst first. */
+  /** The order of the cells' background colours, worst first. */
   const rankByBackground = { danger: 0, warn: 1, none: 2 } as const;
   const shownCells = $derived.by((): readonly StripCell[] => {
     const cells = verdict?.databaseCells ?? [];

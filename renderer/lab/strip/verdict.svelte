@@ -33,7 +33,7 @@
     const members = view.nodes.filter(({ outside }) => outside !== true);
     return words.respondingCount(members.filter((node) => node.answers.answers).length, members.length);
   });
-  /** Follows the count of members if the headline covers several databases. `cells` has one entry for each. */
+  /** Follows the count of members if the headline covers several databases. `databaseCells` has one entry for each. */
   const databasesNote = $derived(
     verdict === null || verdict.detail !== '' || verdict.databaseCells.length < 2
       ? ''

@@ -28,7 +28,7 @@ export class ProvedLab {
     down.length > 1 ? 'silent' : 'works';
   /** Lets a test modify every view of the lab. */
   observe: (view: LabView) => LabView = (view) => view;
-  /** Additionally modifies the view of an inspection with `afresh`, which starts new observers. */
+  /** Additionally modifies the view of an inspection with `usesSeparateObservers`, which starts new observers. */
   observeAfresh: (view: LabView) => LabView = (view) => view;
   readonly stores = new StoresInMemory();
   runs!: Runs;

@@ -43,7 +43,7 @@ import { stepListShape } from './step-keys.ts';
  * This file declares the YAML maps of `recipe.yaml`, and {@link recipeShape} at the end combines them. It uses these
  * helpers:
  * - `section` declares a map with fixed keys, each `required(shape, help)` or `optional(shape, default, help)`.
- * - `synonyms` are wrong keys that users may try. The error for one names the right key.
+ * - `suggestedKeys` are wrong keys that users may try. The error for one names the right key.
  * - `scalarOrCollectionShape` accepts a single value as the short form of a map.
  */
 const serviceShape = section(

@@ -242,7 +242,7 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       return [
         ...buildStartGuard(file, startServicesId, request),
         commandsStep('start', `Start the services of ${node}`, [commands]),
-        // `script` is empty, so an exported shell script has no commands for this wait.
+        // `exportedCommands` is empty, so an exported shell script has no commands for this wait.
         {
           kind: 'wait',
           id: 'responds',

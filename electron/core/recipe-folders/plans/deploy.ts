@@ -169,7 +169,7 @@ class NodeSetupPlanner {
 
   planPrepare(nodes: readonly string[], members: StepMembers): readonly Step[] {
     if (nodes.length === 0) return [];
-    // With `once`, a node remembers each step that has succeeded, and skips it when the deploy is resumed.
+    // With `runOncePhase`, a node remembers each step that has succeeded, and skips it when the deploy is resumed.
     const steps = this.#stepPlanner.plan({
       idPrefix: 'prepare',
       steps: this.file.prepare,

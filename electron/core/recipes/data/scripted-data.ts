@@ -37,7 +37,7 @@ export function createScriptedData(scripts: DataScripts): RecipeData {
       };
     },
     check: async (server, { fileNamesText, addsToExistingData, requireMemory }) => {
-      // With `switchOver`, every member has to load the file.
+      // With `planSwitchToStagedData`, every member has to load the file.
       if (planSwitchToStagedData !== undefined) requireAllMembers(server.lab);
       const { workspace } = server;
       const environment = addsToExistingData ? { add: 'true' } : {};

@@ -199,7 +199,7 @@ export function requireEarlierResult<T>(value: T | null): T {
   return value;
 }
 
-/** Splits content into parts of at most `chunkBytes`, and encodes each part in Base64. */
+/** Splits content into parts of at most `partBytes`, and encodes each part in Base64. */
 async function* encodeBase64Chunks(content: ByteChunks): AsyncGenerator<string> {
   const { partBytes } = uploadLimits;
   for await (const { buffer, byteOffset, length } of content)

@@ -74,7 +74,8 @@ async function planWaitForCommands(
   if (recipe?.buildIdleWaitCommand === undefined) return null;
   const { buildIdleWaitCommand } = recipe;
   const members = nodes.filter(({ state, labels }) => state === 'running' && getAuxiliaryRole(labels) === null);
-  // The recipe's `waitUntilIdle` command exits at once in an idle node, so a timeout means that the node is busy.
+  // The recipe's `buildIdleWaitCommand` command exits at once in an idle node, so a timeout means that the node is
+  // busy.
   const busyNodeChecks = members.map(async ({ id, node }) => {
     try {
       const argv = resolveArguments(buildIdleWaitCommand(node).words, new Map());

@@ -140,7 +140,7 @@ export async function buildRestoreDiskSteps(
       nodes: nodes.map(({ spec }) => ({
         ...spec,
         snapshot: name,
-        // A node with the label `idle` is created, but not started.
+        // A node with the label `staysStopped` is created, but not started.
         labels: { ...spec.labels, [labelKeys.staysStopped]: 'yes' },
       })),
     },

@@ -151,7 +151,7 @@ function buildRestoreSteps(
       nodes: nodes.map(({ spec, state }) => ({
         ...spec,
         snapshot: name,
-        // A node with the label `idle` is created, but not started.
+        // A node with the label `staysStopped` is created, but not started.
         labels: { ...spec.labels, ...(state === 'stopped' ? { [labelKeys.staysStopped]: 'yes' } : {}) },
       })),
     },

@@ -193,7 +193,8 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
   const nodes = resources.nodes.map((node): SnapshotNodeRecord => {
     const spec = specs.get(node.node);
     if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
-    // Drop `idle`, which marks a node that an earlier restore did not start. The next restore decides that by `state`.
+    // Drop `staysStopped`, which marks a node that an earlier restore did not start. The next restore decides that by
+    // `state`.
     const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.staysStopped));
     return {
       spec: { ...spec, labels },

@@ -114,7 +114,7 @@ export class PacketTap {
     return count === undefined ? null : Number(count);
   }
 
-  /** Removes {@link head}. */
+  /** Removes {@link oldestQueued}. */
   shift(): void {
     this.#queuedBytes -= (this.oldestQueued?.packet.bytes.length ?? 0) + frameOverheadBytes;
     this.#headIndex++;

@@ -57,7 +57,7 @@ export class ExperimentRun implements TrialConductor {
     return this.trial.isRolledBack;
   }
 
-  /** `at` is the time at which the clients started. */
+  /** `startedAt` is the time at which the clients started. */
   get #haveClientsStarted(): boolean {
     return this.#progress.startedAt !== null;
   }
@@ -206,7 +206,7 @@ export class ExperimentRun implements TrialConductor {
   }
 
   /**
-   * Stores the report. A failure to do so is added to `trial.cleanupFailures`, the list of what the rollback could not
+   * Stores the report. A failure to do so is added to `trial.rollbackFailures`, the list of what the rollback could not
    * do.
    */
   async #storeReport(): Promise<void> {

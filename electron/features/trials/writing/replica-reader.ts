@@ -40,7 +40,8 @@ export class ReplicaReader {
     // A stream is the writes of one client to one server, which replicate in order.
     const streams = new Map<string, TrackedWrite[]>();
     // Check the writes that the replica is not known to have. Keep writing also lists all rows from time to time
-    // (`isListed`). Check a write that was missing from that listing too, since its replica may have been overwritten.
+    // (`wasFoundInLastCheck`). Check a write that was missing from that listing too, since its replica may have been
+    // overwritten.
     for (const write of writes.filter(
       ({ replicaNodes, wasFoundInLastCheck }) => !replicaNodes.has(node) || wasFoundInLastCheck === false,
     )) {

@@ -111,7 +111,7 @@ function crossCheck(facts: AssessmentFacts, hasPersisted: HasPersisted): Cluster
     dqliteFolder: dataFolder,
     hasPersisted,
   });
-  // A daemon whose `self` is null is not a Raft server, so its API does not serve the cluster.
+  // A daemon whose `ownRaftServer` is null is not a Raft server, so its API does not serve the cluster.
   const isAnyMemberServing = servers.some(({ api, daemon }) => api.answers && daemon?.ownRaftServer !== null);
   const database = applyMemberFaults(reported, impairments, isAnyMemberServing);
   const mayBeStarting = !isAnyMemberServing && upgrade === null;

@@ -49,7 +49,7 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
  * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
  * all servers, and backups refuse its writes.
  * Nothing fails over automatically, so a drill runs the commands that an administrator would run: `promote` makes a
- * backup (the successor) active, and `rejoin` later makes the lost node its backup.
+ * backup (the successor) active, and `buildRejoinCommands` later makes the lost node its backup.
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',

@@ -74,7 +74,7 @@ async function monitorRole(
   };
   try {
     await session.call('set_db_change_aware', [true], greetingTimeoutMs);
-    // `follow` returns the initial tables, and calls `reportRole` for each later change.
+    // `monitor` returns the initial tables, and calls `reportRole` for each later change.
     const initialTables = await new OvsdbMonitors(session).monitor(
       '_Server',
       serverRowRequest(northboundSchemaName),

@@ -33,10 +33,9 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
 }
 
 /**
- * Owns the parts of the observer. `react` is called after each change and drops the cached observations, and `current`
- * rebuilds them.
- * Three helpers have a method `round`. It runs its callback as one evaluation of the lab, and gives the callback a
- * query function, such as `hasPersisted`.
+ * Owns the parts of the observer. `reactToChange` is called after each change and drops the cached observations, and
+ * `getObservations` rebuilds them. Three helpers have a method `runRound` or `evaluateWarnings`. It runs its callback
+ * as one evaluation of the lab, and gives the callback a query function, such as `hasPersisted`.
  */
 class OvnWatch implements ProductWatch {
   readonly #databases: OvnDatabases;

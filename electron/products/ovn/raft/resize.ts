@@ -286,8 +286,8 @@ export function buildChassisCleanupCommands(
 }
 
 /**
- * Returns a step that waits until no database lists `node`. Its `script` shows the user an equivalent wait on the other
- * servers.
+ * Returns a step that waits until no database lists `node`. Its `exportedCommands` shows the user an equivalent wait on
+ * the other servers.
  */
 function waitForRemovalStep(otherNodes: readonly OvnNodeAddresses[], node: string): Step {
   const names = otherNodes.map((other) => other.node);

@@ -1,7 +1,8 @@
 import type { TraceHop } from '../../../../shared/network/trace.ts';
 
 /**
- * A hop of a packet trace, described as if the packet had reached it. `stops` says whether the packet ends at this hop.
+ * A hop of a packet trace, described as if the packet had reached it. `stopsPacket` says whether the packet ends at
+ * this hop.
  */
 export type HopDraft = Omit<TraceHop, 'state'> & { readonly stopsPacket: boolean | 'maybe' };
 

@@ -35,8 +35,8 @@ const isWorkloadPort = (ownedPort: OwnedPort | null): boolean =>
  * or router, and the receiver.
  *
  * ovn-trace only knows the logical flows, so it delivers to unbound ports, and through dead gateways and tunnels. The
- * hops are therefore corrected with the lab's real state. Each hop starts as a draft, whose `stops` says whether the
- * packet ends there: true, false or `'maybe'`. At the end, the hops after the first stop are marked as not reached.
+ * hops are therefore corrected with the lab's real state. Each hop starts as a draft, whose `stopsPacket` says whether
+ * the packet ends there: true, false or `'maybe'`. At the end, the hops after the first stop are marked as not reached.
  * @param tunnels the state of the tunnels, or null to ignore the lab's state and judge by the logical flows alone
  * @param probe the packet
  * @param passages empty if the sender cannot resolve its next hop

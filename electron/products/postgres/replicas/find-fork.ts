@@ -19,8 +19,8 @@ export async function findFork(
   const fork = computeFork(replica, otherReplica);
   const currentTimeline = replica.history.at(-1);
   if (fork === null || currentTimeline === undefined || fork.areTimelinesTwins === true) return fork;
-  // `fork.index` is an index into `replica.history`. The first timeline comes from no promotion, so it has no twin. A
-  // fork before the current timeline makes the check unnecessary.
+  // `fork.historyIndex` is an index into `replica.history`. The first timeline comes from no promotion, so it has no
+  // twin. A fork before the current timeline makes the check unnecessary.
   const isFirstTimeline = fork.historyIndex === 0;
   const forksBeforeCurrentTimeline = fork.historyIndex < replica.history.length - 1;
   if (isFirstTimeline || forksBeforeCurrentTimeline) return fork;

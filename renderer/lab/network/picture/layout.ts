@@ -18,7 +18,7 @@ export interface DiagramLayout extends BoxSize {
 
 /** The path of a line, and the rectangle of its label. */
 export interface DiagramLinePath {
-  /** The whole path, from the box `from` to the box `to`. */
+  /** The whole path, from the box `from` to the box `toBoxId`. */
   readonly points: readonly DiagramPoint[];
   /**
    * The path without the part that shorter lines already draw. Lines overlap if they share a bus, which is one common

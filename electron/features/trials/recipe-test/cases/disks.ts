@@ -111,7 +111,7 @@ async function repairAndCheck(
   const repairCheck = await followAdvice(context, await SimulatedUser.create(client.lab), client, wasRepairedByHand);
   context.reportCheck(repairCheck);
   if (repairCheck.result === 'failed') return;
-  // `rows` has the numbers of the writes that the client expects to find.
+  // `expectedWrites` has the numbers of the writes that the client expects to find.
   for (const write of writesDuringFault) client.expectedWrites.add(write);
   const lostCount = await client.countAndForgetLostWrites();
   let failure: string | null = null;

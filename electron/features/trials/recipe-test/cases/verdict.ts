@@ -13,7 +13,7 @@ const pastTenseOfAction = { kill: 'killed', pause: 'paused', cut: 'cut' } as con
 /** The smallest lab in which a majority survives the loss of two nodes. */
 const largeLabNodeCount = 5;
 
-/** The `fault` of a healthy lab. */
+/** The `faultName` of a healthy lab. */
 const noFault = '';
 
 /** Builds a case that brings a lab into one state, and verifies the headline there by killing nodes. */

@@ -21,7 +21,8 @@ export type FieldDescriber = (observed: ViewValue, still: string) => string;
 const withoutStill = '';
 
 /**
- * Returns the replica that a field belongs to. `owners` are the list items along its path: a database, then a replica.
+ * Returns the replica that a field belongs to. `itemsOnPath` are the list items along its path: a database, then a
+ * replica.
  */
 const getReplica = ({ itemsOnPath }: ViewValue) => itemsOnPath[1] as unknown as Replica;
 

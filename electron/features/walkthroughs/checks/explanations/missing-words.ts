@@ -13,7 +13,7 @@ import {
 } from './subjects.ts';
 
 /**
- * Returns the message for a walkthrough check whose item is not in the list at the path `missing.field`. If an item
+ * Returns the message for a walkthrough check whose item is not in the list at the path `missing.fieldPath`. If an item
  * with a similar name exists, the message asks whether that is a typo.
  */
 export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {

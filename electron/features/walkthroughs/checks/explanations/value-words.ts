@@ -10,7 +10,7 @@ import { formatCountOrNone, getItemDisplayName, getListNouns, describeFieldOwner
  * Describes the observed value that keeps a walkthrough check from being met, without a full stop, e.g.
  * `node-1 is still running`. It does not repeat the expected value, which the check's own text states.
  * @param observed what the condition's path leads to: a list, an item of a list, or a plain field. For the path
- *   `nodes.node-1.state`, `field` is `nodes.state`, and `owners` has the items along the way, here node-1
+ *   `nodes.node-1.state`, `fieldPath` is `nodes.state`, and `itemsOnPath` has the items along the way, here node-1
  */
 export function describeUnmetValue(
   observed: ViewValue,

@@ -62,7 +62,7 @@ export class DaemonConnection {
   #hasCheckedService = false;
   #isClosed = false;
 
-  /** @param onEnd called when a connected process exits */
+  /** @param onExit called when a connected process exits */
   constructor(
     private readonly sockets: NodeSockets,
     private readonly daemon: OvnDaemon,

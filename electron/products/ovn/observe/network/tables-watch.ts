@@ -4,7 +4,7 @@ import { OvsdbTables } from '../../../../../shared/ovsdb/rows.ts';
 import type { OvsdbMonitors, TableRequests } from '../ovsdb/monitors.ts';
 
 const monitorTimeoutMs = 10_000;
-/** The `rank` of a replica whose contents may be stale. */
+/** The `freshnessRank` of a replica whose contents may be stale. */
 const staleRank = 0;
 
 /** One replica of a database, from which its contents can be read. */

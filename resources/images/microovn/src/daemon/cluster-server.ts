@@ -33,11 +33,10 @@ interface RaftServer {
 
 /**
  * Controls this node's `ovsdb-server` for MicroOVN's own cluster database (the runit service `cluster`). Its methods
- * must not be called concurrently.
- * The server runs as a Raft voter or as a non-voting relay. The file `paths.databaseMode` records which, and is missing
- * if there is no server.
- * A member has two addresses here: its daemon address, `ip:6686`, which identifies it, and its Raft address,
- * `ssl:ip:6645`. To *kick* a server is OVSDB's term for removing it from the Raft cluster.
+ * must not be called concurrently. The server runs as a Raft voter or as a non-voting relay. The file
+ * `paths.databaseOptionsFile` records which, and is missing if there is no server. A member has two addresses here: its
+ * daemon address, `ip:6686`, which identifies it, and its Raft address, `ssl:ip:6645`. To *kick* a server is OVSDB's
+ * term for removing it from the Raft cluster.
  */
 export class ClusterServer {
   constructor(private readonly paths: MicroOvnPaths) {}

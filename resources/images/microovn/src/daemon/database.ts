@@ -30,8 +30,8 @@ export class ClusterDatabase {
   #session: DatabaseSession | null = null;
   #contents: ClusterContents | null = null;
   /**
-   * The highest generation seen so far. The generation is a counter in the database that each call of `change`
-   * increases.
+   * The highest generation seen so far. The generation is a counter in the database that each call of
+   * `transactOnContents` increases.
    */
   #highestGeneration = 0;
   #isStopped = false;

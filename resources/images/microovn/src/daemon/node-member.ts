@@ -280,7 +280,7 @@ export class NodeMember implements LocalMember {
       const latestContents = this.database.contents;
       if (latestContents === null || this.#isLeaving) return;
       const ownRow = latestContents.members.find((member) => member.name === this.identity.name);
-      // A member with `planned` services is still in its bootstrap or join, which must not be disturbed.
+      // A member with `plannedServices` services is still in its bootstrap or join, which must not be disturbed.
       if (ownRow === undefined || ownRow.plannedServices.length > 0) return;
       const authority = getClusterAuthority(latestContents);
       if (!this.pki.trusts(authority.certificate))

@@ -11,8 +11,8 @@ const POLL_INTERVAL_MS = 1000;
 const CONNECT_TIMEOUT_MS = 5000;
 
 /**
- * Applies the database role that the leader has assigned to this MicroOVN member (its `assignment`), and records it as
- * the member's `role` once it is in effect. Each role needs a different mode of the node's database server: a voter
+ * Applies the database role that the leader has assigned to this MicroOVN member (its `assignedRole`), and records it
+ * as the member's `role` once it is in effect. Each role needs a different mode of the node's database server: a voter
  * runs a Raft server, a stand-by runs an OVSDB relay (a cache of the voters' data), and a spare runs no server.
  */
 export class RoleKeeper {
