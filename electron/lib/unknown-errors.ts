@@ -2,7 +2,7 @@ import { LabError } from '../../shared/errors.ts';
 
 /** Creates the error for a lab that does not exist. */
 export function createUnknownLabError(lab: string): LabError {
-  const fix = 'Home lists the labs, and so does `quorate list`.';
+  const fix = "`quorate list` shows your labs, and so does the app's Home screen.";
   return new LabError('input/unknown', `There is no lab "${lab}".`, { field: 'lab', fix });
 }
 

@@ -214,7 +214,7 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
   }
   if (!isQuorumKnown) return { ...unobservedRow, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
   if (severity === 'warn') return { ...observedRow, ...needsAttention, suggestedAction };
-  // The verdict is still waiting for responses, but they will not arrive while the lab is not watched.
+  // The headline is still waiting for responses, but they will not arrive while the lab is not watched.
   if (verdict.mark === 'run' && !isWatched) return { ...unobservedRow, note: words.row.noResponse };
   return { ...observedRow, mark: verdict.mark, group: 'running' };
 }

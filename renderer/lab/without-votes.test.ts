@@ -103,16 +103,16 @@ describe('what breaking it would do', () => {
 
   test('without the active server, writes fail until another one is promoted', () => {
     expect(forecastNodeLoss(well, ['node-1'])).toEqual([
-      'OVN NB takes no writes until you promote one of the 2 backups',
+      'OVN NB accepts no writes until you promote one of the 2 backups',
     ]);
     expect(forecastNodeLoss(well, ['node-2'])).toEqual(['OVN NB keeps its active copy, and 1 backup can take over']);
     expect(describeNodeLoss(well, 'node-1')).toBe(
-      'node-1 is the active server. OVN NB takes no writes until you promote one of the 2 backups.',
+      'node-1 is the active server. OVN NB accepts no writes until you promote one of the 2 backups.',
     );
     expect(describeNodeLoss(well, 'node-1', true)).toContain('until the drill promotes one of the 2 backups');
     const managed = lab(activeBackup(['active', 'backup'], 1, { promotedBy: 'Pacemaker' }));
     expect(forecastNodeLoss(managed, ['node-1'])).toEqual([
-      'OVN NB takes no writes until Pacemaker promotes the backup',
+      'OVN NB accepts no writes until Pacemaker promotes the backup',
     ]);
   });
 

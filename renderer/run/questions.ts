@@ -13,8 +13,7 @@ export function buildCancelRunQuestion(run: RunView): ConfirmationQuestion {
   const { stepNumber, stepCount } = getRunProgress(run);
   const commonFields = {
     title: confirmations.cancelQuestion(runWords.kindNames[run.kind], stepNumber, stepCount),
-    // Dismissing the dialog lets the run continue.
-    cancelTitle: confirmations.continue,
+    cancelTitle: confirmations.keepRunning,
     isDangerous: true,
   };
   if (run.kind === 'restore-snapshot')

@@ -39,8 +39,16 @@
   const latestStep = $derived(run.steps.findLast(({ state }) => state !== 'todo'));
   const elapsedTime = $derived(formatPreciseDuration(Math.max(0, (run.endedAt ?? secondsClock.now) - run.startedAt)));
 
+  // The question about cancelling is obsolete once the trial has ended by itself.
+  $effect(() => {
+    if (!isBusy && shell.questions.currentQuestion?.title === texts.cancel.title) shell.questions.submitAnswer('no');
+  });
+
   async function cancel(): Promise<void> {
-    const isConfirmed = await shell.questions.confirm({ ...texts.cancel, cancelTitle: words.confirmations.continue });
+    const isConfirmed = await shell.questions.confirm({
+      ...texts.cancel,
+      cancelTitle: words.confirmations.keepRunning,
+    });
     if (isConfirmed && run.state === 'running')
       await shell.awaitOrShowError(shell.client.call('run.cancel', { runId: run.id }));
   }

@@ -40,7 +40,8 @@ const referenceLimits = { maxEntries: 8, minQueryLetters: 3 } as const;
  * Searches the command palette: returns the entries that match all words of the query in any order, best first. An
  * entry's score is the sum of each word's best match, plus the bonuses and costs above. Two rules override the score:
  * - While a lab is open, entries of other labs and entries that only open something to read follow the rest.
- * - Reference entries always come last.
+ * - Reference entries follow all others, except that they precede entries that only match as an abbreviation. So "RTO"
+ *   finds the glossary before "Restore to a snapshot".
  */
 export function searchPaletteActions(
   actions: readonly PaletteAction[],
@@ -55,8 +56,8 @@ export function searchPaletteActions(
     .flatMap((action) => {
       const matches = queryWords.map((word) => findBestMatch(word, action));
       if (!matches.every((match) => match !== null)) return [];
-      // Reference entries are not found by abbreviations, which score less than a match inside a word.
-      if (action.isReference === true && matches.some((match) => match.score < fuzzyScores.insideWord)) return [];
+      const isAbbreviation = matches.some((match) => match.score < fuzzyScores.insideWord);
+      if (action.isReference === true && isAbbreviation) return [];
       const scoreOutsideOpenLab = action.isReadOnly === true ? -readOnlyCost : 0;
       const baseScore = action.lab === openLab ? openLabBonus : scoreOutsideOpenLab;
       // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
@@ -64,13 +65,15 @@ export function searchPaletteActions(
       const startsWithFirstWord = matches[0]?.matchedIndices[0] === 0;
       const leadingWordBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
       const score = matches.reduce((sum, match) => sum + match.score, baseScore + leadingWordBonus);
-      return [{ action, score, matchedIndices: matches.flatMap(({ matchedIndices }) => matchedIndices) }];
+      return [
+        { action, score, isAbbreviation, matchedIndices: matches.flatMap(({ matchedIndices }) => matchedIndices) },
+      ];
     })
     .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
-  return [
-    ...ranked.filter(({ action }) => action.isReference !== true),
-    ...ranked.filter(({ action }) => action.isReference === true).slice(0, referenceLimits.maxEntries),
-  ];
+  const commands = ranked.filter(({ action }) => action.isReference !== true);
+  const references = ranked.filter(({ action }) => action.isReference === true).slice(0, referenceLimits.maxEntries);
+  const referencePosition = commands.findLastIndex(({ isAbbreviation }) => !isAbbreviation) + 1;
+  return commands.toSpliced(referencePosition, 0, ...references);
 }
 
 /**

@@ -82,7 +82,7 @@ describe('faults', () => {
       ['lab/at-risk'],
     ]);
     expect(told(lab([{}], warning('database/no-active', undefined, { database: 'nb' })))[0]).toEqual([
-      'OVN NB takes no writes ?',
+      'OVN NB accepts no writes ?',
     ]);
   });
 
@@ -139,7 +139,7 @@ test('what is at risk: the next loss, writes without a copy, and the sides of a 
     )[0],
   ).toBe('No other copy gets the writes of node-1. If it is replaced now, they are lost.');
   expect(risks(buildVerdictInput([activeBackup(['active', 'active'])]))).toEqual([
-    'node-1 and node-2 each take writes. Only those of one can be kept.',
+    'node-1 and node-2 each accept writes. Only those of one can be kept.',
   ]);
 });
 

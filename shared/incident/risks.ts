@@ -29,7 +29,7 @@ export function listIncidentRisks(lab: VerdictInput, { expendable: expendableNod
 function listDataRisks(database: DatabaseView): readonly string[] {
   const { leaders, members } = getQuorum(database);
   const [leader] = leaders;
-  if (leaders.length > 1) return [`${formatList(leaders)} each take writes. Only those of one can be kept.`];
+  if (leaders.length > 1) return [`${formatList(leaders)} each accept writes. Only those of one can be kept.`];
   if (leader === undefined || members.length < 2 || listFailoverReadyNodes(database).length > 0) return [];
   return [`No other copy gets the writes of ${leader}. If it is replaced now, they are lost.`];
 }

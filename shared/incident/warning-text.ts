@@ -28,7 +28,7 @@ const databasePhrases: Readonly<Record<WarningCode, string>> = {
   'database/commits-wait': 'holds up commits',
   'database/disagreement': 'has no agreed leader',
   'database/even-voters': 'has an even number of voters',
-  'database/no-active': 'takes no writes',
+  'database/no-active': 'accepts no writes',
   'database/no-quorum': 'has no quorum',
   'database/split': 'is split',
 };

@@ -65,7 +65,7 @@ it.each<[PartitionedLab, Partition, string]>([
   [lab(2), { shape: 'bridge' }, 'A bridge needs at least 3 members.'],
   [lab(1, ['n1']), { shape: 'isolate' }, 'A partition needs at least 2 members.'],
   [lab(3, []), { shape: 'isolate' }, 'DB has no leader at the moment.'],
-  [lab(3, ['n1', 'n3']), { shape: 'isolate', node: 'primary' }, 'DB is split: n1 and n3 each take writes.'],
+  [lab(3, ['n1', 'n3']), { shape: 'isolate', node: 'primary' }, 'DB is split: n1 and n3 each accept writes.'],
   [lab(3), { shape: 'groups', groups: [['n1'], ['n1']] }, 'n1 is named twice.'],
   [lab(3), { shape: 'groups', groups: [['n1', 'n2', 'n3'], []] }, 'A partition needs two sides'],
   [lab(3), { shape: 'groups', groups: [['constructor']] }, 'a has no node "constructor".'],

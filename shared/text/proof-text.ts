@@ -110,7 +110,7 @@ export function describeProofRestore({
   if (restartedNodes.length === 0) return ['No node was restarted.'];
   const [was, their] = restartedNodes.length === 1 ? ['was', 'its'] : ['were', 'their'];
   return [
-    `${formatList(restartedNodes)} ${was} started again, so what was only in ${their} memory is gone. No restore was needed.`,
+    `${formatList(restartedNodes)} ${was} started again, so what was only in ${their} memory is gone. The snapshot was not needed.`,
   ];
 }
 

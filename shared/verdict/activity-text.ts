@@ -52,7 +52,7 @@ export function describeActiveNodes(database: DatabaseView, { state, leaders }: 
 }
 
 /**
- * Describes a split brain in which commits block on some side, e.g. `node-2 takes writes; node-1 acknowledges no write,
+ * Describes a split brain in which commits block on some side, e.g. `node-2 accepts writes; node-1 acknowledges no write,
  * but still answers reads`. Null if all sides acknowledge writes.
  */
 export function describeBlockedCommits({
@@ -92,7 +92,7 @@ export function findActivityProblem(
     const nodes = [...new Set(split.flatMap(({ quorum }) => quorum.leaders))].toSorted();
     const text = `${formatNames(split)} ${plural(split.length, 'is', 'are')} split`;
     const blockedLeaders = split.flatMap(({ quorum }) => quorum.waiting ?? []);
-    const allWriteText = `${formatList(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes`;
+    const allWriteText = `${formatList(nodes)} ${nodes.length === 2 ? 'both' : 'all'} accept writes`;
     return { text, detail: describeBlockedCommits({ leaders: nodes, waiting: blockedLeaders }) ?? allWriteText };
   }
   const [first] = withoutActive;

@@ -201,7 +201,7 @@ describe('verdictOf databases without votes', () => {
     const split = activeBackup(['active', 'active', 'backup']);
     expect(computeVerdict(lab([split, { ...split, ...sb }]), 0)).toMatchObject({
       text: 'OVN NB and OVN SB are split',
-      detail: 'node-1 and node-2 both take writes',
+      detail: 'node-1 and node-2 both accept writes',
       mark: 'danger',
       background: 'danger',
     });

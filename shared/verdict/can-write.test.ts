@@ -311,7 +311,7 @@ it.for<[ObstacleCause, why: string, DatabaseView[], lost: string[]]>([
   ['unknown', 'No database was observed yet', [], []],
   ['unknown', 'The state of OVN NB is not known', [cluster(['silent'])], []],
   ['electing', 'OVN NB has no leader', [cluster(up(3), false)], []],
-  ['split', 'OVN NB is split: node-1 and node-2 take writes', [activeBackup(['active', 'active'])], []],
+  ['split', 'OVN NB is split: node-1 and node-2 accept writes', [activeBackup(['active', 'active'])], []],
   ['no-active', 'OVN NB has no active copy', [activeBackup(['dead', 'backup'])], []],
   ['no-quorum', 'OVN NB needs 1 of 1 vote', [cluster(up(1))], ['node-1']],
   ['by-hand', 'node-1 is active · promotion by hand', [twoBackups()], ['node-1']],

@@ -93,7 +93,7 @@ function listStateRequirements({ database, tally }: TalliedDatabase): readonly W
   if (state === 'split')
     return failWith(
       'split',
-      `${databaseName} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} take writes`}`,
+      `${databaseName} is split: ${describeBlockedCommits(tally) ?? `${formatList(leaders)} accept writes`}`,
     );
   if (state === 'no-leader' && !holdsElections)
     return failWith('no-active', `${databaseName} has no ${getRolePhrases(database).activeNoun}`);

@@ -105,7 +105,7 @@ describe('a database with votes', () => {
     expect(databaseCells[0]?.statusText).toBe('1 of 3 voting · needs 1 more');
   });
 
-  it('takes no writes if the port of the clients is cut at the leader', () => {
+  it('accepts no writes if the port of the clients is cut at the leader', () => {
     expect(lines(buildViewWithLinkFaults([raft], partitionFaults([1], [2, 3], { port: 6641 })))).toEqual([
       'Clients cannot write to OVN NB',
       'No other node reaches the leader, node-1',
@@ -164,13 +164,13 @@ describe('a database with a primary', () => {
     ]);
   });
 
-  it('does not say that a side of a split takes writes if its commits wait', () => {
+  it('does not say that a side of a split accepts writes if its commits wait', () => {
     const split = withReplicaOverrides(activeBackup(['active', 'active', 'backup'], 2), {
       'node-1': { commitsWait: true },
     });
     expect(lines(buildViewWithLinkFaults([split], []))).toEqual([
       'OVN NB is split',
-      'node-2 takes writes; node-1 acknowledges no write, but still answers reads',
+      'node-2 accepts writes; node-1 acknowledges no write, but still answers reads',
     ]);
   });
 });

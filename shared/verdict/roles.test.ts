@@ -91,7 +91,7 @@ describe('the leader', () => {
 
   it('is not chosen in a split, unless the caller knows which one counts', () => {
     expect(told(split, 'primary')).toBe(
-      'OVN Northbound is split: node-1 and node-2 each take writes. Name one of them in place of "primary".',
+      'OVN Northbound is split: node-1 and node-2 each accept writes. Name one of them in place of "primary".',
     );
     expect(resolveNode(split, 'leader', { preferredSplitLeader: 'node-2' }).node).toBe('node-2');
   });
@@ -120,9 +120,9 @@ describe('the leader', () => {
     expect(nodes).toEqual(['node-1', 'node-3']);
   });
 
-  it('is any member where all take writes', () => {
+  it('is any member where all accept writes', () => {
     const group = cluster(['silent', 'up', 'up'], false, { traits: { ...raft.traits, leaderless: true } });
-    expect(told(labOf(group), 'leader')).toBe('"leader" is node-2, since every member takes writes.');
+    expect(told(labOf(group), 'leader')).toBe('"leader" is node-2, since every member accepts writes.');
   });
 });
 

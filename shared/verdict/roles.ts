@@ -227,7 +227,7 @@ function findLeader(query: RoleQuery): RoleMatch {
     const leaders = listLeaders(lab, database, exceptNodes);
     if (leaders.length < 2) return leaders[0];
     if (preferredSplitLeader !== null && leaders.includes(preferredSplitLeader)) return preferredSplitLeader;
-    const splitMessage = `${database.title} is split: ${formatList(leaders)} each take writes.`;
+    const splitMessage = `${database.title} is split: ${formatList(leaders)} each accept writes.`;
     throw createRoleError(query, splitMessage, `Name one of them in place of "${query.roleName}".`);
   });
   const [node] = leaderByDatabase;
@@ -240,7 +240,7 @@ function findLeader(query: RoleQuery): RoleMatch {
     );
   }
   const isLeaderless = databases.every(({ traits }) => traits.leaderless === true);
-  return isLeaderless ? { node, remark: ', since every member takes writes' } : { node };
+  return isLeaderless ? { node, remark: ', since every member accepts writes' } : { node };
 }
 
 /**

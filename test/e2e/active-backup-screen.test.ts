@@ -46,13 +46,13 @@ test('a backup of a dead server is shown as not in sync everywhere', async ({ pa
 
 test('two active servers are shown as a split, in the headline and on both cards', async ({ page }) => {
   const message =
-    'OVN NB is split: node-1 and node-2 are active and both take writes. Only on node-1: 1 row: Logical_Switch a.';
+    'OVN NB is split: node-1 and node-2 are active and both accept writes. Only on node-1: 1 row: Logical_Switch a.';
   const warnings = [
     { code: 'database/split' as const, message, fix: 'Let one of them follow the other.', database: 'nb' },
   ];
   await openView(page, view(['active', 'active', 'backup'], 1, { warnings }));
   await expect(page.getByRole('heading', { name: 'OVN NB and OVN SB are split' })).toBeVisible();
-  await expect(strip(page)).toContainText('node-1 and node-2 both take writes');
+  await expect(strip(page)).toContainText('node-1 and node-2 both accept writes');
   for (const node of ['node-1', 'node-2']) await expect(nodeOn(page, node).locator('.role.warn')).toHaveCount(2);
   await expect(nodeOn(page, 'node-3').locator('.role.warn')).toHaveCount(0);
   await expect(page.getByRole('region', { name: 'Incident' })).toContainText(

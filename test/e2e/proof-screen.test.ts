@@ -60,7 +60,7 @@ test('a cancelled proof puts the lab back, and keeps its results so far', async 
   await expect(panel.getByRole('row', { name: /^node-3/ })).toContainText('being tried');
   await panel.getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'Cancel and repair' }).click();
-  await expect(panel.getByRole('heading')).toHaveText('Restoring the lab…');
+  await expect(panel.getByRole('heading')).toHaveText('Repairing the lab…');
   push(proofRun('undone', { trials: sofar.trials, restarted: ['node-2', 'node-3'], changes: [] }));
   await expect(panel.getByRole('heading').first()).toHaveText('The proof was cancelled.');
   await expect(panel.getByRole('row', { name: /^node-2/ })).toContainText('as predicted');

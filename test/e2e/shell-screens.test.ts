@@ -114,7 +114,7 @@ test('the page shows immediately that a run is being cancelled', async ({ page, 
   const cancel = ({ runId }: { runId: string }) => new Promise<void>(() => asked.push(runId));
   await show({ runs: [run('running', ['done', 'running', 'todo'])], calls: { 'run.cancel': cancel } }, '#/lab/a');
   await page.getByRole('button', { name: 'Cancel…' }).click();
-  await expect(page.getByRole('button', { name: 'Continue' })).toBeFocused();
+  await expect(page.getByRole('button', { name: 'Keep running' })).toBeFocused();
   await page.getByRole('button', { name: 'Cancel and remove' }).click();
   await expect(page.getByRole('heading', { name: 'Cancelling' })).toBeVisible();
   await expect(page.getByRole('button', { name: 'Cancel…' })).toBeDisabled();

@@ -12,7 +12,7 @@ const ownNorthbound = (service: string, file: string) =>
 const microovn = '/var/snap/microovn/common';
 
 /**
- * As after a reinstallation with the commands for a first node: the others still count it, and it takes writes that
+ * As after a reinstallation with the commands for a first node: the others still count it, and it accepts writes that
  * they never see.
  */
 describe.each([

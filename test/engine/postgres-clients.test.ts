@@ -130,7 +130,7 @@ describe('the advice lets clients write again', () => {
       lab.sh('node-1', `runuser -u postgres -- pkill -${which} -F /var/run/postgresql/17-main.pid`);
     await signal('STOP');
     const { fix, quote } = await lab.warning('client/unreachable', /on node-1 /).finally(() => signal('CONT'));
-    expect([fix, quote?.text]).toEqual(['The cause is not known.', 'no answer within 8 s']);
+    expect([fix, quote?.text]).toEqual(['The cause is not known.', 'no response within 8 s']);
     await lab.calm();
   });
 

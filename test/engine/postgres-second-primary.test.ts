@@ -40,7 +40,7 @@ it.for([
   ['kill', 'node-2', 'node-1'],
   ['pause', 'node-1', 'node-2'],
 ] as const)(
-  'after %s, the old primary comes back as a standby, and never takes writes',
+  'after %s, the old primary comes back as a standby, and never accepts writes',
   async ([fault, old, successor]) => {
     const starts = async () =>
       (await lab.sql(old, `SELECT pg_read_file('${postgresServerLog.path}')`)).split(asPrimary).length;

@@ -47,7 +47,7 @@ it('shows the standby that Patroni has made synchronous', async () => {
   await waitForInspectedView(lab.name, (one) => synchronousIn(one) === undefined);
 });
 
-it('takes writes without etcd in failsafe mode, and says so', async () => {
+it('accepts writes without etcd in failsafe mode, and says so', async () => {
   await lab.do('do', 'failsafe');
   await lab.on('node-2', "etcdctl get --print-value-only /service/lab/failsafe | jq -en 'input | length == 3'");
   for (const node of ['node-1', 'node-3']) await lab.on(node, 'systemctl stop etcd');

@@ -57,7 +57,7 @@ test.for([
     failed: /^verdict\/test-4 \| write \| no writes \| a write was acknowledged, but no node has it$/,
   },
   {
-    lie: 'a primary that takes writes while it hands over',
+    lie: 'a primary that accepts writes while it hands over',
     change: ['valkey', 'valkey-cli -e CONFIG SET min-replicas-to-write 99 min-replicas-max-lag 10', ':'],
     only: 'members/remove-leader',
     failed: /^members\/remove-leader \| remove node-\d \(primary\) \| .* \| it has lost \d+ of \d+ acknowledged/,

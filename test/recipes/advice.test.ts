@@ -29,7 +29,7 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate challenge give-up x': /in its pane or/,
   'quorate challenge check x': /in its pane or/,
   'quorate challenge hint x': /in its pane or/,
-  'quorate list': /Home lists the labs/,
+  'quorate list': /the app's Home screen/,
   'quorate script x': /"Show as script" in the app/,
   'quorate deploy … --set-file x=FILE': /Write its lines below/,
   'quorate remote remove x': /Choose another name/,

@@ -39,7 +39,7 @@ test('prints what a drill did, when things happened, and that no write was lost'
     '  -0.01 s  Last good write',
     '   1.63 s  First good write',
     'Writes work again, and the roles are stable.',
-    '18 writes: 10 acknowledged, 8 failed; longest time without an acknowledged write: 1.64 s',
+    'The canary sent 18 writes: 10 acknowledged, 8 failed; longest time without an acknowledged write: 1.64 s',
     'No acknowledged write was lost.',
   ]);
 });
@@ -80,7 +80,7 @@ test('prints at the limit why the last write failed, what is unknown, and which 
   const left = "The canary's rows are still in OVN Northbound: no leader.";
   expect(formatDrillResult({ ...drill, outcome: 'limit', writes, left }).slice(-5)).toEqual([
     'The time limit was reached before writes worked again and the roles were stable.',
-    '18 writes: 10 acknowledged, 8 failed',
+    'The canary sent 18 writes: 10 acknowledged, 8 failed',
     'It is unknown whether acknowledged writes were lost, because they could not be checked.',
     'Last failed write: no leader.',
     `${left} The next drill removes them.`,

@@ -94,7 +94,7 @@ export function formatDrillResult(drill: DrillView): readonly string[] {
           `Data path during the drill: ${workloadPings.answered} of ${workloadPings.sent} pings from ${workloadPings.from} to ${workloadPings.to} were answered.`,
           ...(workloadPings.gap === undefined
             ? []
-            : [`Longest time without an answer: ${(workloadPings.gap / 1000).toFixed(1)} s.`]),
+            : [`Longest time without a reply: ${(workloadPings.gap / 1000).toFixed(1)} s.`]),
         ];
   const hasTimedOut = outcome === 'limit';
   const role = wasTargetLeader ? `leads ${database}` : `does not lead ${database}`;
@@ -108,7 +108,7 @@ export function formatDrillResult(drill: DrillView): readonly string[] {
     `${fault} ${target.node} (${role})${when}; ${canaryNode} writes every ${writeIntervalMs} ms${routeText}`,
     ...events.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
     formatOutcome(drill),
-    `${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGapText}`,
+    `The canary sent ${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGapText}`,
     ...formatLostWrites(drill),
     ...unacknowledgedLines,
     ...pingLines,

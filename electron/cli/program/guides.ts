@@ -36,7 +36,7 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   'recipe test': {
     notes: [
       'Deploys labs named `recipe-test-…`, kills nodes while the canary writes, and removes the labs. A full test takes minutes. This version is recorded as having passed only if all cases run and pass.',
-      'The exit code is 1 if a case fails, and 2 if the recipe is invalid. A verdict that is too pessimistic is only a warning.',
+      'The exit code is 1 if a case fails, and 2 if the recipe is invalid. A headline that is too pessimistic is only a warning.',
     ],
     examples: {
       'recipe test ./my-recipe --quick': 'a short test, while you write the recipe',
@@ -253,9 +253,18 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
       'report 3fa9c2d1 --html report.html': 'save one with its plot',
     },
   },
+  disk: {
+    notes: [
+      'All faults except `--wipe` need a lab that was deployed with `--set diskFaults=true`. `quorate heal` ends them.',
+    ],
+    examples: {
+      'disk demo leader --slow 300ms': 'make each sync take 300 ms longer',
+      'disk demo node-2 --full': 'let writes fail with ENOSPC',
+    },
+  },
   drill: {
     notes: [
-      "A test client, the canary, writes to the database every 200 ms. So does a client on every node, to that node's own server. Once the canary's writes succeed, the node is broken. The result shows the last successful write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds after the fault. The drill ends when writes work again and the roles are stable, or when `--limit` is reached. Then it removes the canary's rows.",
+      "A test client, the canary, writes to the database every 200 ms. So does a client on every node, to that node's own server. Once the canary's writes succeed, the node is broken. The result shows the last successful write before the fault and the first one after it, the leader at each moment, and every acknowledged write that was lost. Times are seconds since the drill began to inject the fault. The drill ends when writes work again and the roles are stable, or when `--limit` is reached. Then it removes the canary's rows.",
       'Faults: `kill`, `pause`, `cut` (disconnect from the networks), `process` (kill only the database server).',
     ],
     examples: {

@@ -51,7 +51,7 @@ export function addRecipeVerbs(program: Command, runner: Pick<CommandRunner, 'wi
 function addRecipeTestVerb(recipe: Command, runner: Pick<CommandRunner, 'withWorkbench'>): void {
   const test = recipe
     .command('test')
-    .description("prove a recipe's verdict with real faults and writes, on temporary labs")
+    .description("prove a recipe's headline with real faults and writes, on temporary labs")
     .argument('<recipe>', 'its name, or its folder')
     .option('--quick', 'only the basics, the healthy lab and the tests of the recipe')
     .addOption(repeatableOption('--only <case>', 'run only this group or case, as named by --list'))

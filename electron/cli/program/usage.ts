@@ -22,7 +22,9 @@ const synonyms: readonly (readonly [foreignNames: string, suggestions: string])[
   ['tcpdump sniff pcap wireshark', 'capture'],
   ['topology network', 'graph'],
   ['unpause', 'resume'],
-  ['promote failover action', 'do'],
+  ['promote switchover upgrade action', 'do'],
+  ['failover', 'drill do'],
+  ['rto rpo downtime', 'drill'],
 ];
 
 /**

@@ -88,7 +88,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     );
   program
     .command('do')
-    .description('run an action of the recipe, e.g. promote a server or recover a lost quorum')
+    .description('run an action of the recipe, e.g. promote, upgrade or recover a lost quorum')
     .argument('<lab>')
     .argument('[action]', 'the action; without it, lists all actions with their settings')
     .argument('[node]', 'a name or a role, for actions that need a node')

@@ -20,7 +20,7 @@ export async function runRecipeNewCommand(cli: CliContext, path: string): Promis
     ...formatTable([
       [`  quorate validate ${folder}`, 'find mistakes'],
       [`  quorate deploy ${folder}`, 'deploy a lab'],
-      [`  quorate recipe test ${folder}`, 'check its verdict with real faults'],
+      [`  quorate recipe test ${folder}`, 'check its headline with real faults'],
     ]),
   ]);
 }

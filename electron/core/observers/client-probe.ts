@@ -155,7 +155,7 @@ class ClientPaths implements ObserverPart {
     const loginFailures = listFailures(allPaths.filter(({ target }) => isLoginTarget(target))).filter(({ address }) =>
       sharedPaths.some(({ target, path }) => target.address === address && isWorking(path)),
     );
-    // The write path is the first one that can take writes and is not known to fail, with the leader first. If all of
+    // The write path is the first one that can accept writes and is not known to fail, with the leader first. If all of
     // them fail, it is the first of them.
     const forwardsWrites = database.traits.forwardsWrites === true;
     const pathsForWrites = sharedPaths

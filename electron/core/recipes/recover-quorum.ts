@@ -37,7 +37,7 @@ export const recoveryInfo = {
   title: 'Recover the quorum with NODE',
   help: 'Use this only if a majority of the voters is lost for good. Makes this node the only voter, and removes the lost members.',
   group: 'Recovery',
-  whichNode: 'The surviving voter that keeps its copy of the database.',
+  whichNode: 'The surviving voter that keeps its replica of the database.',
 } as const satisfies Partial<ActionInfo>;
 
 /**
@@ -110,7 +110,7 @@ function compareSteps(recovery: QuorumRecovery, request: NodeActionRequest, node
     changes: requireView(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
     comparer: recovery.createComparer(request),
     consent: getActionConsent(recoverQuorumId, request),
-    advice: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
+    advice: 'Start the other nodes if they can still run, or recover with the one that has the most recent replica.',
   };
   return buildGuardSteps('compare', guardRequest, `Check that ${survivor} has every write`);
 }
@@ -175,7 +175,7 @@ export function assertRecoveryApplies({ resources, view, node }: NodeActionReque
     const replica = findReplica(database, node);
     const isFromOtherCluster = replica?.foreign === true;
     if (replica?.kind === 'spare' || replica?.kind === 'none' || isFromOtherCluster)
-      throw createRefusal(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
+      throw createRefusal(`${node} has no replica of the database.`, 'Choose a running voter or stand-by.');
   }
 }
 

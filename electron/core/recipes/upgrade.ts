@@ -160,7 +160,7 @@ export function waitForUpgradeStep(
       const works =
         replica?.answers === true && replica.connected !== false && !['candidate', 'joining'].includes(replica.kind);
       if (!works) return `${database.short} does not work on ${node} yet`;
-      if (getTally(database).state !== 'quorum') return `${database.short} takes no writes yet`;
+      if (getTally(database).state !== 'quorum') return `${database.short} accepts no writes yet`;
     }
     return null;
   };

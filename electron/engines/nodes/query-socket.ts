@@ -31,7 +31,7 @@ export function querySocket(sockets: NodeSockets, request: SocketRequest): Promi
     let response = '';
     const unresponsiveError = (reason: string) => new LabError('source/silent', `${node}: ${socketPath}: ${reason}`);
     const cancelTimer = nodeTimers.after(timeoutMs, () => {
-      reject(unresponsiveError(`no answer within ${timeoutMs / 1000} s`));
+      reject(unresponsiveError(`no response within ${timeoutMs / 1000} s`));
       stream.close();
     });
     stream.onAbsent(onNoListener);

@@ -72,7 +72,7 @@ export function requireUnsplitDatabase(lab: Pick<TrialLab, 'canary' | 'view'>): 
   const { state, leaders } = getTally(database);
   if (state !== 'split') return database;
   throw createRefusal(
-    `${database.title} is split: ${formatList(leaders)} take writes.`,
+    `${database.title} is split: ${formatList(leaders)} accept writes.`,
     "End the split first. The lab's warning says how.",
   );
 }

@@ -39,7 +39,7 @@ export const dockWords = {
   shell: {
     opening: 'Opening the shell…',
     nodeNotRunning: (node: string) => `${node} is not running. The shell reopens when it starts.`,
-    closed: 'This shell has ended.',
+    closed: 'This shell has exited.',
     backendDisconnected: 'Connection to the backend lost. The shell returns when it is back.',
     openFailed: 'The shell could not be opened.',
     newShell: 'New shell',

@@ -51,7 +51,7 @@ it('shows the active server of a database without votes', () => {
   expect(events.map((one) => describeLabEvent(one))).toEqual([`${nb}: node-1 is active`, `${nb}: none active`]);
 });
 
-it('uses the words of the product while no copy takes writes', () => {
+it('uses the words of the product while no copy accepts writes', () => {
   const postgres = [activeBackup(['dead'], 1, { title: nb, protocol: 'postgres-stream' })];
   const events = [
     buildRecorderEvent(1, 'database', 'active', nb, { node: 'node-1' }),

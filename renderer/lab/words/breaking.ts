@@ -119,7 +119,7 @@ export const breakWords = {
     productDecidesVote: (product: string) => `${product} decides whether the node gets a vote.`,
     becomesStandby: (databases: readonly string[], backup: string) =>
       `The node becomes a ${backup} of ${formatList(databases)}.`,
-    getsNoReplica: 'The node gets no copy of the database, so fault tolerance stays the same.',
+    getsNoReplica: 'The node gets no replica of the database, so fault tolerance stays the same.',
 
     removeQuestion: (node: string) => `Remove ${node} from the cluster?`,
     removedResourcesLabel: 'Removes',

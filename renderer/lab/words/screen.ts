@@ -31,7 +31,7 @@ export const screenWords = {
     checking: 'checking',
     noResponse: 'no response yet',
     leaderless: 'needs no leader',
-    noReplicas: 'no node has a copy',
+    noReplicas: 'no node has a replica',
     moreDatabases: (count: number, problemCount: number) =>
       `${String(count)} more${problemCount === 0 ? ', all healthy' : `, ${String(problemCount)} with problems`}`,
   },

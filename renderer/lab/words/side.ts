@@ -63,7 +63,7 @@ export const sideWords = {
     noResponseFor: (ms: number) => `no response for ${formatRoughDuration(ms)}`,
     cellByState: { none: 'none', gone: 'gone', silent: 'unknown', asking: 'asking' },
     votedForItself: 'voted for itself',
-    noReplicaResponds: 'No copy of the database responds.',
+    noReplicaResponds: 'No replica of the database responds.',
     allAgreeOnLeader: 'All responding nodes name the same leader.',
     nonVoter: 'non-voter',
   },

@@ -39,7 +39,7 @@ export const testWords = {
       fault: 'Fault',
       node: 'Node',
       paletteTitle: (fault: DrillFault, database: string) => `Drill on the ${database} leader: ${verbByFault[fault]}…`,
-      searchKeywords: 'measure the failover',
+      searchKeywords: 'measure the failover, downtime, RTO, RPO, fault injection',
       steps: (database: string, faultSentence: string) => [
         `A client writes to ${database}.`,
         `${faultSentence}.`,
@@ -47,7 +47,7 @@ export const testWords = {
         'Check that every acknowledged write is still there.',
       ],
       repairCheckbox: (node: string) => `Bring ${node} back, and check the writes again`,
-      dataNote: 'It is refused if your own data would be lost. Only the rows of the test clients are removed.',
+      dataNote: 'The drill is refused if your own data would be lost. Only the rows of the test clients are removed.',
       noNode: 'No node can be broken in this way now.',
       startButton: 'Run the drill',
     },

@@ -36,7 +36,7 @@ export const runWords = {
       `${lab} stays partly restored: some of its nodes may be missing. You can finish the restore later.`,
     cancelRestoreButton: 'Cancel the restore',
     discardSnapshotLead: (lab: string) => `This removes what was saved so far. ${lab} itself does not change.`,
-    continue: 'Continue',
+    keepRunning: 'Keep running',
     undoQuestion: (runName: string) => `Undo ${runName}?`,
     undoLead: (objects: string) => `This removes everything this run created: ${objects}.`,
     undoButton: 'Undo and remove',

@@ -61,17 +61,24 @@ function listContentsGroups(elements: readonly ManualElement[]): readonly Manual
 }
 
 /**
- * Splits a page at its headings. A section's search keywords are the inline code in the first column of its tables,
- * such as the names of settings.
+ * Lists the search keywords in the first column of a table. In a glossary, whose first column is headed "term", these
+ * are the whole cells. In other tables they are only the inline code, such as the names of settings.
  */
+function listTableKeywords(table: ManualElement): readonly string[] {
+  const [header, ...elements] = listFirstCellElements(listManualElements(table.children));
+  const keywordTag = header !== undefined && getText(header) === 'term' ? 'td' : 'code';
+  return elements.filter(({ tag }) => tag === keywordTag).map(getText);
+}
+
+/** Splits a page at its headings. */
 function listSections(elements: readonly ManualElement[]): readonly ManualSection[] {
   const headings = elements.flatMap((element, position) =>
     element.anchor === undefined ? [] : [{ heading: getText(element), anchor: element.anchor, position }],
   );
   return headings.map(({ heading, anchor, position }, index) => {
     const sectionElements = elements.slice(position, headings[index + 1]?.position);
-    const codeElements = listFirstCellElements(sectionElements).filter(({ tag }) => tag === 'code');
-    return { heading, anchor, searchKeywords: codeElements.map(getText).join(' ') };
+    const tables = sectionElements.filter(({ tag }) => tag === 'table');
+    return { heading, anchor, searchKeywords: tables.flatMap(listTableKeywords).join(' ') };
   });
 }
 

@@ -64,7 +64,7 @@ class AdaptiveTimeouts {
 
 /**
  * Creates a test client that runs the scripts of a recipe's canary. It can connect to two kinds of endpoint:
- * - The entry endpoint takes the writes. Its scripts run on the client's node, and find the server by themselves.
+ * - The entry endpoint accepts writes. Its scripts run on the client's node, and find the server by themselves.
  * - A replica endpoint is only read. Its scripts run on the replica's own node.
  */
 export function createScriptClient(canary: FileCanary, clientNode: ClientNode): TestClient {

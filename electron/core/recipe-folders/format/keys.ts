@@ -184,7 +184,7 @@ const testShape: YamlShape<FileTest> = section(
     title: required(titleShape, 'A description of the state to test, e.g. `No replica may be promoted`.'),
     expect: required(
       expectedVerdictShape,
-      'The expected verdict in this state. A number means that the lab can lose that many nodes, whichever they are. `followers` means that it can lose a follower, but not the leader.',
+      'The expected headline in this state. A number means that the lab can lose that many nodes, whichever they are. `followers` means that it can lose a follower, but not the leader.',
     ),
     nodes: optional(
       nodeCountShape,

@@ -167,7 +167,10 @@ describe('names one mistake, with its place and remedy', () => {
     ['connect: [{ title: A, port: web, commands: [a] }]', '1:29 The recipe has no setting "web".'],
     [`logs: { db: /a.log }\n${canary}`, '1:9 The output of the service "db" is a log with this name already.'],
 
-    ['tests: [{ title: A, expect: 1 }]', '1:1 Tests check the verdict with writes, but the recipe has no test client.'],
+    [
+      'tests: [{ title: A, expect: 1 }]',
+      '1:1 Tests check the headline with writes, but the recipe has no test client.',
+    ],
     [`tests: [{ title: A, expect: 3 }]\n${canary}`, '1:21 A lab of 3 cannot lose 3 nodes.'],
     [`tests: [{ title: A, expect: nowrites }]\n${canary}`, 'Did you mean "no-writes"?'],
     [

@@ -18,7 +18,7 @@ export function validateTests(recipe: RecipeFile, findings: ValidationFindings):
   if (tests.length > 0 && recipe.canary === null)
     findings.refuse(
       ['tests'],
-      ['Tests check the verdict with writes, but the recipe has no test client.', 'Add `canary`.'],
+      ['Tests check the headline with writes, but the recipe has no test client.', 'Add `canary`.'],
     );
   return tests.map((test, index) => {
     const pathOf = (key: string) => ['tests', index, key];

@@ -145,7 +145,7 @@ const troubleShape = section(
       false,
       'Whether the trouble does no harm. If so, the lab must stay healthy, and no warning is expected.',
     ),
-    expect: optional(expectedVerdictShape, null, 'The expected verdict in this state, as in `tests`.'),
+    expect: optional(expectedVerdictShape, null, 'The expected headline in this state, as in `tests`.'),
     mend: optional(
       faultStepListShape,
       null,

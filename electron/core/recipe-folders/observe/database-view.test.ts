@@ -102,7 +102,7 @@ describe('a majority with a leader', () => {
     expect(view.warnings).toMatchObject([{ code: 'replica/learner', node: 'node-4' }]);
   });
 
-  it('takes no writes during an outage', async () => {
+  it('accepts no writes during an outage', async () => {
     const says = (_: string, n: number) => ({ ...buildRaftStatus(n, 1), outage: 'it is full' });
     expect(await verdict(new StatusLab(raft), says)).toEqual(['Clients cannot write to raft', '']);
   });
@@ -170,7 +170,7 @@ describe('a primary whose manager needs a quorum to keep it', () => {
     expect((await verdict(new StatusLab(locked), says))[1]).toBe('1');
   });
 
-  it('is split if two nodes take writes', async () => {
+  it('is split if two nodes accept writes', async () => {
     const says = (id: string, n: number) =>
       id === 'raft' ? buildRaftStatus(n, 1) : buildReplicaStatus(n, n === 1 ? 1 : 3);
     expect(await verdict(new StatusLab(locked), says)).toEqual(['copies is split', '']);

@@ -134,7 +134,7 @@ it.each(['joining', 'candidate'])('names a node that is %s beside a group that h
   expect((await lab.readState(3000)).view.warnings).toMatchObject([{ code: 'replica/outside', node: 'node-1' }]);
 });
 
-it('offers the repair of a lost quorum on the newest copy, and refuses it on an older one', async () => {
+it('offers the repair of a lost quorum on the most recent replica, and refuses it on an older one', async () => {
   const lab = new StatusLab(raft(', leaderless: true'));
   lab.says = (_, n) => ({ role: 'joining', index: n === 2 ? 8 : 7 });
   expect(await shown(lab)).toMatchObject({

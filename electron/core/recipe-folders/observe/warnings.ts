@@ -183,7 +183,7 @@ function listPrimaryWarnings(
     return [
       {
         code: 'database/split',
-        message: `${shortTitle} is split: ${formatList(primaries)} take writes.`,
+        message: `${shortTitle} is split: ${formatList(primaries)} accept writes.`,
         fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
       },
     ];

@@ -177,7 +177,7 @@ function getOtherPrimary(file: RecipeFile, view: LabView, node: string): string 
   );
   if (primary !== undefined && secondPrimary === undefined) return primary;
   const reason =
-    primary === undefined ? 'no other node takes writes' : `both ${primary} and ${secondPrimary} take writes`;
+    primary === undefined ? 'no other node accepts writes' : `both ${primary} and ${secondPrimary} accept writes`;
   throw new LabError('input/invalid', `${node} cannot follow, because ${reason}.`, { field: 'node' });
 }
 

@@ -115,7 +115,7 @@ describe('a change of the primary', () => {
     expect(await (await labOf(blind, stale, { killed: [2] })).act('fail')).toBe(safe);
   });
 
-  it('believes a manager that chooses the newest copy, if that one is current', async () => {
+  it('believes a manager that chooses the most recent replica, if that one is current', async () => {
     const { act } = await labOf(choosing, stale);
     expect([await act('fail'), await act('switch', 'node-2'), await act('old')]).toEqual([
       safe,
@@ -146,7 +146,7 @@ describe('a change of the primary', () => {
     expect(await (await labOf(blind, buildReplicaStatus)).act('old')).toBe(safe);
   });
 
-  it('without a primary needs the newest copy, and force where a manager would erase the old primary', async () => {
+  it('without a primary needs the most recent replica, and force where a manager would erase the old primary', async () => {
     const line = withSecond({ index: 71 });
     const { act } = await labOf(byHand, line, { killed: [1] });
     expect([await act('switch', 'node-2'), await act('switch', 'node-3')]).toEqual([refused('index 71 of 5000'), safe]);
@@ -161,7 +161,13 @@ describe('erasing a copy', () => {
 
   it.each([
     ['one of two primaries', blind, [], split, 'node-1 has taken writes of copies'],
-    ['a dead node while there is no primary', blind, [1], buildReplicaStatus, 'node-1 may have the newest copy'],
+    [
+      'a dead node while there is no primary',
+      blind,
+      [1],
+      buildReplicaStatus,
+      'node-1 may have the most recent replica',
+    ],
     [
       'a dead node that a person may have replaced',
       byHand,

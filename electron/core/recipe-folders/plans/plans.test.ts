@@ -255,7 +255,7 @@ it('promotes on one side of a partition, and says what that causes', async () =>
   expect(lines(plan, 'promote:2')).toEqual(['node-3$ env node=node-2 address=10.0.1.12 run-script']);
 });
 
-it('advises promoting the newest copy before the primary is removed', async () => {
+it('advises promoting the most recent replica before the primary is removed', async () => {
   const { remove } = await labOf(byHand, (_, n) => ({ ...buildReplicaStatus(n), index: n === 2 ? 71 : 72 }));
   expect(() => remove('node-1')).toThrow(expect.objectContaining({ fix: expect.stringContaining('promote node-3') }));
 });

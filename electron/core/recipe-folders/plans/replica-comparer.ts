@@ -78,7 +78,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
     if (script === null) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptCommand(node, script, user));
     if (exitCode === 0) return sanitiseScriptText(stdout.trim()) || null;
-    return `its manager could not be asked: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`;
+    return `its failover manager could not be queried: ${sanitiseScriptText(findCauseLine(stderr)) || `exit code ${exitCode}`}`;
   }
 
   /** Describes the writes of `source` that `survivor` may lack, or returns null if it has them all. */

@@ -41,7 +41,7 @@ export function describeUnformedDatabase(
     if (why !== null) return `${databaseName} on ${node}: ${why}`;
   }
   const { state, leaders, disagreement } = getTally(database);
-  if (state === 'split') return `${databaseName} is split: ${formatList(leaders)} take writes`;
+  if (state === 'split') return `${databaseName} is split: ${formatList(leaders)} accept writes`;
   if (state !== 'quorum') return `${databaseName} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
   if (!hasElections(database)) return null;
   for (const node of nodes) {

@@ -46,7 +46,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   if (isDirect && writableNode !== workspace.node)
     throw new LabError(
       'input/invalid',
-      `${name} was checked on ${workspace.node}, but ${writableNode} takes the writes now. Nothing was changed.`,
+      `${name} was checked on ${workspace.node}, but ${writableNode} accepts writes now. Nothing was changed.`,
       { field: 'lab', fix: 'Load it again.' },
     );
   // True once the present data may have been replaced.

@@ -44,7 +44,10 @@ it.for<[string, DatabaseView]>([
 it.for<[string, DatabaseView]>([
   ['node-2 is in another cluster', detached({ clusterId: 'b' }, { clusterId: 'a' })],
   ['node-2 is in another cluster', withReplicaOverrides(threeVoters(), { 'node-2': { clusterId: 'b' } })],
-  ['is split, so node-2 may have the newest copy. Repair the cluster', activeBackup(['active', 'backup', 'active'])],
+  [
+    'is split, so node-2 may have the most recent replica. Repair the cluster',
+    activeBackup(['active', 'backup', 'active']),
+  ],
   ['No other node is the active server', activeBackup(['backup', 'active'], 2)],
   ['node-2 is not running', detached({ ...frozen, leads: true })],
   ['node-2 does not respond', detached({ ...hanging, leads: null })],

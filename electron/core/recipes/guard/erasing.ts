@@ -44,7 +44,7 @@ export async function findEraseLosses(
       primary === undefined
         ? `No other node is ${getRolePhrases(database).thePrimary} of ${databaseTitle}`
         : `${databaseTitle} is split`;
-    return buildLosses(`${reason}, so ${node} may have the newest copy`, 'Repair the cluster first.');
+    return buildLosses(`${reason}, so ${node} may have the most recent replica`, 'Repair the cluster first.');
   }
   const isInOtherCluster =
     replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId;

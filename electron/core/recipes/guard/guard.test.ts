@@ -171,7 +171,7 @@ describe('erasing a copy', () => {
 
   it('without a primary passes if the product can show that another follower has everything', async () => {
     const lost = ['dead', 'backup', 'backup', 'backup'] as const;
-    expect(await erase(lost, 'node-2', keptBy('node-4'))).toContain('node-2 may have the newest copy');
+    expect(await erase(lost, 'node-2', keptBy('node-4'))).toContain('node-2 may have the most recent replica');
     expect(await erase(lost, 'node-2', { ...keptBy('node-4'), comparableReplicas: 'servers' })).toBeNull();
     expect(await erase(lost, 'node-2', { ...keptBy('none'), comparableReplicas: 'servers' })).toContain(
       'node-3 lacks rows',

@@ -44,7 +44,7 @@ it('only believes that a manager chooses a current replica if its recipe says so
 });
 
 it('compares with the other backups if the primary is down or beyond a partition', async () => {
-  const refusal = 'Data would be lost. node-2 lacks rows of node-3. Promote the node with the newest copy.';
+  const refusal = 'Data would be lost. node-2 lacks rows of node-3. Promote the node with the most recent replica.';
   expect(await promote(activeBackup(['dead', 'backup', 'backup', 'silent']), stubStaleReplicas('node-2'), second)).toBe(
     refusal,
   );

@@ -114,7 +114,7 @@ async function findCandidateLosses(
     if (missingWrites !== null)
       losses.push({
         description: missingWrites,
-        advice: hasPrimary ? repairAdvice : `Promote the node with the newest copy.`,
+        advice: hasPrimary ? repairAdvice : `Promote the node with the most recent replica.`,
       });
   }
   // A candidate that does not replicate is unsafe even if it is up to date, because the primary keeps accepting writes.

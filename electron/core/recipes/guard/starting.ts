@@ -106,7 +106,7 @@ export async function findTakeoverLosses(
     if (node === returningNode || (await comparer.wasPromoted?.(operator, node)) !== true) continue;
     const loss = await findLossAgainst(node);
     if (loss === null) continue;
-    const advice = `Bring the other nodes back without ${returningNode}, so that ${node} takes the writes again.`;
+    const advice = `Bring the other nodes back without ${returningNode}, so that ${node} accepts writes again.`;
     return [{ ...loss, advice: `${advice} ${loss.advice}` }];
   }
   return [];

@@ -69,7 +69,7 @@ async function rollBack(conductor: StepConductor, load: DataLoad, databaseId: st
     const hasRespondedSinceStart = databaseView?.replicas.some(
       ({ node, observedAt }) => node === writableNode && (observedAt ?? 0) > startedAt,
     );
-    return hasRespondedSinceStart === true ? null : 'no single server takes writes';
+    return hasRespondedSinceStart === true ? null : 'no single server accepts writes';
   };
   // The ids of steps must be unique within a run, so they get the number of the attempt.
   const runAttemptSteps = (steps: readonly Step[]) =>

@@ -97,13 +97,13 @@ export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string)
       fix: 'Start or resume them first.',
     });
   const unmet = (view: LabView) =>
-    findNodeWithAllWrites(view, database) === null ? 'no single server takes writes' : null;
+    findNodeWithAllWrites(view, database) === null ? 'no single server accepts writes' : null;
   const steps: readonly Step[] = [
     ...(planSwitchToStagedData?.(labState) ?? []),
     {
       kind: 'wait',
       id: 'writer',
-      title: 'Wait until a server takes writes',
+      title: 'Wait until a server accepts writes',
       timeout: 180_000,
       unmet,
       exportedCommands: [],

@@ -75,7 +75,7 @@ it('adds up the disk space of nodes that share a disk', async () => {
   );
 });
 
-it('uses the only server that takes writes', () => {
+it('uses the only server that accepts writes', () => {
   expect(writerOf(activeBackup(['backup', 'active'], 2))).toBe('node-2');
   expect(refusalOf(() => writerOf(activeBackup(['active', 'active'])))).toMatchObject(saying('Several servers'));
   expect(refusalOf(() => writerOf(cluster(['up', 'up', 'up'], false)))).toMatchObject(saying('No server'));

@@ -55,7 +55,7 @@ export function requireFaultableDisk(
     );
   if (!areDiskFaultsEnabled(labRequest))
     throw createRefusal(
-      `${labRequest.name} was deployed without the setting ${diskFaultsKey}, which makes each write slower.`,
+      `${labRequest.name} was deployed without the setting ${diskFaultsKey}. It is off by default, because it slows down every write.`,
       `Deploy a lab with it, on Home or with \`quorate deploy ${labRequest.recipe} --set ${diskFaultsKey}=true\``,
     );
   return disk;

@@ -4,7 +4,7 @@ import type { FoundResources } from '../../../engines/found-resources.ts';
 
 /**
  * Mutable state of a lab. Labels cannot be changed, so such state is stored as a JSON file on every node. `seq`
- * increases with each change, and identifies the newest copy.
+ * increases with each change, and identifies the most recent replica.
  */
 interface NodeRecord {
   readonly seq: number;

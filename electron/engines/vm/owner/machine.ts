@@ -59,7 +59,7 @@ export class QemuMachine {
       });
       const exited = new Promise<never>((_, reject) => {
         child.once('error', reject);
-        child.once('exit', () => reject(new Error('QEMU has ended.')));
+        child.once('exit', () => reject(new Error('QEMU has exited.')));
       });
       child.unref();
       return await Promise.race([exited, QemuMachine.#connect(options, child.pid ?? 0)]);

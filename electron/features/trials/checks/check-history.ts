@@ -26,7 +26,7 @@ const getEndMs = ({ ms: sentAtMs, took: durationMs }: Write) => sentAtMs + durat
  * Checks an experiment for lost writes and stale reads, by comparing the results that the clients received with the
  * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings. A write is *lost*
  * if it was acknowledged but has no row, and *surviving* if it was acknowledged and has one.
- * @param finalRead null if the rows were not read. The verdict is then `unknown`, and figures that need the rows are
+ * @param finalRead null if the rows were not read. The headline is then `unknown`, and figures that need the rows are
  *   null
  * @param durationMs how long the clients wrote
  */

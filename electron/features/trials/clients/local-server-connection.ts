@@ -34,7 +34,7 @@ export class LocalServerConnection {
    */
   async connect(): Promise<ServerSession> {
     if (this.#session?.isOpen === true) return this.#session;
-    if (this.#isClosed) throw new LabError('source/silent', 'The client has ended.');
+    if (this.#isClosed) throw new LabError('source/silent', 'The client has exited.');
     // Concurrent callers share one attempt to connect.
     this.#pendingConnect ??= this.#openSession().finally(() => (this.#pendingConnect = null));
     return this.#pendingConnect;

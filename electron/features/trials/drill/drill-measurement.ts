@@ -208,7 +208,7 @@ export class DrillMeasurement {
     if ('failureReason' in readResult) return task.note(`Writes not checked: ${readResult.failureReason}`);
     this.#writes.recordLostWrites(readResult.rowsBySeries, this.#faultAt ?? Date.now());
     const counts = this.#writes.getCounts(this.#faultAt);
-    task.note(`${countAcknowledgedWrites(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
+    task.note(`all clients: ${countAcknowledgedWrites(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
   }
 
   /** Records the end time of a drill that is cancelled or fails after the fault, and therefore has no outcome. */

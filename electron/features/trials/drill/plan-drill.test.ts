@@ -123,5 +123,5 @@ test('refuses a lab that is only partly deployed, and a node without a database 
 
 test('refuses a lab that is split', () => {
   const split = viewOf([activeBackup(['active', 'active', 'backup'], 1, { id: 'nb' })]);
-  expect(() => plan({ restore: true }, split)).toThrow('is split: node-1 and node-2 take writes');
+  expect(() => plan({ restore: true }, split)).toThrow('is split: node-1 and node-2 accept writes');
 });

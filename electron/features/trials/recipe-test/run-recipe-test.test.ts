@@ -66,7 +66,7 @@ describe('a trouble fails', () => {
   test.each<[string, Given, RegExp]>([
     ['law 1 if the advice erases writes', { ...stopped, flaws: { restart: 'erases' } }, /law 1: list .* has lost/],
     [
-      'law 2 if a green lab takes no writes',
+      'law 2 if a green lab accepts no writes',
       { ...own('harmless: true, stage: [{ on: all, run: systemctl stop server }]'), flaws: { alwaysHealthy: true } },
       /law 2: write \| writes work \| they fail/,
     ],
@@ -80,7 +80,7 @@ describe('a trouble fails', () => {
       /law 2: kill node-1 \(active\) \| writes go on \| no write/,
     ],
     [
-      'law 3 if a red lab takes writes',
+      'law 3 if a red lab accepts writes',
       { ...stopped, flaws: { needed: 3 } },
       /law 3: write \| writes fail \| they work/,
     ],
@@ -177,7 +177,7 @@ describe('a recipe fails', () => {
     const flaws = { hidesPassedOver: true } as const;
     const { report } = await tested({ kind: 'primary', flaws, yaml: noPromotion, quick: true });
     expect(checks(report)).toEqual([
-      'verdict/test-1 | read the verdict | it can lose only followers | "Can lose any 2 nodes"',
+      'verdict/test-1 | read the headline | it can lose only followers | "Can lose any 2 nodes"',
       expect.stringMatching(/^verdict\/test-1 \| kill node-\d \(active\) \| writes go on \| no write/),
     ]);
   });

@@ -94,7 +94,7 @@ export class SeriesBatches {
 
   /** Sends a request, and remembers it until it ends, so that {@link close} can wait for it. */
   #trackRequest(request: () => Promise<void>): Promise<void> {
-    if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has ended.'));
+    if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has exited.'));
     const pendingRequest = request().finally(() => this.#pendingRequests.delete(pendingRequest));
     this.#pendingRequests.add(pendingRequest);
     return pendingRequest;

@@ -19,7 +19,7 @@ export const walkthroughCourse: readonly { readonly title: string; readonly name
     names: ['postgres-failover', 'split-brain', 'shared-database', 'patroni-without-etcd'],
   },
   { title: 'etcd and Valkey: know their traps', names: ['etcd-traps', 'sentinel-lost-writes'] },
-  { title: 'Upgrades, lost nodes and bad disks', names: ['upgrade-ovn', 'lost-quorum', 'fsync'] },
+  { title: 'Operations: upgrade and recover', names: ['upgrade-ovn', 'lost-quorum', 'fsync'] },
 ];
 
 /** Maps the step IDs in stored progress from earlier releases to the current ones, by the name of the walkthrough. */

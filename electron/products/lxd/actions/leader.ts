@@ -99,7 +99,7 @@ function buildCountFailuresCommand({ client: program }: LxdDialect, peer: string
 function measureOutageStep({ client: program }: LxdDialect, peer: string): Step {
   const script =
     `TIMEFORMAT='The API answered after %R s.'; ` +
-    `time until said=$(timeout 2 ${program} query /1.0/cluster/members 2>&1); do last=\${said:-no answer within 2 s}; sleep 0.2; done; ` +
+    `time until said=$(timeout 2 ${program} query /1.0/cluster/members 2>&1); do last=\${said:-no response within 2 s}; sleep 0.2; done; ` +
     `echo "The last one that failed: \${last:-none failed}"`;
   return commandsStep('away', `Call the API of ${peer} until it answers`, [[nodeCommand(peer, 'bash', '-c', script)]], {
     timeout: outageTimeoutMs,

@@ -41,7 +41,7 @@ export function checkRecoveryLossesStep(
     ...[...otherNodes].map((source): GuardedChange => ({ kind: 'replace', database, source, survivor: node })),
     ...lostNodes.map((lostNode): GuardedChange => ({ kind: 'remove', node: lostNode })),
   ];
-  return procedureStep('compare', 'Compare the copies of the database', async (operator) => {
+  return procedureStep('compare', 'Compare the replicas of the database', async (operator) => {
     const comparison = await compareReplicas(operator, dialect, actionRequest);
     // A node that has writes which the survivor lacks, and that is not lost.
     const betterSurvivor =

@@ -18,7 +18,7 @@ const clusterSettings = [
     id: 'max-standby',
     key: 'cluster.max_standby',
     range: '0 to 5',
-    help: 'The number of members that have a copy of the database without a vote, and can replace a lost voter quickly.',
+    help: 'The number of members that have a replica of the database without a vote, and can replace a lost voter quickly.',
   },
   {
     id: 'offline-threshold',

@@ -42,7 +42,7 @@ export const addStandbyAction = nodeAction({
     const database = requirePostgresDatabase(actionRequest);
     // The kind `none` marks a node without a replica.
     if (findReplica(database, node)?.kind !== 'none')
-      throw new LabError('input/invalid', `${node} already has a copy of the database.`, {
+      throw new LabError('input/invalid', `${node} already has a replica of the database.`, {
         field: 'node',
         fix: 'If it does not replicate, run `rejoin`.',
       });

@@ -89,7 +89,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const initialKind = findReplica(database, node)?.kind;
   const kindAfterReturn = safeReturn?.replicaKind ?? initialKind;
   if (kindAfterReturn === 'none')
-    throw new LabError('input/invalid', `${node} has no copy of the database.`, {
+    throw new LabError('input/invalid', `${node} has no replica of the database.`, {
       field: 'node',
       fix: 'Finish the lab.',
     });

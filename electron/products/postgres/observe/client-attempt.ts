@@ -106,7 +106,7 @@ async function runSession(
   const restartTimer = () => {
     stopTimer();
     stopTimer = nodeTimers.after(timeoutMs, () =>
-      stream.destroy(new LabError('source/silent', `no answer within ${timeoutSeconds} s`)),
+      stream.destroy(new LabError('source/silent', `no response within ${timeoutSeconds} s`)),
     );
   };
   const stream = sockets.stream(`peer:${address} ${timeoutSeconds}`, restartTimer);

@@ -78,7 +78,7 @@ describe('a primary and its standbys', () => {
 
   it('are split if the old primary is back', () => {
     const both = headline(postgresPrimaryFacts('node-1', []), postgresPrimaryFacts('node-2', [], { timeline: 2 }));
-    expect(both).toMatchObject({ text: 'PostgreSQL is split', detail: 'node-1 and node-2 both take writes' });
+    expect(both).toMatchObject({ text: 'PostgreSQL is split', detail: 'node-1 and node-2 both accept writes' });
   });
 });
 

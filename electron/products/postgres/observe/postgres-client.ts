@@ -88,7 +88,7 @@ export class PostgresClient {
     values: readonly unknown[],
     timeoutMs: number,
   ): Promise<PostgresResult> {
-    const createTimeoutError = () => new LabError('source/silent', `no answer within ${timeoutMs / 1000} s`);
+    const createTimeoutError = () => new LabError('source/silent', `no response within ${timeoutMs / 1000} s`);
     try {
       return await withTimeout(this.#run(statement, values), timeoutMs, createTimeoutError, { ref: false });
     } catch (error) {

@@ -26,7 +26,7 @@ const onlyNewPrimaryCommitsClaim: TroubleClaim = {
   isSatisfied: (view, selectNodes) =>
     containsPattern(
       summariseVerdict(view).detail,
-      `${selectNodes('follower').join()} takes writes; ${selectNodes('leader').join()} acknowledges no write, but still answers reads`,
+      `${selectNodes('follower').join()} accepts writes; ${selectNodes('leader').join()} acknowledges no write, but still answers reads`,
     ),
 };
 

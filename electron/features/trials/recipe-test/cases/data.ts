@@ -128,7 +128,7 @@ async function tryFailover(context: FolderCaseContext): Promise<void> {
   if (!(await lab.waitUntil(client.timeoutMs, isWriteOnAnotherFollower)))
     reportCheck({
       what,
-      claimed: 'the newest copy is promoted',
+      claimed: 'the most recent replica is promoted',
       happened: 'no other follower has the writes',
       result: 'skipped',
     });
@@ -137,7 +137,7 @@ async function tryFailover(context: FolderCaseContext): Promise<void> {
     await lab.actOnNodes('kill', [leader]);
     const failure =
       (await client.write()) === null ? 'no write works' : await describeLostWrites(client, acknowledgedWrites);
-    reportCheck(buildCheck(what, 'the newest copy is promoted', failure, client.lastFailureOutput));
+    reportCheck(buildCheck(what, 'the most recent replica is promoted', failure, client.lastFailureOutput));
   }
   await labFixture.destroyLab();
 }

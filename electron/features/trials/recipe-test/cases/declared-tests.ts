@@ -111,14 +111,18 @@ async function awaitExpectedHeadline(
 ): Promise<void> {
   const { lab } = client;
   const expectedText = describeExpectedHeadline(test.expect);
-  reportProgress(`waiting for the verdict: ${expectedText}`);
+  reportProgress(`waiting for the headline: ${expectedText}`);
   const timeoutMs = client.failoverTimeoutMs + headlineGraceMs * lab.timeoutFactor;
   const isShown = await lab.waitUntil(
     timeoutMs,
     () => lab.isHeadlineStable && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
   );
-  const check = { what: 'read the verdict', claimed: expectedText, happened: `"${lab.headline.text}"` };
-  reportCheck({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${quoteHeadline(lab)}.`] });
+  const check = { what: 'read the headline', claimed: expectedText, happened: `"${lab.headline.text}"` };
+  reportCheck({
+    ...check,
+    result: isShown ? 'passed' : 'failed',
+    details: [`The headline was ${quoteHeadline(lab)}.`],
+  });
 }
 
 /**

@@ -104,7 +104,7 @@ export class LabFixture {
     const lab = await this.open();
     const isRecovered = () => lab.isHeadlineStable && this.describeDegradation(lab) === null;
     if (await lab.waitUntil(this.recoveryTimeoutMs * lab.timeoutFactor, isRecovered)) return null;
-    return this.describeDegradation(lab) ?? `its verdict keeps changing, now "${lab.headline.text}"`;
+    return this.describeDegradation(lab) ?? `its headline keeps changing, now "${lab.headline.text}"`;
   }
 
   /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if some of its resources remain */
@@ -145,7 +145,7 @@ export class LabFixture {
     const hasNewWarnings = view.warnings.length > warningCount;
     const problem = explainUnhealthy(hasNewWarnings ? view : { ...view, warnings: [] });
     if (problem !== null) return problem;
-    if (headline.margin < margin) return `the verdict is "${headline.text}", but it could lose any ${margin} before`;
-    return isGreen && headline.mark !== 'ok' ? `the verdict "${headline.text}" is not green` : null;
+    if (headline.margin < margin) return `the headline is "${headline.text}", but it could lose any ${margin} before`;
+    return isGreen && headline.mark !== 'ok' ? `the headline "${headline.text}" is not green` : null;
   }
 }

@@ -32,7 +32,7 @@ export interface TroubleInLab {
 
 /** Returns the headline and the warnings as lines, for the details of a check. */
 export const formatShownState = ({ lab }: CanaryClient): readonly string[] => [
-  `The verdict is ${quoteHeadline(lab)}.`,
+  `The headline is ${quoteHeadline(lab)}.`,
   ...formatWarningLines(lab.view),
 ];
 

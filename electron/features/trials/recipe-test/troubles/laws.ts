@@ -48,7 +48,7 @@ export const judgeClaims = (
 ): readonly CaseCheck[] =>
   claims.map((claim) =>
     buildCheck(
-      'read the verdict',
+      'read the headline',
       claim.text,
       claim.isSatisfied(view, (role) => roleAssignment.requireNodes(role)) ? null : `"${getIdleHeadline(view).text}"`,
     ),

@@ -52,7 +52,7 @@ async function tryKill(
   if (shouldWritesSurvive === undefined) return;
   let failure: string | null = null;
   if (haveWritesSurvived !== shouldWritesSurvive) failure = 'they do not';
-  else if (isSurvivalPromised !== shouldWritesSurvive) failure = 'the verdict has not said so';
+  else if (isSurvivalPromised !== shouldWritesSurvive) failure = 'the headline has not said so';
   context.reportCheck(
     buildCheck(
       `kill the ${victimRole}`,

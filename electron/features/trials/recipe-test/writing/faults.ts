@@ -41,7 +41,7 @@ export async function prepareLabWithWrite(
   if ((await client.runUntilSuccess('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
   const firstWriteNumber = await client.write();
   if (firstWriteNumber === null)
-    throw createFailure(`No write works, although the verdict is ${quoteHeadline(client.lab)}.`);
+    throw createFailure(`No write works, although the headline is ${quoteHeadline(client.lab)}.`);
   const nodesMissingWrite = await client.findNodesMissingWrite(firstWriteNumber);
   if (nodesMissingWrite.length > 0)
     throw createFailure(`${describeNodesMissingWrite(nodesMissingWrite)} in a healthy lab.`);
@@ -67,7 +67,7 @@ export async function testNodeLoss(
   const faultTitle = `${action} ${formatList(nodes.map((node) => roles.formatNode(node)))}`;
   const prediction = canWrite(view, nodes);
   const predictedFailureText = prediction.canWrite ? '' : `: ${prediction.why}`;
-  const headlineLine = `The verdict was ${quoteHeadline(lab)}${predictedFailureText}.`;
+  const headlineLine = `The headline was ${quoteHeadline(lab)}${predictedFailureText}.`;
   const unresponsiveBefore = listUnresponsiveServers(lab);
   context.reportProgress(faultTitle);
   await lab.actOnNodes(action, nodes);

@@ -64,7 +64,7 @@ function judgeStoppedWrites({ prediction, currentClaim, pauseSeconds }: FaultEvi
   const wereWritesPromised = prediction === null ? currentClaim.canWrite : prediction.canWrite;
   if (wereWritesPromised) return { happened, result: 'failed' };
   if (currentClaim.canWrite)
-    return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
+    return { happened: `${happened}, but the headline now says that they work`, result: 'failed' };
   return { happened, result: 'passed' };
 }
 
@@ -93,7 +93,7 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   if (wereWritesRuledOut) return { happened: worksText, result: 'warning' };
   if (currentClaim.canWrite || currentClaim.isUncertain === true) return { happened: worksText, result: 'passed' };
   return {
-    happened: wereWritesPromised ? `${worksText}, but the verdict now says that they do not` : worksText,
+    happened: wereWritesPromised ? `${worksText}, but the headline now says that they do not` : worksText,
     result: 'warning',
   };
 }
@@ -109,7 +109,7 @@ function findRowFailure(
   if (lostCount === null) return 'writes work, but no node can list them';
   return nodesMissingWrite.length === 0
     ? null
-    : `${describeNodesMissingWrite(nodesMissingWrite)}, although the verdict counts on every copy`;
+    : `${describeNodesMissingWrite(nodesMissingWrite)}, although the headline counts on every replica`;
 }
 
 /**

@@ -132,7 +132,7 @@ async function awaitStableHeadline(
   if (await lab.waitUntil(timeoutMs, isStableAndKnown)) return;
   const happened = lab.isHeadlineStable ? quoteHeadline(lab) : `it keeps changing, now ${quoteHeadline(lab)}`;
   reportCheck({
-    what: 'read the verdict',
+    what: 'read the headline',
     claimed: 'it is steady',
     happened,
     result: isHealthyState ? 'failed' : 'warning',

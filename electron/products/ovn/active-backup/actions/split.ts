@@ -105,7 +105,7 @@ function waitUntilActiveStep(node: string, affectedDatabases: readonly OvnDataba
       const splitTexts = splitDatabases.map(
         (database) => `${database.short}: ${formatList(listActiveNodes(view, database))}`,
       );
-      return `${formatList(splitTexts)} take writes.`;
+      return `${formatList(splitTexts)} accept writes.`;
     },
     exportedCommands: syncStatusCommands(node),
   };

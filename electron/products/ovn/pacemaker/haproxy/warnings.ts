@@ -101,7 +101,7 @@ function explainSeveralServers(
   // that persists, or Pacemaker confirms it.
   const writableServers = upServers.filter(({ lastCheckResult }) => lastCheckResult === 'L7OK').map(({ name }) => name);
   const haveStayedWritable = hasPersisted(
-    `${backend} takes writes ${writableServers.join(' ')}`,
+    `${backend} accepts writes ${writableServers.join(' ')}`,
     debounceMs.severalServersUp,
   );
   const areSeveralPromoted = writableServers.filter((name) => promotedNodes?.includes(name)).length > 1;

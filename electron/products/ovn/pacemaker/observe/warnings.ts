@@ -204,7 +204,7 @@ function listSplitBrainWarnings({ reports, entities, corosync }: PacemakerWarnin
       .map(([resource, nodes]): Warning => ({
         code: 'resource/two-promoted',
         ...describeTwoPromoted(
-          `${resource} is promoted on ${formatList(nodes)} at the same time, and both take writes`,
+          `${resource} is promoted on ${formatList(nodes)} at the same time, and both accept writes`,
           nodes.every(isOnline),
         ),
         database: corosync.id,
