@@ -13,17 +13,20 @@ import { browserPackage, ensureOtherBrowser, usesBrowserPackage } from './test-b
 /** The project's top folder. */
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 /**
- * The work on the base image that began while the app was being built (see `early-base.mjs`). @type {Promise<Buffer |
- * null> | null}
+ * A head start on the Debian base image, which {@link setUp} makes after installing Docker, while the app is still
+ * being built. It resolves to a tar archive for {@link setUpBaseImage} to import, or to null if the image was pulled or
+ * the attempt failed.
+ * @type {Promise<Buffer | null> | null}
  */
 let earlyBaseImage = null;
 
 /**
- * Sets up everything except the images: node modules, the build and a container engine. Parts that are already there
- * take no time. On a machine without any engine, Docker is installed in parallel with the node modules.
+ * Sets up everything except the images, in this order: node modules, the build, a container engine, and Debian
+ * packages. Parts that are already there take no time. On a machine without any engine, Docker is installed in the
+ * background during the first two.
  * @param {object} options
  * @param {readonly string[]} [options.packages] Debian packages, e.g. for the tests
- * @param {'docker' | 'any'} [options.engine]
+ * @param {'docker' | 'any'} [options.engine] which container engine the caller can use
  * @param {boolean} [options.getsBase] whether the caller will call {@link setUpBaseImage}, so that its work can begin
  *   early
  * @param {readonly string[]} [options.later] parts of the build that the caller builds itself
@@ -43,10 +46,11 @@ export async function setUp({
   const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
   const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
   const startDockerInstallation = needsDocker() ? await askToInstallDocker(debianPackages) : null;
-  const dockerInstallation = startDockerInstallation === null ? null : startDockerInstallation();
-  if (willSetUpBaseImage && dockerInstallation !== null)
-    earlyBaseImage = dockerInstallation.then(beginBaseImage, () => null);
-  // Handles a rejection now, since the installation is only awaited later.
+  const installsDocker = startDockerInstallation !== null;
+  // Runs in the background, and resolves to a summary for the user.
+  const dockerInstallation = installsDocker ? startDockerInstallation() : null;
+  if (willSetUpBaseImage && installsDocker) earlyBaseImage = dockerInstallation.then(beginBaseImage, () => null);
+  // This attaches a handler now, so that a failure of the installation is no unhandled rejection before it is awaited.
   const installationSettled = Promise.allSettled([dockerInstallation]);
   try {
     await runSetupStep('node modules', () => ensureModules(root));
@@ -58,10 +62,9 @@ export async function setUp({
     await installationSettled;
     throw error;
   }
+  // A step prints the text that its function returns.
   await runSetupStep('container engine', async () =>
-    dockerInstallation === null
-      ? ensureEngine(cli, engine)
-      : `${await dockerInstallation}, ${await waitForDocker(cli)}`,
+    installsDocker ? `${await dockerInstallation}, ${await waitForDocker(cli)}` : ensureEngine(cli, engine),
   );
   if (debianPackages.length > 0) await runSetupStep('Debian packages', () => ensurePackages(debianPackages));
   if (needsOtherBrowser) await runSetupStep('browser', () => ensureOtherBrowser(root));

@@ -77,21 +77,17 @@ export async function runTests(availableSuites, args, noun) {
       while (!pendingStop && pendingChecks.length > 0) await runAndStoreResult(pendingChecks.shift());
     }),
   );
+  // `joinQueues` merges the suites that declare the same `queue` into one, which has all their files.
   for (const suite of joinQueues(suitesToRun)) {
     if (isCheck(suite)) continue;
-    const hasImageBuildFailed = suite.images !== undefined && (await imageBuildError);
+    const needsImages = suite.images !== undefined;
+    const hasImageBuildFailed = needsImages && (await imageBuildError);
     if (hasImageBuildFailed || pendingStop) continue;
     await runAndStoreResult(suite);
   }
   await checksFinished;
 
-  for (const [suite, result] of resultsBySuite) {
-    for (const { file, failed: failedCount } of result.report.files) {
-      if (pendingStop || failedCount === 0 || !suite.retry) continue;
-      const retryResult = await runSuite(suite, `retry ${basename(file)}`, file);
-      if (retryResult) result.report = withSecondRun(result.report, file, retryResult.report);
-    }
-  }
+  await retryFailedFiles(resultsBySuite, () => pendingStop !== null);
 
   await pendingStop;
   const results = [...resultsBySuite.values()];
@@ -101,17 +97,40 @@ export async function runTests(availableSuites, args, noun) {
       suite: 'node images',
       report: { files: [], outside: [{ name: 'set-up', text: buildError.message }] },
     });
-  const leftoverLabs = (needs.makesLabs ? listLabNames() : []).filter((lab) => !labsBefore.includes(lab));
-  if (leftoverLabs.length > 0)
-    say(
-      `\nLabs that appeared during the tests and still exist: ${leftoverLabs.join(', ')}. ` +
-        'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
-    );
+  if (needs.makesLabs) warnOfLeftoverLabs(labsBefore);
   const { text, last: countsLine, isGreen } = buildSummary(results, root);
   say(pendingStop ? `${text}\n\nStopped.` : text);
   // A suite that was stopped has no report, so the counts would leave out its tests.
   if (!pendingStop) process.stdout.write(`\n${countsLine}\n`);
   process.exitCode = isGreen && !pendingStop ? 0 : 1;
+}
+
+/**
+ * Runs each failed file of the suites with `retry` once more, and merges the outcome into the suite's report.
+ * @param {Map<import('./suites.mjs').Suite, import('./summary.mjs').Result>} resultsBySuite
+ * @param {() => boolean} isStopped whether the user has stopped the tests
+ */
+async function retryFailedFiles(resultsBySuite, isStopped) {
+  for (const [suite, result] of resultsBySuite) {
+    for (const { file, failed: failedCount } of result.report.files) {
+      if (isStopped() || failedCount === 0 || !suite.retry) continue;
+      const retryResult = await runSuite(suite, `retry ${basename(file)}`, file);
+      if (retryResult) result.report = withSecondRun(result.report, file, retryResult.report);
+    }
+  }
+}
+
+/**
+ * Prints the labs that exist now, but did not before the tests.
+ * @param {readonly string[]} labsBefore
+ */
+function warnOfLeftoverLabs(labsBefore) {
+  const leftoverLabs = listLabNames().filter((lab) => !labsBefore.includes(lab));
+  if (leftoverLabs.length > 0)
+    say(
+      `\nLabs that appeared during the tests and still exist: ${leftoverLabs.join(', ')}. ` +
+        'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
+    );
 }
 
 /** Builds the node images that the suites need. @param {ReturnType<typeof needsOf>} needs */
@@ -146,7 +165,7 @@ async function runSuite(suite, label, fileToRetry) {
   const { failure, output } = await runGroup(command, {
     cwd: root,
     env: { ...process.env, ...environment },
-    // The output of a check is captured, and it gets the lowest priority.
+    // The output of a check is captured (`keep`), and the check runs at the lowest priority (`yields`).
     keep: isCheck(suite),
     yields: isCheck(suite),
   });
@@ -157,8 +176,10 @@ async function runSuite(suite, label, fileToRetry) {
     suite: suite.name,
     report: report ? readReport(report, failure) : buildCheckReport(failure, output),
   };
+  // The journal lists the files that have passed, so that an interrupted long test run can resume without them.
+  const hasFailedOutsideFiles = result.report.outside.length > 0;
   for (const { file, failed: failedCount } of result.report.files)
-    if (failedCount === 0 && result.report.outside.length === 0) recordJournalPass(buildJournalEntry(file));
+    if (failedCount === 0 && !hasFailedOutsideFiles) recordJournalPass(buildJournalEntry(file));
   say(`${label}: ${describeCounts(countTestResults([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   return result;
 }

@@ -7,9 +7,11 @@ import { getRunProgress } from '../lib/progress.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 
 /**
- * Returns the heading above a run's steps: its progress, or how it ended.
- * A failed run waits for the user to choose between undoing it (`undone`) and leaving the lab as it is (`kept`). A
- * refusal is a failure before the run has changed anything.
+ * Returns the heading above a run's steps: its progress, or how it ended. A run can stop early in two ways:
+ * - It fails. It then waits in `failed` until the user undoes it (`undone`) or leaves the lab as it is (`kept`). A
+ *   *refusal* is a failure before the run has changed anything.
+ * - The user cancels it. It is then undone at once (`undone`). Only a run that cannot be undone ends as `cancelled`: a
+ *   destroy, the removal of a node, or the restore of a snapshot.
  */
 export function getRunHeading(run: RunView): string {
   const { stepNumber, stepCount } = getRunProgress(run);
@@ -59,19 +61,21 @@ export function describeStepFailure(run: RunView, step: StepView | undefined): s
   return summary === '' ? message : `${summary.replace(/:$/, '')}.`;
 }
 
-/** Whether an undone run was cancelled by the user, which is the case if no step failed. */
+/** Whether an `undone` run was undone because the user cancelled it, rather than because a step failed. */
 function wasCancelled(run: RunView): boolean {
   return findFailedStep(run) === undefined;
 }
 
-/** Whether a failed action has rolled back, by restarting what it had stopped. */
+/**
+ * Whether a failed action has restarted what it had stopped. It does that by itself, and stays in the state `failed`.
+ */
 const wasRolledBack = ({ kind, state, steps }: RunView) =>
   kind === 'action' && state === 'failed' && steps.some((step) => step.state === 'undone');
 
 /** Whether a run replaces the lab's data. */
 export const isDataReplacingRun = ({ kind }: RunView): boolean => kind === 'restore-snapshot' || kind === 'load-data';
 
-/** Describes the state in which a stopped run has left the lab. */
+/** Describes the state in which a failed or cancelled run has left the lab. Empty if there is nothing to say. */
 function describeLabState(run: RunView): string {
   const { kind, lab, steps, error } = run;
   if (wasRolledBack(run)) return words.run.earlierStepsUndone;
@@ -93,7 +97,7 @@ export function getRunNote(run: RunView, now: number, lastDurationMs: number | n
   const time = formatPreciseDuration((run.endedAt ?? now) - run.startedAt);
   if (findRunRefusal(run) !== null) return describeLabState(run);
   if (run.state === 'failed') return `${describeFailure(run)} ${describeLabState(run)}`.trim();
-  // A data load that has stopped ends as `undone` or `kept`, instead of waiting in `failed`.
+  // A data load does not wait in `failed` for the user's decision. It ends as `undone` or `kept` by itself.
   const isStoppedLoad = run.kind === 'load-data' && (run.state === 'undone' || run.state === 'kept');
   if (isStoppedLoad) return describeLabState(run);
   if (run.state === 'undone') {
@@ -101,6 +105,7 @@ export function getRunNote(run: RunView, now: number, lastDurationMs: number | n
     return `${words.run.undoneNote(leftoverCount)} ${words.run.totalTime(time)}.`;
   }
   if (run.state === 'cancelled') {
+    // The run was either restoring a snapshot, or destroying a lab or a node.
     const labState = isDataReplacingRun(run) ? describeLabState(run) : words.run.destroyCancelled;
     return `${labState} ${words.run.totalTime(time)}.`;
   }
@@ -118,9 +123,9 @@ export function describeCreatedObjects({ made: createdCounts }: RunView): string
 }
 
 /**
- * Returns the footer below a run's steps. While the run is running, or has failed and awaits the user's decision, the
- * footer says what the run has created or changed, and what removes that. If there is nothing to say, it is the run's
- * title.
+ * Returns the footer below a run's steps. For an *unfinished* run, which is running or has failed and awaits the user's
+ * decision, it says what the run has created or changed, and what removes that. Snapshots and data loads have fixed
+ * texts for this. If there is nothing to say, the footer is the run's title.
  */
 export function getRunFooter(run: RunView): string {
   const { kind, lab, state, title, made: createdCounts } = run;
@@ -132,6 +137,7 @@ export function getRunFooter(run: RunView): string {
   if (findRunRefusal(run) !== null) return title;
   if (kind === 'load-data' && isUnfinished) return words.data.runFooter;
   const hasCreatedObjects = createdCounts.containers + createdCounts.networks > 0;
+  // Most actions only run commands. The footer says that their changes stay, even after an undo.
   if (kind === 'action' && !hasCreatedObjects) {
     const isDoneOrRolledBack = wasRolledBack(run) || state === 'done';
     return isDoneOrRolledBack ? title : words.run.actionChangesNote;

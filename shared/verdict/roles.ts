@@ -45,10 +45,10 @@ export interface ResolvedNode {
 /**
  * Resolves a command's argument, which is a node's name or a role, to a node. A node's name wins over a role.
  * `model/role-words.ts` defines the roles.
- * - The leader is the one node that accepts writes. In a leaderless database, it is the first running, connected voter
- *   that is not in `exceptNodes`.
- * - A follower is a connected node that replicates. If there is none, it is a connected replica that is not known to
- *   replicate.
+ * - The leader is the one node that accepts writes. In a *leaderless* database every member does, so it is the first
+ *   usable voter that is not in `exceptNodes`. A node is *usable* if it is running and not cut.
+ * - A follower is a usable node that replicates from the leader. If there is none, e.g. because the leader is down, it
+ *   is a *fallback follower*: a usable node whose replica responds and does not lead.
  * - The gateway is a node that has claimed one of OVN's gateway ports.
  * @throws LabError 'input/unknown' for any other argument; 'input/invalid' if no node has the role, several lead, or a
  *   challenge hides the roles
@@ -153,25 +153,30 @@ export const findDatabaseIdByPort = (
  * Corosync, which only serve a failover manager.
  */
 export function listMainDatabases(databases: readonly DatabaseView[]): readonly DatabaseView[] {
-  const isCoordinator = ({ id, traits }: DatabaseView) =>
-    traits.manager !== undefined || databases.some((other) => other.id !== id && other.promotionNeeds?.includes(id));
+  const isCoordinator = ({ id, traits }: DatabaseView) => {
+    // E.g. Corosync, which is the membership of Pacemaker.
+    const isMembershipOfManager = traits.manager !== undefined;
+    // E.g. etcd, without which Patroni cannot promote.
+    const isNeededForPromotions = databases.some((other) => other.id !== id && other.promotionNeeds?.includes(id));
+    return isMembershipOfManager || isNeededForPromotions;
+  };
   const mainDatabases = databases.filter((one) => !isCoordinator(one));
   return mainDatabases.length > 0 ? mainDatabases : databases;
 }
 
 /**
- * Lists the nodes that are connected and replicate from the leader of a database. Nodes that can take over come first.
- * Ties go to the node that replicates in more of the lab's databases. Lag is ignored, so that the order stays the same
- * from one command to the next.
+ * Lists the usable nodes that replicate from the leader of a database. Nodes that can take over come first. Ties go to
+ * the node that replicates in more of the lab's databases. Lag is ignored, so that the order stays the same from one
+ * command to the next.
  */
 export function listRankedFollowers(lab: LabWithRoles, database: DatabaseView): readonly string[] {
-  const candidates = hasElections(database) ? getTally(database).voting : listFailoverReadyNodes(database);
+  const takeoverCandidates = hasElections(database) ? getTally(database).voting : listFailoverReadyNodes(database);
   const replicatingByDatabase = lab.databases.map(listReplicatingNodes);
   // Being able to take over outweighs any number of databases.
   const takeoverBonus = replicatingByDatabase.length + 1;
   const getScore = (node: string) =>
     replicatingByDatabase.filter((nodes) => nodes.includes(node)).length +
-    (candidates.includes(node) ? takeoverBonus : 0);
+    (takeoverCandidates.includes(node) ? takeoverBonus : 0);
   const replicatingNodes = listReplicatingNodes(database);
   return listUsableNodes(lab)
     .filter((node) => replicatingNodes.includes(node))
@@ -243,19 +248,10 @@ function findLeader(query: RoleQuery): RoleMatch {
   return isLeaderless ? { node, remark: ', since every member accepts writes' } : { node };
 }
 
-/**
- * Finds the best node that is a follower in all databases of the query. Earlier sides of a partition win. Within a
- * side, nodes that replicate come before those of {@link listFallbackFollowers}. Throws if there is no such node.
- */
+/** Finds the best node that is a follower in all databases of the query. Throws if there is no such node. */
 function findFollower(query: RoleQuery): RoleMatch {
-  const { lab, databases, exceptNodes = [], sides = [listUsableNodes(lab)] } = query;
-  const listFollowersOnSide = (side: readonly string[], database: DatabaseView) => {
-    const isPartitioned = query.sides !== undefined;
-    const partitionSide = isPartitioned ? side : undefined;
-    const followers = [...listRankedFollowers(lab, database), ...listFallbackFollowers(lab, database, partitionSide)];
-    return followers.filter((node) => side.includes(node) && !exceptNodes.includes(node));
-  };
-  const followersByDatabase = databases.map((database) => sides.flatMap((side) => listFollowersOnSide(side, database)));
+  const { lab, databases, exceptNodes = [] } = query;
+  const followersByDatabase = databases.map((database) => listFollowersByPreference(query, database));
   const node = followersByDatabase[0]?.find((one) => followersByDatabase.every((nodes) => nodes.includes(one)));
   if (node !== undefined) {
     const replicates = databases.every((database) => listReplicatingNodes(database).includes(node));
@@ -270,8 +266,25 @@ function findFollower(query: RoleQuery): RoleMatch {
 }
 
 /**
- * Lists the nodes that replicate from the leader. In a database without votes, these are the standbys. In a database
- * with votes, they are the other voters and the learners (replicas without a vote), but only while it has a quorum.
+ * Lists the nodes that `follower` can resolve to in one database. Earlier sides of a partition come first. Within a
+ * side, nodes that replicate come before fallback followers.
+ */
+function listFollowersByPreference(
+  { lab, sides, exceptNodes = [] }: RoleQuery,
+  database: DatabaseView,
+): readonly string[] {
+  const listFollowers = (side?: readonly string[]) =>
+    [...listRankedFollowers(lab, database), ...listFallbackFollowers(lab, database, side)].filter(
+      (node) => !exceptNodes.includes(node),
+    );
+  if (sides === undefined) return listFollowers();
+  return sides.flatMap((side) => listFollowers(side).filter((node) => side.includes(node)));
+}
+
+/**
+ * Lists the nodes that replicate from the leader. In a database without elections, these are the standbys. In one with
+ * elections, they are the other voters and the learners, but only while it has a quorum. A learner is a replica without
+ * a vote, and has the kind `standby`.
  */
 function listReplicatingNodes(database: DatabaseView): readonly string[] {
   if (!hasElections(database)) return listReplicatingStandbys(database).map(({ node }) => node);
@@ -287,9 +300,9 @@ function listReplicatingNodes(database: DatabaseView): readonly string[] {
 }
 
 /**
- * Lists the fallback followers: connected replicas that are not known to replicate, because their leader is down or cut
- * off, or their replication state is unknown. This lets `promote standby` find a node after `kill primary`. Replicas
- * with fewer cut links come first.
+ * Lists the fallback followers, which let `promote standby` find a node after `kill primary`. They are the responding
+ * replicas on usable nodes that do not lead, and are not known to replicate: there is no leader to follow, there is no
+ * quorum, or their replication state is unknown. Replicas with fewer cut links come first.
  * @param side one side of a partition. If it is given, a leader on another side counts as missing
  */
 function listFallbackFollowers(
@@ -298,7 +311,7 @@ function listFallbackFollowers(
   side: readonly string[] | undefined,
 ): readonly string[] {
   const { leaders, state } = getTally(database);
-  const followerReplicas = database.replicas.filter(
+  const nonLeadingReplicas = database.replicas.filter(
     ({ node, kind, answers, leads }) =>
       ['voter', 'standby', 'candidate'].includes(kind) &&
       answers &&
@@ -306,14 +319,15 @@ function listFallbackFollowers(
       listUsableNodes(lab).includes(node),
   );
   const isFollowable = (leader: string) =>
-    (side ?? listUsableNodes(lab)).includes(leader) && followerReplicas.some((one) => !isCutFrom(one, leader));
-  const hasLeader = database.traits.leaderless === true ? state === 'quorum' : leaders.some(isFollowable);
+    (side ?? listUsableNodes(lab)).includes(leader) && nonLeadingReplicas.some((one) => !isCutFrom(one, leader));
+  // In a leaderless database, the quorum takes the place of the leader.
+  const hasLeaderToFollow = database.traits.leaderless === true ? state === 'quorum' : leaders.some(isFollowable);
   const isNotKnownToReplicate = (one: Replica) => {
-    if (!hasLeader) return true;
+    if (!hasLeaderToFollow) return true;
     if (hasElections(database)) return state !== 'quorum';
     return getReplicationStatus(one, database)?.state === 'unknown';
   };
-  return followerReplicas
+  return nonLeadingReplicas
     .filter(isNotKnownToReplicate)
     .toSorted((a, b) => (a.cutFrom?.length ?? 0) - (b.cutFrom?.length ?? 0))
     .map(({ node }) => node);

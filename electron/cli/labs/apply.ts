@@ -35,7 +35,8 @@ export interface ApplyOptions extends ApprovalOptions {
  * Runs `quorate apply`, which changes an existing lab to match its lab file. The steps are:
  * 1. Read the file, with the recipe version that the lab uses.
  * 2. Compare the lab with the file, and print the differences.
- * 3. Refuse if a difference needs a new lab, or if an earlier deploy or apply is unfinished.
+ * 3. Refuse if a difference needs a new lab, if the deploy is unfinished, or if an earlier apply was interrupted and
+ *    `--interrupted` does not say what to do.
  * 4. Ask for confirmation if data would be lost.
  * 5. Add or remove nodes, and run the actions that are new in the file.
  * @throws LabError 'input/*' before anything is changed, including when the changes need a new lab; the error of a run;
@@ -45,15 +46,7 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const nameArgs = options.name === undefined ? [] : ['--name', options.name];
   const formatCommand = (verb: string, ...extraArgs: readonly string[]) =>
     `\`${formatShellLine(['quorate', verb, path, ...nameArgs, ...extraArgs])}\``;
-  // The hash of the recipe version that the file names now, if the lab uses a different one.
-  let otherVersion: string | undefined;
-  // `apply` has no options that override settings, so `set` and `setFile` are empty.
-  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, async (unpinnedInput) => {
-    const pinned = await pinLabRecipeVersion(cli, unpinnedInput, path);
-    otherVersion = pinned.otherVersion;
-    return pinned.input;
-  });
-  const { recipes } = cli;
+  const { input, otherVersion } = await readPinnedLabFile(cli, path, options);
   if (input.name === undefined)
     throw new LabError('input/invalid', `${path} does not say which lab it is for.`, {
       field: 'name',
@@ -63,6 +56,66 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
   const currentLab = await readDeployedLabState(cli, lab);
   if (currentLab === null)
     throw new LabError('input/unknown', `There is no lab ${lab}.`, { fix: formatCommand('deploy') });
+  const { changes, info } = await compareLabWithFile(cli, currentLab, input);
+  const versionCaveat = otherVersion === undefined ? '' : ', apart from the version of its recipe';
+  printResult(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
+  if (otherVersion !== undefined)
+    printNote(
+      cli,
+      `${lab} keeps its version of the recipe. For the one that the file names now: ${formatCommand('deploy', '--replace')}`,
+    );
+  if (changes.needsReplace.length > 0)
+    throw new LabError('input/invalid', `${lab} cannot be changed in this way. Nothing was changed.`, {
+      fix: `To delete it with its data, and deploy it again: ${formatCommand('deploy', '--replace')}`,
+    });
+  const changeCount = changes.add + changes.remove.length + changes.actions.length;
+  if (options.dryRun || changeCount === 0) return;
+  await assertDeployFinished(cli, lab);
+  // `changes.actions` omits the actions that earlier applies have completed, so an interrupted one comes first.
+  const interruptedAction = currentLab.appliedActions.interrupted ? changes.actions[0] : undefined;
+  const hasChosenRepeatOrSkip = options.interrupted !== undefined;
+  if (interruptedAction !== undefined && !hasChosenRepeatOrSkip)
+    throw new LabError(
+      'input/invalid',
+      `An earlier apply did not finish ${formatActionLine(interruptedAction)}. It may be partly done.`,
+      {
+        fix: `${formatCommand('apply', '--interrupted', 'repeat')} or ${formatCommand('apply', '--interrupted', 'skip')}`,
+      },
+    );
+  const losses = listDataLosses(changes, info);
+  if (losses.length > 0) await requireConsent(cli, options, `${losses.join(' ')} Go on?`, 'Nothing was changed.');
+  await applyChanges(cli, currentLab, changes, options);
+  printNote(cli, `${lab} is as ${path} describes it${versionCaveat}.`);
+}
+
+/** The contents of a lab file, with the recipe version that the existing lab uses. */
+interface PinnedInput {
+  readonly input: RequestInput;
+  /** The hash of the recipe version that the file names now. Only set if the lab uses a different one. */
+  readonly otherVersion?: string | undefined;
+}
+
+/** Reads a lab file, and validates it against the recipe version that the existing lab uses. */
+async function readPinnedLabFile(cli: CliContext, path: string, options: ApplyOptions): Promise<PinnedInput> {
+  let otherVersion: string | undefined;
+  // `readDeployInput` calls this between parsing and validation.
+  const pinVersion = async (unpinnedInput: RequestInput) => {
+    const pinned = await pinLabRecipeVersion(cli, unpinnedInput, path);
+    otherVersion = pinned.otherVersion;
+    return pinned.input;
+  };
+  // `apply` has no options that override settings, so `set` and `setFile` are empty.
+  const { input } = await readDeployInput(cli, path, { ...options, set: [], setFile: [] }, pinVersion);
+  return { input, otherVersion };
+}
+
+/** Returns the changes that would make the lab match its file, and the description (`info`) of the file's recipe. */
+async function compareLabWithFile(
+  cli: CliContext,
+  currentLab: DeployedLabState,
+  input: RequestInput,
+): Promise<{ readonly changes: LabFileDiff; readonly info: RecipeInfo }> {
+  const { recipes } = cli;
   // If the file gives no node count, use the lab's count, without the nodes that its actions have added. The recipe's
   // default could be lower, and apply would then remove nodes.
   const nodeCount = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
@@ -75,41 +128,8 @@ export async function runApplyCommand(cli: CliContext, path: string, options: Ap
     currentLab.resources.nodes[0]?.place?.name ??
     (await cli.client.call('engine.look', {})).engine ??
     '';
-  const changes = diffLabAgainstFile(
-    { ...currentLab, request: { ...currentLab.request, on: engineTarget } },
-    desiredRequest,
-    info,
-  );
-  const versionCaveat = otherVersion === undefined ? '' : ', apart from the version of its recipe';
-  printResult(cli, 'apply', { lab, ...changes, otherVersion }, () => formatChanges(lab, changes, versionCaveat));
-  if (otherVersion !== undefined)
-    printNote(
-      cli,
-      `${lab} keeps its version of the recipe. For the one that the file names now: ${formatCommand('deploy', '--replace')}`,
-    );
-  if (changes.needsReplace.length > 0)
-    throw new LabError('input/invalid', `${lab} cannot be changed in this way. Nothing was changed.`, {
-      fix: `To delete it with its data, and deploy it again: ${formatCommand('deploy', '--replace')}`,
-    });
-  const { add: addedNodeCount, remove: removedNodes } = changes;
-  const changeCount = addedNodeCount + removedNodes.length + changes.actions.length;
-  if (options.dryRun || changeCount === 0) return;
-  await assertDeployFinished(cli, lab);
-  const [firstAction] = changes.actions;
-  const wasLastApplyInterrupted = currentLab.appliedActions.interrupted;
-  const hasChosenRepeatOrSkip = options.interrupted !== undefined;
-  if (wasLastApplyInterrupted && firstAction !== undefined && !hasChosenRepeatOrSkip)
-    throw new LabError(
-      'input/invalid',
-      `An earlier apply did not finish ${formatActionLine(firstAction)}. It may be partly done.`,
-      {
-        fix: `${formatCommand('apply', '--interrupted', 'repeat')} or ${formatCommand('apply', '--interrupted', 'skip')}`,
-      },
-    );
-  const losses = listDataLosses(changes, info);
-  if (losses.length > 0) await requireConsent(cli, options, `${losses.join(' ')} Go on?`, 'Nothing was changed.');
-  await applyChanges(cli, currentLab, changes, options);
-  printNote(cli, `${lab} is as ${path} describes it${versionCaveat}.`);
+  const labWithTarget = { ...currentLab, request: { ...currentLab.request, on: engineTarget } };
+  return { changes: diffLabAgainstFile(labWithTarget, desiredRequest, info), info };
 }
 
 /** Formats one line per difference: `!` for a setting that needs a new lab, `+` and `-` for the changes to apply. */
@@ -217,14 +237,8 @@ const followQuietly = (cli: CliContext, { runId }: StartedRun) =>
  * Pins the input to the recipe version that the existing lab uses, even if the recipe folder has changed or is gone.
  * The input is unchanged if its recipe is built in, if there is no such lab, or if the lab uses another recipe.
  * @param path the path of the lab file
- * @returns the input, and in `otherVersion` the hash of the version that the file names now, if the lab uses a
- *   different one
  */
-async function pinLabRecipeVersion(
-  cli: CliContext,
-  input: RequestInput,
-  path: string,
-): Promise<{ readonly input: RequestInput; readonly otherVersion?: string }> {
+async function pinLabRecipeVersion(cli: CliContext, input: RequestInput, path: string): Promise<PinnedInput> {
   const recipes = withBaseDirectory(cli.recipes, resolve(dirname(path)));
   // The recipe that the file names, or null if that recipe cannot be loaded.
   const fileRecipe = new ErrorCollector().attempt(() => findRecipe(input.recipe, { recipes }), null);

@@ -15,6 +15,7 @@ import type { HasPersisted } from '../observers/problem-debouncer.ts';
  */
 const debounceMs = 2000;
 
+/** The warnings that say that a cluster is too small, or has an even number of voters. */
 const clusterSizeCodes: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
 
 /**
@@ -37,26 +38,17 @@ export function withMissingWarnings(
     ...view,
     warnings: [...view.warnings, ...unavailableNodeWarnings(view), ...unresponsiveServerWarnings(view, hasPersisted)],
   };
-  const {
-    mark,
-    text,
-    detail,
-    healthy: isHealthy,
-    databaseCells: databaseSummaries,
-  } = computeVerdict(viewWithWarnings, view.at);
+  const headline = computeVerdict(viewWithWarnings, view.at);
+  const { mark, text, detail, healthy: isHealthy } = headline;
   if (mark !== 'warn' && mark !== 'danger') return viewWithWarnings;
-  // A healthy lab can be amber because it is too small. In an unhealthy lab, advice on its size repairs nothing.
+  // A lab is healthy if everything in it works. It is still amber if it cannot lose a node, which a warning about its
+  // size explains. In an unhealthy lab something is broken, and such a warning neither explains nor repairs that.
   const relevantWarnings = isHealthy
     ? viewWithWarnings.warnings
     : viewWithWarnings.warnings.filter(({ code }) => !clusterSizeCodes.includes(code));
   const hasAdvice =
     relevantWarnings.some(({ fix }) => fix !== undefined) || listRepairs(viewWithWarnings, actions).length > 0;
-  // With fewer than three members, a database cannot lose a node.
-  const isTooSmall = isHealthy && databaseSummaries.every(({ quorum }) => quorum.members.length < 3) && detail === '';
-  let fallbackFix = 'No repair is known.';
-  if (isTooSmall) fallbackFix = 'More nodes would let it lose one.';
-  else if (isHealthy) fallbackFix = 'No repair is known, but another node may help.';
-  const advice = hasAdvice ? {} : { fix: fallbackFix };
+  const advice = hasAdvice ? {} : { fix: chooseFallbackFix(headline) };
   if (relevantWarnings.length > 0)
     return {
       ...viewWithWarnings,
@@ -67,6 +59,16 @@ export function withMissingWarnings(
   if (!isHealthy && !hasPersisted('headline', debounceMs)) return viewWithWarnings;
   const message = `${text}${detail === '' ? '' : `: ${detail}`}.`;
   return { ...viewWithWarnings, warnings: [{ code: 'lab/at-risk', message, ...advice }, ...viewWithWarnings.warnings] };
+}
+
+/** Chooses the advice for an amber or red headline for which no warning offers a repair. */
+function chooseFallbackFix({ healthy, databaseCells, detail }: ReturnType<typeof computeVerdict>): string {
+  if (!healthy) return 'No repair is known.';
+  // With fewer than three members, a database cannot lose a node.
+  const areAllDatabasesTooSmall = databaseCells.every(({ quorum }) => quorum.members.length < 3);
+  // `detail` is the headline's second line. If there is one, size may not be the only reason.
+  const isSizeOnlyReason = areAllDatabasesTooSmall && detail === '';
+  return isSizeOnlyReason ? 'More nodes would let it lose one.' : 'No repair is known, but another node may help.';
 }
 
 /**
@@ -81,24 +83,19 @@ function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning
   });
 }
 
-/** Returns a warning for each running node whose servers are stopped or unresponsive. */
+/**
+ * Returns a warning for each running member whose servers are stopped or unresponsive, unless a warning about that node
+ * covers them already.
+ */
 function unresponsiveServerWarnings(
   { nodes, databases, warnings }: LabView,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  // A voter that is cut off can be unresponsive until it reaches the others again.
-  const isUnresponsive = ({ kind, answers, asking, cutFrom }: Replica) =>
-    !answers && asking !== true && (kind === 'stopped' || (kind === 'unknown' && cutFrom === undefined));
-  // If a database needs all links, its failover manager stops everything on a node that a cut excludes from the quorum.
-  // The warning about the cut covers such a node.
-  const excludedByCut = databases
-    .filter(({ traits }) => traits.needsAllLinks === true)
-    .flatMap((database) => {
-      const { voting } = getQuorum(database);
-      return database.replicas.filter(({ node, cutFrom }) => cutFrom !== undefined && !voting.includes(node));
-    });
-  const shouldBeServing = ({ name, state, cut, outside }: NodeView) =>
-    state === 'running' && !cut && outside !== true && !excludedByCut.some(({ node }) => node === name);
+  const nodesExcludedByCut = listNodesExcludedByCut(databases);
+  const shouldBeServing = ({ name, state, cut, outside }: NodeView) => {
+    const isMember = outside !== true;
+    return state === 'running' && !cut && isMember && !nodesExcludedByCut.includes(name);
+  };
   return nodes.filter(shouldBeServing).flatMap(({ name }): readonly Warning[] => {
     const unresponsive = databases.flatMap(({ id, short, replicas }) =>
       replicas.filter((one) => one.node === name && isUnresponsive(one)).map(({ kind }) => ({ id, short, kind })),
@@ -115,4 +112,28 @@ function unresponsiveServerWarnings(
     const message = `${formatList(unresponsive.map(({ short }) => short))} ${state} on ${name}.`;
     return [{ code: 'replica/stopped', message, node: name }];
   });
+}
+
+/**
+ * Whether a server is stopped, or has timed out although none of its links is cut. A voter with a cut link may stay
+ * silent until it reaches the others again.
+ */
+function isUnresponsive({ kind, answers, asking, cutFrom }: Replica): boolean {
+  const hasTimedOut = kind === 'unknown';
+  const hasCutLink = cutFrom !== undefined;
+  return !answers && asking !== true && (kind === 'stopped' || (hasTimedOut && !hasCutLink));
+}
+
+/**
+ * Lists the nodes that a cut link excludes from a quorum in which each member must reach every other, such as
+ * Corosync's. The failover manager stops all servers on such a node, and the warning about the cut covers that.
+ */
+function listNodesExcludedByCut(databases: LabView['databases']): readonly string[] {
+  return databases
+    .filter(({ traits }) => traits.needsAllLinks === true)
+    .flatMap((database) => {
+      const { voting } = getQuorum(database);
+      return database.replicas.filter(({ node, cutFrom }) => cutFrom !== undefined && !voting.includes(node));
+    })
+    .map(({ node }) => node);
 }

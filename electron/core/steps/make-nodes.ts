@@ -1,6 +1,6 @@
 import type { NodeSpec } from '../../engines/specs.ts';
 import { labelKeys } from '../../engines/labels.ts';
-import type { StepRecord } from './execution-record.ts';
+import type { CommandRecord, StepRecord } from './execution-record.ts';
 import { waitForAll } from '../../lib/wait-for-all.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
@@ -11,8 +11,7 @@ import { skipCommand, trackCommand } from './track.ts';
  * Runs a step of the kind `nodes`, in three phases:
  * 1. Remove the containers of the nodes in `step.replacedNodes`.
  * 2. Create all missing containers in parallel. An existing container only gets the networks that it still lacks.
- * 3. Start the nodes that are not running, beginning with `step.nodeToStartFirst`. Nodes with the label `staysStopped`
- *    are never started.
+ * 3. Start the nodes that are not running, beginning with `step.nodeToStartFirst`.
  */
 export async function runNodesStep(
   step: StepOf<'nodes'>,
@@ -20,59 +19,77 @@ export async function runNodesStep(
   execution: ExecutionContext,
 ): Promise<void> {
   const { nodes, replacedNodes = [] } = step;
-  // The record lists the commands in this order: one for each removal, one for each creation, and one for each start.
+  // The record already has the commands that the user sees, in this order: one for each removal, one for each creation,
+  // and one for each start. `trackCommand` does a piece of work, and shows its progress in such a command.
   const creationCommands = record.commands.slice(replacedNodes.length);
   const startCommands = creationCommands.slice(nodes.length);
   record.note = execution.engine.traits.nodeStartNotice ?? record.note;
-  await waitForAll(
-    replacedNodes.map((node, index) =>
-      trackCommand(record.commands[index], execution, async () => {
-        await execution.engine.nodes.remove(getNodeId(execution, node));
-        execution.engineIdsByNode.delete(node);
-        execution.runningNodes.delete(node);
-      }),
-    ),
-  );
+  await waitForAll(replacedNodes.map((node, index) => removeContainer(node, record.commands[index], execution)));
+
   const unconnectedNetworksByNode = await findUnconnectedNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
     const command = creationCommands[index];
     const existingId = execution.engineIdsByNode.get(spec.node);
+    if (existingId === undefined)
+      return trackCommand(command, execution, () => createContainer(spec, step, record, execution));
     const networksToConnect = unconnectedNetworksByNode.get(spec.node) ?? [];
-    if (existingId !== undefined && networksToConnect.length === 0) return skipCommand(command);
-    if (existingId !== undefined)
-      return trackCommand(command, execution, async () => {
-        for (const { name, address } of networksToConnect)
-          await execution.engine.nodes.connect(existingId, name, address);
-      });
+    if (networksToConnect.length === 0) return skipCommand(command);
     return trackCommand(command, execution, async () => {
-      const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
-      // Creating a replacement cannot be cancelled or undone: the old container is gone, so the lab would lose the
-      // node.
-      const creating = replacedNodes.includes(spec.node)
-        ? create(AbortSignal.timeout(step.timeout))
-        : createAndRecord(record, spec.name, execution, create);
-      execution.engineIdsByNode.set(spec.node, await creating);
+      for (const { name, address } of networksToConnect)
+        await execution.engine.nodes.connect(existingId, name, address);
     });
   });
   await waitForAll(creations);
+
+  const startNodesWhere = (isSelected: (spec: NodeSpec) => boolean) =>
+    waitForAll(
+      nodes.flatMap((spec, index) => (isSelected(spec) ? [startNode(spec, startCommands[index], execution)] : [])),
+    );
   execution.signal.throwIfAborted();
-  const starts = nodes.map(({ node, labels }, index) => ({
-    node,
-    start: async () => {
-      const isIdle = labels[labelKeys.staysStopped] !== undefined;
-      const command = startCommands[index];
-      if (execution.runningNodes.has(node) || isIdle) await skipCommand(command);
-      else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
-      if (isIdle) return;
-      execution.runningNodes.add(node);
-      // Release the commands of the next step that are waiting for this node.
-      execution.pendingNodeStarts.get(node)?.resolve(true);
-    },
-  }));
-  const isFirst = ({ node }: { readonly node: string }) => node === step.nodeToStartFirst;
-  await waitForAll(starts.filter(isFirst).map(({ start }) => start()));
+  await startNodesWhere(({ node }) => node === step.nodeToStartFirst);
   execution.signal.throwIfAborted();
-  await waitForAll(starts.filter((one) => !isFirst(one)).map(({ start }) => start()));
+  await startNodesWhere(({ node }) => node !== step.nodeToStartFirst);
+}
+
+function removeContainer(node: string, command: CommandRecord | undefined, execution: ExecutionContext): Promise<void> {
+  return trackCommand(command, execution, async () => {
+    await execution.engine.nodes.remove(getNodeId(execution, node));
+    execution.engineIdsByNode.delete(node);
+    execution.runningNodes.delete(node);
+  });
+}
+
+/**
+ * Creates a node's container, and records it so that an undo removes it. A replacement is the exception: the old
+ * container is gone, so a cancel or an undo would cost the lab the node. It is not recorded, and only a timeout stops
+ * it.
+ */
+async function createContainer(
+  spec: NodeSpec,
+  { replacedNodes = [], timeout }: StepOf<'nodes'>,
+  record: StepRecord,
+  execution: ExecutionContext,
+): Promise<void> {
+  const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
+  const creating = replacedNodes.includes(spec.node)
+    ? create(AbortSignal.timeout(timeout))
+    : createAndRecord(record, spec.name, execution, create);
+  execution.engineIdsByNode.set(spec.node, await creating);
+}
+
+/** Starts a node, unless it is running, or is restored from a snapshot in which it was not running. */
+async function startNode(
+  { node, labels }: NodeSpec,
+  command: CommandRecord | undefined,
+  execution: ExecutionContext,
+): Promise<void> {
+  const staysStopped = labels[labelKeys.staysStopped] !== undefined;
+  if (execution.runningNodes.has(node) || staysStopped) await skipCommand(command);
+  else await trackCommand(command, execution, () => execution.engine.nodes.start(getNodeId(execution, node)));
+  if (staysStopped) return;
+  execution.runningNodes.add(node);
+  // The next step may have begun already. Release its commands that are waiting for this node.
+  execution.pendingNodeStarts.get(node)?.resolve(true);
 }
 
 /**

@@ -23,10 +23,16 @@ import { listEngineTargets } from '../discovery/targets.ts';
 const storedEngineTimeoutMs = 10_000;
 
 /**
- * Manages the set of engines in use, which usually has one member. The main engine is the first that detection, the
- * search at the usual addresses, has found. Further engines come from three sources: they responded to the same
- * detection, had labs in an earlier process (the "stored" engines), or were selected with `--on`. Each engine is a
- * `ConnectedEngine`, whose `watch` tracks its health. Two routes to the same engine count as one.
+ * Manages the set of engines in use, which usually has one member.
+ * A *target* is a name that `--on` takes, such as `docker`. Connecting to it yields a `DetectedEngine`, which is the
+ * result of one attempt, even of a failed one. An engine in use is a `ConnectedEngine`, whose `watch` tracks its health
+ * and reconnects. Two targets can lead to the same engine, e.g. `docker` and a Docker context for its socket. They then
+ * count as one.
+ * The *main* engine is the first that *detection*, the search at the usual addresses, has found. Further engines come
+ * into use in three ways:
+ * - They responded to the same detection.
+ * - They had labs in an earlier process. These are the *stored* engines.
+ * - They were selected with `--on`.
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
@@ -92,8 +98,8 @@ export class EngineTargets {
 
   /**
    * Finds the local container engines other than the preferred one that could run a lab. There are none if the user has
-   * chosen an engine. If Podman is preferred, Docker is probed again, since it may have been started after detection.
-   * If Docker is installed but unusable, `dockerFix` says how to make it usable.
+   * chosen an engine. If Podman is preferred, this first connects to Docker, which may have been started after
+   * detection. If Docker is installed but unusable, `dockerFix` says how to make it usable.
    */
   async findAlternatives(): Promise<AlternativeEngines> {
     if (await hasChosenEngine(this.#host)) return { respondingEngines: [], dockerFix: null };
@@ -201,7 +207,7 @@ export class EngineTargets {
   }
 
   /**
-   * Lists the targets that users can choose, with those in use first.
+   * Lists the targets that users can choose: those in use, and then the other offered ones.
    * @param shouldCheckHealth whether to connect to each and report its health
    */
   async list(shouldCheckHealth: boolean): Promise<readonly EngineTargetInfo[]> {
@@ -210,9 +216,7 @@ export class EngineTargets {
     const unusedTargets = (await this.#listAllTargets()).filter(({ name }) =>
       targetsInUse.every((other) => other.name !== name),
     );
-    const isOfferedByIndex = await Promise.all(
-      unusedTargets.map(async (target) => (await target.isOffered?.()) ?? true),
-    );
+    const isOfferedByIndex = await Promise.all(unusedTargets.map(isTargetOffered));
     const choices = [...targetsInUse, ...unusedTargets.filter((_target, index) => isOfferedByIndex[index])];
     return Promise.all(
       choices.map(async ({ name, title }) => ({
@@ -225,15 +229,15 @@ export class EngineTargets {
   }
 
   /**
-   * Forgets the engines that were removed from this machine, e.g. by deleting their Docker context. Returns the names
-   * of the labs that they had.
+   * Forgets the engines that were removed from this machine: they do not respond, and their target is gone or no longer
+   * offered, e.g. a deleted Docker context. Returns the names of the labs that they had.
    */
   async forgetRemoved(): Promise<readonly string[]> {
     const targets = await this.#listAllTargets();
     const stillExistsByIndex = await Promise.all(
       this.#otherEngines.map(async ({ isReady, target }) => {
         const configured = targets.find(({ name }) => name === target?.name);
-        return isReady || (configured !== undefined && ((await configured.isOffered?.()) ?? true));
+        return isReady || (configured !== undefined && (await isTargetOffered(configured)));
       }),
     );
     const removedEngines = this.#otherEngines.filter((_connected, index) => stillExistsByIndex[index] === false);
@@ -271,7 +275,7 @@ export class EngineTargets {
     const connectionAttempts = listingsOfUnusedEngines.map(async ([name, storedListing]) => {
       const target = targets.find((other) => other.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
-      // A placeholder result, so that the engine has a target before it has ever responded.
+      // The watch starts with this placeholder, so that the engine has its target's name before it has ever responded.
       const pendingDetection = {
         health: detectionPendingHealth,
         engine: null,
@@ -297,6 +301,7 @@ export class EngineTargets {
   }
 
   async #connectTo(target: EngineTarget): Promise<DetectedEngine> {
+    // A target that cannot build node images itself gets them from the main engine.
     const detected = await target.connect(this.#main.engine.images);
     return { ...detected, target, redetect: detected.redetect ?? (() => this.#connectTo(target)) };
   }
@@ -312,7 +317,10 @@ export class EngineTargets {
     return health;
   }
 
-  /** Adds a detected engine. If it is another route to an engine already in use, returns that one instead. */
+  /**
+   * Adds a detected engine. If that engine is already in use, perhaps through another target, returns the existing
+   * entry instead.
+   */
   #addUnlessDuplicate(detected: DetectedEngine): ConnectedEngine {
     const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
     const existing = this.inUse.find((other) => other.isSameEngine(connected));
@@ -337,9 +345,11 @@ export class EngineTargets {
     for (const { watch } of duplicates) void watch.close();
     const previousReadiness = this.#previousReadiness;
     this.#previousReadiness = new Map(this.inUse.map((connected) => [connected, connected.isReady]));
-    const hasNewlyAvailableEngine = this.inUse.some(
-      (connected) => !previousReadiness.has(connected) || (connected.isReady && !previousReadiness.get(connected)),
-    );
+    const hasNewlyAvailableEngine = this.inUse.some((connected) => {
+      const isNew = !previousReadiness.has(connected);
+      const respondsAgain = connected.isReady && !previousReadiness.get(connected);
+      return isNew || respondsAgain;
+    });
     // Notify these listeners first, so that a health listener that lists all labs gets those of the new engine.
     if (hasNewlyAvailableEngine) for (const listener of [...this.#availabilityListeners]) listener();
     for (const listener of [...this.#healthListeners]) listener(this.getHealth());
@@ -369,6 +379,11 @@ function createRemovedTarget(name: string): EngineTarget {
     title: name,
     connect: () => Promise.resolve({ health, engine: null, close: () => Promise.resolve() }),
   };
+}
+
+/** Whether users can choose a target. A target can rule itself out, as `podman` does if Podman is not installed. */
+async function isTargetOffered(target: EngineTarget): Promise<boolean> {
+  return (await target.isOffered?.()) ?? true;
 }
 
 function throwUnlessReady(health: EngineHealth): void {

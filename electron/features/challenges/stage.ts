@@ -21,13 +21,11 @@ const warningTimeoutMs = 60_000;
 const harmlessAfterMs = 15_000;
 
 /**
- * Sets up a challenge in a new lab: waits until the lab is healthy, writes data, and stages a task, which is a list of
- * one or two troubles. If a task does no harm, the next one is tried.
- *
- * The result includes the *report*: the symptom that the learner is told.
- *
- * A trouble's warning can take half a minute to appear, so it is only awaited if the report or the next trouble depends
- * on it. Otherwise the result includes `noticeBy`, the deadline for that warning.
+ * Sets up a challenge in a new lab: waits until the lab is healthy, writes data, and stages the first of the tasks that
+ * has an effect. A *task* is a list of one or two troubles.
+ * The result includes the *report*: the symptom that the learner is told. The last trouble of the task either has a
+ * fixed report, or the report describes the lab once that trouble's warning has appeared. A warning can take half a
+ * minute, so with a fixed report it is not awaited here, and `noticeBy` gives the deadline for it instead.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
 export async function stageChallenge(
@@ -41,21 +39,14 @@ export async function stageChallenge(
   if (!isHealthy) throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
   const initialRedundancy = measureRedundancy(lab.view);
   const client = new CanaryClient(recipeUnderTest, lab);
+  // The simulated user runs the commands and actions that cause the troubles.
   const [user, rowNumbers] = await Promise.all([SimulatedUser.create(lab), writeData(client)]);
   for (const task of tasks) {
     // Maps the roles by which troubles name their nodes, such as `leader`, to the nodes that have them now.
     const roles = new RoleAssignment(lab.view, client.roles);
-    const stagedTroubles: StagedTrouble[] = [];
-    for (const trouble of task) {
-      const isLastTrouble = trouble === task.at(-1);
-      const waitsForWarning = !isLastTrouble || !hasFixedReport(trouble);
-      const staged = await stageTrouble(client, user, roles, trouble, waitsForWarning);
-      if (staged === null) break;
-      stagedTroubles.unshift(staged); // The trouble that is staged last is repaired first.
-    }
+    const stagedTroubles = await stageTask(client, user, roles, task);
     const lastTrouble = task.at(-1);
-    const areAllStaged = stagedTroubles.length === task.length;
-    if (lastTrouble !== undefined && areAllStaged) {
+    if (lastTrouble !== undefined && stagedTroubles !== null) {
       const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
         report: `${buildSymptomReport(lab.view, lastTrouble, roles, initialRedundancy)}${secondTroubleNote}`,
@@ -66,10 +57,32 @@ export async function stageChallenge(
         ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getWarningTimeoutMs(client) }),
       };
     }
-    // This task has failed. A fallback can only be tried if the lab is still healthy.
+    // This task has had no effect, or only part of it. The next one can only be tried if the lab is still healthy.
     if (explainUnhealthy(lab.view) !== null) break;
   }
   throw createNoEffectError();
+}
+
+/**
+ * Stages the troubles of a task one after the other. Returns them in the order in which they are repaired, which is the
+ * reverse. Returns null as soon as one cannot be staged.
+ */
+async function stageTask(
+  client: CanaryClient,
+  user: SimulatedUser,
+  roles: RoleAssignment,
+  task: ChallengeTask,
+): Promise<StagedTrouble[] | null> {
+  const stagedTroubles: StagedTrouble[] = [];
+  for (const trouble of task) {
+    // A trouble must have taken effect before the next one is staged, and before a report describes the lab.
+    const isLastTrouble = trouble === task.at(-1);
+    const waitsForWarning = !isLastTrouble || !hasFixedReport(trouble);
+    const staged = await stageTrouble(client, user, roles, trouble, waitsForWarning);
+    if (staged === null) return null;
+    stagedTroubles.unshift(staged);
+  }
+  return stagedTroubles;
 }
 
 /** Creates the error for a trouble whose warning does not appear. */
@@ -105,8 +118,9 @@ const getWarningTimeoutMs = ({ lab, failoverTimeoutMs }: CanaryClient): number =
   failoverTimeoutMs + warningTimeoutMs * lab.timeoutFactor;
 
 /**
- * Stages one trouble, and returns its hints for the learner. Returns null if it has no effect in this lab, or no repair
- * is known.
+ * Stages one trouble. The result holds the learner's hints for it: those from the trouble's definition and, if the
+ * warning is awaited, those from the warning. Returns null if the trouble has no effect in this lab, or no repair is
+ * known.
  */
 async function stageTrouble(
   client: CanaryClient,

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
   import { toWireError, type WireError } from '../../../shared/errors.ts';
+  import type { Parameter } from '../../../shared/model/request.ts';
   import { formatActionTitleWithNode, formatActionMenuTitle } from '../../../shared/text/action-title.ts';
   import { formatList } from '../../../shared/text/sentences.ts';
   import { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
@@ -27,8 +28,9 @@
    * The dialog that starts one of the recipe's actions. It has the node and parameter fields, and for a promotion the
    * forecast of its effects. It can show three warnings: of a split brain, of data loss, and the recipe's caution for
    * the chosen node.
-   * An action is *risky* if it can cause a split brain. It then cannot be submitted with Enter, and the focus starts on
-   * Cancel.
+   * An action is *risky* if it can cause a split brain, in one of three ways: it promotes a replica while the old
+   * primary stays, it starts a server that may come up as a second primary, or a split brain is its purpose. A risky
+   * action cannot be submitted with Enter, and the focus starts on Cancel.
    */
   interface Props {
     requested: RequestedAction;
@@ -84,7 +86,8 @@
   });
   const recipeActions = $derived(lab.recipe?.actions ?? []);
   /**
-   * Set if the action could create a second primary. It has a warning text, and perhaps a safe remedy to run instead.
+   * Set if the action starts a server that may come up as a second primary. It has a warning text (`caution`), and
+   * perhaps a safe remedy to run instead.
    */
   const secondPrimaryRisk = $derived(
     lab.liveView && findRemedySecondPrimaryRisk(lab.liveView, { do: 'action', action: action.id, node }, recipeActions),
@@ -92,24 +95,32 @@
   const splitWarning = $derived(forecast?.splitBrainWarning ?? secondPrimaryRisk?.caution ?? null);
   const splitsOnPurpose = action.splits === true;
   const isRisky = $derived(splitWarning !== null || splitsOnPurpose);
-  /**
-   * The parameters to show. When the action runs on all nodes at once, only `force` is shown. A promotion hides `force`
-   * unless it was preset, is set now, or would overrule a check that other nodes have no newer writes.
-   */
+  /** The parameters to show. When the action runs on all nodes at once, it takes no parameter other than `force`. */
   const shownParameters = $derived(
     action.parameters.flatMap((parameter) => {
-      if (parameter.key !== 'force') return isOnAllNodes ? [] : [parameter];
-      const isPromotion = forecast !== null;
-      if (!isPromotion || requested.settings['force'] !== undefined) return [parameter];
-      if (forecast.comparedNodes.length > 0)
-        return [{ ...parameter, help: words.forceHelp(node, formatList(forecast.comparedNodes, 'or')) }];
-      return isForced ? [parameter] : [];
+      if (parameter.key === 'force') return adaptForceParameter(parameter) ?? [];
+      return isOnAllNodes ? [] : [parameter];
     }),
   );
+
   /**
-   * The action's general warning about data loss. It is omitted if the forecast of a promotion lists the losses itself.
+   * Returns the `force` parameter as it is shown, or null to hide it. It is only hidden for a promotion in which it has
+   * nothing to overrule, and only if it was not preset and is not set now.
+   */
+  function adaptForceParameter(parameter: Parameter): Parameter | null {
+    const isPreset = requested.settings['force'] !== undefined;
+    if (forecast === null || isPreset) return parameter;
+    // The guard refuses the promotion if one of `comparedNodes` has writes that the chosen node lacks.
+    const canGuardRefuse = forecast.comparedNodes.length > 0;
+    if (canGuardRefuse) return { ...parameter, help: words.forceHelp(node, formatList(forecast.comparedNodes, 'or')) };
+    return isForced ? parameter : null;
+  }
+  /**
+   * The action's general warning about data loss. It is omitted if the forecast of a promotion lists the losses itself,
+   * which it can only do if it knows what becomes of the old primary.
    */
   const generalLossWarning = $derived.by(() => {
+    // `ends` lists the states in which the promotion demotes or kills an old primary. It is empty if they are unknown.
     const isEffectOnOldPrimaryUnknown = action.promotes?.ends.length === 0;
     const doesForecastListLosses = forecast !== null && !isEffectOnOldPrimaryUnknown;
     return doesForecastListLosses ? undefined : dataLossText;
@@ -123,6 +134,7 @@
     const isForcingRefusedAction = isForced && requested.refusal !== '' && isSameNode;
     return isForcingRefusedAction ? requested.refusal : generalLossWarning;
   });
+  /** The recipe's caution, which is requested again whenever the node or a value changes. */
   const caution = new ActionCautionState(lab, action);
   $effect(() => caution.request(isOnAllNodes ? null : node, omitEmptyValues(values, action.parameters)));
   const hasNoFields = $derived(action.parameters.length === 0 && action.on === 'lab');

@@ -41,9 +41,8 @@
   const card = $derived(data.card);
   const form = $derived(canvas.nodeStyle);
   /**
-   * The replication position (e.g. `timeline 2`), if it gets a field in the middle row. That row fits only one field
-   * beside the role. If the node has a member status, the status takes that field, and the position goes into the
-   * footer.
+   * The replication position (e.g. `timeline 2`) is shown in one of two places. It gets the middle row's one field
+   * beside the role, unless the member status (e.g. `Offline`) takes that field. It then goes into the footer.
    */
   const positionField = $derived(card.memberStatus === null ? card.replicationPosition : null);
   const footerPosition = $derived(positionField === null ? card.replicationPosition : null);
@@ -51,13 +50,13 @@
     footerPosition === null ? card.footer : `${footerPosition.termName} ${footerPosition.term} · ${card.footer}`,
   );
   /**
-   * The fault tag: the letter of the node's side of a partition, and the number of its faulty links if not all are
-   * drawn.
+   * The fault tag, a badge with the letter of the node's side of a partition, and the number of its faulty links if the
+   * canvas does not draw them all. The accessible label always names the side.
    */
   const tagWithSide = $derived(buildFaultTag(canvas.faults, canvas.layout, id, canvas.partitionPicture));
   /**
-   * The fault tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag
-   * omits the letter.
+   * The fault tag to draw. If the canvas draws a frame around each side of a partition (`partitionPicture`), the frame
+   * shows the letter, so the tag omits it.
    */
   const tag = $derived(canvas.partitionPicture === null ? tagWithSide : { ...tagWithSide, side: null });
   const label = $derived(
@@ -68,6 +67,15 @@
     ].join('; '),
   );
   const isFullCard = $derived(form === 'card');
+  /** Whether the node has crashed, was killed or is gone, as opposed to having been stopped in an orderly way. */
+  const isDead = $derived(card.state === 'dead');
+  /** Whether the node has no data: it is a spare member, or has no replica at all. A cell then has no glyph. */
+  const hasNoData = $derived(card.mostUrgentRole?.kind === 'spare' || card.mostUrgentRole?.kind === 'none');
+  /**
+   * Whether the most urgent role is a candidate, is out of sync, or disagrees about the leader. In all three cases its
+   * glyph gets the warning colour, which `disagreesAboutLeader` turns on.
+   */
+  const needsAttention = $derived(card.mostUrgentRole?.tone === 'warn');
   const showsRoleNames = $derived(isFullCard || card.roles.length === 1);
   const selected = $derived(lab.selectedNodes.includes(id));
   const isTabStop = $derived(canvas.focusedNode === id);
@@ -84,20 +92,14 @@
   tabindex={isTabStop ? 0 : -1}
 >
   {#if form === 'cell'}
-    {#if card.state === 'dead'}<Mark kind="danger" size={14} />
-    {:else if card.mostUrgentRole === null || card.mostUrgentRole.kind === 'spare' || card.mostUrgentRole.kind === 'none'}<i
-        class="spare"
-      ></i>
-    {:else}<Glyph
-        kind={getRoleGlyph(card.mostUrgentRole)}
-        size={14}
-        disagreesAboutLeader={card.mostUrgentRole.tone === 'warn'}
-      />{/if}
+    {#if isDead}<Mark kind="danger" size={14} />
+    {:else if card.mostUrgentRole === null || hasNoData}<i class="spare"></i>
+    {:else}<Glyph kind={getRoleGlyph(card.mostUrgentRole)} size={14} disagreesAboutLeader={needsAttention} />{/if}
   {:else if form === 'tile'}
-    {#if card.state === 'dead'}<Mark kind="danger" size={14} />{:else if card.mostUrgentRole}<Glyph
+    {#if isDead}<Mark kind="danger" size={14} />{:else if card.mostUrgentRole}<Glyph
         kind={getRoleGlyph(card.mostUrgentRole)}
         size={16}
-        disagreesAboutLeader={card.mostUrgentRole.tone === 'warn'}
+        disagreesAboutLeader={needsAttention}
       />{/if}
     <b class="cut" class:lead={card.mostUrgentRole?.tone === 'lead'}>{id}</b>
     <span class="corner">

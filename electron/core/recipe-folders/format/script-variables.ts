@@ -20,8 +20,11 @@ const listSavedVariables = (steps: readonly FileStep[]) => steps.flatMap(({ save
 
 /**
  * Lists the variables that a recipe's script gets: Quorate's own, the settings, and the values that earlier steps have
- * stored with `save`. A step belongs to an action, to a life-cycle phase such as `join`, or to an operation such as
- * `upgrade`.
+ * stored with `save`. `freeTextVariables` are those that can hold arbitrary text.
+ * The script's `path` locates it in `recipe.yaml`. If the script is a step, it belongs to one of these:
+ * - an action: `['actions', 'promote', 'steps', 0, 'run']`;
+ * - a life-cycle phase: `['join', 0, 'run']`;
+ * - an operation: `['upgrade', 'steps', 0, 'run']`.
  */
 export function listScriptVariables(
   { path, kind }: RecipeScript,
@@ -30,18 +33,16 @@ export function listScriptVariables(
   const [topLevelKey, nestedKey] = path;
   const action = recipe.actions.find(({ id }) => topLevelKey === 'actions' && id === nestedKey);
   const phase = lifecyclePhases.find((one) => one === topLevelKey);
-  const earlierPhase = precedingPhases[phase ?? ''];
   const operation = listOperationSteps(recipe).find((one) => one.path[0] === topLevelKey && one.path[1] === nestedKey);
+  // The list of steps that contains the script. Empty if the script is not a step.
   const steps = action?.steps ?? operation?.steps ?? (phase === undefined ? [] : recipe[phase]);
-  // `path` locates the script in `recipe.yaml`. For a step, it ends in the step's index and `run`, e.g.
-  // `['join', 0, 'run']`. For any other script, `steps` is empty.
   const stepIndex = Number(path.at(-2));
-  // A check runs before all other steps, even those of the preceding phase.
-  const isCheck = steps[stepIndex]?.check === true;
-  const savedVariables = listSavedVariables([
-    ...(earlierPhase === undefined || isCheck ? [] : recipe[earlierPhase]),
-    ...steps.slice(0, stepIndex),
-  ]);
+  const precedingPhase = precedingPhases[phase ?? ''];
+  // A step with `check: true` tests a precondition. It runs before anything is changed, so before the preceding phase
+  // too.
+  const isPrecondition = steps[stepIndex]?.check === true;
+  const precedingPhaseSteps = precedingPhase === undefined || isPrecondition ? [] : recipe[precedingPhase];
+  const savedVariables = listSavedVariables([...precedingPhaseSteps, ...steps.slice(0, stepIndex)]);
   const settings = [...recipe.settings, ...(action?.settings ?? [])];
   // The steps of changes that can lose data also get `$force`, the user's consent to that loss.
   const getsForce =
@@ -72,29 +73,35 @@ export function checkScriptVariables(
   recipe: RecipeFile,
   findings: ValidationFindings,
 ): void {
-  const { availableVariables, freeTextVariables: textVariables } = listScriptVariables(script, recipe);
-  const tainted = propagateTaint(textVariables, outline.variableUses);
+  const { availableVariables, freeTextVariables } = listScriptVariables(script, recipe);
+  const tainted = propagateTaint(freeTextVariables, outline.variableUses);
   // Code that the script loads may set any variable, so an unknown one is then only a warning.
   const sourcesOtherCode = outline.commands.some(([name]) => ['source', '.', 'eval'].includes(name?.text ?? ''));
-  const reported = new Set<string>();
-  for (const { text: name, offset, allowsUnset, isArithmetic } of outline.variableUses) {
-    if (isArithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), offset);
-    // E.g. `${name:-default}` allows the variable to be unset.
-    if (allowsUnset || availableVariables.includes(name) || outline.assignedVariables.has(name) || reported.has(name))
-      continue;
-    reported.add(name);
+  const severity = sourcesOtherCode ? 'warn' : 'refuse';
+
+  const reportUnknownVariable = (name: string, offset: number) => {
     const isLowerCaseName = /^[a-z]/.test(name);
     if (isLowerCaseName) {
-      const severity = sourcesOtherCode ? 'warn' : 'refuse';
+      // If the key `settings` has errors, the variable may be a setting that could not be read.
       const areSettingsKnown = findings.isValueValid(['settings']);
       if (areSettingsKnown)
         findings[severity](script.path, unknownVariableFinding(name, availableVariables, recipe), offset);
-      continue;
+      return;
     }
     // Names in capitals usually come from the image or from Bash, so only warn if one resembles a variable of Quorate.
     const similar = availableVariables.find((one) => one.toLowerCase() === name.toLowerCase().replaceAll('_', ''));
     if (similar !== undefined)
       findings.warn(script.path, [`Quorate does not set \`$${name}\`.`, `Did you mean \`$${similar}\`?`], offset);
+  };
+
+  const reported = new Set<string>();
+  for (const { text: name, offset, allowsUnset, isArithmetic } of outline.variableUses) {
+    if (isArithmetic && tainted.has(name)) findings.refuse(script.path, arithmeticFinding(name), offset);
+    const isKnown = availableVariables.includes(name) || outline.assignedVariables.has(name);
+    // E.g. `${name:-default}` allows the variable to be unset.
+    if (isKnown || allowsUnset || reported.has(name)) continue;
+    reported.add(name);
+    reportUnknownVariable(name, offset);
   }
 }
 

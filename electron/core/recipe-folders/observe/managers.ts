@@ -9,11 +9,13 @@ interface ReportedDatabase {
 }
 
 /**
- * Adjusts the view of a database for its relation to a coordination store. A coordination store is a database of the
- * lab that a failover manager needs for promotions, such as Patroni's etcd. A managed database lists its store in
- * `promotionNeeds`.
- * - If the given database is a store, its outage is hidden.
- * - If it is managed and its store has an outage, the view predicts that no failover will work.
+ * Adjusts the view of a database for its relation to a *coordination store*: a database of the lab that a failover
+ * manager needs for promotions. For example, Patroni's PostgreSQL is a *managed* database, and lists its store, etcd,
+ * in `promotionNeeds`. A store can fail in two ways:
+ * - It loses its quorum. {@link applyFailsafeMode} handles that.
+ * - It has an `outage`: it refuses writes although it has a leader. The store's view then hides the outage, and the
+ *   managed database's view predicts that no failover will work.
+ * A *prediction* tells the headline that writes would fail without certain nodes, and why.
  */
 export function applyManagerDependencies(
   database: ReportedDatabase,
@@ -21,8 +23,8 @@ export function applyManagerDependencies(
 ): DatabaseView {
   const view = applyFailsafeMode(database, allDatabases);
   const { outage, ...viewWithoutOutage } = view;
-  // An outage of the store is not a client outage, since clients do not write to it. The managed primary reports its
-  // own outage.
+  // The headline would take the store's `outage` to mean that clients cannot write, but they do not write to the store.
+  // If their writes fail too, the managed primary reports its own outage.
   const isCoordinationStore = allDatabases.some((other) => other.view.promotionNeeds?.includes(view.id) === true);
   if (isCoordinationStore && outage !== undefined) return viewWithoutOutage;
   const { leader } = getTally(view);
@@ -37,10 +39,11 @@ export function applyManagerDependencies(
 }
 
 /**
- * Adjusts the view of a database for failsafe mode, in which a managed primary keeps accepting writes although its
- * store has no quorum.
- * - For that store, the lost quorum only stops promotions, and not writes.
- * - For the managed database, the primary must reach every node, so the loss of any node stops writes.
+ * Adjusts the view of a database whose store, or which itself as a store, has lost its quorum. Normally that stops the
+ * writes to the managed database. In *failsafe mode*, its primary keeps accepting writes as long as it reaches every
+ * node.
+ * - The store gets `withoutQuorum: 'freezes'`, which means that its lost quorum only stops promotions, and not writes.
+ * - The managed database gets a prediction for each node, that writes would fail without it.
  */
 function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly ReportedDatabase[]): DatabaseView {
   const hasLostQuorum = (id: string) =>
@@ -56,6 +59,7 @@ function applyFailsafeMode({ view }: ReportedDatabase, allDatabases: readonly Re
   return { ...view, predictions: nodeLossPredictions };
 }
 
+/** Whether the primary of a managed database responds, and its status line says that it is in failsafe mode. */
 function isInFailsafe({ view, reports }: ReportedDatabase): boolean {
   const { leader } = getTally(view);
   return reports.some(({ name, answers, report }) => name === leader && answers && report?.failsafe === true);

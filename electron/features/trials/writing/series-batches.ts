@@ -7,7 +7,9 @@ const writesPerSeries = 50;
 /**
  * Spreads the writes of one Keep writing client over many series. A test client can only remove whole series, so this
  * lets old rows be removed while the client continues. Writes 0 to 49 go to the series `NAME.0`, 50 to 99 to `NAME.1`,
- * and so on. A server only accepts a write if its series is registered there, by a special row.
+ * and so on.
+ * A server only accepts a write if its series is *registered*, which means that it has a marker row. The clean-up
+ * removes the marker too, so that late writes leave no rows behind.
  */
 export class SeriesBatches {
   /**
@@ -16,14 +18,17 @@ export class SeriesBatches {
    */
   readonly #serverByWrite = new Map<number, string | null>();
   #newestWriteNumber = 0;
-  /** The first registration also lets a script create its table. */
+  /** If not, a write first registers its series. The client of a recipe folder also creates its table then. */
   #hasRegisteredAny = false;
   #isClosed = false;
   readonly #pendingRequests = new Set<Promise<unknown>>();
   /** The most recent write that a server has refused, with the server's message. */
   lastRefusal: { readonly writeNumber: number; readonly message: string } | null = null;
 
-  /** @param mayRegisterAgain returns false once the rows may have been removed, so that they are not created again */
+  /**
+   * @param mayRegisterAgain whether a write may create a missing marker. It returns false once the clean-up may have
+   *   begun, because the write would then leave rows behind
+   */
   constructor(
     private readonly name: string,
     private readonly mayRegisterAgain: () => boolean,
@@ -72,6 +77,8 @@ export class SeriesBatches {
         try {
           await this.#trackRequest(() => this.#write(connection, writeNumber));
         } catch (error) {
+          // A connection throws 'source/unreadable' if the server refuses a request, and 'source/silent' if the outcome
+          // is unknown.
           const isRefusal = error instanceof LabError && error.code === 'source/unreadable';
           if (isRefusal) this.lastRefusal = { writeNumber, message: error.message };
           throw error;
@@ -84,8 +91,8 @@ export class SeriesBatches {
   }
 
   /**
-   * Refuses further writes. Resolves when none is in flight, since a script's process continues after its connection is
-   * closed.
+   * Refuses further writes, and resolves when no request is in flight. Closing the connection is not enough for that:
+   * the client of a recipe folder runs a script for each request, and that script would continue.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -109,7 +116,7 @@ export class SeriesBatches {
     const series = this.getSeries(writeNumber);
     if (!this.#hasRegisteredAny) await this.#registerSeries(connection, series);
     if (await connection.write(series, writeNumber)) return;
-    // `write` has returned false, because the series is not registered on this server.
+    // `write` has returned false, because this server lacks the marker, e.g. for the first write of a new series.
     if (this.mayRegisterAgain()) {
       await connection.registerSeries(series);
       if (await connection.write(series, writeNumber)) return;

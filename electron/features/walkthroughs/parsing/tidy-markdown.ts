@@ -2,7 +2,8 @@ import type { ValidationProblem } from '../../../../shared/walkthrough/walkthrou
 
 /** The maximum nesting depth of quotes, lists and `<details>`. */
 export const maxNestingDepth = 16;
-const maxDepthOfRule = 200;
+/** A horizontal rule such as `* * * *` only looks like nested lists, so it has a higher limit. */
+const maxDepthOfHorizontalRule = 200;
 /**
  * The maximum number of brackets, stars and other inline markers in one paragraph, list item or table. The parser's
  * time grows with the square of their number.
@@ -68,11 +69,10 @@ export class FenceTracker {
 
 /**
  * Preprocesses Markdown as people write it for a CommonMark parser, without changing line numbers:
- * - A line of layout HTML is wrapped, so that it does not swallow the following lines.
+ * - A line of layout HTML is wrapped. Otherwise the parser would take the following lines for HTML too.
  * - An action of the tutorial platform Killercoda, such as `{{exec}}`, is removed from its closing fence, and is
  *   returned in `actions` by line number.
  * - The front matter is normalised.
- *
  * Returns a problem instead if the nesting or the number of inline markers would cost the parser too much memory or
  * time.
  */
@@ -87,31 +87,45 @@ export function tidyMarkdown(
     const prefix = containerPrefix.exec(line)?.[0] ?? '';
     const lineNumber = index + 1;
     const { fencePart, action } = fences.classifyNextLine(line);
-    // The marker of each quote, list item and footnote ends in one of these characters.
-    const nestingDepth = prefix.match(/[>*+.):-]/g)?.length ?? 0;
+
     // Lines in a fence have limits too, though higher ones, in case the parser does not recognise that fence.
     const limitFactor = fencePart === 'content' ? 8 : 1;
-    // A horizontal rule such as `* * * *` only looks like nested lists, so it has a higher limit.
-    const isHorizontalRule = /^[-* \t]+$/.test(line.slice(0, 200));
-    const maxDepth = isHorizontalRule ? maxDepthOfRule : maxNestingDepth * limitFactor;
-    if (nestingDepth > maxDepth) return createTooDeepProblem(lineNumber);
-    const beginsListItem = /[-*+.)]/.test(prefix);
-    const beginsNewBlock = line.trim() === '' || fencePart === 'start' || beginsListItem;
+    const maxDepth = isHorizontalRule(line) ? maxDepthOfHorizontalRule : maxNestingDepth * limitFactor;
+    if (getNestingDepth(prefix) > maxDepth) return createTooDeepProblem(lineNumber);
+    const beginsNewBlock = line.trim() === '' || fencePart === 'start' || hasListMarker(prefix);
     if (beginsNewBlock) inlineMarkerCount = 0;
-    inlineMarkerCount += line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
-    if (inlineMarkerCount > maxInlineMarkers * limitFactor) {
-      const message = `This paragraph has more than ${maxInlineMarkers} brackets, stars and the like.`;
-      return { line: lineNumber, column: 1, message, fix: 'Split it with empty lines.' };
-    }
+    inlineMarkerCount += countInlineMarkers(line);
+    if (inlineMarkerCount > maxInlineMarkers * limitFactor) return createTooManyMarkersProblem(lineNumber);
+
     const content = line.slice(prefix.length);
-    const areTagsComplete = content.lastIndexOf('<') < content.lastIndexOf('>');
     if (action !== undefined) {
       actions.set(lineNumber, action);
       lines[index] = line.slice(0, line.indexOf('{{'));
-    } else if (fencePart === 'text' && layoutHtml.test(content) && areTagsComplete)
-      lines[index] = prefix + wrapHtmlLine(content);
+    } else if (fencePart === 'text' && isCompleteLayoutHtml(content)) lines[index] = prefix + wrapHtmlLine(content);
   }
   return { text: lines.join('\n'), actions };
+}
+
+/** Whether a line looks like `---` or `* * *`. Of a long line, only the start is examined. */
+const isHorizontalRule = (line: string): boolean => /^[-* \t]+$/.test(line.slice(0, 200));
+
+/**
+ * Counts the markers in a line's prefix by their last characters: `>`, a bullet, `1.`, `1)` or a footnote's `[^a]:`.
+ */
+const getNestingDepth = (prefix: string): number => prefix.match(/[>*+.):-]/g)?.length ?? 0;
+
+const hasListMarker = (prefix: string): boolean => /[-*+.)]/.test(prefix);
+
+/** Counts the characters `[`, `*`, `~` and `<`, and the underscores at the start or end of a word. */
+const countInlineMarkers = (line: string): number => line.match(/[[*~<]|\b_|_\b/g)?.length ?? 0;
+
+/** Whether a line is layout HTML whose last tag does not continue on the next line. */
+const isCompleteLayoutHtml = (content: string): boolean =>
+  layoutHtml.test(content) && content.lastIndexOf('<') < content.lastIndexOf('>');
+
+function createTooManyMarkersProblem(line: number): ValidationProblem {
+  const message = `This paragraph has more than ${maxInlineMarkers} brackets, stars and the like.`;
+  return { line, column: 1, message, fix: 'Split it with empty lines.' };
 }
 
 /**

@@ -32,6 +32,8 @@ export function findPromotingConstraints(
   activeNode: string,
 ): readonly PacemakerConstraint[] {
   const cib = parseCib(cibXml);
+  // The databases, under the names of their clone set and their resource, and the virtual IP address that moves with
+  // them.
   const movedResources = [ovndbClone, ovndbResource, ...listAddressResources(cib, ovndbResource)];
   const relevantConstraints = cib.constraints.filter(({ resources }) =>
     resources.some((id) => movedResources.includes(id)),
@@ -49,9 +51,13 @@ export function findPromotingConstraints(
 }
 
 /**
- * Extends the OVSDB replica comparer with a check of Pacemaker's constraints. If a constraint prefers a node, Pacemaker
- * promotes that node as soon as its servers run, before they have replicated anything. That erases the writes that the
- * node has missed.
+ * Extends the OVSDB replica comparer, which the guard uses to find writes that a change would erase, with a check of
+ * Pacemaker's constraints. For example, a constraint prefers node-2, which is down while node-1 is active. When node-2
+ * starts, Pacemaker promotes it at once, before it has replicated anything. This *takeover* erases the writes that
+ * node-2 has missed.
+ * - `findTakeoverLoss` describes that loss, or returns null if no constraint would cause it. The guard calls node-1 the
+ *   `source` of the writes, and node-2, whose data would remain, the `survivor`.
+ * - `wasPromoted` lets the guard find the last active node while no server is active.
  */
 export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
   ...ovsdbReplicaComparer,
@@ -73,7 +79,8 @@ export const createPacemakerComparer = (lab: string): ReplicaComparer => ({
     const constraints = findPromotingConstraints(cibXml, startingNode, activeNode);
     if (constraints.length === 0) return null;
     const ids = constraints.map(({ id }) => id);
-    const removalCommand = constraints.every(({ isLeftByMove: isLeftoverOfMove }) => isLeftoverOfMove)
+    // The action `clear` only removes the constraints that `pcs resource move-with-constraint` and `ban` leave behind.
+    const removalCommand = constraints.every(({ isLeftByMove }) => isLeftByMove)
       ? quoteRemedy(lab, actionRemedy('clear'))
       : quoteRemedy(lab, { do: 'type', node: activeNode, command: `pcs constraint delete ${ids.join(' ')}` });
     return {
@@ -93,13 +100,13 @@ export function staleTakeoverGuardSteps(
   consent: LossConsent,
 ): readonly Step[] {
   if (view === null) return [];
-  const changes = view.databases
-    .filter(({ promotedBy: failoverManager }) => failoverManager !== undefined)
-    .flatMap((database) =>
-      nodes
-        .filter((node) => !respondsWithRole(database, node))
-        .map((node) => ({ kind: 'start', database, node }) as const),
-    );
+  // This leaves out Corosync's membership, which is modelled as a database too, but has no promotions.
+  const managedDatabases = view.databases.filter(({ promotedBy }) => promotedBy !== undefined);
+  const changes = managedDatabases.flatMap((database) => {
+    // A server that responds with its role is running already, so the change does not start it.
+    const startingNodes = nodes.filter((node) => !respondsWithRole(database, node));
+    return startingNodes.map((node) => ({ kind: 'start', database, node }) as const);
+  });
   const title = 'Check that no constraint promotes an old copy';
   return buildGuardSteps('constraints', { changes, comparer: createPacemakerComparer(view.name), consent }, title);
 }

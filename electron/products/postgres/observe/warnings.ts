@@ -37,21 +37,35 @@ function buildRoleWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersist
   const { database } = facts;
   const quorum = getQuorum(database);
   if (quorum.state === 'split') return buildSplitBrainWarnings(facts, quorum, hasPersisted);
-  const hungServer = facts.servers.find(
-    ({ isStalled, answers, sessionRefusal }) => isStalled === true && !answers && sessionRefusal === null,
-  );
-  const isPrimaryHung =
-    quorum.state === 'unknown' &&
-    hungServer !== undefined &&
-    findReplica(database, hungServer.node.name)?.leads === true;
-  if (isPrimaryHung) return [buildHungPrimaryWarning(hungServer.node.name, facts)];
+  // The state is `unknown` if no server responds as the primary, but a silent one may be it.
+  const hungPrimary = quorum.state === 'unknown' ? findHungPrimary(facts) : null;
+  if (hungPrimary !== null) return [buildHungPrimaryWarning(hungPrimary, facts)];
   if (quorum.state !== 'no-leader')
     return database.replicas.flatMap((one) => buildStandbyWarnings(one, facts, hasPersisted));
-  const blockedReplicas = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
+  // Without a primary nothing replicates, so a standby only gets a warning if its limits keep it from taking over.
   return [
     ...buildNoPrimaryWarnings(facts, quorum, hasPersisted),
-    ...listImpairmentWarnings({ ...database, replicas: blockedReplicas }),
+    ...listImpairmentWarnings({ ...database, replicas: database.replicas.filter(hasTooLowLimits) }),
   ];
+}
+
+/**
+ * Returns the node of a primary that hangs: it has stopped responding, without even refusing sessions with an error.
+ */
+function findHungPrimary({ database, servers }: PostgresWarningFacts): string | null {
+  const hungServer = servers.find(
+    ({ isStalled, answers, sessionRefusal }) => isStalled === true && !answers && sessionRefusal === null,
+  );
+  if (hungServer === undefined) return null;
+  return findReplica(database, hungServer.node.name)?.leads === true ? hungServer.node.name : null;
+}
+
+/**
+ * Whether a standby has a limit, such as `max_connections`, that is lower than its primary's. It then replays nothing
+ * and cannot take over. In a PostgreSQL lab, that is the only impairment with the cause `blocked`.
+ */
+function hasTooLowLimits({ impaired }: Replica): boolean {
+  return impaired?.cause === 'blocked';
 }
 
 /** Warns of several primaries, and advises keeping the one on the newest timeline. */
@@ -63,18 +77,23 @@ function buildSplitBrainWarnings(
   const { leaders } = quorum;
   const { id, short: databaseName, replicas } = database;
   if (!hasPersisted('split', debounceMs.role)) return [];
+  // A replica's `term` is its timeline.
   const getTimeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
   const [newestPrimary = '', ...olderPrimaries] = leaders.toSorted((a, b) => getTimeline(b) - getTimeline(a));
   const rejoinRemedy = actionRemedy('rejoin', olderPrimaries[0]);
   const isAnyPrimaryCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
+  const timelines = formatList(leaders.map((node) => `${node} on timeline ${getTimeline(node)}`));
+  const splitClause = `${databaseName} is split: ${formatList(leaders)} are primaries`;
+  // Names the primaries whose commits wait in vain for a synchronous standby. Null if there are none.
   const blockedCommitsNote = describeBlockedCommits(quorum);
-  const acceptClause =
-    blockedCommitsNote === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
-  const timelines = leaders.map((node) => `${node} on timeline ${getTimeline(node)}`);
+  const message =
+    blockedCommitsNote === null
+      ? `${splitClause}, and ${leaders.length === 2 ? 'both' : 'all'} accept writes (${timelines}).`
+      : `${splitClause} (${timelines}). ${blockedCommitsNote}.`;
   return [
     {
       code: 'database/split',
-      message: `${databaseName} is split: ${formatList(leaders)} are primaries${acceptClause} (${formatList(timelines)}).${blockedCommitsNote === null ? '' : ` ${blockedCommitsNote}.`}`,
+      message,
       fix: `${isAnyPrimaryCut ? 'Reconnect them. Then keep' : 'Keep'} ${newestPrimary}, which was promoted last: ${quoteRemedy(lab, rejoinRemedy)}. If ${olderPrimaries[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
       remedies: isAnyPrimaryCut ? [] : [rejoinRemedy],
       database: id,
@@ -103,16 +122,18 @@ function buildHungPrimaryWarning(node: string, { lab, database, servers }: Postg
   };
 }
 
-/** Warns that no primary accepts writes. */
+/** Warns that no primary accepts writes: either there is none, or the only one is disconnected from the other nodes. */
 function buildNoPrimaryWarnings(
   { lab, database, servers }: PostgresWarningFacts,
-  { leaders: cutOffPrimaries, voting: workingServers }: Quorum,
+  quorum: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short: databaseName, replicas } = database;
-  const standbys = workingServers.filter((node) => !cutOffPrimaries.includes(node));
+  // PostgreSQL has no elections, so `voting` lists all servers that respond.
+  const standbys = quorum.voting.filter((node) => !quorum.leaders.includes(node));
   if (!hasPersisted('none', debounceMs.role)) return [];
-  const [cutOffPrimary] = cutOffPrimaries;
+  // If there is a primary although writes fail, it is cut off.
+  const [cutOffPrimary] = quorum.leaders;
   const [firstStandby] = standbys;
   const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
   const causeSentence =
@@ -125,7 +146,7 @@ function buildNoPrimaryWarnings(
       : `The ${plural(standbys.length, 'standby', 'standbys')} on ${formatList(standbys)} can only be read.`;
   const advice = adviseOnPostgresFailover(lab, database, servers);
   // While the lab is being set up, `initdb` briefly leaves data without a server. The warning is then marked as
-  // `unfinished`.
+  // `unfinished`, which hides it until the setup has ended.
   const hasStoppedServerEverRun = servers.some(
     ({ absenceReason, stopReason }) => absenceReason === 'stopped' && stopReason?.neverRan === false,
   );
@@ -142,8 +163,8 @@ function buildNoPrimaryWarnings(
 }
 
 /**
- * Returns the warnings about one standby: that its replay is paused, that it is impaired, or that it does not
- * replicate.
+ * Returns the warnings about one standby. The cases, in order, are: it only has its replay paused; it has too low
+ * limits, or replicates but is otherwise impaired; it does not replicate (`outOfSync`).
  */
 function buildStandbyWarnings(
   replica: Replica,
@@ -159,12 +180,11 @@ function buildStandbyWarnings(
     const advice = adviseShellCommand('Resume it', node, formatPsqlCommand('SELECT pg_wal_replay_resume()'));
     return [{ code: 'replica/paused', message, ...advice, node, database: database.id }];
   }
-  if (impaired?.cause === 'blocked' || !isOutOfSync)
-    return listImpairmentWarnings({ ...database, replicas: [replica] });
-  // A source that only refuses new sessions keeps sending WAL, and has its own warning.
-  const source = servers.find((one) => one.node.name === replica.sync?.node);
-  const sourceRefusesNewSessions = source?.sessionRefusal != null;
-  if (sourceRefusesNewSessions && replica.sync?.connected === true) return [];
+  if (hasTooLowLimits(replica) || !isOutOfSync) return listImpairmentWarnings({ ...database, replicas: [replica] });
+  // A server that refuses new sessions keeps sending WAL to connected standbys, and has its own warning.
+  const upstreamServer = servers.find((one) => one.node.name === replica.sync?.node);
+  const upstreamRefusesNewSessions = upstreamServer?.sessionRefusal != null;
+  if (upstreamRefusesNewSessions && replica.sync?.connected === true) return [];
   if (!hasPersisted(node, debounceMs.connection)) return [];
   const advice = adviseOnStandby(lab, replica, database, servers);
   const statusNote = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;

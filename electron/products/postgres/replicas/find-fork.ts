@@ -5,10 +5,11 @@ import { computeFork, type WalState, type WalFork, type WalTimeline } from './hi
 import type { LiveWalState } from './read-wal-state.ts';
 
 /**
- * Finds the fork: the point at which the write-ahead logs (WAL) of two replicas diverge.
- * Two promotions at the same position create *twins*: different timelines with the same number. `computeFork` can miss
- * twins, since it only compares timeline histories. So this function also compares the timeline's first WAL record,
- * which has the time of the promotion.
+ * Finds the fork: the last point that the write-ahead logs (WAL) of two replicas have in common. Returns null if they
+ * are not replicas of the same database.
+ * `computeFork` finds the fork from the timeline histories alone, and so can miss *twins*. If node-2 and node-3 are
+ * promoted at the same position, both call their new timeline 2. Their histories then look alike, but their records
+ * differ, so the real fork is at the start of that timeline. This function detects twins by comparing WAL records.
  * @throws LabError 'command/timeout'
  */
 export async function findFork(
@@ -19,34 +20,44 @@ export async function findFork(
   const fork = computeFork(replica, otherReplica);
   const currentTimeline = replica.history.at(-1);
   if (fork === null || currentTimeline === undefined || fork.areTimelinesTwins === true) return fork;
-  // `fork.historyIndex` is an index into `replica.history`. The first timeline comes from no promotion, so it has no
-  // twin. A fork before the current timeline makes the check unnecessary.
+  // Twins only matter if the histories put the fork on the current timeline of `replica`, since an earlier fork stands
+  // either way. The first timeline comes from no promotion, so it has no twin.
   const isFirstTimeline = fork.historyIndex === 0;
   const forksBeforeCurrentTimeline = fork.historyIndex < replica.history.length - 1;
   if (isFirstTimeline || forksBeforeCurrentTimeline) return fork;
-  // Compares the first record at or after a position. Returns null if either replica's record cannot be read.
-  const hasSameRecord = async (begin: bigint) => {
-    const location = { number: currentTimeline.number, startPosition: begin };
-    const [record, otherRecord] = [
-      await readFirstRecord(operator, replica.node, location),
-      await readFirstRecord(operator, otherReplica.node, location),
-    ];
-    const isEitherUnreadable = record === '' || otherRecord === '';
-    return isEitherUnreadable ? null : record === otherRecord;
-  };
-  // A crashed primary has not recorded where its WAL ends.
-  const hasCrashed = replica.isPrimary && replica.endPosition === null;
-  const lastSharedWalFileBegin = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
-  let isSameTimeline = await hasSameRecord(currentTimeline.startPosition);
-  if (isSameTimeline === null) {
-    // The first record is gone. Trust `computeFork`, which has compared the timelines' lengths. After a crash it could
-    // not do that, so compare the first record of the last WAL file that both replicas have.
-    isSameTimeline = hasCrashed ? await hasSameRecord(lastSharedWalFileBegin) : true;
+
+  const compareRecordsAt = (position: bigint) =>
+    compareRecords(operator, replica.node, otherReplica.node, {
+      number: currentTimeline.number,
+      startPosition: position,
+    });
+  // The last segment (WAL file) that both replicas have according to their histories.
+  const lastSharedSegmentStart = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
+  // A timeline's first record has the time of the promotion, so it differs between twins.
+  let comparison = await compareRecordsAt(currentTimeline.startPosition);
+  if (comparison === 'unreadable') {
+    // That record is gone. `computeFork` has made a weaker check: it reports twins if `otherReplica` has more of a
+    // timeline than its primary. Rely on that check, unless a crash has kept the primary from recording its WAL's end.
+    const isCrashedPrimary = replica.isPrimary && replica.endPosition === null;
+    if (!isCrashedPrimary) return fork;
+    comparison = await compareRecordsAt(lastSharedSegmentStart);
   }
-  if (isSameTimeline === null) return { ...fork, mayTimelinesBeTwins: true };
-  return isSameTimeline
-    ? fork
-    : { historyIndex: fork.historyIndex, position: currentTimeline.startPosition, areTimelinesTwins: true };
+  if (comparison === 'unreadable') return { ...fork, mayTimelinesBeTwins: true };
+  if (comparison === 'same') return fork;
+  return { historyIndex: fork.historyIndex, position: currentTimeline.startPosition, areTimelinesTwins: true };
+}
+
+/** Compares the first WAL record that each of two nodes has at or after a position on a timeline. */
+async function compareRecords(
+  operator: Operator,
+  node: string,
+  otherNode: string,
+  location: WalTimeline,
+): Promise<'same' | 'different' | 'unreadable'> {
+  const record = await readFirstRecord(operator, node, location);
+  const otherRecord = await readFirstRecord(operator, otherNode, location);
+  if (record === '' || otherRecord === '') return 'unreadable';
+  return record === otherRecord ? 'same' : 'different';
 }
 
 /**

@@ -5,7 +5,10 @@ import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 /** How long a node may take to start its daemons. */
 const nodeStartupMs = 15_000;
 
-/** A problem counts as *preexisting* if it appears within this time after the observer's first responses. */
+/**
+ * A problem is *preexisting* if it was probably there before the observer started. The observer must then find it
+ * within this time after all its sources have first responded.
+ */
 const initialPollMs = 5000;
 /**
  * How long each kind of problem must persist before it is reported. The delay for a preexisting problem is short,
@@ -36,6 +39,8 @@ const debounceMs = {
   half: { preexisting: 5000, newlyAppeared: 25_000 },
 };
 
+type ProblemKind = keyof typeof debounceMs;
+
 /**
  * How long a backlog (work that a daemon has not processed) is remembered while it cannot be observed, as during an
  * election. After that, the same backlog counts as new.
@@ -51,17 +56,12 @@ export interface TimedNode {
 
 /**
  * Reports that a problem of these nodes exists at present.
- * @param key identifies the problem from one evaluation to the next
+ * @param key identifies the problem from one round to the next
  * @param isBacklog whether the problem is a backlog. If a backlog was due before an election hid it, it is due again at
  *   once when it reappears
  * @returns whether the problem is *due*: it has persisted long enough for a warning
  */
-export type IsDue = (
-  key: string,
-  kind: keyof typeof debounceMs,
-  nodes: readonly TimedNode[],
-  isBacklog?: boolean,
-) => boolean;
+export type IsDue = (key: string, kind: ProblemKind, nodes: readonly TimedNode[], isBacklog?: boolean) => boolean;
 
 /**
  * Debounces the problems of daemons and tunnels, so that transient ones cause no warning. How long a problem must
@@ -76,7 +76,7 @@ export class FaultDelays {
    * backlog.
    */
   readonly #dueBacklogSeenAt = new Map<string, Millis>();
-  #lastEvaluationAt = 0;
+  #lastRoundAt = 0;
   #isWarningImminent = false;
 
   constructor(private readonly lab: Pick<ObservedLab, 'now' | 'getSettledMs' | 'reportChange'>) {
@@ -94,20 +94,16 @@ export class FaultDelays {
   }
 
   /**
-   * Runs one evaluation, in which `check` reports each present problem through `isDue`. Problems that it does not
-   * report are forgotten, except for backlogs that were due. While a node is starting, a new problem of that node must
-   * persist for at least `nodeStartupMs`.
+   * Runs one round: a pass over all present problems, in which `check` reports each through `isDue`. Problems that it
+   * does not report are forgotten, except for backlogs that were due.
    */
   runRound<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
     const wasPreexistingByKey = this.#isPreexistingByKey;
     this.#isPreexistingByKey = new Map();
     this.#isWarningImminent = false;
-    for (const [backlogKey, lastSeenAt] of this.#dueBacklogSeenAt) {
-      const wasHiddenLastTime = lastSeenAt < this.#lastEvaluationAt;
-      if (wasHiddenLastTime && now - lastSeenAt > maxHiddenBacklogMs) this.#dueBacklogSeenAt.delete(backlogKey);
-    }
-    this.#lastEvaluationAt = now;
+    this.#forgetLongHiddenBacklogs(now);
+    this.#lastRoundAt = now;
     return this.#debouncer.runRound(now, (hasPersisted) =>
       check((key, kind, nodes, isBacklog = false) => {
         const backlogKey = `${key} ${nodes.map(({ since }) => since).join()}`;
@@ -115,25 +111,50 @@ export class FaultDelays {
           this.#dueBacklogSeenAt.set(backlogKey, now);
           return true;
         }
-        const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
-        // A node's startup does not explain these two kinds, so they get no grace period.
-        const hasNoGracePeriod = kind === 'certain' || kind === 'ended';
-        const isPastGracePeriod = (at: Millis) =>
-          hasNoGracePeriod || nodes.every(({ since }) => at - (since ?? 0) >= nodeStartupMs * timeoutFactor);
-        // This is decided when a problem first appears, and then carried over to later evaluations.
-        const isPreexisting =
-          wasPreexistingByKey.get(key) ??
-          (isPastGracePeriod(this.#observerStartedAt) && this.lab.getSettledMs() < initialPollMs * timeoutFactor);
+        // This is decided when a problem first appears, and then carried over to later rounds.
+        const isPreexisting = wasPreexistingByKey.get(key) ?? this.#countsAsPreexisting(kind, nodes);
         this.#isPreexistingByKey.set(key, isPreexisting);
-        const startupGraceMs = isPastGracePeriod(now) ? 0 : nodeStartupMs;
-        const delayMs = isPreexisting
-          ? debounceMs[kind].preexisting
-          : Math.max(debounceMs[kind].newlyAppeared, startupGraceMs);
-        const isProblemDue = hasPersisted(key, delayMs * timeoutFactor);
+        const delayMs = isPreexisting ? debounceMs[kind].preexisting : getNewProblemDelayMs(kind, nodes, now);
+        const isProblemDue = hasPersisted(key, delayMs * getTimeoutFactor(nodes));
         if (!isProblemDue && isPreexisting) this.#isWarningImminent = true;
         if (isProblemDue && isBacklog) this.#dueBacklogSeenAt.set(backlogKey, now);
         return isProblemDue;
       }),
     );
   }
+
+  #forgetLongHiddenBacklogs(now: Millis): void {
+    for (const [backlogKey, lastSeenAt] of this.#dueBacklogSeenAt) {
+      const wasHiddenInLastRound = lastSeenAt < this.#lastRoundAt;
+      if (wasHiddenInLastRound && now - lastSeenAt > maxHiddenBacklogMs) this.#dueBacklogSeenAt.delete(backlogKey);
+    }
+  }
+
+  /**
+   * Whether a problem that appears now is preexisting: the observer has only just begun, and did not begin during a
+   * node's startup that could explain the problem.
+   */
+  #countsAsPreexisting(kind: ProblemKind, nodes: readonly TimedNode[]): boolean {
+    if (mayBeCausedByStartup(kind, nodes, this.#observerStartedAt)) return false;
+    const msSinceAllSourcesResponded = this.lab.getSettledMs();
+    return msSinceAllSourcesResponded < initialPollMs * getTimeoutFactor(nodes);
+  }
+}
+
+/** Returns the delay for a newly appeared problem. While one of its nodes starts, that is at least `nodeStartupMs`. */
+function getNewProblemDelayMs(kind: ProblemKind, nodes: readonly TimedNode[], now: Millis): number {
+  const startupGraceMs = mayBeCausedByStartup(kind, nodes, now) ? nodeStartupMs : 0;
+  return Math.max(debounceMs[kind].newlyAppeared, startupGraceMs);
+}
+
+/** Whether one of the nodes was still starting at this time, and the problem is of a kind that a startup can cause. */
+function mayBeCausedByStartup(kind: ProblemKind, nodes: readonly TimedNode[], at: Millis): boolean {
+  if (kind === 'certain' || kind === 'ended') return false;
+  const startupMs = nodeStartupMs * getTimeoutFactor(nodes);
+  return !nodes.every(({ since }) => at - (since ?? 0) >= startupMs);
+}
+
+/** Returns the timeout factor of the slowest node. */
+function getTimeoutFactor(nodes: readonly TimedNode[]): number {
+  return Math.max(...nodes.map((node) => node.timeoutFactor));
 }

@@ -24,46 +24,60 @@ export interface SyncReplicaMeasurements {
 
 /**
  * Diagnoses why a responding replica of an active-backup database cannot be used, although its server reports no
- * problem: it cannot write, or does not catch up. Returns null if there is no known reason.
+ * problem: it cannot write, or else does not catch up. Returns null if there is no known reason, or while the replica's
+ * role is unknown.
  */
-export function diagnoseSyncImpairment(
-  { node, leads, sync, cut }: Replica,
-  measurements: SyncReplicaMeasurements,
+export function diagnoseSyncImpairment(replica: Replica, measurements: SyncReplicaMeasurements): Impairment | null {
+  const isRoleKnown = replica.leads !== null;
+  if (!isRoleKnown) return null;
+  return diagnoseFailingWrites(replica, measurements) ?? diagnoseLag(replica, measurements);
+}
+
+/** Diagnoses a replica that cannot write: its disk is full, or it is active and has logged a failed write. */
+function diagnoseFailingWrites(
+  { node, leads }: Replica,
+  { databaseName, failedWrite, isDiskFull }: SyncReplicaMeasurements,
 ): Impairment | null {
-  const { databaseName, laggingRows, failedWrite } = measurements;
-  const isRoleKnown = leads !== null;
   const isActive = leads === true;
-  const isBackup = leads === false;
-  const isDiskFull = isRoleKnown && measurements.isDiskFull;
   const hasFailedForOtherReason = failedWrite?.text.includes(noSpaceReason) === false;
-  // The log still ends with a "no space" failure after space was freed, until a client writes again. So that failure
-  // only counts while the disk is full.
+  // A "no space" failure only counts while the disk is full. After space was freed, the log still ends with that
+  // failure until a client writes again.
   const isFailureCurrent = isDiskFull || hasFailedForOtherReason;
   const writeFailure = isActive && isFailureCurrent ? failedWrite : null;
-  if (writeFailure !== null || isDiskFull) {
-    // A backup that cannot write stops replicating and reports itself as active, so this server may have been a backup.
-    const roleAdvice = writeFailure === null ? '' : ' If it was a backup before, make it a backup again.';
-    return {
-      cause: 'cannot-write',
-      message: `${node} cannot write to ${databaseName}${isDiskFull ? ': disk full' : ''}`,
-      ...(isDiskFull ? { fix: `Free space on ${node}.${roleAdvice}` } : adviseUnknownCause()),
-      ...(writeFailure === null ? {} : { quote: writeFailure }),
-    };
-  }
+  if (writeFailure === null && !isDiskFull) return null;
+  // A backup that cannot write stops replicating and reports itself as active, so this server may have been a backup.
+  const roleAdvice = writeFailure === null ? '' : ' If it was a backup before, make it a backup again.';
+  return {
+    cause: 'cannot-write',
+    message: `${node} cannot write to ${databaseName}${isDiskFull ? ': disk full' : ''}`,
+    ...(isDiskFull ? { fix: `Free space on ${node}.${roleAdvice}` } : adviseUnknownCause()),
+    ...(writeFailure === null ? {} : { quote: writeFailure }),
+  };
+}
+
+/** Diagnoses a backup that lacks rows of the server that it replicates from. */
+function diagnoseLag(
+  { node, leads, sync, cut }: Replica,
+  { databaseName, laggingRows }: SyncReplicaMeasurements,
+): Impairment | null {
+  const isBackup = leads === false;
   // A backup on a cut node already has a warning about the cut.
   if (!isBackup || laggingRows === 0 || cut === true) return null;
-  const sourceSuffix = sync === undefined || sync.node === null ? '' : ` ${sync.node}`;
+  const upstreamNode = sync?.node ?? null;
+  const upstreamSuffix = upstreamNode === null ? '' : ` ${upstreamNode}`;
   const rows = `${laggingRows} ${laggingRows === 1 ? 'row' : 'rows'}`;
   return {
     cause: 'behind',
-    message: `${databaseName} on ${node} is ${rows} behind${sourceSuffix} and does not catch up`,
+    message: `${databaseName} on ${node} is ${rows} behind${upstreamSuffix} and does not catch up`,
     ...adviseUnknownCause(`Check the network and the load of ${node}.`),
   };
 }
 
 /**
- * Diagnoses why clients cannot write although a server is active: it cannot write to its disk, or does not respond.
- * Returns null if neither is the case.
+ * Diagnoses why clients cannot write although a server is active. Returns null if there is no such reason.
+ * - If active servers respond, there is an outage if all are impaired, which for an active server means that it cannot
+ *   write to its disk.
+ * - If none responds, there is an outage if one hangs.
  */
 export function diagnoseSyncOutage(replicas: readonly Replica[], now: Millis): DatabaseOutage | null {
   const activeReplicas = replicas.filter(({ answers, leads }) => answers && leads === true);
@@ -72,8 +86,12 @@ export function diagnoseSyncOutage(replicas: readonly Replica[], now: Millis): D
     const areAllImpaired = activeReplicas.every(({ impaired }) => impaired !== undefined);
     return areAllImpaired && firstActive.impaired !== undefined ? { why: firstActive.impaired.message } : null;
   }
-  const hung = replicas.find(
-    (replica) => mayBeActive(replica) && replica.asking !== true && now - (replica.observedAt ?? now) > hangThresholdMs,
-  );
+  const hung = replicas.find((replica) => isHungActiveServer(replica, now));
   return hung === undefined ? null : { why: `${hung.node} is active, but does not respond` };
+}
+
+/** Whether a server on a running node was active at its last response (`mayBeActive`), and has been silent too long. */
+function isHungActiveServer(replica: Replica, now: Millis): boolean {
+  const msSinceLastResponse = now - (replica.observedAt ?? now);
+  return mayBeActive(replica) && replica.asking !== true && msSinceLastResponse > hangThresholdMs;
 }

@@ -6,39 +6,28 @@ import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/obse
 import { createOvsdbProbe } from '../../client/probe.ts';
 import { ovnSources } from '../../info.ts';
 import { getVirtualIp, formatMasterRemotes } from '../commands.ts';
-import { getPacemakerSettings } from '../settings.ts';
+import { getPacemakerSettings, type PacemakerSettings } from '../settings.ts';
 import { getPacemakerTlsFiles } from '../tls.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 
 /**
- * Wraps the observer of a Pacemaker lab to probe the only address that clients know: the virtual one, or that of the
- * load balancer. It is the outermost observer, so that no probe runs during an outage that an inner one explains.
+ * Extends the observer of a Pacemaker lab with probes, which test whether clients can connect to the Northbound and the
+ * Southbound. Clients only know the *shared address*: the virtual IP address, or that of the load balancer.
+ * The probes get the databases from the inner observer, so that none runs during an outage that it already explains.
+ * @param openInnerWatch opens the observer of the cluster, and of the load balancer if there is one
  */
 export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatch): ProductWatch {
   const observeInner = lab.nestWatch(openInnerWatch);
   const settings = getPacemakerSettings(lab.request);
-  const probes = new Map<string, (database: DatabaseView) => ProbedDatabase>(
-    ovnSources.databases.map((database) => {
-      const id = database.id === 'sb' ? 'sb' : 'nb';
-      const usesTls = settings[`${id}Protocol`] === 'ssl';
-      const probe = probeClients(lab, {
-        ...createOvsdbProbe(lab, database, { getTlsFiles: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
-        getAddress: ({ node }, acceptsWrites) => {
-          // Only the server that accepts writes is behind the shared address, so other servers get no address.
-          const mgmtSubnetPrefix = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
-          return acceptsWrites && mgmtSubnetPrefix !== undefined
-            ? formatMasterRemotes(getVirtualIp({ mgmt: mgmtSubnetPrefix, underlay: '' }, settings), settings)[id]
-            : null;
-        },
-      });
-      return [database.id, probe] as const;
-    }),
+  const resultAddersById = new Map<string, AddProbeResults>(
+    ovnSources.databases.map((database) => [database.id, startProbe(lab, database, settings)] as const),
   );
-  const probeDatabase = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
+  const addProbeResults: AddProbeResults = (database) =>
+    resultAddersById.get(database.id)?.(database) ?? { database, warnings: [] };
   return {
     getObservations: () => {
       const observations = observeInner();
-      const probeResults = observations.databases.map(probeDatabase);
+      const probeResults = observations.databases.map(addProbeResults);
       return {
         ...observations,
         databases: probeResults.map(({ database }) => database),
@@ -48,10 +37,36 @@ export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatc
   };
 }
 
+/** Takes a database as its servers report it, and returns it with the latest results and warnings of its probe. */
+type AddProbeResults = (database: DatabaseView) => ProbedDatabase;
+
+/** Starts probing the shared address of one database in the background. */
+function startProbe(
+  lab: ObservedLab,
+  database: (typeof ovnSources.databases)[number],
+  settings: PacemakerSettings,
+): AddProbeResults {
+  const id = database.id === 'sb' ? 'sb' : 'nb';
+  const usesTls = settings[`${id}Protocol`] === 'ssl';
+  return probeClients(lab, {
+    ...createOvsdbProbe(lab, database, { getTlsFiles: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
+    // Returns e.g. `tcp:172.28.31.100:6641`, or null for a server that is not to be probed.
+    getAddress: ({ node }, acceptsWrites) => {
+      const mgmtSubnetPrefix = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
+      // Only the server that accepts writes is behind the shared address.
+      if (!acceptsWrites || mgmtSubnetPrefix === undefined) return null;
+      // The shared address is in the management subnet, so the underlay's is not needed.
+      const sharedIp = getVirtualIp({ mgmt: mgmtSubnetPrefix, underlay: '' }, settings);
+      return formatMasterRemotes(sharedIp, settings)[id];
+    },
+  });
+}
+
 /**
- * Marks as `unfinished` the warnings about parts that a run has yet to start, so that they are hidden during that run.
- * These are the warnings about nodes that are not completely set up, and all warnings of a new cluster. A cluster is
- * new until its first chassis runs, which is started last.
+ * Hides the warnings about parts that a run has yet to start, by marking them as `unfinished`. Such warnings are not
+ * shown while a run is forming the cluster.
+ * - In a new cluster, these are all warnings. A cluster is new until its first chassis runs, which is started last.
+ * - Otherwise, they are the warnings about nodes that are not completely set up, such as one that is being added.
  */
 export function markFormingWarnings({
   warnings,

@@ -4,20 +4,23 @@ import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { chooseBestReport, type NodeReport } from './node-reports.ts';
 
 /**
- * Marks a replica as impaired if its node responds, but Pacemaker does not count that node as online. Such a node keeps
- * its vote as long as it is a member of Corosync (votequorum(5)). Stopped or disconnected nodes are left alone, because
- * the engine's state explains them better.
+ * Marks the replicas of a database as impaired on nodes that respond, but that Pacemaker does not count as online.
+ * Stopped or disconnected nodes are left alone, because the engine's state explains them better. Two kinds of replica
+ * still work on an offline node, and are not marked:
+ * - Corosync's membership is modelled as a database too. A node has a vote in it as long as it is a member, even
+ *   without Pacemaker (votequorum(5)).
+ * - In the Northbound and the Southbound, an active server still accepts writes.
+ * @param reports what each node says about the cluster, in its `clusterView`
  */
 export function markOfflineReplicas(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
-  const clusterState = chooseBestReport(reports)?.clusterView;
+  // Nodes can disagree, so one view stands for the cluster, preferably that of a node on the side with a quorum.
+  const trustedView = chooseBestReport(reports)?.clusterView;
   const replicas = database.replicas.map((replica) => {
     const report = reports.find(({ node }) => node === replica.node);
-    const status = clusterState?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
+    const status = trustedView?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
     const isOffline = /^(?:OFFLINE|UNCLEAN|pending)/.test(status);
     if (report?.answers !== true || report.cut || !isOffline) return replica;
-    const hasVote = clusterState?.corosync?.members.some(({ name }) => name === replica.node) === true;
-    // Corosync's membership is modelled as a database too, whose replica works as long as the node votes. In the other
-    // databases, an active server still accepts writes.
+    const hasVote = trustedView?.corosync?.members.some(({ name }) => name === replica.node) === true;
     const stillWorks = database.protocol === 'corosync' ? hasVote : replica.leads === true;
     return stillWorks ? replica : { ...replica, impaired: explainOffline(report, status, hasVote) };
   });
@@ -27,21 +30,24 @@ export function markOfflineReplicas(database: DatabaseView, reports: readonly No
 /**
  * Explains why a responding node is not online: a daemon is stopped, it is still joining, or its Corosync has a
  * problem.
+ * @param status the node's status in Pacemaker, according to the trusted view
+ * @param hasVote whether the node is a member of Corosync, according to the trusted view
  */
 function explainOffline({ node, clusterView }: NodeReport, status: string, hasVote: boolean): Impairment {
   const cause = 'offline';
   if (clusterView !== null && clusterView.stoppedDaemons.length > 0) {
-    const situation =
-      hasVote && !clusterView.stoppedDaemons.includes('corosync')
-        ? 'still votes, but Pacemaker'
-        : 'responds, but the cluster';
+    const isOnlyPacemakerStopped = hasVote && !clusterView.stoppedDaemons.includes('corosync');
+    const stoppedMessage = isOnlyPacemakerStopped
+      ? `${node} still votes, but Pacemaker is stopped there`
+      : `${node} responds, but the cluster is stopped there`;
     const advice = adviseCommand(`pcs cluster start ${node}`, actionRemedy('start-cluster', node));
-    return { cause, message: `${node} ${situation} is stopped there`, ...advice };
+    return { cause, message: stoppedMessage, ...advice };
   }
   if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
   const message = `${node} responds, but its status in Pacemaker is ${status}`;
   if (hasVote) return { cause, message, ...adviseUnknownCause() };
-  if (clusterView?.corosync == null)
+  const isOwnCorosyncSilent = clusterView?.corosync == null;
+  if (isOwnCorosyncSilent)
     return {
       cause,
       message,
