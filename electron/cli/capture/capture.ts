@@ -29,6 +29,8 @@ export interface CaptureArguments {
  * Runs `quorate capture`: opens the outputs, starts the capture, writes its packets until it ends, and prints a
  * summary. There are two outputs: pcap goes to a file or a pipe, and a list of the packets goes to stdout. Either or
  * both are used.
+ * If the pcap file exists already, the packets go to a `.part` file beside it, which replaces it at the end only if the
+ * capture is usable.
  * @returns the exit code: 1 if the capture failed or ended because the nodes are gone
  * @throws LabError 'input/*' | 'node/not-running' | 'engine/*' | 'image/*' | 'command/*'
  */
@@ -44,7 +46,8 @@ export async function runCaptureCommand(
   const stdout = createStreamOutput(cli.stdout, signal);
   const onWaitForReader = () => printNote(cli, `Waiting for a reader of ${pcapTarget}.`);
   const isPcapToFile = pcapTarget !== null && pcapTarget !== '-';
-  const openFile = isPcapToFile ? await prepareCaptureFile(pcapTarget, signal, onWaitForReader) : null;
+  // The path is checked before the capture starts, but a regular file is only created afterwards, by `openPcapFile`.
+  const openPcapFile = isPcapToFile ? await prepareCaptureFile(pcapTarget, signal, onWaitForReader) : null;
   const printLine = (line: string) => printNote(cli, line);
   const capture = await withSidecarBuildProgress(cli, () =>
     cli.openCapture(lab, request, { signal, onNote: printLine }),
@@ -53,9 +56,9 @@ export async function runCaptureCommand(
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
   let pcapOutput: ByteOutput | null = null;
-  let mayReplaceExistingFile = false;
+  let isCaptureUsable = false;
   try {
-    pcapOutput = (await openFile?.()) ?? (pcapTarget === '-' ? stdout : null);
+    pcapOutput = (await openPcapFile?.()) ?? (pcapTarget === '-' ? stdout : null);
     printLine(`Capturing ${describeCaptureScope(request)}. Ctrl-C ends it.`);
     const conversations = await writePackets(capture, {
       pcapOutput,
@@ -65,23 +68,33 @@ export async function runCaptureCommand(
     const ending = await capture.stop();
     const hasFailed = ending.reason === 'failed';
     const areNodesGone = ending.reason === 'gone';
-    // If the nodes disappear before the first packet, the empty capture must not replace an existing file.
-    mayReplaceExistingFile = !hasFailed && (!areNodesGone || capture.packetCount > 0);
-    if (!cli.json && conversations.length > 0) printLine(['', ...formatConversations(conversations), ''].join('\n'));
-    const summary = `Captured ${formatPacketCount(capture.packetCount)} (${formatByteSize(capture.pcapFileBytes)}).`;
-    printLine([ending.text, summary, describeDroppedPackets(ending) ?? 'None were dropped.'].join(' '));
+    // A capture is not usable if it failed, or if the nodes disappeared before the first packet.
+    isCaptureUsable = !hasFailed && (!areNodesGone || capture.packetCount > 0);
+    printSummary(cli, capture, ending, conversations);
     return hasFailed || areNodesGone ? 1 : 0;
   } finally {
     await capture.stop();
-    const savedPath = (await pcapOutput?.close(mayReplaceExistingFile)) ?? null;
-    // Until an existing file is replaced, the packets go to a `.part` file beside it.
-    if (savedPath?.endsWith('.part') === true && !mayReplaceExistingFile)
+    const savedPath = (await pcapOutput?.close(isCaptureUsable)) ?? null;
+    if (savedPath?.endsWith('.part') === true && !isCaptureUsable)
       printLine(`${pcapTarget} is unchanged. What was captured is in ${savedPath}.`);
   }
 }
 
+/** Prints the table of conversations, why the capture has ended, and how many packets were captured and dropped. */
+function printSummary(
+  cli: CliContext,
+  capture: Capture,
+  ending: Awaited<ReturnType<Capture['stop']>>,
+  conversations: readonly CaptureConversation[],
+): void {
+  if (!cli.json && conversations.length > 0) printNote(cli, ['', ...formatConversations(conversations), ''].join('\n'));
+  const totals = `Captured ${formatPacketCount(capture.packetCount)} (${formatByteSize(capture.pcapFileBytes)}).`;
+  printNote(cli, [ending.text, totals, describeDroppedPackets(ending) ?? 'None were dropped.'].join(' '));
+}
+
 /**
- * Decides where the packets go.
+ * Decides where the packets go. Without `--write`, stdout gets pcap if it is redirected and no list was requested, and
+ * otherwise the list.
  * @throws LabError 'input/invalid'
  */
 function chooseOutputs(

@@ -26,28 +26,34 @@ export const getNodeImageName = (
  * after each step that starts nodes, before any server starts there.
  */
 export function withNodeSetup(recipe: SetupRecipe, lab: LabContext, steps: readonly Step[]): readonly Step[] {
-  let hasJustInsertedSetup = false;
-  return steps.flatMap((step): readonly Step[] => {
-    const followsSetup = hasJustInsertedSetup;
-    hasJustInsertedSetup = false;
+  // For each step, the setup step that is inserted after it, or null.
+  const setupSteps = steps.map((step) => (step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null));
+  return steps.flatMap((step, index): readonly Step[] => {
+    const setupBefore = setupSteps[index - 1] ?? null;
+    const setupAfter = setupSteps[index] ?? null;
+    if (setupAfter !== null) return [step, setupAfter];
+    if (step.kind === 'commands' && setupBefore !== null) return [withoutEarlyStart(step)];
     if (step.kind === 'image' && step.image === recipe.image)
       return [{ ...step, image: getNodeImageName(recipe, lab.request) }];
-    if (step.kind === 'commands' && followsSetup) {
-      // These commands must wait for the inserted setup step, so they cannot run while the nodes start.
-      const delayedStep = { ...step };
-      delete delayedStep.runsAsEachNodeStarts;
-      return [delayedStep];
-    }
-    const setupStep = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
-    hasJustInsertedSetup = setupStep !== null;
-    return setupStep === null ? [step] : [step, setupStep];
+    return [step];
   });
 }
 
 /**
- * Builds the step that prepares started nodes, or returns null if there is nothing to do. Auxiliary nodes are skipped.
- * The step has two jobs:
- * - If the lab was deployed on the previous version and its upgrade has begun, new nodes get the current version.
+ * Makes a step wait for the inserted setup step. With `runsAsEachNodeStarts`, its commands would begin on each node as
+ * soon as that node runs.
+ */
+function withoutEarlyStart(step: StepOf<'commands'>): Step {
+  const delayedStep = { ...step };
+  delete delayedStep.runsAsEachNodeStarts;
+  return delayedStep;
+}
+
+/**
+ * Builds the step that prepares the nodes that `step` starts, or returns null if there is nothing to do. Auxiliary
+ * nodes are skipped. The step has two jobs:
+ * - New nodes get the current version if the lab was deployed on the previous one and its upgrade has begun. Their
+ *   image still has the previous version, while other members already run the current one.
  * - If disk faults are enabled, all members get the wrapper that injects them.
  */
 function buildSetupStep(
@@ -57,13 +63,13 @@ function buildSetupStep(
 ): Step | null {
   const isUpgrading =
     versions !== undefined && getDeployedVersion(versions, request) === 'previous' && hasUpgradeBegun(versions, view);
-  const versionsToInstall = isUpgrading ? versions : undefined;
-  // A node is new if the step replaces its container, or its container has never been started.
+  // A node is new if the step replaces its container, or it has no container that was ever started. The state `created`
+  // means never started.
   const isNew = (node: string) =>
     step.replacedNodes?.includes(node) === true ||
-    !resources.nodes.some((one) => one.node === node && one.state !== 'created');
+    !resources.nodes.some((container) => container.node === node && container.state !== 'created');
   const listInstallCommands = (node: string) =>
-    isNew(node) ? (versionsToInstall?.buildInstallCommands?.(node) ?? []) : [];
+    isUpgrading && isNew(node) ? (versions.buildInstallCommands?.(node) ?? []) : [];
   const chains = step.nodes
     .filter(({ labels }) => getAuxiliaryRole(labels) === null)
     .map(({ node }) => [
@@ -71,9 +77,6 @@ function buildSetupStep(
       ...(disk !== undefined && areDiskFaultsEnabled(request) ? buildDiskFaultInstallCommands(disk, node) : []),
     ]);
   if (chains.flat().length === 0) return null;
-  const title =
-    versionsToInstall === undefined
-      ? 'Prepare the faults of disks'
-      : `Install ${versionsToInstall.current}, as the others have it`;
+  const title = isUpgrading ? `Install ${versions.current}, as the others have it` : 'Prepare the faults of disks';
   return commandsStep(`setup:${step.id}`, title, chains, { timeout: 180_000 });
 }

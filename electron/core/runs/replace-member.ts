@@ -41,46 +41,36 @@ export async function planReplace(
   const title = formatReplaceTitle(lab, node);
   const { recipe, ...labState } = await readLabForJoin(deps, lab);
   const { resources, view } = labState;
-  const containerNodeNames = resources.nodes.map((container) => container.node);
-  const hasContainerOrIsMember =
-    containerNodeNames.includes(node) || (view !== null && listMembersWithoutContainer(resources, view).includes(node));
+  const needsRemoval =
+    resources.nodes.some((container) => container.node === node) ||
+    (view !== null && listMembersWithoutContainer(resources, view).includes(node));
+  // A node of which nothing is left is accepted in two cases: an interrupted replacement has removed it, or its number
+  // shows that it may have belonged to the lab.
   const interruptedChange = await deps.openChanges?.findApplicable(lab, () => Promise.resolve(resources));
   const isResumingReplacement = interruptedChange?.title === title;
-  const highestNumber = Math.max(
-    readLabRequest(lab, resources).nodes,
-    ...containerNodeNames.map(parseNodeNumber).filter(Number.isFinite),
-  );
-  // A node without a container that the cluster no longer lists may still have belonged to the lab, if its number is in
-  // range. An invalid name gives NaN, and so false.
-  const hasPlausibleNumber = parseNodeNumber(node) <= highestNumber;
-  if (!hasContainerOrIsMember && !isResumingReplacement && !hasPlausibleNumber)
+  const hasPlausibleNumber = isNodeNumberInRange(lab, resources, node);
+  if (!needsRemoval && !isResumingReplacement && !hasPlausibleNumber)
     throw createNoSuchNodeError(lab, node, resources.nodes);
   refuseAnyCut(lab, resources, 'A node cannot be replaced');
-  if (!hasContainerOrIsMember) return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: false });
-  // Creating the new node needs the same approval as a deploy, so check that before anything is removed.
+  if (!needsRemoval) return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: false });
+  // Creating the new node needs the user's approval of the recipe, as a deploy does. So before anything is removed,
+  // plan a deploy as if the lab had no nodes, only to check that approval.
   const freshDeploySteps = recipe.planDeploy({ ...labState, ...emptyLab });
   await assertStepsApproved(deps.recipes, freshDeploySteps, () => Promise.resolve(resources));
   const oldContainerId = resources.nodes.find((container) => container.node === node)?.id;
   const removalPlan = await planner.removeMember(lab, { ...removalRequest, isReplaced: true });
-  // Puts the join's checks and image build before the removal's steps, and retains the disk before the container is
-  // removed.
-  const withJoinChecks = async (currentLab: LabWithRecipe, removalSteps: readonly Step[]): Promise<readonly Step[]> => {
-    const joinSteps = await buildJoinSteps(deps, predictAfterRemoval(currentLab, node), node);
-    const joinChecks = joinSteps
-      .filter((step) => isCheckStep(step) || step.kind === 'image')
-      .map((step) => ({ ...step, id: `before:${step.id}` }));
-    const removalRetainingDisk = removalSteps.flatMap((step) =>
-      step.kind === 'remove-nodes' ? [...buildRetainDiskSteps(deps, currentLab, node), step] : step,
-    );
-    return [...joinChecks, ...removalRetainingDisk];
-  };
+  const buildSteps = async (currentLab: LabWithRecipe, removalSteps: readonly Step[]): Promise<readonly Step[]> => [
+    ...(await buildJoinPreflightSteps(deps, currentLab, node)),
+    ...withDiskRetention(deps, currentLab, node, removalSteps),
+  ];
   return {
     ...removalPlan,
     title,
-    steps: await withJoinChecks({ recipe, ...labState }, removalPlan.steps),
+    steps: await buildSteps({ recipe, ...labState }, removalPlan.steps),
     replan: async (failure) =>
-      withJoinChecks(await readLabForJoin(deps, lab), (await removalPlan.replan(failure)) ?? removalPlan.steps),
-    // The record of the open change, from which `quorate finish` continues if this run is interrupted.
+      buildSteps(await readLabForJoin(deps, lab), (await removalPlan.replan(failure)) ?? removalPlan.steps),
+    // If this run is interrupted, `quorate finish` continues from this record. The old container's id tells it whether
+    // the node is still the old one.
     resumeRecord: {
       title,
       containers: listContainerIds(resources, [node]),
@@ -93,6 +83,36 @@ export async function planReplace(
       return planJoin(deps, planner, lab, node, { hasOldNodeJustLeft: true });
     },
   };
+}
+
+/**
+ * Whether a node's number is at most the lab's requested size or the highest number of its containers, as for `node-2`
+ * in a lab of three. False for a name without a number.
+ */
+function isNodeNumberInRange(lab: string, resources: LabWithRecipe['resources'], node: string): boolean {
+  const requestedSize = readLabRequest(lab, resources).nodes;
+  const containerNumbers = resources.nodes.map((container) => parseNodeNumber(container.node)).filter(Number.isFinite);
+  return parseNodeNumber(node) <= Math.max(requestedSize, ...containerNumbers);
+}
+
+/** Builds the steps of the join that can run before the removal: its checks, and the build of its image. */
+async function buildJoinPreflightSteps(deps: RunsDeps, lab: LabWithRecipe, node: string): Promise<readonly Step[]> {
+  const joinSteps = await buildJoinSteps(deps, predictAfterRemoval(lab, node), node);
+  return joinSteps
+    .filter((step) => isCheckStep(step) || step.kind === 'image')
+    .map((step) => ({ ...step, id: `before:${step.id}` }));
+}
+
+/** Inserts the steps that retain the old node's disk before the step that removes its container. */
+function withDiskRetention(
+  deps: RunsDeps,
+  lab: LabWithRecipe,
+  node: string,
+  removalSteps: readonly Step[],
+): readonly Step[] {
+  return removalSteps.flatMap((step) =>
+    step.kind === 'remove-nodes' ? [...buildRetainDiskSteps(deps, lab, node), step] : step,
+  );
 }
 
 /**

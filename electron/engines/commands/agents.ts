@@ -15,7 +15,10 @@ type StartOptions = Omit<SessionOptions, 'tty'> & Pick<ExecOptions, 'isPoll'>;
  * node without Perl, they go through the engine's exec API instead.
  */
 export class NodeAgents {
-  /** The agents by node id. A promise resolves to null if the agent did not start. */
+  /**
+   * The agents by node id. A promise resolves to null if the agent did not start. Such an entry only stays if the node
+   * has no Perl, which is permanent, so that no later command tries again.
+   */
   readonly #agentCache = new Map<string, Promise<NodeAgent | null>>();
   #isClosed = false;
 
@@ -44,22 +47,30 @@ export class NodeAgents {
   /** Returns the node's cached agent if it is still usable, or else starts a new one. Null if no agent can start. */
   async #getAgent(nodeId: string, isPoll: boolean): Promise<NodeAgent | null> {
     const cached = this.#agentCache.get(nodeId);
-    // Before reusing an agent, check with the engine that the node is running. The agent of a paused node would run the
-    // command only after the node is resumed. A poll skips this check, because it is read-only and may simply time out.
-    if (cached !== undefined && (isPoll || (await this.#isNodeRunning(nodeId)))) {
-      const agent = await cached;
-      if (agent === null || !agent.hasEnded) return agent;
+    if (cached !== undefined) {
+      // Only reuse an agent if the node is running, because the agent of a paused node would run the command after the
+      // node is resumed. A poll skips this check, because it is read-only and may simply time out.
+      if (isPoll || (await this.#isNodeRunning(nodeId))) {
+        const agent = await cached;
+        const hasAgentEnded = agent?.hasEnded === true;
+        if (!hasAgentEnded) return agent;
+      }
+      this.#evict(nodeId, cached);
     }
-    if (cached !== undefined && this.#agentCache.get(nodeId) === cached) this.#agentCache.delete(nodeId);
     // A concurrent call may have started a new agent in the meantime.
     const agentPromise = this.#agentCache.get(nodeId) ?? this.#startAgent(nodeId);
     this.#agentCache.set(nodeId, agentPromise);
     try {
       return await agentPromise;
     } catch (error) {
-      if (this.#agentCache.get(nodeId) === agentPromise) this.#agentCache.delete(nodeId);
+      this.#evict(nodeId, agentPromise);
       throw error;
     }
+  }
+
+  /** Deletes a node's entry from the cache, unless a concurrent call has already replaced it with a newer one. */
+  #evict(nodeId: string, entry: Promise<NodeAgent | null> | undefined): void {
+    if (this.#agentCache.get(nodeId) === entry) this.#agentCache.delete(nodeId);
   }
 
   async #isNodeRunning(nodeId: string): Promise<boolean> {
@@ -67,31 +78,30 @@ export class NodeAgents {
   }
 
   /**
-   * Starts an agent in a node, with a timer that closes the agent once it is idle. Returns null if the agent does not
-   * start. In that case the cache entry is deleted so that the next command tries again, unless the node has no Perl.
+   * Starts an agent in a node, with a timer that closes the agent once it is idle. Returns null if it does not start.
    */
   async #startAgent(nodeId: string): Promise<NodeAgent | null> {
     const agentProcess = await this.sessions.start(nodeId, buildNodeProgramCommand('agent'), {
       tty: false,
       stdin: true,
     });
-    const getCacheEntry = () => this.#agentCache.get(nodeId);
-    // During the `await` above, `#getAgent` has cached the promise of this call. Only that entry may be deleted here,
-    // not a newer one.
-    const ownCacheEntry = getCacheEntry();
-    // A lack of Perl is permanent, so the null result then stays cached.
+
+    // The promise of this very call, which `#getAgent` has cached during the `await` above.
+    const ownCacheEntry = this.#agentCache.get(nodeId);
     let hasNoPerl = false;
     let stopIdleTimer = () => {};
     const startIdleTimer = () => {
       stopIdleTimer();
       const timer = setTimeout(() => {
+        // Without Perl, the timer starts too, because the process exits at once. The null entry must then stay cached.
         if (!agent.isIdle || hasNoPerl) return;
-        if (getCacheEntry() === ownCacheEntry) this.#agentCache.delete(nodeId);
+        this.#evict(nodeId, ownCacheEntry);
         agent.close();
       }, this.idleTimeoutMs);
       timer.unref();
       stopIdleTimer = () => clearTimeout(timer);
     };
+    // The agent calls `startIdleTimer` when its last command has exited, and when its own process has.
     const agent = new NodeAgent(agentProcess.stream, startIdleTimer);
     if (this.#isClosed) agent.close();
     if (await agent.hasStarted) {
@@ -102,7 +112,7 @@ export class NodeAgents {
     const { code } = await agentProcess.readExitStatus();
     // 126 means "cannot execute", and 127 "command not found".
     hasNoPerl = code === 126 || code === 127;
-    if (!hasNoPerl && getCacheEntry() === ownCacheEntry) this.#agentCache.delete(nodeId);
+    if (!hasNoPerl) this.#evict(nodeId, ownCacheEntry);
     return null;
   }
 }

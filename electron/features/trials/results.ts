@@ -62,10 +62,10 @@ const livenessPollIntervalMs = 2000;
 
 /**
  * The store behind the Results screen: this user's drills, proofs, experiments, Keep writing sessions and captures.
- *
- * A result has two parts. Its summary, also called its figures, is one line in a JSON Lines file that all results
- * share. Its full report has a file of its own. Both are in the state folder and not in the engine, because results
- * outlive their labs.
+ * Everything is in the state folder and not in the engine, because results outlive their labs.
+ * A result has two parts. Its *figures* are one line in a JSON Lines file that all results share. Its full *report* has
+ * a file of its own. The shared file also records the runs that have not completed, and when labs were deployed. Each
+ * `ResultLines` gives access to one kind of line in it.
  */
 export class Results {
   readonly summariesByKind: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
@@ -76,11 +76,11 @@ export class Results {
   /** @param stateFolder the absolute path of the state folder */
   constructor(private readonly stateFolder: string) {
     const file = getResultsFilePath(stateFolder);
-    const createSummariesEntry = <K extends ResultKind>(kind: K) => {
+    const createFiguresEntry = <K extends ResultKind>(kind: K) => {
       const { schema, buildId } = resultKinds[kind];
       return [kind, new ResultLines<ResultFigures<K>>(file, { schema, maxCount: maxResults, keyOf: buildId })] as const;
     };
-    this.summariesByKind = Object.fromEntries(allKinds.map(createSummariesEntry)) as Results['summariesByKind'];
+    this.summariesByKind = Object.fromEntries(allKinds.map(createFiguresEntry)) as Results['summariesByKind'];
     this.unfinishedRuns = new ResultLines(file, {
       schema: unfinishedRunSchema,
       maxCount: maxResults,
@@ -97,27 +97,19 @@ export class Results {
 
   /**
    * Returns the results of all kinds, newest first. A result whose run ended early has a `stop`, which says how. A run
-   * without figures is only listed once it has ended early. A result from before its lab's latest deploy is marked
+   * that ended early without any figures is listed too. A result from before its lab's latest deploy is marked
    * `ofEarlierLab`.
    */
   list(): readonly ResultEntry[] {
-    const unmatchedRunsByResultId = new Map(this.unfinishedRuns.list().map((run) => [run.result, run]));
+    // Each result takes its unfinished run, if it has one, out of this map. The runs that remain have no figures.
+    const runsByResultId = new Map(this.unfinishedRuns.list().map((run) => [run.result, run]));
     const storedResults = allKinds.flatMap((kind) => this.#listWithFigures(kind) as readonly ResultWithFigures[]);
-    const withFigures = storedResults.map((result) => {
-      const earlyStop =
-        result.kind === 'writing'
-          ? findWritingInterruption(result.figures)
-          : findEarlyStop(unmatchedRunsByResultId.get(result.id));
-      unmatchedRunsByResultId.delete(result.id);
-      return earlyStop === null ? result : { ...result, stop: earlyStop };
-    });
-    // The runs that are still unmatched have no figures.
-    const withoutFigures = [...unmatchedRunsByResultId.values()].flatMap((run) => {
-      const earlyStop = findEarlyStop(run);
-      return earlyStop === null
-        ? []
-        : [{ kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop: earlyStop }];
-    });
+    const withFigures: ResultEntry[] = [];
+    for (const result of storedResults) {
+      withFigures.push(withEarlyStop(result, runsByResultId.get(result.id)));
+      runsByResultId.delete(result.id);
+    }
+    const withoutFigures = [...runsByResultId.values()].flatMap((run) => toEntryWithoutFigures(run) ?? []);
     const deployTimes = new Map(this.#deploys.list().map(({ deployed, at }) => [deployed, at]));
     return [...withFigures, ...withoutFigures]
       .map((result): ResultEntry =>
@@ -177,14 +169,14 @@ export class Results {
 
   /** Adds a result or replaces the one with its id, and removes the oldest ones. @throws Error of the file system */
   async store<K extends ResultKind>(kind: K, figures: ResultFigures<K>, report: ResultReport): Promise<void> {
-    // Write the summary before the report. Otherwise another process that prunes reports would delete this one as an
+    // Write the figures before the report. Otherwise another process that prunes reports would delete this one as an
     // orphan.
     await this.summariesByKind[kind].add(figures);
     await this.storeReport(kind, resultKinds[kind].buildId(figures), report);
   }
 
   /**
-   * Replaces the report of a result that already has a summary, and deletes reports that belong to no result.
+   * Replaces the report of a result that already has its figures, and deletes reports that belong to no result.
    * @throws Error of the file system
    */
   async storeReport(kind: ResultKind, id: string, report: ResultReport): Promise<void> {
@@ -206,7 +198,11 @@ export class Results {
     if (proof.judgement !== null) await this.store('proof', v.parse(storedProof, { ...proof, recipe, at }), { proof });
   }
 
-  /** Stores an experiment, unless it has no verdict. @throws Error of the file system */
+  /**
+   * Stores an experiment, unless it has no verdict. It does not use `store`, because its report has a format and a
+   * folder (`experiments/`) of its own, which released versions also use.
+   * @throws Error of the file system
+   */
   async storeExperiment(report: ExperimentReport): Promise<void> {
     const figures = toStoredExperiment(report);
     if (figures === null) return;
@@ -265,7 +261,6 @@ export class Results {
     return new StateFile(join(this.#getReportFolder(kind), `${toSafeFileName(id)}.json`));
   }
 
-  /** Returns the file of an experiment's report, in the folder that released versions use. */
   #getExperimentFile(id: string): StateFile {
     return new StateFile(join(this.stateFolder, 'experiments', `${id}.json`));
   }
@@ -283,6 +278,19 @@ function findEarlyStop(run: UnfinishedRun | undefined): RunEarlyEnd | null {
 /** Whether a Keep writing session's process is still alive. A session that has ended stores no process. */
 const isSessionAlive = ({ process: writingProcess }: StoredWriting): boolean =>
   writingProcess !== undefined && isOwnerRunning(writingProcess);
+
+/** Adds a `stop` to a result that ended early. Keep writing is not a run, so its own figures tell whether it did. */
+function withEarlyStop(result: ResultWithFigures, run: UnfinishedRun | undefined): ResultEntry {
+  const earlyStop = result.kind === 'writing' ? findWritingInterruption(result.figures) : findEarlyStop(run);
+  return earlyStop === null ? result : { ...result, stop: earlyStop };
+}
+
+/** Returns the entry for a run that has stored no figures, or null while the run is still going. */
+function toEntryWithoutFigures(run: UnfinishedRun): ResultEntry | null {
+  const earlyStop = findEarlyStop(run);
+  if (earlyStop === null) return null;
+  return { kind: run.of, id: run.result, lab: run.lab, at: run.at, figures: null, stop: earlyStop };
+}
 
 const findWritingInterruption = (counts: StoredWriting): RunEarlyEnd | null =>
   counts.hasEnded || isSessionAlive(counts) ? null : { how: 'interrupted', title: 'Keep writing', cause: null };

@@ -42,15 +42,17 @@ export const retryBootstrap =
  * Retries a join that hung, lost its token, or failed because the database did not respond. Before the retry, the node
  * is reset, its traces are removed from the cluster, and a new token is created, because each token works only once.
  * @param peer the member that the joining node contacts
+ * @param joinPreseedTemplate the join's preseed. It has the placeholder `TOKEN` if the node joins with a token
  */
 export const retryJoin =
   (dialect: LxdDialect, peer: LxdNode, joiningNode: LxdNode, joinPreseedTemplate: string): RetryPolicy =>
   (command, output, timedOut) => {
     const canRetry = timedOut || output.includes(transactionErrorPrefix) || output.includes(lostTokenError);
     if (!isPreseedCommand(command) || !canRetry) return null;
+    // In a lab with a separate network for clients, the node listens there too. The reset erases that setting.
     const separateApiAddress = getApiAddress(joiningNode);
     return [
-      // After an error, the database may have no leader yet.
+      // Unless the join simply hung, the database may have no leader yet, so wait until the peer can query it.
       ...(timedOut ? [] : [buildWaitForApiCommand(dialect, peer.node)]),
       ...buildResetAfterFailedJoinCommands(dialect, peer.node, joiningNode),
       ...(usesPlaceholder(joinPreseedTemplate, 'TOKEN')
@@ -63,8 +65,11 @@ export const retryJoin =
   };
 
 /**
- * Returns the checks that run before a join is retried. The daemon continues a join after its client has timed out, so
- * a slow join may be complete, or may have made the node a voter that the cluster needs.
+ * Returns the checks that run before a join is retried. They are needed because the daemon continues a join after its
+ * client has timed out, and the retry begins by erasing the node.
+ * - `hasSucceeded`: the join has completed after all, so no retry is needed.
+ * - `unmet`: the join has made the node a voter that the cluster needs for its quorum, so the retry must wait.
+ * - `rollback`: the reset stops the node's daemon. If the reset fails or is cancelled, runit (`sv`) starts it again.
  */
 export const joinRetryGuard = (dialect: LxdDialect, node: string): RetryGuard => ({
   hasSucceeded: (view) => listNodesServingApi(view).includes(node) && describeMissingOnlineStatus(view, node) === null,
@@ -92,8 +97,8 @@ export const retryTokenCreation =
       : retryOnLeaderLoss(dialect, peerName)(command, output, timedOut);
 
 /**
- * Retries a command that failed because the database had no leader, once the API of `peer` responds again. Only for
- * commands that are safe to repeat.
+ * Retries a command that failed because the database had no leader, once the API of the node `peerName` responds again.
+ * Only for commands that are safe to repeat.
  */
 export const retryOnLeaderLoss =
   (dialect: LxdDialect, peerName: string): RetryPolicy =>
@@ -103,4 +108,5 @@ export const retryOnLeaderLoss =
 const buildWaitForApiCommand = ({ client }: LxdDialect, node: string): NodeCommand =>
   nodeCommand(node, 'sh', '-c', `until ${client} query /1.0/cluster/members >/dev/null 2>&1; do sleep 0.5; done`);
 
+/** Whether a command is the bootstrap or the join itself (`lxd init --preseed`), and not another one of its step. */
 const isPreseedCommand = ({ words }: NodeCommand) => words.includes('--preseed');

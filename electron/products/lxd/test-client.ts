@@ -42,7 +42,8 @@ export function createLxdTestClient(clientNode: ClientNode, socket: string): Tes
   return {
     addresses: [{ address: `unix:${socket}`, node }],
     connect: (_remote, events) => {
-      // The daemon responds to `/` without using its database.
+      // The daemon responds to `/` without using its database. Every member is a `forwarder`: it passes writes on to
+      // the leader, without saying which member that is.
       requestDaemon(sockets, socket, { path: '/', timeoutMs: clientTimeoutsMs.greeting }).then(
         () => events.onRole('forwarder'),
         events.onEnded,
@@ -58,6 +59,8 @@ export function createLxdTestClient(clientNode: ClientNode, socket: string): Tes
  * ms would pile up there during an election, and delay the recovery that is being measured.
  */
 function serialiseRequests(send: (request: Parameters<SendRequest>[0]) => Promise<unknown>): SendRequest {
+  // A request has `timeoutMs` to get its turn, and as long again for the response. A timeout rejects the caller's
+  // promise, but a request that was sent holds up the queue until `send` has settled.
   const enqueue = pLimit(1);
   return (request, timeoutMs) =>
     new Promise((resolve, reject) => {
@@ -94,16 +97,14 @@ function createConnection(sendRequest: SendRequest): TestConnection {
     sendRequest(request, timeoutMs).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       if (error.detail === String(status)) return undefined;
-      // A 5xx status leaves the outcome unknown: a leader that loses its role during a commit causes one, and the next
-      // leader can still commit the write.
-      throw error.detail?.startsWith('5') ? new LabError('source/silent', error.message, { cause: error }) : error;
+      throw error.detail?.startsWith('5') ? wrapServerError(error) : error;
     });
   /**
    * Lists the writes through the projects, because listing the profiles themselves takes the daemon several queries per
    * profile.
    */
   const listWrites = async () =>
-    groupBySeries(parseRecords(await sendIgnoringStatus(notFound, { path: '/1.0/projects?recursion=1' })));
+    groupBySeries(parseWriteNumbers(await sendIgnoringStatus(notFound, { path: '/1.0/projects?recursion=1' })));
   return {
     // Registers the series by creating its project.
     registerSeries: async (series) => {
@@ -113,10 +114,8 @@ function createConnection(sendRequest: SendRequest): TestConnection {
         config: { 'features.profiles': 'true' },
       };
       await sendIgnoringStatus(alreadyExists, { path: '/1.0/projects', body }).catch(async (error: unknown) => {
-        // Incus 6.0 responds with the status 500 if the project exists, so check whether it does. A 5xx response
-        // arrives here wrapped, as the `cause` of the error.
-        const isServerError = error instanceof LabError && error.cause instanceof LabError;
-        if (!isServerError) throw error;
+        // Incus 6.0 responds with the status 500 instead of 409 if the project exists, so check whether it does.
+        if (!isWrappedServerError(error)) throw error;
         const existingProject = await sendIgnoringStatus(notFound, { path: projectPath(series) });
         if (existingProject === undefined) throw error;
       });
@@ -145,14 +144,23 @@ function createConnection(sendRequest: SendRequest): TestConnection {
   };
 }
 
+/**
+ * Wraps the error of a 5xx response as `source/silent`, the code of a request without a response, because its outcome
+ * is just as unknown: a leader that loses its role during a commit causes one, and the next leader can still commit.
+ */
+const wrapServerError = (error: LabError): LabError => new LabError('source/silent', error.message, { cause: error });
+
+/** Recognises an error from {@link wrapServerError} by the error that it wraps. */
+const isWrappedServerError = (error: unknown): boolean => error instanceof LabError && error.cause instanceof LabError;
+
 const projectsSchema = v.array(v.object({ name: v.string(), used_by: v.nullable(v.array(v.string())) }));
 
 /**
- * Extracts pairs of series and record from a list of projects. Each series has one record `mark`, which says that it
- * exists, and one record for each write, which is its number. `used_by` has URLs such as
- * `/1.0/profiles/7?project=NAME`.
+ * Converts a list of projects to the pairs of series and write number that `groupBySeries` takes. A project's `used_by`
+ * has the URLs of its profiles, such as `/1.0/profiles/7?project=NAME` for write 7. Each series also gets a pair with
+ * `mark` instead of a number, so that it is listed even if it has no writes.
  */
-function parseRecords(projects: unknown): readonly (readonly [string, string])[] {
+function parseWriteNumbers(projects: unknown): readonly (readonly [string, string])[] {
   if (!v.is(projectsSchema, projects))
     throw new LabError('source/unreadable', 'The response of the daemon has an unknown format.');
   return projects.flatMap(({ name, used_by: urls }) => {

@@ -39,9 +39,11 @@ export interface PlacedBoard extends EntityBoard {
  * The geometry of the canvas, derived from the lab and the zoom. It also stores the positions of nodes that the user
  * has dragged. World units are pixels at a zoom of 100 %. From top to bottom, the canvas has:
  * - Buses: one horizontal line for each network.
- * - The nodes. Each is drawn in a form: a card, a small card, a tile (icon and name) or a cell (icon only).
+ * - The nodes. Each is drawn in a form: a card, a small card, a tile (icon and name) or a cell (icon only). The layout
+ *   is spaced for one form, its `baseForm`, but the zoom decides which form is drawn.
  * - Arcs for the tunnels between nodes, and the lines of faulty links.
  * - The lower layer: OVN's logical network, or the board that lists the product's objects.
+ * The constructor derives the geometry in four stages, each from the earlier ones.
  */
 export class CanvasState {
   #customPositions = $state.raw<Readonly<Record<string, WorldPoint>>>({});
@@ -57,7 +59,7 @@ export class CanvasState {
   readonly layout: CanvasLayout;
   /** The partition that the layout depicts, or null if the nodes are in their usual positions. */
   readonly partitionPicture: PartitionPicture | null;
-  /** The link faults that are drawn with lines and tags. */
+  /** The link faults that are drawn. Only its `otherFaults`, those that are not part of a partition, get lines. */
   readonly faults: LinkOverview;
   readonly positions: ReadonlyMap<string, WorldPoint>;
   /** The y coordinate at which the lower layer starts, in world units. */
@@ -88,8 +90,8 @@ export class CanvasState {
     private readonly storage: Storage,
   ) {
     this.#customPositions = readStored(storage, lab.name, 'places', positionsSchema) ?? {};
-    // Derive strings, which compare by value, so that a new view of the lab with the same nodes and links does not
-    // recompute the layout.
+    // Stage 1: what the layout depends on. Lists and objects are derived as strings, which compare by value, so that a
+    // new view of the lab with the same nodes and links does not recompute the layout.
     const joinedNodeNames = $derived(sortNodesByHost(lab.cards).join('\n'));
     const replicationLinks = $derived(lab.layers.replication ? lab.replicationLinks : []);
     const replicationEndsJson = $derived(
@@ -123,12 +125,12 @@ export class CanvasState {
       return layout === null ? null : { picture: shape, layout };
     });
     this.partitionPicture = $derived(partition?.picture ?? null);
-    // Cuts that the layout shows need no line. If the lab is split into `sides`, the cuts between them are already
-    // excluded from the lines. For any other partition (e.g. a ring), they are removed here.
+    // A cut that the picture of a partition shows needs no line. If the partition has `sides`, the cuts between them
+    // are not in `otherFaults` anyway. Those of a partition without sides, such as a ring, are removed here.
     const hasCutsToOmit = $derived(this.partitionPicture !== null && lab.faults.sides === null);
     this.faults = $derived(hasCutsToOmit ? omitFullCuts(lab.faults) : lab.faults);
 
-    // The layout is one of three: a partition, a plain grid, or an arrangement along the replication links.
+    // Stage 2: where the nodes are. The layout is a partition, a plain grid, or arranged along the replication links.
     this.layout = $derived.by(() => {
       if (partition !== null) return partition.layout;
       const nodeNames = joinedNodeNames === '' ? [] : joinedNodeNames.split('\n');
@@ -149,51 +151,22 @@ export class CanvasState {
     });
     // The layout of a partition ignores the positions that the user has chosen.
     this.positions = $derived(applyCustomPositions(this.layout, partition === null ? this.#customPositions : {}));
-    // The depth must not depend on the current zoom or selection, because the zoom that fits everything is computed
-    // from it. With many faulty links, only those of the selected node are drawn, so `sampleNode` stands in for the
-    // selection.
-    this.#faultLineDepth = $derived.by(() => {
-      const { layout, positions } = this;
-      const sampleNode = lab.faults.otherFaults[0]?.from ?? '';
-      const drawnFaultyLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
-      if (drawnFaultyLinks.length === 0 || partition !== null || layout.baseForm === 'cell') return 0;
-      const getDepthAtZoom = (zoom: number): number => {
-        const nodeWorldSize = { width: layout.nodeSize.width, height: layout.nodeSize.height / zoom };
-        const arrows =
-          layout.linkRouting === undefined
-            ? []
-            : routeReplicationArrows(replicationLinks, positions, nodeWorldSize, layout.linkRouting);
-        return getFaultLineDepth(
-          drawnFaultyLinks,
-          { layout, positions, nodeWorldSize, contentScale: 1 / zoom, replicationArrows: arrows },
-          hasHostFrames,
-        );
-      };
-      // The depth and the zoom that fits depend on each other: the lines reduce that zoom, and at a smaller zoom they
-      // need more world units, because their spacing on the screen is fixed. Two iterations approximate the result.
-      const firstEstimate = getDepthAtZoom(this.#getFitZoom(0));
-      return getDepthAtZoom(this.#getFitZoom(firstEstimate));
-    });
+    this.#faultLineDepth = $derived(this.#estimateFaultLineDepth(replicationLinks, hasHostFrames));
     const lowestNodeY = $derived(Math.max(0, ...[...this.positions.values()].map((position) => position.y)));
     this.lowerLayerTop = $derived(
       lowestNodeY + this.layout.nodeSize.height / 2 + getLayoutArcHeight(this.layout) + this.#faultLineDepth,
     );
     this.centreX = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
+    // Stage 3: how large the nodes are at the current zoom.
     this.nodeStyle = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
-    this.nodeScreenSize = $derived.by(() => {
-      // `baseForm` is the form for which the layout is spaced. Above 100 %, such a node is magnified with the canvas,
-      // so its size before magnification is the one at 100 %.
-      const isMagnified = this.nodeStyle === this.layout.baseForm && this.zoom > 1;
-      const { baseForm, nodeSize, spacePerNode } = this.layout;
-      const size = getNodeScreenSize(this.nodeStyle, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
-      // A layout can make its nodes narrower than their form usually is.
-      return this.nodeStyle === baseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
-    });
+    this.nodeScreenSize = $derived(this.#computeNodeScreenSize());
     this.contentScale = $derived(this.zoom < 1 || this.nodeStyle !== this.layout.baseForm ? 1 / this.zoom : 1);
     this.nodeWorldSize = $derived({
       width: this.nodeScreenSize.width * this.contentScale,
       height: this.nodeScreenSize.height * this.contentScale,
     });
+    // Stage 4: what is drawn between and below the nodes. Only a layout along the replication links has a
+    // `linkRouting`, and so arrows.
     this.replicationArrows = $derived(
       this.layout.linkRouting === undefined
         ? []
@@ -215,12 +188,51 @@ export class CanvasState {
   }
 
   /**
+   * Estimates the depth of the lines of faulty links. It must not depend on the current zoom or selection, because the
+   * zoom that fits everything is computed from it.
+   */
+  #estimateFaultLineDepth(replicationLinks: readonly ReplicationLink[], hasHostFrames: boolean): number {
+    const { lab, layout, positions } = this;
+    // With many faulty links, only those of the selected node are drawn, so `sampleNode` stands in for the selection.
+    const sampleNode = lab.faults.otherFaults[0]?.from ?? '';
+    const drawnFaultyLinks = selectDrawnLinks(lab.faults, layout, [sampleNode]);
+    if (drawnFaultyLinks.length === 0 || this.partitionPicture !== null || layout.baseForm === 'cell') return 0;
+    const getDepthAtZoom = (zoom: number): number => {
+      const nodeWorldSize = { width: layout.nodeSize.width, height: layout.nodeSize.height / zoom };
+      const arrows =
+        layout.linkRouting === undefined
+          ? []
+          : routeReplicationArrows(replicationLinks, positions, nodeWorldSize, layout.linkRouting);
+      return getFaultLineDepth(
+        drawnFaultyLinks,
+        { layout, positions, nodeWorldSize, contentScale: 1 / zoom, replicationArrows: arrows },
+        hasHostFrames,
+      );
+    };
+    // The depth and the zoom that fits depend on each other: the lines reduce that zoom, and at a smaller zoom they
+    // need more world units, because their spacing on the screen is fixed. Two iterations approximate the result.
+    const firstEstimate = getDepthAtZoom(this.#getFitZoom(0));
+    return getDepthAtZoom(this.#getFitZoom(firstEstimate));
+  }
+
+  #computeNodeScreenSize(): BoxSize {
+    const { baseForm, nodeSize, spacePerNode } = this.layout;
+    const isBaseForm = this.nodeStyle === baseForm;
+    // Above 100 %, a node in the base form is magnified with the canvas, so it starts from its size at 100 %.
+    const isMagnified = isBaseForm && this.zoom > 1;
+    const size = getNodeScreenSize(this.nodeStyle, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
+    // A layout can make its nodes narrower than their form usually is.
+    return isBaseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
+  }
+
+  /**
    * Positions the board. It takes the screen height that remains below the nodes, but no more than its content needs,
    * and no less than the layout has reserved.
    */
   #placeBoard(): PlacedBoard {
     const { bounds, baseForm, nodeSize, pitch, columns, rowCentresY } = this.layout;
-    // If the nodes are cards in one row, the board lists each node's objects in a stack below that node.
+    // If the nodes are cards in one row, the board lists each node's objects in a stack below that node. It is then as
+    // wide as the row, in which `pitch` is the distance between the centres of neighbours.
     const hasStacks =
       rowCentresY.length === 1 && (baseForm === 'card' || baseForm === 'small') && !this.hasCustomPositions;
     const board = buildEntityBoard(this.lab.view?.entities?.entities ?? [], [...this.positions.keys()], hasStacks);

@@ -42,28 +42,41 @@ export class LagDetector {
     const goals = new Map<string, Goal>();
     const replicas = database.replicas.map((replica): Replica => {
       const { node, index } = replica;
-      const isFollowing = hasElections(database)
-        ? replica.kind === 'voter' && replica.answers && replica.cut !== true
-        : getReplicationStatus(replica, database)?.state === 'follows';
+      // A status script can print the index -1, which is no position in the log.
       const hasValidIndex = index !== null && index >= 0;
-      if (!isFollowing || !hasValidIndex || leaderIndex === null || leaderObservedAt === null) return replica;
+      if (!isConnectedFollower(replica, database) || !hasValidIndex) return replica;
+      if (leaderIndex === null || leaderObservedAt === null) return replica;
       const previousGoal = previousGoals.get(node);
-      // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that
-      // restarts without its data counts from the beginning.
-      const keepsGoal = previousGoal !== undefined && index < previousGoal.index && previousGoal.index <= leaderIndex;
-      const goal = keepsGoal ? previousGoal : { index: leaderIndex, reportedAt: leaderObservedAt };
+      const goal = chooseGoal(index, previousGoal, { index: leaderIndex, reportedAt: leaderObservedAt });
       const isBehindGoal = index < goal.index;
+      if (isBehindGoal) goals.set(node, goal);
       const goalAgeMs = (replica.observedAt ?? 0) - goal.reportedAt;
       const isLagging = isBehindGoal && goalAgeMs >= maxLagMs;
-      if (isBehindGoal) goals.set(node, goal);
       // A follower that has reached its previous goal keeps up, although it may be behind the new one.
-      const hasReachedGoal = index >= (previousGoal ?? goal).index;
-      if (isLagging || hasReachedGoal) this.#decidedNodes.add(node);
+      const keepsUp = previousGoal === undefined ? !isBehindGoal : index >= previousGoal.index;
+      if (isLagging || keepsUp) this.#decidedNodes.add(node);
+      if (!isLagging) return replica;
       const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader}`;
-      return isLagging ? { ...replica, impaired: { cause: 'behind', message } } : replica;
+      return { ...replica, impaired: { cause: 'behind', message } };
     });
     this.#leader = leader;
     this.#goals = goals;
     return { ...database, replicas };
   }
+}
+
+/** Whether a replica should be receiving the leader's writes now. Only then does falling behind count as lag. */
+function isConnectedFollower(replica: Replica, database: DatabaseView): boolean {
+  if (!hasElections(database)) return getReplicationStatus(replica, database)?.state === 'follows';
+  // The kind `voter` excludes the leader, which has a kind of its own.
+  const isDisconnectedFromNetwork = replica.cut === true;
+  return replica.kind === 'voter' && replica.answers && !isDisconnectedFromNetwork;
+}
+
+/** Returns a follower's goal: the previous one until it is reached, and then the leader's current position. */
+function chooseGoal(followerIndex: number, previousGoal: Goal | undefined, leaderPosition: Goal): Goal {
+  if (previousGoal === undefined || followerIndex >= previousGoal.index) return leaderPosition;
+  // A primary that restarts without its data counts from the beginning, which makes the previous goal meaningless.
+  const hasLeaderGoneBack = leaderPosition.index < previousGoal.index;
+  return hasLeaderGoneBack ? leaderPosition : previousGoal;
 }

@@ -1,3 +1,4 @@
+import type { Warning } from '../../../../shared/model/warning.ts';
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
@@ -33,6 +34,27 @@ import { StatusShell } from './status-shell.ts';
  */
 const roundTimeoutMs = 300;
 
+/** A database of the recipe file, with what is kept about it between two views. */
+interface WatchedDatabase {
+  readonly database: FileDatabase;
+  readonly sources: NodeSources<StatusSource>;
+  readonly leaderlessTimer: LeaderlessTimer;
+  readonly lagDetector: LagDetector;
+}
+
+/** A database with one report for each node, and the view that follows from those reports alone. */
+interface ReportedDatabase {
+  readonly database: FileDatabase;
+  readonly leaderlessTimer: LeaderlessTimer;
+  readonly reports: readonly NodeStatusResult[];
+  readonly view: DatabaseView;
+}
+
+/** A database with its final view and its warnings. */
+interface ObservedDatabase extends Omit<ReportedDatabase, 'leaderlessTimer'> {
+  readonly warnings: readonly Warning[];
+}
+
 /**
  * Creates the observer of a recipe folder, which runs the recipe's status scripts in each node and turns their output
  * into database views and warnings.
@@ -48,7 +70,8 @@ export const createStatusObserver = (file: RecipeFile): ((context: ObserveContex
  * A report is the latest result of one source, together with the state of the database's service.
  */
 class StatusWatch implements ProductWatch {
-  readonly #databases;
+  readonly #databases: readonly WatchedDatabase[];
+  /** Adds the effects of link faults to a view, and the results of probes that connect to its servers as a client. */
   readonly #applyProbes;
   readonly #servicePoller: ServicePoller;
   readonly #causeMatcher: CauseMatcher;
@@ -83,6 +106,7 @@ class StatusWatch implements ProductWatch {
     );
   }
 
+  /** True while a warning may soon appear, because it is undecided whether a follower of any database lags. */
   get waiting(): boolean {
     return this.#databases.some(({ lagDetector }) => lagDetector.hasUndecidedNodes);
   }
@@ -101,69 +125,21 @@ class StatusWatch implements ProductWatch {
 
   getObservations(hasPersisted: HasPersisted): Observations {
     const { file, lab } = this;
-    // First build each database's view from its own reports.
-    const reportedDatabases = this.#databases.map(({ database, sources, leaderlessTimer, lagDetector }) => {
-      const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
-      const reportedView = markPossibleVoters(buildFolderDatabaseView(file, database, reports), reports, hasPersisted);
-      const view = markUnreachableVoters(lagDetector.markLaggingReplicas(reportedView), hasPersisted);
-      for (const node of lagDetector.undecidedNodes) sources.get(node)?.pollOnceMore();
-      return { database, leaderlessTimer, reports, view };
-    });
-    // Then add the effects of the databases on each other, the results of client probes, and the warnings.
-    const observedDatabases = reportedDatabases.map((reportedDatabase) => {
-      const { database, leaderlessTimer, reports } = reportedDatabase;
-      const managedView = applyManagerDependencies(reportedDatabase, reportedDatabases);
-      const hasOrNeedsNoLeader = database.leaderless || getTally(managedView).leaders.length > 0;
-      leaderlessTimer.record(hasOrNeedsNoLeader, lab.now());
-      const { since: leaderlessSince } = leaderlessTimer;
-      const { database: view, warnings: probeWarnings } = this.#applyProbes(
-        leaderlessSince === null ? managedView : { ...managedView, leaderlessSince },
-      );
-      const collectSymptom = (node: string) => this.#collectSymptom(database, node);
-      const facts = {
-        lab: lab.request.name,
-        recipeFile: file,
-        database: view,
-        reports,
-        causeMatcher: this.#causeMatcher,
-        collectSymptom,
-      };
-      return {
-        database,
-        view,
-        reports,
-        warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...probeWarnings],
-      };
-    });
+    const reportedDatabases = this.#databases.map((watched) => this.#collectReports(watched, hasPersisted));
+    const observedDatabases = reportedDatabases.map((reported) =>
+      this.#completeView(reported, reportedDatabases, hasPersisted),
+    );
+    // All databases have the same nodes.
     const nodeNames = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
     const listNodeReports = (node: string) =>
       observedDatabases.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
-    // Reports that could not tell whether the setup has finished are skipped.
-    const hasUnfinishedSetup = (node: string) =>
-      listNodeReports(node).findLast(({ hasFinishedSetup }) => hasFinishedSetup !== null)?.hasFinishedSetup === false;
-    const unfinishedNodes = new Set(shouldFormCluster(lab.request) ? nodeNames.filter(hasUnfinishedSetup) : []);
-    const listServices = (node: string) =>
-      observedDatabases.flatMap(({ database, view }) =>
-        view.replicas.some((replica) => replica.node === node && replica.answers && replica.kind !== 'none')
-          ? [database.service ?? database.id]
-          : [],
-      );
-    // If the recipe defines an upgrade, all its databases belong to one product. Otherwise they may be different
-    // products, so report only the main database's version.
-    const databasesWithVersion = observedDatabases.filter(
-      ({ database }) => file.upgrade !== null || database === getMainDatabase(file),
+    const unfinishedNodes = new Set(
+      shouldFormCluster(lab.request) ? nodeNames.filter((node) => hasUnfinishedSetup(listNodeReports(node))) : [],
     );
-    const getVersions = (node: string) =>
-      Object.fromEntries(
-        databasesWithVersion.map(({ database, reports }) => [
-          database.service ?? database.id,
-          reports.find(({ name, answers }) => name === node && answers)?.report?.version,
-        ]),
-      );
     return {
       databases: observedDatabases.map(({ view }) => view),
-      services: new Map(nodeNames.map((node) => [node, [...new Set(listServices(node))]])),
-      versions: new Map(nodeNames.map((node) => [node, getVersions(node)])),
+      services: new Map(nodeNames.map((node) => [node, [...new Set(listServices(observedDatabases, node))]])),
+      versions: new Map(nodeNames.map((node) => [node, getVersions(file, observedDatabases, node)])),
       answers: new Map(nodeNames.map((node) => [node, combineResponses(listNodeReports(node))])),
       otherMembers: observedDatabases.flatMap(({ view }) => listUnlistedMembers(view)),
       unfinishedMembers: unfinishedNodes,
@@ -171,6 +147,56 @@ class StatusWatch implements ProductWatch {
         ...listUnfinishedNodeWarnings(lab.request.name, unfinishedNodes),
         ...observedDatabases.flatMap(({ warnings }) => warnings),
       ],
+    };
+  }
+
+  /** Collects the reports of one database, and builds its view from them alone. */
+  #collectReports(
+    { database, sources, leaderlessTimer, lagDetector }: WatchedDatabase,
+    hasPersisted: HasPersisted,
+  ): ReportedDatabase {
+    const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
+    const reportedView = markPossibleVoters(
+      buildFolderDatabaseView(this.file, database, reports),
+      reports,
+      hasPersisted,
+    );
+    const view = markUnreachableVoters(lagDetector.markLaggingReplicas(reportedView), hasPersisted);
+    // It takes a second response to tell whether a follower lags, so ask for it at once.
+    for (const node of lagDetector.undecidedNodes) sources.get(node)?.pollOnceMore();
+    return { database, leaderlessTimer, reports, view };
+  }
+
+  /** Adds what a database's own reports do not show: the effects of other databases, the probes, and the warnings. */
+  #completeView(
+    reportedDatabase: ReportedDatabase,
+    allDatabases: readonly ReportedDatabase[],
+    hasPersisted: HasPersisted,
+  ): ObservedDatabase {
+    const { file, lab } = this;
+    const { database, leaderlessTimer, reports } = reportedDatabase;
+    // A failover manager can depend on another database of the lab, as Patroni does on etcd.
+    const managedView = applyManagerDependencies(reportedDatabase, allDatabases);
+    const hasOrNeedsNoLeader = database.leaderless || getTally(managedView).leaders.length > 0;
+    leaderlessTimer.record(hasOrNeedsNoLeader, lab.now());
+    const { since: leaderlessSince } = leaderlessTimer;
+    const { database: view, warnings: probeWarnings } = this.#applyProbes(
+      leaderlessSince === null ? managedView : { ...managedView, leaderlessSince },
+    );
+    const collectSymptom = (node: string) => this.#collectSymptom(database, node);
+    const facts = {
+      lab: lab.request.name,
+      recipeFile: file,
+      database: view,
+      reports,
+      causeMatcher: this.#causeMatcher,
+      collectSymptom,
+    };
+    return {
+      database,
+      view,
+      reports,
+      warnings: [...listFolderDatabaseWarnings(facts, hasPersisted), ...probeWarnings],
     };
   }
 
@@ -196,6 +222,7 @@ class StatusWatch implements ProductWatch {
         lastHealthyAt: source?.lastHealthyAt ?? null,
       }),
       isCrashing: serviceReport?.services.get(service ?? '')?.isCrashing === true,
+      // The member marker is a file that a node gets once it is set up as a member, and loses when it leaves.
       hasFinishedSetup: source?.hasMemberMarker ?? null,
       hasLedOrFollowed: source?.hasWorked === true && source.hasMemberMarker !== false,
     };
@@ -283,6 +310,35 @@ function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly strin
       return kind === 'joining' || mayBeOmitted || mayBeUnmatchedServer;
     })
     .map(({ node }) => node);
+}
+
+/** Whether a node's reports say that it is not set up as a member. Reports that could not tell are skipped. */
+function hasUnfinishedSetup(nodeReports: readonly NodeStatusResult[]): boolean {
+  return nodeReports.findLast(({ hasFinishedSetup }) => hasFinishedSetup !== null)?.hasFinishedSetup === false;
+}
+
+/** Lists the service of each database of which the node has a replica that responds. */
+function listServices(databases: readonly ObservedDatabase[], node: string): readonly string[] {
+  return databases
+    .filter(({ view }) =>
+      view.replicas.some((replica) => replica.node === node && replica.answers && replica.kind !== 'none'),
+    )
+    .map(({ database }) => database.service ?? database.id);
+}
+
+/**
+ * Returns the versions that a node reports, by service. If the recipe defines an upgrade, all its databases belong to
+ * one product. Otherwise they may be different products, so only the main database's version is returned.
+ */
+function getVersions(file: RecipeFile, databases: readonly ObservedDatabase[], node: string) {
+  return Object.fromEntries(
+    databases
+      .filter(({ database }) => file.upgrade !== null || database === getMainDatabase(file))
+      .map(({ database, reports }) => [
+        database.service ?? database.id,
+        reports.find(({ name, answers }) => name === node && answers)?.report?.version,
+      ]),
+  );
 }
 
 const hasManualFailover = ({ kind, promotedBy: failoverManager }: FileDatabase): boolean =>

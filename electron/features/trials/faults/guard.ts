@@ -17,8 +17,8 @@ export interface FaultImpact {
   /** Whether another replica of a database without elections can become its primary. */
   readonly mayPromoteStandby: (database: DatabaseView) => boolean;
   /**
-   * Set if several faults can be in place when a replica is promoted. A failover manager may then be unable to see the
-   * newest replica.
+   * Set if a promotion can happen while other faults are in place, as in an experiment. Those faults may have taken the
+   * newest replica away, so the guard then requires every replica to be up to date.
    */
   readonly followsOtherFaults?: true;
   /** Whether servers are killed, stopped or restarted. */
@@ -27,30 +27,43 @@ export interface FaultImpact {
 
 /**
  * Lists the changes that a trial's faults can cause in each database, for the guard to check: a promotion, the return
- * of the old primary (`reunite`), and the crash of a server that accepts writes.
+ * of the old primary, and the crash of a server that accepts writes.
  */
-export function listFaultChanges(
-  { view }: Pick<TrialLab, 'view'>,
-  { mayPromoteStandby: canFaultsPromote, crashesServers, ...promoteOptions }: FaultImpact,
+export function listFaultChanges({ view }: Pick<TrialLab, 'view'>, impact: FaultImpact): readonly GuardedChange[] {
+  return view.databases.flatMap((database) => [
+    ...listFailoverChanges(database, impact),
+    ...(impact.crashesServers ? listCrashChanges(database) : []),
+  ]);
+}
+
+/** Lists the promotion of a standby, if the faults can cause one, and the return of the old primary after it. */
+function listFailoverChanges(
+  database: DatabaseView,
+  { mayPromoteStandby, followsOtherFaults }: FaultImpact,
 ): readonly GuardedChange[] {
-  return view.databases.flatMap((database): readonly GuardedChange[] => {
-    const { leaders, voting } = getTally(database);
-    // In a leaderless database all members are alike, so checking one is enough.
-    const writableNodes = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
-    const canPromote = !hasElections(database) && canFaultsPromote(database);
-    // An experiment ends its faults itself, at a point where the guard can no longer refuse. So check in advance that
-    // the old primary can return and follow the node that a failover manager has promoted.
-    const hasFailoverManager = database.promotedBy !== undefined;
-    const hasConcurrentFaults = promoteOptions.followsOtherFaults === true;
-    const returningPrimaries = canPromote && hasConcurrentFaults && hasFailoverManager ? leaders : [];
-    const promotionCandidates = listFailoverReadyNodes(database);
-    const changes: GuardedChange[] = [];
-    if (canPromote) changes.push({ kind: 'promote', database, ...promoteOptions });
-    for (const node of returningPrimaries) changes.push({ kind: 'reunite', database, node, promotionCandidates });
-    if (crashesServers)
-      for (const node of writableNodes) changes.push({ kind: 'crash', database, node, restartsInOldRole: true });
-    return changes;
-  });
+  if (hasElections(database) || !mayPromoteStandby(database)) return [];
+  if (followsOtherFaults !== true) return [{ kind: 'promote', database }];
+  const promotion: GuardedChange = { kind: 'promote', database, followsOtherFaults };
+  const hasFailoverManager = database.promotedBy !== undefined;
+  if (!hasFailoverManager) return [promotion];
+  // An experiment ends its faults itself, and the failover manager then makes the old primary follow the new one
+  // without asking the guard. So that return (`reunite`) is checked in advance.
+  const promotionCandidates = listFailoverReadyNodes(database);
+  const primaryReturns = getTally(database).leaders.map((node): GuardedChange => ({
+    kind: 'reunite',
+    database,
+    node,
+    promotionCandidates,
+  }));
+  return [promotion, ...primaryReturns];
+}
+
+/** Lists a crash of each server that accepts writes, after which it restarts before another replica takes over. */
+function listCrashChanges(database: DatabaseView): readonly GuardedChange[] {
+  const { leaders, voting } = getTally(database);
+  // In a leaderless database all members are alike, so checking one is enough.
+  const writableNodes = database.traits.leaderless === true ? voting.slice(0, 1) : leaders;
+  return writableNodes.map((node) => ({ kind: 'crash', database, node, restartsInOldRole: true }));
 }
 
 /**
@@ -89,9 +102,12 @@ export async function waitUntilSafeToEndFaults(
   { deps, name, record, clients }: Trial,
   ending?: EndingFaults,
 ): Promise<void> {
+  // The trial's record lists the nodes that it may have broken, and the link faults that the lab had before the trial.
+  // `record.links` is null if the trial changes no link.
   const { nodes, links } = ending ?? { nodes: record.broken, links: 'heal' };
   const revertToLinksBeforeTrial: LinkEdit = (currentLinks) => record.links ?? currentLinks;
   const linkEdit = links === 'heal' ? revertToLinksBeforeTrial : links;
+  // These calls change nothing. Each throws while the guard would refuse that way of ending a fault.
   await clients.waiter.retry(neverCancelled, clients.scaleTimeout(failoverTimeoutMs), async () => {
     for (const action of ['start', 'resume', 'reconnect'] as const) await guardNodeReturn(deps, name, action, nodes);
     if (linkEdit !== undefined) await guardLinks(deps, name, linkEdit, `\`quorate heal ${name} --force\` in a shell`);

@@ -92,39 +92,75 @@ const startupFailedPattern = /^startup process \(PID \d+\) (exited|was terminate
 
 /**
  * Finds the log line that says why a stopped server has exited or has failed to start. Returns null if there is none,
- * as after SIGKILL. It reads the log from the oldest line, and keeps the best explanation since the last start: a
+ * as after SIGKILL. It replays the log from the oldest line, and keeps the best explanation since the last start: a
  * panic, a shutdown request, or the last fatal error before an exit.
  */
 export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
-  // The best explanation so far. A new start of the server clears it.
   let reason: LogLine | null = null;
-  // The last error of the server's own processes. It only becomes the reason if the server then exits.
+  // An error of a running server only becomes the reason if the server then exits.
   let lastError: LogLine | null = null;
+  // The lines may begin in the middle of a run, so assume that the server was ready then.
   let isRunning = true;
-  for (const { line, isSession, level, message } of parseEntries(lines)) {
-    // These two messages count even if a session logs them, because they mean that the whole server goes down.
-    if (level === 'PANIC') reason = line;
-    else if (message.includes('unexpected postmaster exit')) reason ??= line;
-    else if (isSession) continue;
-    else if (/^(starting PostgreSQL|database system is ready)/.test(message)) {
-      reason = null;
-      lastError = null;
-      isRunning = message.includes('is ready');
-    } else if (/^received \w+ shutdown request/.test(message)) reason = line;
-    else if (startupFailedPattern.test(message)) reason = lastError ?? reason ?? line;
-    else if (message === 'database system is shut down') {
-      reason ??= lastError;
-      isRunning = false;
-    } else if ((level === 'FATAL' && !harmlessFatalPattern.test(message)) || settingTooLowPattern.test(message)) {
-      lastError = line;
-      // An error before the server is ready means that its start has failed.
-      if (!isRunning) reason = line;
+  for (const entry of parseEntries(lines)) {
+    const { line, message } = entry;
+    switch (classifyEntry(entry)) {
+      case 'starting-or-ready':
+        reason = null;
+        lastError = null;
+        isRunning = message.includes('is ready');
+        break;
+      case 'panic':
+      case 'shutdown-request':
+        reason = line;
+        break;
+      case 'postmaster-exit':
+        reason ??= line;
+        break;
+      case 'error':
+        lastError = line;
+        // An error before the server is ready means that its start has failed.
+        if (!isRunning) reason = line;
+        break;
+      case 'startup-failed':
+        // This line only says that the start has failed. An earlier line may say why.
+        reason = lastError ?? reason ?? line;
+        break;
+      case 'shut-down':
+        reason ??= lastError;
+        isRunning = false;
+        break;
+      case null:
+        break;
     }
   }
-  // Prefer an error at the very end of the log: a start can fail before it logs anything else, and after a kill no line
-  // marks the end of the previous run.
+  // If the log ends with an error, that error wins. After a kill no line marks the end of the run, so the server still
+  // counts as running above, although the error is from a new start that failed before it logged anything else.
   const lastTimedLine = lines.findLast(({ untimed }) => untimed !== true);
   const endsWithError = lastError !== null && lastError.at === lastTimedLine?.at;
   const reasonLine = endsWithError ? lastError : reason;
   return reasonLine === null ? null : quoteLogLine(reasonLine);
+}
+
+type ServerEvent =
+  | 'starting-or-ready'
+  | 'panic'
+  | 'shutdown-request'
+  | 'postmaster-exit'
+  | 'error'
+  | 'startup-failed'
+  | 'shut-down';
+
+/** Returns what a log entry says about the server's start or exit, or null if it says nothing about them. */
+function classifyEntry({ isSession, level, message }: LogEntry): ServerEvent | null {
+  // These two count even if a session logs them, because they mean that the whole server goes down. The postmaster is
+  // the server's main process.
+  if (level === 'PANIC') return 'panic';
+  if (message.includes('unexpected postmaster exit')) return 'postmaster-exit';
+  if (isSession) return null;
+  if (/^(starting PostgreSQL|database system is ready)/.test(message)) return 'starting-or-ready';
+  if (/^received \w+ shutdown request/.test(message)) return 'shutdown-request';
+  if (startupFailedPattern.test(message)) return 'startup-failed';
+  if (message === 'database system is shut down') return 'shut-down';
+  const isFatal = level === 'FATAL' && !harmlessFatalPattern.test(message);
+  return isFatal || settingTooLowPattern.test(message) ? 'error' : null;
 }

@@ -52,7 +52,8 @@ export async function judgeTroubleState({ reportProgress, onJudgedMoment }: Case
     const timeoutMs = failoverTimeoutMs + durationsMs.timeToShow * lab.timeoutFactor + (staged.trouble.stableMs ?? 0);
     await lab.waitUntil(timeoutMs, () => {
       writes.sendIfDue(durationsMs.writeInterval);
-      return watcher.isConclusive();
+      const isFinal = watcher.judgeOnce();
+      return isFinal;
     });
     if (watcher.lastJudgedMoment !== null) onJudgedMoment(watcher.lastJudgedMoment);
   } finally {
@@ -75,16 +76,18 @@ export async function judgeTroubleState({ reportProgress, onJudgedMoment }: Case
   };
 }
 
-/** Repeatedly judges what a lab shows about a trouble, against what its clients experience. */
+/**
+ * Repeatedly judges what a lab shows about a trouble, against what its clients experience.
+ * The trouble is *shown* while the view has the expected warning and headline. It is *shown steadily* once that
+ * headline has also stayed the same for a while. For example, a warning appears at 10 s (`#shownAt`), and a few seconds
+ * later the headline counts as stable (`shownSteadilyAt`). The writes since 10 s are then judged.
+ */
 class TroubleWatcher {
-  /**
-   * When the trouble was first found to be shown with a headline that had been steady for a while. Null while that is
-   * not so.
-   */
+  /** Since when the trouble has been shown steadily. Null while it is not. */
   shownSteadilyAt: number | null = null;
-  /** When the view became correct, or the headline last changed, whichever is later. Null while the view is wrong. */
-  #correctSinceAt: number | null = null;
-  /** What the last call of {@link isConclusive} has judged. */
+  /** Since when the trouble has been shown with the present headline. Null while it is not shown. */
+  #shownAt: number | null = null;
+  /** The view and the writes that {@link judgeOnce} last judged, for the recording of the trouble. */
   lastJudgedMoment: JudgedMoment | null = null;
   readonly #startedAt = Date.now();
   #checks: readonly CaseCheck[] = [];
@@ -94,45 +97,59 @@ class TroubleWatcher {
     private readonly writes: ConcurrentWrites,
   ) {}
 
-  /** Returns the checks of the last call of {@link isConclusive}. */
+  /** Returns the checks of the last call of {@link judgeOnce}. */
   getChecks(): readonly CaseCheck[] {
     return this.#checks;
   }
 
   /**
-   * Judges the current view, and returns whether waiting longer would not change the result. It checks that:
+   * Judges the current view, and stores the checks. It checks that:
    * - the view shows what the trouble expects;
-   * - the trouble's invariants hold;
+   * - the trouble's invariants, which must hold all the time, do hold;
    * - the headline's colour agrees with the writes.
+   * @returns whether the result is final, so that waiting longer would not change it
    */
-  isConclusive(): boolean {
+  judgeOnce(): boolean {
     const { trouble, roleAssignment, client } = this.staged;
-    const { stableMs = 0, invariants = [], expect: expectedHeadline = null } = trouble;
-    const { lab, failoverTimeoutMs, recipe, lastFailureOutput } = client;
+    const { stableMs = 0, invariants = [] } = trouble;
+    const { lab, recipe, lastFailureOutput } = client;
     const { view } = lab;
     const now = Date.now();
     const viewChecks = judgeTroubleView(view, recipe, trouble, roleAssignment);
     const invariantChecks = judgeClaims(view, invariants, roleAssignment);
-    const isViewCorrect = getWorstCheckResult(viewChecks) === 'passed';
+    const isShown = getWorstCheckResult(viewChecks) === 'passed';
     // A trouble with `stableMs` must stay shown for that long, so a view that becomes wrong again fails at once.
-    const hasFlickered = !isViewCorrect && this.shownSteadilyAt !== null && stableMs > 0;
-    this.shownSteadilyAt = isViewCorrect && lab.isHeadlineStable ? (this.shownSteadilyAt ?? now) : null;
-    this.#correctSinceAt = isViewCorrect ? Math.max(this.#correctSinceAt ?? now, lab.lastChangeAt) : null;
-    // Once the trouble is shown steadily, judge all writes since the view became correct. Until then, judge the most
-    // recent ones.
-    const recentWritesStartAt = now - 2 * outageMs;
-    const since = this.shownSteadilyAt === null ? recentWritesStartAt : (this.#correctSinceAt ?? recentWritesStartAt);
+    const hasFlickered = !isShown && this.shownSteadilyAt !== null && stableMs > 0;
+    this.shownSteadilyAt = isShown && lab.isHeadlineStable ? (this.shownSteadilyAt ?? now) : null;
+    this.#shownAt = isShown ? Math.max(this.#shownAt ?? now, lab.lastChangeAt) : null;
+    const since = this.#chooseWriteWindowStart(now);
     const writes = { history: this.writes.history, since, now, lastFailure: lastFailureOutput };
     const colourCheck = judgeWrites(view, writes, lab.timeoutFactor);
     this.#checks = [...viewChecks, ...invariantChecks, colourCheck];
     this.lastJudgedMoment = { kind: 'staged', view, writes };
     if (hasFlickered || getWorstCheckResult(invariantChecks) === 'failed') return true;
+    if (this.#isTooEarlyToConclude(view, now)) return false;
+    const isShownLongEnough = this.shownSteadilyAt !== null && now - this.shownSteadilyAt >= stableMs;
+    return isShownLongEnough && colourCheck.result !== 'failed';
+  }
+
+  /**
+   * Returns the time from which writes are compared with the headline. Once the trouble is shown steadily, all writes
+   * under that headline count. Until then, only the most recent ones do.
+   */
+  #chooseWriteWindowStart(now: number): number {
+    const recentWritesStartAt = now - 2 * outageMs;
+    return this.shownSteadilyAt === null ? recentWritesStartAt : (this.#shownAt ?? recentWritesStartAt);
+  }
+
+  /** Whether the lab may still react to the trouble, even if all checks pass now. */
+  #isTooEarlyToConclude(view: JudgedMoment['view'], now: number): boolean {
+    const { expect: expectedHeadline = null } = this.staged.trouble;
+    const { lab, failoverTimeoutMs } = this.staged.client;
     const elapsedMs = now - this.#startedAt;
     // A lab that looks healthy may not have noticed the trouble yet.
-    if (lab.headline.healthy && elapsedMs < durationsMs.minHealthyObservation * lab.timeoutFactor) return false;
-    // If clients cannot write and the trouble expects no particular headline, keep waiting, since a failover may still
-    // end the outage.
-    if (!viewAllowsWrites(view) && expectedHeadline === null && elapsedMs < failoverTimeoutMs) return false;
-    return this.shownSteadilyAt !== null && now - this.shownSteadilyAt >= stableMs && colourCheck.result !== 'failed';
+    if (lab.headline.healthy && elapsedMs < durationsMs.minHealthyObservation * lab.timeoutFactor) return true;
+    // A failover may still end an outage. That only matters if the trouble expects no particular headline.
+    return !viewAllowsWrites(view) && expectedHeadline === null && elapsedMs < failoverTimeoutMs;
   }
 }

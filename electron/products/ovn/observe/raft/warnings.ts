@@ -57,7 +57,10 @@ export function listOvsdbWarnings(facts: OvsdbWarningFacts, hasPersisted: HasPer
   ];
 }
 
-/** Returns a warning for each server that no longer exists, but whose vote the cluster still counts. */
+/**
+ * Returns a warning for each leftover: a server that no longer exists, but whose vote the cluster still counts. Its
+ * node was either removed, or now runs a new server.
+ */
 function warnOfLeftoverVotes(
   { database, serverPaths }: OvsdbWarningFacts,
   { leader }: Quorum,
@@ -65,9 +68,11 @@ function warnOfLeftoverVotes(
 ): readonly Warning[] {
   const { id, short: databaseName } = database;
   return listLeftoverServers(database)
-    .filter(
-      (leftover) => leftover.node !== null || hasPersisted(`${id} leftover ${leftover.id}`, debounceMs.leftoverVote),
-    )
+    .filter((leftover) => {
+      // Only the vote of a removed node may be about to go, so only that case is debounced.
+      const wasNodeRemoved = leftover.node === null;
+      return !wasNodeRemoved || hasPersisted(`${id} leftover ${leftover.id}`, debounceMs.leftoverVote);
+    })
     .map((leftover) => ({
       code: 'replica/leftover',
       message: `${databaseName} still counts the vote of ${formatLeftoverName(leftover)} (${leftover.id}), so it can lose fewer nodes.`,
@@ -96,21 +101,32 @@ function warnOfKickedServers(
     node,
     database: id,
   });
+  // Besides the Northbound and the Southbound, MicroOVN has a database of its own, with the id `cluster`.
   const isMicroOvnDatabase = id === 'cluster';
   const kickedDebounceMs = isMicroOvnDatabase ? debounceMs.kickedFromMicroOvn : debounceMs.kickedFromOvn;
+  const isUnknownToLeader = ({ serverId }: Replica) =>
+    serverId !== null && !serversListedByLeader.some((server) => server.id === serverId);
   const stillVoting = replicas
-    .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
-    .filter(({ connected, serverId }) => connected === false && serverId !== null)
-    .filter(({ serverId }) => !serversListedByLeader.some((server) => server.id === serverId))
+    .filter((replica) => isVoterWithoutMajority(replica) && isUnknownToLeader(replica))
     .filter(({ node }) => hasPersisted(`${id} kicked ${node}`, kickedDebounceMs))
     .map(({ node }) => buildWarning(node, 'its server still runs with the old database and keeps asking for votes'));
-  const hasClosedDatabase = ({ kind, answers, status }: Replica) => kind === 'none' && answers && status !== null;
+
   const partlyRemoved = replicas
     .filter((replica) => hasClosedDatabase(replica) && isMember?.(replica.node))
     // A removal takes a node out of one database after the other. So mark the warning as `unfinished`, which hides it
     // while the cluster is being formed.
     .map(({ node }) => ({ ...buildWarning(node, 'not from the other databases'), unfinished: true as const }));
   return [...stillVoting, ...partlyRemoved];
+}
+
+/** Whether a server counts itself as an established voter, but reports that it is not `connected` to a majority. */
+function isVoterWithoutMajority({ answers, votes, kind, connected }: Replica): boolean {
+  return answers && votes === true && kind !== 'joining' && connected === false;
+}
+
+/** Whether a server responds and still reports a status for the database, but has no replica of it (kind `none`). */
+function hasClosedDatabase({ kind, answers, status }: Replica): boolean {
+  return kind === 'none' && answers && status !== null;
 }
 
 /** Returns a warning for each voter that persistently cannot connect to another voter. */
@@ -150,24 +166,29 @@ function warnOfLostQuorum(database: DatabaseView, quorum: Quorum): readonly Warn
   const { id, short: databaseName } = database;
   const verb = respondingCount === 1 ? 'responds' : 'respond';
   const fix = describeMissingVoterRepairs(database, quorum);
-  // A growing cluster can briefly seem to lack a quorum: the leader counts a new server a moment before that server has
-  // joined, or has responded to Quorate.
-  const isNew = (node: string) =>
-    database.replicas.some((replica) => {
-      const hasNeverResponded = replica.kind === 'unknown' && replica.observedAt === null;
-      return replica.node === node && (['joining', 'none'].includes(replica.kind) || hasNeverResponded);
-    });
-  const isGrowing =
-    quorum.leader !== null && quorum.members.every((node) => quorum.voting.includes(node) || isNew(node));
+
   return [
     {
       code: 'database/no-quorum',
       message: `${databaseName} has no quorum. ${respondingCount} of ${voters} ${verb}, ${needed} are needed. Writes fail; existing network flows keep working.`,
       ...(fix === '' ? {} : { fix }),
-      ...(isGrowing ? { unfinished: true } : {}),
+      ...(isClusterGrowing(database, quorum) ? { unfinished: true } : {}),
       database: id,
     },
   ];
+}
+
+/**
+ * Whether the cluster has a leader, and all members that do not vote are new. Such a cluster can briefly seem to lack a
+ * quorum: the leader counts a new server a moment before that server has joined, or has responded to Quorate.
+ */
+function isClusterGrowing({ replicas }: DatabaseView, { leader, members, voting }: Quorum): boolean {
+  const isNew = ({ kind, observedAt }: Replica) => {
+    const hasNeverResponded = kind === 'unknown' && observedAt === null;
+    return kind === 'joining' || kind === 'none' || hasNeverResponded;
+  };
+  const newNodes = replicas.filter(isNew).map(({ node }) => node);
+  return leader !== null && members.every((node) => voting.includes(node) || newNodes.includes(node));
 }
 
 function warnOfEvenVoterCount(

@@ -37,6 +37,15 @@ const compareDelayMs = 150;
 /** The shorter delay before the first comparison, for which a caller may be waiting. */
 const firstCompareDelayMs = 10;
 
+const unknownLag = { rowsBehind: null, overdueRows: 0, hasRecentDifferences: false };
+
+/** Whether a backup does not replicate. One that is merely behind still does, and the active server need not. */
+const hasBrokenReplication = (view: DatabaseView): boolean =>
+  view.replicas.some((replica) => {
+    const state = getReplicationStatus(replica, view)?.state;
+    return state !== undefined && state !== 'follows' && state !== 'behind';
+  });
+
 /**
  * Observes one active-backup database (replicated by `--sync-from`) across all nodes: which server is active, which
  * upstream server each backup replicates from, and how far it is behind.
@@ -46,7 +55,11 @@ const firstCompareDelayMs = 10;
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
   readonly #rowSources: NodeSources<SyncRows & { readonly asking: boolean }>;
-  /** For each backup: by how many `rows` it is behind, and how many of these have been `lagging` for too long. */
+  /**
+   * The lag of each node's replica. `rowsBehind` counts the rows that differ from the upstream server's, and is null
+   * unless the replica is a backup that could be compared. `overdueRows` counts those that have differed for so long
+   * that the backup is impaired.
+   */
   readonly #lagByNode = new Map<string, { readonly meter: RowLagMeter; rows: number | null; lagging: number }>();
   readonly #failedWriteDetectors = new Map<string, FailedWriteDetector>();
   readonly #leaderlessTimer = new LeaderlessTimer();
@@ -76,7 +89,8 @@ export class SyncWatch {
       return source;
     });
     this.#rowSources = new NodeSources((node) =>
-      // `NodeSources` requires the field `asking`. Nobody waits for the first rows through it, so it is always false.
+      // `NodeSources` requires the field `asking`, so that callers can wait for a source's first response. Here they
+      // use `areAllBackupsCompared` instead, so it is always false.
       Object.assign(
         new SyncRows({
           sockets: sockets(node.id),
@@ -133,6 +147,7 @@ export class SyncWatch {
 
   /** Whether every backup that follows its upstream server has been compared with it at least once. */
   get areAllBackupsCompared(): boolean {
+    // `sync.behind` is the backup's lag in rows, which is null until the first comparison.
     const awaitsComparison = (replica: Replica) =>
       getReplicationStatus(replica, this.getView())?.state === 'follows' && replica.sync?.behind === null;
     return !this.getView().replicas.some(awaitsComparison);
@@ -188,12 +203,7 @@ export class SyncWatch {
     const previousLeaderlessSince = this.#leaderlessTimer.since;
     this.#leaderlessTimer.record(quorum.leaders.length > 0, this.options.now());
     if (previousLeaderlessSince !== this.#leaderlessTimer.since) this.#view = null;
-    const view = this.getView();
-    // A replica without a replication status, such as the active one, has no problem either.
-    const isReplicationFine = (replica: Replica) =>
-      ['follows', 'behind', undefined].includes(getReplicationStatus(replica, view)?.state);
-    const hasProblem =
-      quorum.state === 'no-leader' || quorum.state === 'split' || !view.replicas.every(isReplicationFine);
+    const hasProblem = quorum.state === 'no-leader' || quorum.state === 'split' || hasBrokenReplication(this.getView());
     if (hasProblem === this.#hasProblem) {
       // Apply the current interval to sources that are new.
       this.#setPollInterval(this.#pollIntervalMs);
@@ -223,33 +233,40 @@ export class SyncWatch {
     });
   }
 
-  /**
-   * Measures how far each backup is behind its upstream server. If the backup replicates from a virtual address, the
-   * only active server is taken as its upstream.
-   */
+  /** Measures how far each backup is behind its upstream server, and reports a change if any lag has changed. */
   #measureLags(): void {
     const { replicas } = this.getView();
     const { leader } = getQuorum(this.getView());
     let hasLagChanged = false;
     let needsRecheck = false;
-    for (const { node, sync } of replicas) {
-      const lagState = this.#lagByNode.get(node) ?? { meter: new RowLagMeter(), rows: null, lagging: 0 };
-      this.#lagByNode.set(node, lagState);
-      const upstreamNode = sync === undefined ? null : (sync.node ?? leader);
-      const upstreamRows = upstreamNode === null ? null : this.#getRows(upstreamNode);
-      const replicaRows = this.#getRows(node);
-      const lag =
-        upstreamRows === null || replicaRows === null || sync === undefined
-          ? { rowsBehind: null, overdueRows: 0, hasRecentDifferences: false }
-          : lagState.meter.measure(upstreamRows, replicaRows, sync.exclude, this.options.now());
+    for (const replica of replicas) {
+      const lagState = this.#lagByNode.get(replica.node) ?? { meter: new RowLagMeter(), rows: null, lagging: 0 };
+      this.#lagByNode.set(replica.node, lagState);
+      const lag = this.#measureLag(replica, leader, lagState.meter) ?? unknownLag;
       hasLagChanged ||= lag.rowsBehind !== lagState.rows || lag.overdueRows !== lagState.lagging;
-      // Some rows have only just begun to differ.
+      // Rows that have only just begun to differ may become overdue without any further event, so compare again.
       needsRecheck ||= lag.hasRecentDifferences;
       lagState.rows = lag.rowsBehind;
       lagState.lagging = lag.overdueRows;
     }
     if (needsRecheck) this.#scheduleComparison(compareDelayMs);
     if (hasLagChanged) this.#handleChange('facts');
+  }
+
+  /** Compares a backup with its upstream server. Returns null for any other replica, or while rows are unknown. */
+  #measureLag(
+    { node, sync }: Replica,
+    activeNode: string | null,
+    meter: RowLagMeter,
+  ): ReturnType<RowLagMeter['measure']> | null {
+    // `sync` describes what a backup replicates: from which node, and without which tables.
+    if (sync === undefined) return null;
+    // It names no node if the backup replicates from a virtual address, which leads to the active server.
+    const upstreamNode = sync.node ?? activeNode;
+    const upstreamRows = upstreamNode === null ? null : this.#getRows(upstreamNode);
+    const replicaRows = this.#getRows(node);
+    if (upstreamRows === null || replicaRows === null) return null;
+    return meter.measure(upstreamRows, replicaRows, sync.exclude, this.options.now());
   }
 
   /**

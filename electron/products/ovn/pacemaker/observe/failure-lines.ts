@@ -9,8 +9,8 @@ import { getFailedResourceId, type FailedResourceAction } from './crm-mon.ts';
 /** The timeout of a search in a log. */
 const searchTimeoutMs = 10_000;
 
-/** Stands for a log line whose search has not finished. */
-const searching = undefined;
+/** The line that reports a failure, null if none was found, or `searching` until the search has finished. */
+type SearchResult = Quote | null | 'searching';
 
 /**
  * Finds the line in Pacemaker's log for each failed resource action, for warnings to quote. The whole log is searched
@@ -18,14 +18,15 @@ const searching = undefined;
  * output is not quoted, because OVN's resource agent also prints errors when it succeeds.
  */
 export class FailureLines implements ObserverPart {
-  /** By failure key: the log line, null if the log has none, or `searching`. */
-  #linesByFailure = new Map<string, Quote | null | typeof searching>();
+  /** The result for each current failure, by {@link getFailureKey}. */
+  #linesByFailure = new Map<string, SearchResult>();
   readonly #abortOnClose = new AbortController();
 
   constructor(private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'now' | 'reportChange'>) {}
 
+  /** Tells the observer that a warning may still get its quote. */
   get waiting(): boolean {
-    return [...this.#linesByFailure.values()].includes(searching);
+    return [...this.#linesByFailure.values()].includes('searching');
   }
 
   /**
@@ -34,16 +35,20 @@ export class FailureLines implements ObserverPart {
    */
   setFailures(failures: readonly FailedResourceAction[]): void {
     const previousLines = this.#linesByFailure;
-    this.#linesByFailure = new Map(
-      failures.map((failure) => [getFailureKey(failure), previousLines.get(getFailureKey(failure))]),
-    );
+    this.#linesByFailure = new Map();
+    for (const key of failures.map(getFailureKey)) {
+      const previousResult = previousLines.get(key);
+      this.#linesByFailure.set(key, previousResult === undefined ? 'searching' : previousResult);
+    }
     const newFailures = failures.filter((failure) => !previousLines.has(getFailureKey(failure)));
     for (const failure of newFailures) void this.#search(failure);
   }
 
   /** Returns the log line of a failure, or null if it is not known. */
-  readonly findLine = (failure: FailedResourceAction): Quote | null =>
-    this.#linesByFailure.get(getFailureKey(failure)) ?? null;
+  readonly findLine = (failure: FailedResourceAction): Quote | null => {
+    const result = this.#linesByFailure.get(getFailureKey(failure)) ?? null;
+    return result === 'searching' ? null : result;
+  };
 
   close(): void {
     this.#abortOnClose.abort();
