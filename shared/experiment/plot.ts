@@ -86,34 +86,9 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
   const [left, right] = [sizesPx.left, width - sizesPx.right];
   const endMs = Math.max(view.duration, minDurationMs);
   const toX = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
-  const toSpan = (from: number, to: number) => ({ x: toX(from), width: Math.max(1, roundPixels(toX(to) - toX(from))) });
-  // The titles of the faults are stacked in rows above the lanes. This is the x at which each row's last title ends.
-  const titleRowEndXs: number[] = [];
-  const [titleIndentPx, titleGapPx, titleBaselinePx] = [4, 8, 13];
-  // Faults that began after the last write are not drawn.
-  const drawnFaults = view.faults.filter(({ from }) => from <= view.duration);
-  const faults = drawnFaults.map(({ kind, title, from, inPlace: injectedAt, to }) => {
-    const titleWidth = title.length * characterWidthPx;
-    const titleX = Math.max(0, Math.min(toX(from) + titleIndentPx, width - titleWidth));
-    // Put each title into the first row in which it does not overlap another title, or else into a new row.
-    const freeRow = titleRowEndXs.findIndex((rowEnd) => rowEnd + titleGapPx <= titleX);
-    const row = freeRow < 0 ? titleRowEndXs.length : freeRow;
-    titleRowEndXs[row] = titleX + titleWidth;
-    const y = row * sizesPx.fault;
-    const faultEnd = to ?? view.duration;
-    // An action counts as in effect from its start, and any other fault once its last command has returned.
-    const certainFrom = kind === 'action' ? from : Math.min(injectedAt ?? faultEnd, faultEnd);
-    const certain = toSpan(certainFrom, faultEnd);
-    return {
-      ...toSpan(from, faultEnd),
-      certainSpan: certain,
-      kind,
-      title,
-      y,
-      label: { x: roundPixels(titleX), y: y + titleBaselinePx },
-    };
-  });
-  const top = titleRowEndXs.length * sizesPx.fault;
+  // From top to bottom: the rows with the titles of the faults, the lanes, and the time axis.
+  const { faults, titleRowCount } = layOutFaults(view, width, toX);
+  const top = titleRowCount * sizesPx.fault;
   const laneHeight = sizesPx.head + sizesPx.dotArea + sizesPx.stale + sizesPx.gap;
   const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * laneHeight, toX));
   const bottom = top + lanes.length * laneHeight;
@@ -124,8 +99,57 @@ export function layOutPlot(view: PlottedExperiment, width: number, minDurationMs
     y: bottom + 17,
     label: `${(index * tickIntervalMs) / 1000} s`,
   }));
-  const gaps = view.gaps.map(({ from, to }) => toSpan(from, to));
+  const gaps = view.gaps.map(({ from, to }) => toSpan(from, to, toX));
   return { width, height: bottom + sizesPx.timeAxis, left, right, top, bottom, lanes, faults, gaps, ticks };
+}
+
+/** Lays out the faults. Each title goes into the first row in which it overlaps no other, or else into a new row. */
+function layOutFaults(
+  view: PlottedExperiment,
+  plotWidth: number,
+  toX: (ms: number) => number,
+): { readonly faults: ExperimentPlot['faults']; readonly titleRowCount: number } {
+  const [titleIndentPx, titleGapPx, titleBaselinePx] = [4, 8, 13];
+  /** For each row, the x at which its last title ends. */
+  const rowEndXs: number[] = [];
+  /** Reserves the space for a title, and returns the y of its row. */
+  const reserveTitleSpace = (x: number, width: number) => {
+    const freeRow = rowEndXs.findIndex((rowEnd) => rowEnd + titleGapPx <= x);
+    const row = freeRow < 0 ? rowEndXs.length : freeRow;
+    rowEndXs[row] = x + width;
+    return row * sizesPx.fault;
+  };
+  // Faults that began after the last write are not drawn.
+  const drawnFaults = view.faults.filter(({ from }) => from <= view.duration);
+  const faults = drawnFaults.map((fault) => {
+    const { kind, title, from } = fault;
+    const titleWidth = title.length * characterWidthPx;
+    const titleX = Math.max(0, Math.min(toX(from) + titleIndentPx, plotWidth - titleWidth));
+    const y = reserveTitleSpace(titleX, titleWidth);
+    const endMs = fault.to ?? view.duration;
+    return {
+      ...toSpan(from, endMs, toX),
+      certainSpan: toSpan(getCertainStartMs(fault, endMs), endMs, toX),
+      kind,
+      title,
+      y,
+      label: { x: roundPixels(titleX), y: y + titleBaselinePx },
+    };
+  });
+  return { faults, titleRowCount: rowEndXs.length };
+}
+
+/**
+ * Returns from when a fault was certainly in effect. An action of the recipe, such as a promotion, counts from its
+ * start. Any other fault counts from when its last command returned (`inPlace`, which is null until then).
+ */
+function getCertainStartMs({ kind, from, inPlace }: FaultSpan, endMs: number): number {
+  return kind === 'action' ? from : Math.min(inPlace ?? endMs, endMs);
+}
+
+/** Converts a period to a span that is at least one pixel wide. */
+function toSpan(fromMs: number, toMs: number, toX: (ms: number) => number): HorizontalSpan {
+  return { x: toX(fromMs), width: Math.max(1, roundPixels(toX(toMs) - toX(fromMs))) };
 }
 
 /** Lays out the lane of the client on `node`. */

@@ -17,14 +17,18 @@ const concealedVerdict: Verdict = {
 };
 
 /**
- * Computes a lab's verdict (its headline): why clients cannot write now, or else which nodes the lab can lose. A
- * verdict's `mark` is its status icon, where `run` means in progress, and `todo` means not known.
+ * Computes a lab's verdict (its headline). If something keeps clients from writing now (an *obstacle*), the verdict
+ * says why. Otherwise it says which nodes the lab can lose (`expendable`), and how many at once (`margin`). A
+ * challenge, a snapshot or unfinished checks replace that text.
+ *
+ * A verdict's `mark` is its status icon, where `run` means in progress, and `todo` means not known. Its `databaseCells`
+ * are the summaries of the databases in the strip.
  */
 export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;
   const { saving: snapshotPause, unsettled: hasPendingChecks } = lab;
   if (snapshotPause !== undefined) return getSnapshotVerdict(lab, snapshotPause, now);
-  // A verdict is also computed while a run changes the lab. Databases that have not formed yet then do not count as
+  // The state `forming` means that any run is changing the lab. Databases that have not formed yet then do not count as
   // failed.
   const isChanging = lab.state === 'forming';
   const unformedDatabases = isChanging ? lab.databases.filter(isUnformed) : [];
@@ -54,7 +58,9 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
       expendable: [],
       margin: 0,
     };
+  // During a run, what is not known yet is shown as in progress.
   if (isChanging) return { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark };
+  // Votes do not reveal an interrupted deploy, or a cluster that the user is still forming by hand.
   return adjustForLabState(lab, verdict);
 }
 
@@ -78,13 +84,20 @@ export function getVerdictSeverity({ mark, background }: Pick<Verdict, 'mark' | 
   return background === 'none' && mark === 'warn' ? 'warn' : background;
 }
 
-/** Whether a database has never had a leader or an active replica, or clients could never write to it. */
+/**
+ * Whether a database has never worked yet: it has no replicas, clients could never write to it, or nothing shows that
+ * it has ever had a leader.
+ */
 function isUnformed(database: DatabaseView): boolean {
+  // An outage is `initial` while a run is still setting up what clients connect to, e.g. a virtual IP address.
   const wasNeverWritable = database.outage?.initial === true;
   if (hasNoReplicas(database) || wasNeverWritable) return true;
   const { state, leaders, voters: voterCount } = getTally(database);
-  // In a database that starts with one voter, a second voter proves that there was a leader, even if none was observed.
-  const hasGrown = voterCount > 1 && database.traits.startsWithAllVoters !== true;
+  const isKnownToBeLeaderless = state !== 'unknown' && state !== 'quorum' && leaders.length === 0;
+  // `leaderlessSince` is only set once an observed leader has disappeared.
   const hasLostLeader = database.leaderlessSince !== undefined;
-  return state !== 'unknown' && state !== 'quorum' && leaders.length === 0 && !hasLostLeader && !hasGrown;
+  // In a database that starts with one voter, only a leader can add more. So a second voter proves that there was a
+  // leader, even if none was observed.
+  const hasGrown = voterCount > 1 && database.traits.startsWithAllVoters !== true;
+  return isKnownToBeLeaderless && !hasLostLeader && !hasGrown;
 }

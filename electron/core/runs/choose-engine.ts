@@ -15,11 +15,10 @@ export interface PlannedLab {
 }
 
 /**
- * Chooses the engine for a new lab: the engine that the request names, otherwise the default engine. An obstacle is a
- * feature that the deploy needs and the engine does not support. If the default engine has an obstacle, the first
- * alternative container engine without one is chosen.
- * @throws LabError 'engine/refused', with the fix, if a problem that `quorate doctor` reports would make this deploy
- *   fail; 'input/*' | 'engine/*'
+ * Chooses the engine for a new lab: the engine that the request names, otherwise the default engine. An *obstacle* is a
+ * feature that the deploy needs and the engine does not support, as `quorate doctor` reports it. If the default engine
+ * has an obstacle, the first other local container engine without one is chosen, e.g. Docker instead of Podman.
+ * @throws LabError 'engine/refused', with the fix, if an obstacle remains; 'input/*' | 'engine/*'
  */
 export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<Engine> {
   const { on: requestedTarget, vm: wantsVirtualMachines } = lab.request;
@@ -27,12 +26,13 @@ export async function chooseEngine(engines: Engines, lab: PlannedLab): Promise<E
   if (wantsVirtualMachines) await engine.nodes.checkVmSupport?.();
   const obstacle = await findCurrentObstacle(engines, engine, lab);
   if (obstacle === undefined) return engine;
-  // Only the default engine may be substituted. `dockerFix` says how to make Docker usable, or is null if that is not
-  // possible.
-  const { respondingEngines: otherEngines, dockerFix } =
-    requestedTarget === undefined ? await engines.findAlternatives() : { respondingEngines: [], dockerFix: null };
-  for (const otherEngine of otherEngines)
+  // An engine that the user has named is never replaced.
+  if (requestedTarget !== undefined) throw createUnsupportedError(obstacle);
+  const { respondingEngines, dockerFix } = await engines.findAlternatives();
+  for (const otherEngine of respondingEngines)
     if ((await findCurrentObstacle(engines, otherEngine, lab)) === undefined) return otherEngine;
+  // No engine will do. If the default is Podman, and Docker is installed but unusable, `dockerFix` says how to make
+  // Docker usable.
   const refusal = createUnsupportedError(obstacle);
   if (dockerFix === null) throw refusal;
   const fix =
@@ -75,16 +75,22 @@ async function findObstacle(
   if (supportsEverything) return undefined;
   const steps = await lab.planDeploySteps();
   const obstacle = findUnsupportedFeature(engine, listRequiredAbilities(steps, lab.formsCluster));
-  if (obstacle !== undefined || downloadObstacle === undefined) return obstacle;
+  if (obstacle !== undefined) return obstacle;
+  if (downloadObstacle === undefined) return undefined;
   // Being unable to download matters only if an image still has to be built.
+  return (await needsImageBuild(steps, engine, imageBuilder)) ? downloadObstacle : undefined;
+}
+
+/** Whether the steps need an image that neither the lab's engine nor the engine that builds images has yet. */
+async function needsImageBuild(steps: readonly Step[], engine: Engine, imageBuilder: Engine): Promise<boolean> {
   for (const step of steps)
     if (
       step.kind === 'image' &&
       !(await imageBuilder.images.exists(step.tag)) &&
       !(await engine.images.exists(step.tag))
     )
-      return downloadObstacle;
-  return undefined;
+      return true;
+  return false;
 }
 
 /**

@@ -9,11 +9,13 @@ import { refuseSecondCluster } from './recovery/retained-nodes.ts';
 
 /**
  * Checks for data loss before nodes return, i.e. are started, restarted, resumed or reconnected:
- * 1. Find the nodes that the action really brings back, and refuse if they would form a second cluster.
- * 2. Check whether, in this product, a returning node can lose writes at all.
+ * 1. Find the nodes that the action really brings back. Refuse if a quorum recovery has gone on without them, since
+ *    they would form a second cluster.
+ * 2. Check whether, in this product, a returning node can lose writes at all. The recipe's *comparer*, with which the
+ *    guard compares replicas, shows that: it only has the method for a risk if the product has that risk.
  * 3. Only if so, inspect the lab and run the guard, because the inspection takes longer than the start itself.
  * @param nodeNames the nodes to act on; by default all nodes of the lab
- * @param isImplied whether the start is part of another command rather than requested directly
+ * @param isImplied whether the start is a side effect of another command, rather than requested directly
  * @throws LabError 'input/invalid' if a replica with less data would become the replication source of the others
  */
 export async function guardNodeReturn(
@@ -41,9 +43,13 @@ export async function guardNodeReturn(
   );
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
-  // The recipe's replica comparer only has each of these optional members if the product has the corresponding risk.
+  // Risk 1: a failover manager, such as Patroni, promotes the returning node before it has caught up.
   const mayPromoteStaleNode = comparer.findTakeoverLoss !== undefined || comparer.explainPendingFailover !== undefined;
+  // Risk 2: the recipe does not say whether a server keeps its writes over a restart. This only counts if the user has
+  // not asked for the start.
   const isImpliedWithUnknownDisk = isImplied && comparer.isPersistenceUnknown === true;
+  // Risk 3: a server starts empty, or a restart drops what it only has in memory. This cannot happen to a node that is
+  // only resumed or reconnected.
   const mayStartWithoutData =
     comparer.explainEmptyStart !== undefined || (action === 'restart' && comparer.findUnsavedData !== undefined);
   const canLoseWrites = ({ keepsMemory }: (typeof returningNodes)[number]) =>
@@ -69,10 +75,12 @@ export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readon
   const resources = await deps.labs.requireResources(lab);
   const comparer = await findReplicaComparer(deps, lab, resources);
   if (comparer === null) return;
-  // Not every engine can read the state of a failover manager from a stopped virtual machine, so check now whether the
-  // next start would be safe.
+  // `findTakeoverLoss` exists if a failover manager may promote a stale node when the nodes start again. Not every
+  // engine can read that manager's state from a stopped virtual machine, so check now whether the next start would be
+  // safe.
   const checksNextStart =
     comparer.findTakeoverLoss !== undefined && usesVirtualMachines(readRequestOrGuess(lab, resources));
+  // These methods exist if a server can start empty, or can have data that it has not saved.
   const mayHaveMemoryOnlyData = comparer.explainEmptyStart !== undefined || comparer.findUnsavedData !== undefined;
   if (!checksNextStart && !mayHaveMemoryOnlyData) return;
   const stoppingNodes = resources.nodes
@@ -88,8 +96,8 @@ export async function guardStop(deps: GuardDeps, lab: string, nodeNames?: readon
         const stopsPrimary = database.replicas.some(
           ({ node, leads, answers }) => answers && leads && stoppingNodes.includes(node),
         );
-        // At the next start, the failover manager can reach the unresponsive replicas again. The change `reunite`
-        // checks that.
+        // At the next start, the failover manager can reach the replicas that do not respond now, and may promote one
+        // although it has missed writes. The change `reunite` has the guard check what that would lose.
         const unresponsive = checksNextStart && stopsPrimary ? database.replicas.filter(({ answers }) => !answers) : [];
         return [
           { kind: 'stop', database, nodes: stoppingNodes },

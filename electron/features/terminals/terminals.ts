@@ -213,15 +213,16 @@ export class Terminals {
     const { nodes, listingErrors } = await this.#engine.list(terminal.lab);
     const node = nodes.find((candidate) => candidate.node === terminal.node);
     const isGone = node === undefined && listingErrors.length === 0 && !this.#labsBeingReplaced.has(terminal.lab);
-    // `since` is when the node last changed its state, so it differs after a restart.
-    const hasKeptRunning = node?.state === 'running' && node.since === nodeStartedAt;
-    const wasExitedByUser = hasKeptRunning && !deadNodeExitCodes.includes(exitCode);
+    // `since` is when the node last changed its state, so it differs after a restart. The listing can be out of date:
+    // an engine lists a dead node as running until it has cleaned up.
+    const seemsToHaveKeptRunning = node?.state === 'running' && node.since === nodeStartedAt;
+    const wasExitedByUser = seemsToHaveKeptRunning && !deadNodeExitCodes.includes(exitCode);
     if (isGone || wasExitedByUser) return terminal.close(noError);
     terminal.waitForNode();
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
-    // Check that the node responds: an engine lists a dead node as running until it has cleaned up, and would print its
-    // own error in place of a shell.
-    if (hasKeptRunning && !(await this.#isNodeResponding(node.id))) return;
+    // The node may have restarted already, so try a new shell at once. But if it only seems to have kept running, check
+    // first that it responds, because the engine would otherwise print its own error in place of a shell.
+    if (seemsToHaveKeptRunning && !(await this.#isNodeResponding(node.id))) return;
     await this.#restartShell(terminal);
   }
 

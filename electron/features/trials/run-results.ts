@@ -29,32 +29,23 @@ export class RunResults {
       this.#enqueueWrite(() => this.results.recordDeploy(initialView.lab, initialView.startedAt));
     const hasResult = getRunResultRef(initialView) !== null;
     if (!hasResult) return;
-    // If the drill's fault was injected before this run, the run only repairs the node that the drill left broken.
-    const faultInjectedAt = initialView.drill?.at;
-    const isRepair = faultInjectedAt != null;
+    // A drill can leave its node broken, and a later run can repair it. Such a run carries the drill's view, so it is
+    // recognised by already having the time of the fault (`at`) when it starts.
+    const isRepair = initialView.drill?.at != null;
     const process = thisProcess();
     let listedResultId: string | null = null;
     const onView = (view: RunView) => {
       const resultRef = getRunResultRef(view);
       if (resultRef === null || !this.#listenerByRun.has(run)) return;
-      const { id, lab, startedAt, title, error, endedAt } = view;
-      const unfinishedEntry = {
-        run: id,
-        result: resultRef.id,
-        of: resultRef.kind,
-        lab,
-        at: startedAt,
-        title,
-        cause: error?.message ?? null,
-        process,
-      };
-      if (endedAt !== null) {
+      const unfinishedEntry = buildUnfinishedEntry(view, resultRef, process);
+      if (view.endedAt !== null) {
         this.#listenerByRun.delete(run);
         this.#enqueueWrite(() =>
           isRepair ? this.#addRepair(view, resultRef) : this.#recordEnd(view, unfinishedEntry),
         );
       } else if (!isRepair && listedResultId !== resultRef.id) {
-        // List the run as unfinished, once for each result.
+        // List the run as unfinished, and again when its result id changes: a drill or proof uses the run's id until it
+        // has the timestamp from which its own id is built.
         listedResultId = resultRef.id;
         this.#enqueueWrite(() => this.results.unfinishedRuns.add({ ...unfinishedEntry, state: 'running' }));
       }
@@ -84,7 +75,7 @@ export class RunResults {
   }
 
   /** Appends the steps of a later repair run to the report of its drill. */
-  async #addRepair(view: RunView, { kind, id }: { readonly kind: TrialKind; readonly id: string }): Promise<void> {
+  async #addRepair(view: RunView, { kind, id }: ResultRef): Promise<void> {
     const drillSteps = (await this.results.readReport(kind, id))?.steps ?? [];
     await this.results.storeReport(kind, id, {
       ...pickDrillAndProof(view),
@@ -98,6 +89,30 @@ export class RunResults {
       .then(work)
       .catch((error: unknown) => this.results.reportStoreFailure(error));
   }
+}
+
+/** Identifies the stored result of a drill, proof or experiment. */
+interface ResultRef {
+  readonly kind: TrialKind;
+  readonly id: string;
+}
+
+/** @param process the process that executes the run */
+function buildUnfinishedEntry(
+  { id, lab, startedAt, title, error }: RunView,
+  resultRef: ResultRef,
+  process: ReturnType<typeof thisProcess>,
+): Omit<UnfinishedRun, 'state'> {
+  return {
+    run: id,
+    result: resultRef.id,
+    of: resultRef.kind,
+    lab,
+    at: startedAt,
+    title,
+    cause: error?.message ?? null,
+    process,
+  };
 }
 
 const pickDrillAndProof = ({ drill, proof }: RunView) => ({ ...(drill && { drill }), ...(proof && { proof }) });

@@ -21,10 +21,13 @@
   import WarningText from './warning-text.svelte';
 
   /**
-   * The panel beside the canvas that explains an incident. Its upper part has the sections "What happened" (a
-   * timeline), "Why" and "At risk". Its lower part has the recommended repair, the other safe repairs, the risky
-   * repairs, which can lose data, and further effects.
-   * Causes and effects are warnings: a cause describes a fault itself, and an effect follows from the faults.
+   * The panel beside the canvas that explains an incident. Its upper part has the sections "What happened" (a timeline
+   * that ends with the headline), "Why" and "At risk". Its lower part has the recommended repair, the other safe
+   * repairs, the risky repairs, which can lose data, and further effects.
+   *
+   * It shows two kinds of warning. A *cause* describes a fault itself, e.g. a full disk. An *effect* follows from the
+   * faults, e.g. a lost quorum. "Why" shows the causes. If there are none, as after a kill or a cut, one effect stands
+   * in for them.
    */
   interface Props {
     incident: IncidentCardModel;
@@ -35,33 +38,31 @@
   const incidentState = getIncident();
   const words = labWords.incident;
   const keepWriting = getWriting();
-  const { faults, verdict, riskyRepairs: risky } = $derived(incident);
+  const { faults, verdict, riskyRepairs } = $derived(incident);
+  /** The warnings that the faults explain. */
+  const effects = $derived(incident.explainedWarnings);
   const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
   const isShowingPresent = $derived(lab.pastViews.shownTime === null);
   const atRiskLines = $derived(buildRiskLines(incident.risks, isShowingPresent ? keepWriting.liveStatus : null));
   const [recommendedRepair, ...otherRepairs] = $derived(incident.safeRepairs);
   /** The commands that already have a button in the card. The id of a repair is its command. */
-  const commandsWithButton = $derived([...incident.safeRepairs, ...risky].map(({ id }) => id));
+  const commandsWithButton = $derived([...incident.safeRepairs, ...riskyRepairs].map(({ id }) => id));
   /** The causes of all faults except link faults, for which "Why" shows only `linkFaultQuote`. */
   const causes = $derived(faults.flatMap((fault) => (fault.kind === 'links' ? [] : fault.warnings)));
   /**
-   * The effect to show under "Why" if no fault has a cause, as with a kill or a cut. An effect that quotes the
-   * product's error message is preferred.
+   * The effect that stands in for the causes, if there are none. One that quotes the product's error message is
+   * preferred.
    */
-  const effectUnderWhy = $derived(
-    causes.length > 0
-      ? undefined
-      : (incident.explainedWarnings.find(({ quote }) => quote !== undefined) ?? incident.explainedWarnings[0]),
+  const standInEffect = $derived(
+    causes.length > 0 ? undefined : (effects.find(({ quote }) => quote !== undefined) ?? effects[0]),
   );
-  /** Whether "Why" includes advice. Advice on an effect is omitted if it would compete with the recommended repair. */
-  const hasAdvice = $derived(effectUnderWhy === undefined || recommendedRepair === undefined);
-  const warningsUnderWhy = $derived(effectUnderWhy === undefined ? causes : [effectUnderWhy]);
+  /** Whether "Why" omits the stand-in's advice (its `fix`), which would compete with the recommended repair. */
+  const omitsAdvice = $derived(standInEffect !== undefined && recommendedRepair !== undefined);
+  const warningsUnderWhy = $derived(standInEffect === undefined ? causes : [standInEffect]);
   const linkFaultQuote = $derived(faults.find(({ kind }) => kind === 'links')?.warnings[0]?.quote);
-  /** The effects listed in the lower part. `effectUnderWhy` is repeated here only if it has advice that "Why" omits. */
+  /** The effects listed in the lower part: all but the stand-in, which is only repeated to show its omitted advice. */
   const furtherEffects = $derived(
-    incident.explainedWarnings.filter(
-      (effect) => effect !== effectUnderWhy || (!hasAdvice && effect.fix !== undefined),
-    ),
+    effects.filter((effect) => effect !== standInEffect || (omitsAdvice && effect.fix !== undefined)),
   );
   /** When the first timed link fault heals by itself, or Infinity if no link fault has a duration. */
   const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.allFaults.map(({ until }) => until ?? Infinity)));
@@ -112,7 +113,7 @@
               {#each warningsUnderWhy as warning, index (index)}<WarningText
                   {warning}
                   {commandsWithButton}
-                  showsFix={hasAdvice}
+                  showsFix={!omitsAdvice}
                 />{/each}
               {#if linkFaultQuote !== undefined}<Quote quote={linkFaultQuote} />{/if}
             </div>
@@ -136,14 +137,14 @@
               <RepairButton repair={recommendedRepair} isPrimary />
               {@render command(recommendedRepair)}
             </div>
-          {:else if risky.length > 0}<p class="repair sub">{words.noSafeRepair}</p>{/if}
+          {:else if riskyRepairs.length > 0}<p class="repair sub">{words.noSafeRepair}</p>{/if}
           <Fold title={words.otherRepairs} count={otherRepairs.length}>
             {#each otherRepairs as other (other.id)}
               <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
             {/each}
           </Fold>
-          <Fold title={words.riskyRepairs} count={risky.length} open={recommendedRepair === undefined}>
-            {#each risky as riskyRepair (riskyRepair.id)}
+          <Fold title={words.riskyRepairs} count={riskyRepairs.length} open={recommendedRepair === undefined}>
+            {#each riskyRepairs as riskyRepair (riskyRepair.id)}
               <div class="way">
                 <p class="t12"><RichText text={riskyRepair.riskWarning ?? ''} /></p>
                 <RepairButton repair={riskyRepair} small />

@@ -46,14 +46,15 @@ export interface DrillRunDependencies {
 /**
  * Runs the steps of a drill, a trial with a single fault: start writing, inject the fault, promote a server if needed,
  * measure the downtime, and check for lost writes. At the end, the canary's rows are removed from the database.
+ *
  * The node stays broken unless the user has asked for a repair (`parameters.restore`), or the drill fails or is
- * cancelled. A repair ends the fault. After a manual promotion, it also has the guard compare the replicas, and then
- * makes the old primary follow.
+ * cancelled. A repair ends the fault. After a manual promotion, it also makes the old primary *rejoin* as a follower.
+ * That overwrites its data, so the guard compares the replicas first.
  */
 export class DrillRun implements TrialConductor {
   /**
-   * The outcome of the attempt to bring the node back. `refused` means that the guard has stopped the repair, so the
-   * node still has its data and its role.
+   * The outcome of the repair. `refused` means that the guard has stopped it, so the node still has its data and its
+   * role. Only `failed` leaves work for `quorate finish`.
    */
   #repairState: 'untried' | 'failed' | 'refused' | 'done' = 'untried';
 
@@ -69,18 +70,19 @@ export class DrillRun implements TrialConductor {
   /** Whether {@link repair} has anything to do. */
   get isBroken(): boolean {
     const { measurement, fault } = this.dependencies;
+    // A fault has no remedy if it only kills a process that the node's supervisor restarts.
     const isRestartedBySupervisor = fault.remedy === null;
     return measurement.hasInjectedFault && measurement.repairedAt === null && !isRestartedBySupervisor;
   }
 
-  /** Runs the drill. After a failure or a cancellation, it brings the node back. @throws LabError */
+  /** Runs the drill. After a failure or a cancellation, it repairs the node. @throws LabError */
   async conduct(stage: TrialStage): Promise<void> {
     const { trial } = this;
     const { measurement } = this.dependencies;
     try {
       await runTrial(stage, trial, {
         runSchedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
-        endFaults: (attemptRollback, isComplete) => this.#undo(stage, attemptRollback, isComplete),
+        endFaults: (attemptRollback, isComplete) => this.#repairIfIncomplete(stage, attemptRollback, isComplete),
         // If the canary's rows cannot be removed, the user need not run `quorate finish`, because the next trial
         // removes them.
         mayLeaveRows: () => true,
@@ -100,15 +102,15 @@ export class DrillRun implements TrialConductor {
   }
 
   /**
-   * Brings the node back after the drill has ended. The writes are not checked again, since the canary's rows have been
-   * removed.
+   * Repairs the node in a run of its own, after the drill has ended. The writes are not checked again, since the
+   * canary's rows have been removed.
    * @throws LabError
    */
   async repair(stage: TrialStage): Promise<void> {
     const { deps, lab, record, openTrials } = this.trial;
     this.trial = new Trial(deps, lab, { ...record, process: thisProcess() }, openTrials);
     await runTrial(stage, this.trial, {
-      runSchedule: () => this.#bringBackAndWait(stage),
+      runSchedule: () => this.#repairAndWait(stage),
       // There is nothing to undo. This only reports whether the fault is gone; if not, `quorate finish` has to end it.
       endFaults: () => Promise.resolve(this.#repairState !== 'failed'),
       shouldRemoveRows: () => false,
@@ -131,12 +133,15 @@ export class DrillRun implements TrialConductor {
       workStep('read-back', 'Check each acknowledged write', (task) => this.#readBack(task)),
     ]);
     if (!parameters.restore || !this.isBroken) return;
-    await this.#bringBackAndWait(stage);
+    await this.#repairAndWait(stage);
     // The returning replica can overwrite acknowledged writes, so check them again.
     await stage.runStep('read-again', 'Check the writes again', (task) => this.#readBack(task));
   }
 
-  /** Builds the step that injects the fault, after recording what `quorate finish` would need to roll it back. */
+  /**
+   * Builds the step that injects the fault. It first records what `quorate finish` would need for a rollback if this
+   * process were killed: the nodes that may lead afterwards, and a hash (`digest`) of the user's data.
+   */
   #buildFaultStep(): Step {
     const { trial } = this;
     const { subject, measurement, fault, guard, promotion } = this.dependencies;
@@ -187,8 +192,8 @@ export class DrillRun implements TrialConductor {
   }
 
   /**
-   * Checks the writes and stores the result. This happens before the node is brought back, because that can fail. A
-   * later check replaces the result.
+   * Checks the writes and stores the result. This happens before the repair, because that can fail. A later check
+   * replaces the result.
    */
   async #readBack(task: StepTaskContext): Promise<void> {
     const { measurement, results } = this.dependencies;
@@ -198,18 +203,20 @@ export class DrillRun implements TrialConductor {
     });
   }
 
-  /**
-   * Brings the node back if the drill did not complete. Returns false if a failed repair has left the fault in place.
-   */
-  async #undo(stage: TrialStage, attemptRollback: RollbackAttempt, isComplete: boolean): Promise<boolean> {
+  /** Repairs the node if the drill did not complete. Returns false if a failed repair has left the fault in place. */
+  async #repairIfIncomplete(
+    stage: TrialStage,
+    attemptRollback: RollbackAttempt,
+    isComplete: boolean,
+  ): Promise<boolean> {
     if (!isComplete && this.isBroken && this.#repairState === 'untried')
-      await attemptRollback('The node was not brought back', () => this.#bringBackAndWait(stage));
+      await attemptRollback('The node was not brought back', () => this.#repairAndWait(stage));
     return this.#repairState !== 'failed';
   }
 
-  async #bringBackAndWait(stage: TrialStage): Promise<void> {
+  async #repairAndWait(stage: TrialStage): Promise<void> {
     const { database, target } = this.dependencies.subject;
-    await this.#bringBack(stage);
+    await this.#runRepairSteps(stage);
     await stage.runStep('restore', 'Wait until the cluster is stable', async (task) => {
       const unmet = (view: LabView) =>
         describeInstability(view, database.id, /* ignoredNode */ null) ??
@@ -222,45 +229,11 @@ export class DrillRun implements TrialConductor {
   }
 
   /**
-   * Ends the fault and, after a manual promotion, makes the old primary follow.
-   * @throws LabError; 'input/invalid' if that would erase data of the user
+   * Runs the steps of the repair, and records its outcome.
+   * @throws LabError; 'input/invalid' if the repair would erase data of the user
    */
-  async #bringBack(stage: TrialStage): Promise<void> {
-    const { subject, measurement, fault, guard, promotion } = this.dependencies;
-    const { target, database, parameters } = subject;
-    const rejoinCommands = promotion.listRejoinCommands();
-    const buildCommandsStep = (id: string, title: string, stepCommands: readonly NodeCommand[]) =>
-      procedureStep(id, title, async (operator) => {
-        for (const command of stepCommands) await operator.run(command);
-        return '';
-      });
-    const title = `Bring ${target} back`;
-    // A killed server process is restarted with a command. Any other fault is ended through the engine.
-    const endFaultStep =
-      fault.startServerCommand === undefined
-        ? workStep('wake', title, async (_task, onCommand) => {
-            // The guard allowed the fault because a failover would follow. After a cancellation, that may not have
-            // happened yet.
-            if (parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
-            await this.trial.faults.end(onCommand);
-          })
-        : buildCommandsStep('wake', title, [fault.startServerCommand]);
-    const waitUntilRecovered = () =>
-      stage.waitForView(recoveryTimeoutMs, (view) => describePendingRepair(view, database.id, target));
-    const buildCompareStep = (id: string, isFinalCheck: boolean) =>
-      procedureStep(id, `Check what only ${target} has`, (operator) =>
-        guard.checkBeforeRejoin(operator, waitUntilRecovered, isFinalCheck),
-      );
-    // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
-    const guardedEndFaultSteps = [
-      ...(parameters.fault === 'cut' ? [buildCompareStep('guard-apart', /* isFinalCheck */ false)] : []),
-      endFaultStep,
-      buildCompareStep('guard-rejoin', /* isFinalCheck */ true),
-    ];
-    const steps =
-      rejoinCommands.length === 0
-        ? [endFaultStep]
-        : [...guardedEndFaultSteps, buildCommandsStep('follow', `Let ${target} follow`, rejoinCommands)];
+  async #runRepairSteps(stage: TrialStage): Promise<void> {
+    const steps = this.#buildRepairSteps(stage);
     try {
       // With `whole`, a cancellation waits until all these steps have finished.
       await stage.runSteps(steps, { whole: true });
@@ -270,6 +243,49 @@ export class DrillRun implements TrialConductor {
       throw error;
     }
     this.#repairState = 'done';
-    measurement.repairedAt = Date.now();
+    this.dependencies.measurement.repairedAt = Date.now();
   }
+
+  /** Without a promotion, the repair only ends the fault. After one, the old primary is also compared, and rejoins. */
+  #buildRepairSteps(stage: TrialStage): readonly Step[] {
+    const { subject, guard, promotion } = this.dependencies;
+    const { target, database, parameters } = subject;
+    const rejoinCommands = promotion.listRejoinCommands();
+    const endFaultStep = this.#buildEndFaultStep();
+    if (rejoinCommands.length === 0) return [endFaultStep];
+    const waitUntilRecovered = () =>
+      stage.waitForView(recoveryTimeoutMs, (view) => describePendingRepair(view, database.id, target));
+    const buildCompareStep = (id: string, isFinalCheck: boolean) =>
+      procedureStep(id, `Check what only ${target} has`, (operator) =>
+        guard.checkBeforeRejoin(operator, waitUntilRecovered, isFinalCheck),
+      );
+    return [
+      // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
+      ...(parameters.fault === 'cut' ? [buildCompareStep('guard-apart', /* isFinalCheck */ false)] : []),
+      endFaultStep,
+      buildCompareStep('guard-rejoin', /* isFinalCheck */ true),
+      buildCommandsStep('follow', `Let ${target} follow`, rejoinCommands),
+    ];
+  }
+
+  /** A killed server process is restarted with a command. Any other fault is ended through the engine. */
+  #buildEndFaultStep(): Step {
+    const { subject, fault } = this.dependencies;
+    const title = `Bring ${subject.target} back`;
+    if (fault.startServerCommand !== undefined) return buildCommandsStep('wake', title, [fault.startServerCommand]);
+    return workStep('wake', title, async (_task, onCommand) => {
+      // A node that returns with less data could overwrite the others, unless a failover has happened first. After a
+      // cancellation, that failover may still be pending.
+      if (subject.parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
+      await this.trial.faults.end(onCommand);
+    });
+  }
+}
+
+/** Builds a step that runs commands one after the other. */
+function buildCommandsStep(id: string, title: string, commands: readonly NodeCommand[]): Step {
+  return procedureStep(id, title, async (operator) => {
+    for (const command of commands) await operator.run(command);
+    return '';
+  });
 }

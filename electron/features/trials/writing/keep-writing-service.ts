@@ -65,10 +65,13 @@ export class KeepWritingService {
       if (entry.activeSession !== null) return;
       const deps = await this.runs.getLabDeps(labName);
       const lab = await readTrialLab(deps, labName);
-      if (lab.view.state === 'incomplete' || findWrittenDatabase(lab, lab.view) === undefined)
+      // The deploy was interrupted, or the database that the clients would write to does not exist yet.
+      const isPartlyDeployed = lab.view.state === 'incomplete' || findWrittenDatabase(lab, lab.view) === undefined;
+      if (isPartlyDeployed)
         throw new LabError('input/invalid', `${labName} is only partly deployed.`, {
           fix: `\`quorate finish ${labName}\``,
         });
+      // Another Quorate process, such as a second app, may be writing to the same lab.
       const otherSession = await this.coordinator.openSessions.find(labName, () => Promise.resolve(lab.resources));
       if (otherSession?.isRunning === true) throw createTrialBusyError(labName, otherSession);
       let publishedAt = 0;
@@ -77,13 +80,13 @@ export class KeepWritingService {
         publishedAt = Date.now();
         this.#publishView(entry, session.view());
       };
-      const isChanging = () => this.runs.isChangedByAnyProcess(labName, deps.engine);
+
       const session: WritingSession = new WritingSession({
         runsDeps: deps,
         lab: labName,
         coordinator: this.coordinator,
         maxTrackedWrites: this.maxTrackedWrites,
-        isLabChanging: isChanging,
+        isLabChanging: () => this.runs.isChangedByAnyProcess(labName, deps.engine),
         onTick,
       });
       entry.activeSession = { session, ended: this.#runSession(entry, session, labName) };
@@ -153,7 +156,10 @@ export class KeepWritingService {
     entry.activeSession = null;
     this.#publishView(entry, view);
     this.#scheduleCleanup(durationsMs.removalRetryInterval, labName, entry);
-    if (view.failed > 0 && session.id !== null)
+    // The failed writes include those without a response, which may still be committed. The session's id marks its
+    // rows, and is null if it never began to write.
+    const mayGetLateWrites = view.failed > 0;
+    if (mayGetLateWrites && session.id !== null)
       this.#scheduleLateRemoval(labName, entry, session.id, Date.now() + durationsMs.lateWriteWindow);
   }
 
@@ -165,7 +171,8 @@ export class KeepWritingService {
     if (this.#isClosed || Date.now() > deadlineAt) return;
     const remove = async () => {
       const deps = await this.runs.getLabDeps(labName);
-      // A new session may have reused this session id, and then removes the rows itself.
+      // Leave the rows to an active session: it may have taken over this id, because a session reuses the id of an
+      // earlier one that left rows. Also keep out of a lab that a run is changing.
       if (entry.activeSession !== null || (await this.runs.isChangedByAnyProcess(labName, deps.engine))) return;
       await removeWritingRows(deps, await readTrialLab(deps, labName), sessionId);
     };

@@ -4,11 +4,18 @@ import { catchFailureMessage } from '../condition-waiter.ts';
 import { LocalServerConnection } from '../clients/local-server-connection.ts';
 import type { TrackedWrite } from './write-ledger.ts';
 
-/** Finds out which of Keep writing's acknowledged writes the replica on one node has, with a few reads on that node. */
+/**
+ * Finds out which of Keep writing's acknowledged writes the replica on one node has, with a few reads on that node. A
+ * *stream* is the writes of one client to one server. They replicate in order, so a binary search finds how far the
+ * replica has got in each stream.
+ */
 export class ReplicaReader {
   /** Why the last poll failed. Null if it succeeded; undefined before the first. */
   lastError: string | null | undefined;
-  /** When the oldest write that the replica is missing was acknowledged. Null if it has all. */
+  /**
+   * When the oldest write that the replica is missing was acknowledged. Null if it has all. It never moves forward
+   * until the replica has caught up completely.
+   */
   staleSince: Millis | null = null;
   readonly #server: LocalServerConnection;
 
@@ -16,8 +23,9 @@ export class ReplicaReader {
     client: TestClient,
     readonly node: string,
   ) {
-    // A client's local endpoint is reached from its own node, but for the client of a recipe folder it may lead on to
-    // the primary. So that endpoint is only used if it belongs to this node's replica.
+    // The reads must reach this node's own replica. `localEndpoint` is the client's shortcut to the server on its node,
+    // but a recipe folder's shortcut is a script that may go to the primary instead. So a shortcut that does not name
+    // this node is dropped, and the connection then uses the replica's own address.
     const { localEndpoint, ...clientWithoutLocal } = client;
     this.#server = new LocalServerConnection(localEndpoint?.node === node ? client : clientWithoutLocal, node);
   }
@@ -34,23 +42,10 @@ export class ReplicaReader {
     this.#server.close();
   }
 
-  /** Groups the writes that need checking into streams, and counts how many of each stream the replica has. */
+  /** Searches each stream for the writes that the replica has, and updates `replicaNodes` and `staleSince`. */
   async #updateReplicaNodes(writes: readonly TrackedWrite[], probeSeries: string): Promise<void> {
     const { node } = this;
-    // A stream is the writes of one client to one server, which replicate in order.
-    const streams = new Map<string, TrackedWrite[]>();
-    // Check the writes that the replica is not known to have. Keep writing also lists all rows from time to time
-    // (`wasFoundInLastCheck`). Check a write that was missing from that listing too, since its replica may have been
-    // overwritten.
-    for (const write of writes.filter(
-      ({ replicaNodes, wasFoundInLastCheck }) => !replicaNodes.has(node) || wasFoundInLastCheck === false,
-    )) {
-      // Writes with different results in the listing are searched separately.
-      const key = `${write.stream} ${write.wasFoundInLastCheck}`;
-      const streamWrites = streams.get(key) ?? [];
-      streamWrites.push(write);
-      streams.set(key, streamWrites);
-    }
+    const streams = groupWritesToCheck(writes, node);
     // With nothing to check, read once anyway, so that a replica that cannot be read is noticed.
     if (streams.size === 0) await this.#replicaHasWrite(writes.at(-1) ?? { series: probeSeries, n: 0 });
     for (const stream of streams.values()) {
@@ -86,4 +81,27 @@ export class ReplicaReader {
   #replicaHasWrite({ series, n }: Pick<TrackedWrite, 'series' | 'n'>): Promise<boolean> {
     return this.#server.query((connection) => connection.hasWrite(series, n));
   }
+}
+
+/**
+ * Selects the writes to look for on a node, and groups them by stream.
+ *
+ * Apart from these reads, Keep writing regularly lists all rows of the database. `wasFoundInLastCheck` says whether
+ * that listing had a write, and is null if there has been none since the write.
+ */
+function groupWritesToCheck(writes: readonly TrackedWrite[], node: string): ReadonlyMap<string, TrackedWrite[]> {
+  const streams = new Map<string, TrackedWrite[]>();
+  for (const write of writes) {
+    const isKnownOnNode = write.replicaNodes.has(node);
+    // A write that was missing from the listing is checked again, since the replica may have been overwritten.
+    const mayHaveVanished = write.wasFoundInLastCheck === false;
+    if (isKnownOnNode && !mayHaveVanished) continue;
+    // Vanished writes can leave a hole in a stream, which would mislead the binary search. So the listing's result
+    // splits the stream.
+    const key = `${write.stream} ${write.wasFoundInLastCheck}`;
+    const streamWrites = streams.get(key) ?? [];
+    streamWrites.push(write);
+    streams.set(key, streamWrites);
+  }
+  return streams;
 }

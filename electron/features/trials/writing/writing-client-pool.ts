@@ -18,10 +18,12 @@ const maxCheckAgeMs = 10_000;
 
 /**
  * Manages the clients of Keep writing as the lab changes. One `SideClient` writes on each side of a partition, or one
- * in the whole lab if there is no partition. Its *placement* lists the nodes on which it can run. All side clients are
- * built from one shared `TrialClients`, which knows the lab's servers.
+ * in the whole lab if there is no partition. Its *placement* has the nodes of its `side` (null without a partition),
+ * and those on which it can run. All side clients are built from one shared `TrialClients`, which knows the lab's
+ * servers.
  *
- * Their results go to the write ledger, which counts the writes and tracks those that can still be lost.
+ * Their results go to the write ledger, which counts the writes and tracks those that can still be lost. A write is *at
+ * risk* while a failover could still lose it.
  */
 export class WritingClientPool {
   #trialClients: TrialClients | null = null;
@@ -41,7 +43,7 @@ export class WritingClientPool {
   constructor(
     private readonly ledger: WriteLedger,
     private readonly createTrialClients: (view: LabView) => Promise<TrialClients>,
-    /** How strongly slow links lengthen the clients' timeouts, see `CanarySpec.linkWeight`. */
+    /** How strongly slow links lengthen the clients' timeouts, see `CanarySpec.linkDelayFactor`. */
     private readonly linkWeight?: number,
   ) {
     this.#checker = new LedgerChecker(ledger);
@@ -97,7 +99,8 @@ export class WritingClientPool {
   }
 
   /**
-   * Moves the side clients to the nodes that this view calls for, and passes their results to the ledger.
+   * Moves the side clients to the nodes that this view calls for, and passes their results to the ledger. If the
+   * topology has changed, all clients are replaced. Otherwise, only those that cannot stay on their node are.
    * @throws LabError of `createTrialClients`
    */
   async updatePlacements(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
@@ -105,31 +108,19 @@ export class WritingClientPool {
     const { leaders } = getTally(database);
     if (leaders.length === 1) this.#lastSoleLeader = leaders[0] ?? null;
     const placements = planClientPlacements(view, database);
-    const replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    // If a partition has ended in a split brain, clients avoid the old primary and go to the new one.
-    const isUnpartitioned = placements[0]?.side === null;
-    const isSplitWithoutPartition = leaders.length > 1 && isUnpartitioned;
-    const oldPrimary = isSplitWithoutPartition ? this.#lastSoleLeader : null;
-    const topologyKey = JSON.stringify([
-      view.nodes.map(({ id }) => id),
-      replicaNodes,
-      getLinkTimeoutFactor(new KnownLinks(view), this.linkWeight),
-      oldPrimary,
-    ]);
+    const oldPrimary = this.#findOldPrimary(leaders, placements);
+    const topologyKey = this.#buildTopologyKey(view, database, oldPrimary);
     const hasTopologyChanged = topologyKey !== this.#topologyKey;
     const trialClients =
       hasTopologyChanged || this.#trialClients === null ? await this.createTrialClients(view) : this.#trialClients;
     const previousClients = this.#sideClients;
-    // Reuse a side client if it can stay on its node. The write counts belong to the side of the partition, so they
-    // pass to whichever client now serves it.
     const assignments = placements.map((placement) => {
       const reusable = hasTopologyChanged
         ? undefined
         : previousClients.find((sideClient) => canStay(sideClient, placement));
       const sideClient = reusable ?? this.#createSideClient(trialClients, placement, oldPrimary);
-      const predecessor = previousClients.find(
-        (previous) => String(previous.placement.side) === String(placement.side),
-      );
+      // The write counts belong to the side of the partition, so they pass to whichever client now serves it.
+      const predecessor = previousClients.find((previous) => isSameSide(previous.placement, placement));
       return { client: sideClient, placement, inheritedCounts: predecessor?.writeCounts };
     });
     for (const sideClient of previousClients)
@@ -196,6 +187,26 @@ export class WritingClientPool {
     return this.#pendingCloses;
   }
 
+  /**
+   * Returns the primary that clients must avoid, or null. If a partition has ended in a split brain, they go to the new
+   * primary, and avoid the node that led alone before.
+   */
+  #findOldPrimary(leaders: readonly string[], placements: readonly ClientPlacement[]): string | null {
+    const isUnpartitioned = placements[0]?.side === null;
+    return leaders.length > 1 && isUnpartitioned ? this.#lastSoleLeader : null;
+  }
+
+  #buildTopologyKey(view: LabView, database: DatabaseView, oldPrimary: string | null): string {
+    // A node without the database is listed among its replicas with the kind `none`.
+    const replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+    return JSON.stringify([
+      view.nodes.map(({ id }) => id),
+      replicaNodes,
+      getLinkTimeoutFactor(new KnownLinks(view), this.linkWeight),
+      oldPrimary,
+    ]);
+  }
+
   /** Creates a client on the placement's best node. It connects to all servers except that of `oldPrimary`. */
   #createSideClient(trialClients: TrialClients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
     const [node = ''] = placement.nodes;
@@ -218,9 +229,9 @@ export class WritingClientPool {
       (node) => nodesOnSide === null || nodesOnSide.includes(node),
     );
     const leader = secondLeader === undefined ? firstLeader : null;
-    const isMain = sideClient === this.#sideClients[0];
+
     sideClient.flushResults(this.ledger, {
-      tracksDowntime: isMain,
+      tracksDowntime: sideClient === this.#sideClients[0],
       leader,
       ...(nodeStateAtClose && { nodeStateAtClose }),
     });
@@ -246,10 +257,15 @@ export class WritingClientPool {
 }
 
 /**
- * Whether a client may remain on its node. It must move if the node is unusable, or if it needs a responding server on
- * its own node and only other nodes have one.
+ * Whether a client may remain on its node. It must move if the node is not in its new placement, or if it depends on
+ * the server on its own node and only other nodes have one that responds.
  */
 function canStay({ node, connectsOnlyToOwnNode }: SideClient, { nodes, respondingNodes }: ClientPlacement): boolean {
-  const isMovePointless = !connectsOnlyToOwnNode || respondingNodes.length === 0 || respondingNodes.includes(node);
-  return nodes.includes(node) && isMovePointless;
+  const needsOtherServer = connectsOnlyToOwnNode && respondingNodes.length > 0 && !respondingNodes.includes(node);
+  return nodes.includes(node) && !needsOtherServer;
+}
+
+/** Whether two placements are for the same nodes of a partition, or both for the whole lab. */
+function isSameSide(a: ClientPlacement, b: ClientPlacement): boolean {
+  return String(a.side) === String(b.side);
 }

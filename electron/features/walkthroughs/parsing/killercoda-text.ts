@@ -14,33 +14,26 @@ export function wrapInFence(info: string, text: string): string {
 
 /**
  * Converts the Markdown of one step of a scenario from the tutorial platforms Killercoda and Katacoda to walkthrough
- * Markdown. Code that is marked `{{exec}}` becomes a command on node-1, and headings are demoted so that none begins a
- * new step.
+ * Markdown. On these platforms, code can be followed by an *action*: an annotation in double braces, such as `{{exec}}`
+ * or `{{copy}}`. Code with `{{exec}}` becomes a command, which a walkthrough writes as a fence with a node after its
+ * language (`bash node-1`). Other code is only shown. Headings are demoted so that none begins a new step.
  */
 export function convertKillercodaMarkdown(text: string): string {
   const fences = new FenceTracker();
   const lines: string[] = [];
   /** The index in `lines` of the current fence's opening line, or null outside a fence. */
   let openingLineIndex: number | null = null;
-  // Rewrites the opening line of the fence that has just ended. This cannot happen earlier, because Killercoda writes
-  // the fence's action, such as `{{exec}}`, after the closing backticks.
-  const finishFence = (action: string | undefined) => {
-    const index = openingLineIndex ?? 0;
-    // Splits a line such as "> ```bash" into "> ```" and "bash".
-    const [, openingMarker = '', language = ''] = /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(lines[index] ?? '') ?? [];
-    // A fence that is only shown gets the language `text` if it has none or a shell's, so that it is not taken for a
-    // command.
-    const sampleLanguage = isShellLanguage(language) || language === '' ? 'text' : language;
-    const commandLanguage = isShellLanguage(language) ? language : 'bash';
-    lines[index] = openingMarker + (isExecAnnotation(action) ? `${commandLanguage} node-1` : sampleLanguage);
-    openingLineIndex = null;
-  };
   for (const line of text.trim().split('\n')) {
-    const { fencePart: lineKind, action } = fences.classifyNextLine(line);
-    if (lineKind === 'start') openingLineIndex = lines.length;
-    if (lineKind === 'end') finishFence(action);
+    const { fencePart, action } = fences.classifyNextLine(line);
+    if (fencePart === 'start') openingLineIndex = lines.length;
+    if (fencePart === 'end') {
+      // The action follows the closing backticks, so the opening line can only be converted now.
+      const index = openingLineIndex ?? 0;
+      lines[index] = convertOpeningLine(lines[index] ?? '', action);
+      openingLineIndex = null;
+    }
     const lineWithoutAction = action === undefined ? line : line.slice(0, line.indexOf('{{'));
-    lines.push(lineKind === 'text' ? convertLine(line) : lineWithoutAction);
+    lines.push(fencePart === 'text' ? convertLine(line) : lineWithoutAction);
   }
   // Close a fence that is still open. On Killercoda, the end of the step's file closes it.
   if (openingLineIndex !== null) {
@@ -48,6 +41,17 @@ export function convertKillercodaMarkdown(text: string): string {
     lines.push(delimiter);
   }
   return lines.join('\n');
+}
+
+/**
+ * Converts the opening line of a fence, so that its code is run on node-1 if its action is `exec`, or else only shown.
+ */
+function convertOpeningLine(line: string, action: string | undefined): string {
+  // Splits a line such as "> ```bash" into "> ```" and "bash".
+  const [, openingMarker = '', language = ''] = /^(.*?(?:`{3,}|~{3,}))\s*([\w-]*)/.exec(line) ?? [];
+  if (isExecAnnotation(action)) return `${openingMarker}${isShellLanguage(language) ? language : 'bash'} node-1`;
+  const mayBeTakenForCommand = isShellLanguage(language) || language === '';
+  return openingMarker + (mayBeTakenForCommand ? 'text' : language);
 }
 
 /**

@@ -33,6 +33,7 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
         parameters: [],
       },
       plan: (request) => trustSteps(dialect, request),
+      // This hides the action from menus while it cannot succeed.
       hasNothingToDo: lacksMajority,
     },
     nodeAction({
@@ -101,8 +102,9 @@ export function certificateActions(dialect: LxdDialect): readonly RecipeAction[]
 }
 
 /**
- * Returns the running nodes that are members. Removed members are excluded, because trusting one would let it back into
- * the cluster.
+ * Returns the running nodes that are members. A member has an address in dqlite's Raft configuration, and is neither
+ * `removed` nor a `leftover` (removed from the cluster, but still in that configuration). Trusting a former member
+ * would let it back into the cluster.
  */
 function listRunningMembers({ resources, view }: ActionRequest): readonly string[] {
   const isMember = (node: string) =>
@@ -167,46 +169,7 @@ function trustSteps(dialect: LxdDialect, request: ActionRequest): readonly Step[
       field: actionField,
       fix: 'Start the other members first.',
     });
-  /** Inserts the rows, makes the working daemons reload them, restarts the others, and returns a summary. */
-  const addCertificates = async (operator: Operator) => {
-    const certificates = await Promise.all(
-      nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(request.view, node))),
-    );
-    const insertStatement = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ sqlRow }) => sqlRow).join(', ')}`;
-    for (const node of nodes)
-      await operator.run(nodeCommand(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insertStatement));
-    const reachesGlobalDatabase = async (node: string) =>
-      (await operator.attempt(withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')))).exitCode ===
-      0;
-    const isWorkingByIndex = await Promise.all(nodes.map(reachesGlobalDatabase));
-    const workingMembers = certificates.filter((_, index) => isWorkingByIndex[index] === true);
-    const usesClusterCertificateByIndex = await Promise.all(
-      nodes.map((node) => usesClusterCertificate(operator, dialect, request, node)),
-    );
-    const nodesToRestart = nodes.filter(
-      (_, index) => isWorkingByIndex[index] !== true || usesClusterCertificateByIndex[index] === true,
-    );
-    const [firstWorkingMember] = workingMembers;
-    if (firstWorkingMember !== undefined)
-      await operator.run(withRetries(lxdSqlCommand(dialect, firstWorkingMember.node, 'global', insertStatement)));
-    for (const member of workingMembers) await operator.run(buildReloadTrustStoreCommand(dialect, member));
-    // Restart the daemons that cannot reach the cluster, or that use the wrong certificate. A starting daemon first
-    // runs the SQL of its patch file on the global database, and then overwrites its local trust store with the global
-    // one. So the rows must go into the patch file.
-    const patchFile = `${dialect.dataFolder}/database/patch.global.sql`;
-    for (const node of nodesToRestart)
-      await operator.runWithLargeOutput({
-        ...nodeCommand(node, 'tee', '-a', patchFile),
-        stdin: [`${insertStatement};`],
-      });
-    for (const command of nodesToRestart.flatMap((node) => killAndRestartDaemon(dialect, node)))
-      await operator.run(command);
-    const restartNote =
-      nodesToRestart.length === 0
-        ? ''
-        : `; started the ${plural(nodesToRestart.length, 'daemon', 'daemons')} of ${formatList(nodesToRestart)} again`;
-    return `The cluster trusts ${formatList(nodes)}${restartNote}`;
-  };
+  const addCertificates = (operator: Operator) => addToTrustStore(operator, dialect, request, nodes);
   return [
     procedureStep('trust', 'Add the certificates of the members', addCertificates),
     commandsStep(
@@ -216,6 +179,80 @@ function trustSteps(dialect: LxdDialect, request: ActionRequest): readonly Step[
       { timeout: 100_000 },
     ),
   ];
+}
+
+/**
+ * Inserts the server certificates of `nodes` into the trust store, and makes each daemon use them. A *working* daemon,
+ * which still reaches the global database, only has to reload its trust store. A daemon is restarted if it is not
+ * working, or if it authenticates with the wrong certificate.
+ * @returns a summary for the user
+ */
+async function addToTrustStore(
+  operator: Operator,
+  dialect: LxdDialect,
+  request: ActionRequest,
+  nodes: readonly string[],
+): Promise<string> {
+  const certificates = await Promise.all(
+    nodes.map((node) => readMemberCertificate(operator, dialect, node, getMemberName(request.view, node))),
+  );
+  const insertStatement = `INSERT OR IGNORE INTO certificates (fingerprint, type, name, certificate) VALUES ${certificates.map(({ sqlRow }) => sqlRow).join(', ')}`;
+  for (const node of nodes)
+    await operator.run(nodeCommand(node, 'sqlite3', '-cmd', '.timeout 5000', dialect.localDatabase, insertStatement));
+
+  const workingNodes = await filterInParallel(nodes, (node) => reachesGlobalDatabase(operator, dialect, node));
+  const nodesWithWrongCertificate = await filterInParallel(nodes, (node) =>
+    usesClusterCertificate(operator, dialect, request, node),
+  );
+
+  const [firstWorkingNode] = workingNodes;
+  if (firstWorkingNode !== undefined)
+    await operator.run(withRetries(lxdSqlCommand(dialect, firstWorkingNode, 'global', insertStatement)));
+  for (const certificate of certificates)
+    if (workingNodes.includes(certificate.node)) await operator.run(buildReloadTrustStoreCommand(dialect, certificate));
+
+  const nodesToRestart = nodes.filter(
+    (node) => !workingNodes.includes(node) || nodesWithWrongCertificate.includes(node),
+  );
+  await restartWithPatch(operator, dialect, nodesToRestart, insertStatement);
+  const restartNote =
+    nodesToRestart.length === 0
+      ? ''
+      : `; started the ${plural(nodesToRestart.length, 'daemon', 'daemons')} of ${formatList(nodesToRestart)} again`;
+  return `The cluster trusts ${formatList(nodes)}${restartNote}`;
+}
+
+/**
+ * Restarts daemons with an SQL statement in their patch file. A starting daemon first runs that file on the global
+ * database, and then overwrites its local trust store with the global one. So without the patch, a restart could lose
+ * the rows that were only inserted locally.
+ */
+async function restartWithPatch(
+  operator: Operator,
+  dialect: LxdDialect,
+  nodes: readonly string[],
+  statement: string,
+): Promise<void> {
+  const patchFile = `${dialect.dataFolder}/database/patch.global.sql`;
+  for (const node of nodes)
+    await operator.runWithLargeOutput({ ...nodeCommand(node, 'tee', '-a', patchFile), stdin: [`${statement};`] });
+  for (const command of nodes.flatMap((node) => killAndRestartDaemon(dialect, node))) await operator.run(command);
+}
+
+async function filterInParallel(
+  nodes: readonly string[],
+  test: (node: string) => Promise<boolean>,
+): Promise<readonly string[]> {
+  const results = await Promise.all(nodes.map((node) => test(node)));
+  return nodes.filter((_, index) => results[index] === true);
+}
+
+/** Whether the node's daemon can list the projects, which are stored in the global database. */
+async function reachesGlobalDatabase(operator: Operator, dialect: LxdDialect, node: string): Promise<boolean> {
+  const { exitCode } = await operator.attempt(
+    withTimeout(10, lxdClientCommand(dialect, node, 'query', '/1.0/projects')),
+  );
+  return exitCode === 0;
 }
 
 /**

@@ -108,9 +108,7 @@ export class DqliteSource {
     if (address !== null) void this.#connect(address);
   }
 
-  /**
-   * Connects over TLS with the node's server or cluster certificate, upgrades to dqlite's protocol, and starts to poll.
-   */
+  /** Connects over TLS with the node's server or cluster certificate, and requests the upgrade to dqlite's protocol. */
   async #connect(address: string, credential: 'server' | 'cluster' = 'server'): Promise<void> {
     const { sockets, daemonPaths } = this.options;
     const attempt = ++this.#latestAttempt;
@@ -130,39 +128,41 @@ export class DqliteSource {
       socket.on('close', () => tcpStream.destroy());
       socket.on('error', () => this.#handleClose(socket));
       socket.on('close', () => this.#handleClose(socket));
-      const reader = new DqliteReader();
-      // The HTTP response so far. Null once the connection has switched to dqlite's protocol (status 101).
-      let httpHeader: string | null = '';
-      socket.on('data', (bytes: Buffer) => {
-        if (this.#socket !== socket) return;
-        if (httpHeader === null) {
-          this.#handleData(reader, bytes);
-          return;
-        }
-        httpHeader += bytes.toString('latin1');
-        if (!httpHeader.includes('\r\n\r\n')) return;
-        // If the server certificate is refused, retry with the cluster certificate. After a restart with an empty trust
-        // store, LXD 5.0 accepts the cluster certificate, and the cluster still works.
-        if (httpHeader.startsWith('HTTP/1.1 403 ') && credential === 'server') {
-          this.#disconnect();
-          void this.#connect(address, 'cluster');
-          return;
-        }
-        if (!httpHeader.startsWith('HTTP/1.1 101 ')) {
-          this.#handleClose(socket);
-          return;
-        }
-        httpHeader = null;
-        socket.write(dqliteHandshake);
-        this.#sendRequests();
-      });
-      socket.write(
-        'POST /internal/database HTTP/1.1\r\nHost: unix\r\nUpgrade: dqlite\r\nX-Dqlite-Version: 1\r\nContent-Length: 0\r\n\r\n',
-      );
+      this.#upgradeAndPoll(socket, address, credential);
     } catch {
       // The certificate does not exist yet, or the node is gone. Try again later.
       if (attempt === this.#latestAttempt) this.#reconnectLater();
     }
+  }
+
+  /** Sends the HTTP request for the upgrade. Once that is accepted, starts to poll, and reads all data as dqlite's. */
+  #upgradeAndPoll(socket: Duplex, address: string, credential: 'server' | 'cluster'): void {
+    const reader = new DqliteReader();
+    let httpHeader = '';
+    let isUpgraded = false;
+    const handleHttpResponse = () => {
+      if (httpHeader.startsWith('HTTP/1.1 101 ')) {
+        isUpgraded = true;
+        socket.write(dqliteHandshake);
+        this.#sendRequests();
+      } else if (httpHeader.startsWith('HTTP/1.1 403 ') && credential === 'server') {
+        // The server certificate was refused, so retry with the cluster certificate. After a restart with an empty
+        // trust store, LXD 5.0 accepts that one, and the cluster still works.
+        this.#disconnect();
+        void this.#connect(address, 'cluster');
+      } else this.#handleClose(socket);
+    };
+    socket.on('data', (bytes: Buffer) => {
+      if (this.#socket !== socket) return;
+      if (isUpgraded) this.#handleData(reader, bytes);
+      else {
+        httpHeader += bytes.toString('latin1');
+        if (httpHeader.includes('\r\n\r\n')) handleHttpResponse();
+      }
+    });
+    socket.write(
+      'POST /internal/database HTTP/1.1\r\nHost: unix\r\nUpgrade: dqlite\r\nX-Dqlite-Version: 1\r\nContent-Length: 0\r\n\r\n',
+    );
   }
 
   /** Requests the leader, and before it the list of servers if that is due. */

@@ -16,16 +16,22 @@ ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0 start_northd`;
 const isolateActiveStep = cutLinks('leader', 'followers');
 const splitBrainSteps: readonly FaultStep[] = [
   isolateActiveStep,
-  // Run the action `promote`, whose result must contain the text in `reports`.
   { on: 'follower', do: 'promote', reports: 'is beyond the cut and still active' },
 ];
 const expectNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
 
 /**
  * Troubles that check the headline of an active-backup lab after lost backups and partitions, and the effect of a
- * promotion in those states. A `marginTrouble` checks which nodes the lab can still lose, and an `exactTrouble` checks
- * the headline's text and the warnings.
- * Nodes are called by their roles before the fault: `leader` is active, and `follower` and `other` are its backups.
+ * promotion in those states.
+ * - The steps in `stage` cause the trouble. A `marginTrouble` then checks which nodes the lab can still lose. An
+ *   `exactTrouble` checks that the headline contains `headline`, and that there are only the `warnings` (by default
+ *   `link/cut`). The steps in `sequel` come last, and test whether the headline was true.
+ * - A step selects nodes with `on`, by their roles before the fault: `leader` is active, and `follower` and `other` are
+ *   its backups, together the `followers`. In a setting, `$follower` stands for the name of that node.
+ * - A step runs a script (`run`), changes a node's state (`act`), applies a `remedy`, or runs an action of the recipe
+ *   (`do`). With `reports`, the action's result must contain that text. With `refused`, the action must be refused with
+ *   that text.
+ * - The action `mend` ends a split by keeping this node's rows, and `repoint` gives a backup another source.
  */
 export const activeBackupVerdictTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([nodeAction, state]) =>
@@ -33,7 +39,8 @@ export const activeBackupVerdictTroubles: readonly Trouble[] = [
       name: `backup-node-${state}`,
       title: `A backup's node is ${state}`,
       stage: [{ on: 'follower', act: nodeAction }],
-      margin: resumesAfterPromotion(promoteScript, /* inSync */ 1, /* followerIs */ 'lost'),
+      // One backup is left in sync. Killing the active node must stop writes, until the script promotes that backup.
+      margin: resumesAfterPromotion(promoteScript, /* inSyncCount */ 1, /* followerState */ 'lost'),
       // The server of a cut node still responds to the observer, and reports after a few seconds that it has lost its
       // source.
       allowedWarnings: nodeAction === 'cut' ? ['replica/not-in-sync'] : [],

@@ -36,7 +36,10 @@ export interface PacketHeaders {
   readonly isReply?: true;
 }
 
-/** The packet that a workload would send, with its sending port and next hop. */
+/**
+ * A *probe* is the packet to trace, as a workload would send it, with its sending port and next hop. Each logical port
+ * comes with its `owner`, the switch or router that it belongs to.
+ */
 export interface TraceProbe extends PacketHeaders {
   readonly sender: SendingPort;
   /** The logical port that has the destination address, or null if none has, or if that is ambiguous. */
@@ -67,15 +70,10 @@ export const isDhcpRequest = ({ protocol, port }: Pick<PacketHeaders, 'protocol'
  */
 export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): TraceProbe {
   const { protocol, port: portNumber = null } = input;
-  const needsPortNumber = protocol !== 'icmp';
-  const hasPortNumber = portNumber !== null;
-  if (needsPortNumber !== hasPortNumber)
-    throw invalidTraceInput(
-      'port',
-      needsPortNumber ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.',
-    );
+  assertPortNumberFits(protocol, portNumber);
   const logicalPorts = indexPortsByName(network);
   const sender = resolveSender(network, logicalPorts, input);
+  // `input.to` is either the name of a logical port or an IP address.
   const namedDestinationPort = findTracePort(logicalPorts, 'to', input.to);
   if (namedDestinationPort === undefined && !isIpAddress(input.to)) throw unknownPortError('to', input.to);
   const destinations = namedDestinationPort === undefined ? [input.to] : listPortIps(namedDestinationPort);
@@ -83,27 +81,16 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
     throw invalidTraceInput('to', `${input.to} has no IP address.`, 'Give the address to send to.');
   const isDhcp = isDhcpRequest({ protocol, port: portNumber });
   const sources = listSourceAddresses(network, logicalPorts, sender, input, isDhcp);
-  // All pairs of a source and a destination address that have the same IP version.
-  const sameVersionPairs = destinations.flatMap((destinationIp) =>
-    sources
-      .filter((sourceIp) => isIpv6(sourceIp) === isIpv6(destinationIp))
-      .map((sourceIp) => [sourceIp, destinationIp] as const),
-  );
-  // Prefer IPv4.
-  const [source, destination] = sameVersionPairs.find(([sourceIp]) => !isIpv6(sourceIp)) ?? sameVersionPairs[0] ?? [];
+  const [source, destination] = chooseAddressPair(sources, destinations) ?? [];
   const senderTitle = getRowTitle(sender.port);
   if (source === undefined || destination === undefined)
     throw invalidTraceInput('to', `${senderTitle} and ${input.to} have no addresses of the same IP version.`);
   if (isSameAddress(source, destination))
     throw invalidTraceInput('to', `${destination} is the address of ${senderTitle} itself.`);
-  const portsWithDestination = [...logicalPorts.values()].filter((logicalPort) =>
-    listPortIps(logicalPort).some((ip) => isSameAddress(ip, destination)),
-  );
-  const portOnSameSwitch = portsWithDestination.find(({ owner }) => owner === sender.owner);
-  const onlyPort = portsWithDestination.length === 1 ? portsWithDestination[0] : undefined;
+  const portWithDestination = findPortByAddress(logicalPorts, destination, sender.owner);
   return {
     sender,
-    receiver: namedDestinationPort ?? portOnSameSwitch ?? onlyPort ?? null,
+    receiver: namedDestinationPort ?? portWithDestination ?? null,
     protocol,
     sourceMac: sender.port.mac ?? unknownHostMacs.sender,
     source,
@@ -113,6 +100,45 @@ export function buildTraceProbe(network: LogicalNetwork, input: TraceInput): Tra
     port: portNumber,
     nextHop: resolveNextHop(network, logicalPorts, sender, { source, destination }),
   };
+}
+
+/** Checks that TCP and UDP have a port number, and that a ping has none. */
+function assertPortNumberFits(protocol: TraceInput['protocol'], portNumber: number | null): void {
+  const needsPortNumber = protocol !== 'icmp';
+  const hasPortNumber = portNumber !== null;
+  if (needsPortNumber !== hasPortNumber)
+    throw invalidTraceInput(
+      'port',
+      needsPortNumber ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.',
+    );
+}
+
+/** Chooses a source and a destination address of the same IP version, preferably IPv4. */
+function chooseAddressPair(
+  sources: readonly string[],
+  destinations: readonly string[],
+): readonly [source: string, destination: string] | undefined {
+  const sameVersionPairs = destinations.flatMap((destination) =>
+    sources.filter((source) => isIpv6(source) === isIpv6(destination)).map((source) => [source, destination] as const),
+  );
+  return sameVersionPairs.find(([source]) => !isIpv6(source)) ?? sameVersionPairs[0];
+}
+
+/**
+ * Finds the logical port with an IP address. Separate networks can reuse an address, so a port on the sender's switch
+ * wins. A port elsewhere only counts if no other has the address.
+ */
+function findPortByAddress(
+  logicalPorts: PortsByName,
+  address: string,
+  senderSwitch: LogicalSwitch,
+): OwnedPort | undefined {
+  const candidates = [...logicalPorts.values()].filter((logicalPort) =>
+    listPortIps(logicalPort).some((ip) => isSameAddress(ip, address)),
+  );
+  return (
+    candidates.find(({ owner }) => owner === senderSwitch) ?? (candidates.length === 1 ? candidates[0] : undefined)
+  );
 }
 
 /**

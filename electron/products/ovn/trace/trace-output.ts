@@ -11,7 +11,7 @@ export interface MatchedFlow {
   readonly actions: string;
 }
 
-/** A packet's passage through one switch or router (a datapath), from the ingress pipeline on. */
+/** A packet's traversal of one switch or router (a datapath), from the ingress pipeline on. */
 export interface DatapathTraversal {
   readonly inPort: string;
   readonly flows: readonly MatchedFlow[];
@@ -29,46 +29,56 @@ const replacementPattern =
 
 /**
  * Parses the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03). A line
- * `ingress(dp="…", inport="vm1")` starts a passage. Each matched flow follows on one line, and then its actions, each
+ * `ingress(dp="…", inport="vm1")` starts a traversal. Each matched flow follows on one line, and then its actions, each
  * on a line that ends in `;`. Parsing stops where the packet is replaced by another one, although ovn-trace goes on to
  * trace the new packet.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
 export function parseOvnTrace(output: string): readonly DatapathTraversal[] {
-  type MutablePassage = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
-  const passages: MutablePassage[] = [];
+  const traversals: MutableTraversal[] = [];
   for (const line of output.split('\n').map((rawLine) => rawLine.trim())) {
-    const passage = passages.at(-1);
+    const traversal = traversals.at(-1);
     const [, inPort] = /^ingress\(dp="[^"]*", inport="(.*)"\)$/.exec(line) ?? [];
     if (inPort !== undefined)
-      passages.push({ inPort, flows: [], egressPipelinePorts: [], outputPorts: [], gatewayPort: null });
-    // An `ingress` line has nothing more to parse, and lines before the first one belong to no passage.
-    if (inPort !== undefined || passage === undefined) continue;
-    // Every other line is at most one of these: the start of an egress pipeline, an output, a redirect to a gateway, a
-    // matched flow, or an action of the current flow.
-    const [, egressPort] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
-    const [, outputPort] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
-    const [, gatewayPort] =
-      /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
-    const flow = parseFlowLine(line);
-    const currentFlow = passage.flows.at(-1);
-    if (egressPort !== undefined) passage.egressPipelinePorts = [...passage.egressPipelinePorts, egressPort];
-    else if (outputPort !== undefined) passage.outputPorts = [...passage.outputPorts, outputPort];
-    else if (gatewayPort !== undefined) passage.gatewayPort = gatewayPort;
-    else if (flow !== null) passage.flows = [...passage.flows, flow];
-    else if (currentFlow !== undefined && line.endsWith(';')) {
-      passage.flows = passage.flows.with(-1, { ...currentFlow, actions: `${currentFlow.actions}${line}\n` });
-      // `cr-PORT` is the chassis-redirect port, which sends the packet to the chassis of the gateway PORT.
-      passage.gatewayPort = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? passage.gatewayPort;
-      if (replacementPattern.test(line)) break;
+      traversals.push({ inPort, flows: [], egressPipelinePorts: [], outputPorts: [], gatewayPort: null });
+    else if (traversal !== undefined) {
+      const isAction = addLine(traversal, line);
+      if (isAction && replacementPattern.test(line)) break;
     }
   }
-  if (passages.length === 0)
+  if (traversals.length === 0)
     throw new LabError('source/unreadable', 'ovn-trace did not follow the packet.', {
       detail: output,
       fix: 'The Southbound may not have this port yet. Check that ovn-northd runs.',
     });
-  return passages;
+  return traversals;
+}
+
+type MutableTraversal = { -readonly [K in keyof DatapathTraversal]: DatapathTraversal[K] };
+
+/**
+ * Adds a line to a traversal, if it is the start of an egress pipeline, an output, a redirect to a gateway, a matched
+ * flow, or an action of the last flow.
+ * @returns whether it was an action
+ */
+function addLine(traversal: MutableTraversal, line: string): boolean {
+  const [, egressPort] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
+  const [, outputPort] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
+  const [, gatewayPort] = /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
+  const flow = parseFlowLine(line);
+  const lastFlow = traversal.flows.at(-1);
+  if (egressPort !== undefined) traversal.egressPipelinePorts = [...traversal.egressPipelinePorts, egressPort];
+  else if (outputPort !== undefined) traversal.outputPorts = [...traversal.outputPorts, outputPort];
+  else if (gatewayPort !== undefined) traversal.gatewayPort = gatewayPort;
+  else if (flow !== null) traversal.flows = [...traversal.flows, flow];
+  else if (lastFlow !== undefined && line.endsWith(';')) {
+    traversal.flows = traversal.flows.with(-1, { ...lastFlow, actions: `${lastFlow.actions}${line}\n` });
+    // An action can name the gateway too: `cr-PORT` is the chassis-redirect port, which sends the packet to the
+    // chassis of the gateway PORT.
+    traversal.gatewayPort = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? traversal.gatewayPort;
+    return true;
+  }
+  return false;
 }
 
 /**

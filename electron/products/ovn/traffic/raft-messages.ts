@@ -3,29 +3,43 @@ import { plural } from '../../../../shared/text/sentences.ts';
 import { formatMessageField, type CapturedRpcRequest } from './json-rpc.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-/** How a captured Raft message is shown. Its non-empty `textParts` are joined to its text. */
+/**
+ * How a captured Raft message is shown. Its non-empty `textParts` are joined to its text. Its `kind` decides how the
+ * sequence diagram draws it: `routine` messages are folded, `election` messages are highlighted, and the default is
+ * `other`.
+ */
 type MessageDescription = Partial<Omit<ProtocolMessage, 'name' | 'text'>> & { readonly textParts: readonly string[] };
 
 const formatTerm = (fields: Fields) =>
   fields['term'] === undefined ? '' : `term ${formatMessageField(fields['term'])}`;
 const formatEntries = (count: number) => `${count} ${plural(count, 'entry', 'entries')}`;
 
-/** The order in which a server can take its roles within one term. */
+/**
+ * The order in which a server can take its roles within one term: a candidate can become the leader, and either can
+ * step down to a follower. It cannot go back without a new term.
+ */
 const termPhases = { requestingVotes: 0, leading: 1, following: 2 } as const;
 const phasesPerTerm = 3;
 
-/** Describes the role that a message reveals about its sender, with an `order` that sorts a server's roles in time. */
+/**
+ * Describes the role that a message reveals about its sender. `order` combines the term and the phase, so it never
+ * decreases for one server. That lets the diagram recognise a delayed message, which says nothing about the present
+ * role.
+ */
 function describeSenderRole(
   fields: Fields,
   role: 'leader' | 'candidate' | 'follower',
 ): NonNullable<ProtocolMessage['role']> {
-  // A pre-vote does not increase the term, so a request for one belongs to the last phase of the old term.
-  let phase: number = termPhases.following;
-  if (role === 'leader') phase = termPhases.leading;
-  else if (role === 'candidate' && fields['is_prevote'] !== true) phase = termPhases.requestingVotes;
   const term = typeof fields['term'] === 'number' ? fields['term'] : 0;
-  const order = phasesPerTerm * term + phase;
+  const order = phasesPerTerm * term + getTermPhase(fields, role);
   return { text: `${role}, ${formatTerm(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
+}
+
+function getTermPhase(fields: Fields, role: 'leader' | 'candidate' | 'follower'): number {
+  if (role === 'leader') return termPhases.leading;
+  // A pre-vote is a trial election that does not increase the term, so it belongs to the last phase of the old term.
+  const hasStartedNewTerm = role === 'candidate' && fields['is_prevote'] !== true;
+  return hasStartedNewTerm ? termPhases.requestingVotes : termPhases.following;
 }
 
 function describeAppendRequest(fields: Fields): MessageDescription {

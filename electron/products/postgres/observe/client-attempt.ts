@@ -37,8 +37,9 @@ const noOpWriteStatement = 'SELECT FROM pg_settings WHERE false FOR UPDATE';
 
 /**
  * Returns the statements that test whether a session with these rights can write, without committing anything. A real
- * write uses up a transaction ID and space in the WAL. So it is only tried if it is expected to fail, to get the error
- * that clients would get.
+ * write uses up a transaction ID and space in the WAL, so:
+ * - If the rights say that a write works, only `noOpWriteStatement` is run, if the role may run it.
+ * - Otherwise a real write is tried and rolled back, to get the error that clients would get.
  */
 export function buildProbeStatements({
   isReadOnly,
@@ -48,7 +49,8 @@ export function buildProbeStatements({
   mayLock,
 }: v.InferOutput<typeof rightsSchema>): readonly string[] {
   const table = writableTable ?? ownedTable;
-  // A role with a table must be able to insert into one. A role without any must be able to create one.
+  // A role that owns a table but may insert into none has lost its right to write. A role without any table must be
+  // able to create one.
   const hasWriteRight = table === null ? mayCreate : writableTable !== null;
   const shouldWriteSucceed = !isReadOnly && hasWriteRight;
   if (shouldWriteSucceed) return mayLock ? [noOpWriteStatement] : [];
@@ -78,17 +80,23 @@ export function createClientAttempt(clientProfile: PostgresClientProfile): (atte
       try {
         await runSession(clientProfile, attempt, !usesTls);
       } catch (secondError) {
-        // Both settings were refused. Prefer the first error if it is the server's own response, which has the code
-        // `source/unreadable`.
-        if (secondError instanceof LabError && mayBeTlsMismatch(secondError.message))
-          throw firstError.code === 'source/unreadable' ? firstError : secondError;
-        throw secondError;
+        throw chooseErrorToReport(firstError, secondError);
       }
       // The opposite setting has worked.
       if (usesTls) routesNeedingTls.delete(route);
       else routesNeedingTls.add(route);
     }
   };
+}
+
+/**
+ * Chooses between the errors of both TLS settings. If the second is not about TLS, that setting was right, so its error
+ * is the real problem. If both may be about TLS, the first is preferred, provided that the server itself has sent it.
+ */
+function chooseErrorToReport(firstError: LabError, secondError: unknown): unknown {
+  const wereBothRefused = secondError instanceof LabError && mayBeTlsMismatch(secondError.message);
+  const isFirstFromServer = firstError.code === 'source/unreadable';
+  return wereBothRefused && isFirstFromServer ? firstError : secondError;
 }
 
 /**
@@ -121,10 +129,14 @@ async function runSession(
   // The first query includes the five round trips of the login.
   const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
   try {
-    // Without a test write, an empty query only completes the login.
-    const { rows } = await query(acceptsWrites ? rightsQuery : '');
-    const probeStatements = acceptsWrites ? buildProbeStatements(v.parse(rightsSchema, rows[0])) : [];
-    for (const statement of probeStatements) await query(statement);
+    // Only a server that should accept writes, i.e. a primary, gets a test write.
+    if (acceptsWrites) {
+      const { rows } = await query(rightsQuery);
+      for (const statement of buildProbeStatements(v.parse(rightsSchema, rows[0]))) await query(statement);
+    } else {
+      // An empty query only completes the login.
+      await query('');
+    }
   } catch (error) {
     throw error instanceof LabError ? stripSocketPath(error) : error;
   } finally {

@@ -97,7 +97,10 @@ export function watchPostgres(
     return withLinkFaultEffects(database, lab.links);
   };
 
-  /** A node counts as responding even if its server does not, as long as its files show why. */
+  /**
+   * A node counts as responding even if its server does not, as long as its files show why: the server is stopped, or
+   * has no data. In all other cases, `absenceReason` is `unknown`.
+   */
   const getResponseStatus = (server: PostgresServerFacts) => {
     const answers = sources.get(server.node.name)?.answers === true || server.absenceReason !== 'unknown';
     return toObserved('PostgreSQL', { ...server, answers });
@@ -149,9 +152,9 @@ function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly P
 }
 
 /**
- * Marks the servers that are stalled: a primary that has stopped responding, and standbys that confirm none of its new
- * writes. PostgreSQL itself reports such a connection as `streaming` on both sides for another minute
- * (`wal_sender_timeout`).
+ * Marks the servers that are stalled: a primary that hangs, and standbys that no longer replicate. PostgreSQL itself
+ * reports such a connection as `streaming` on both sides for another minute (`wal_sender_timeout`).
+ * @param hasPersisted records that the condition with a key holds now, and returns whether it has held for a given time
  */
 export function markStalledServers(
   servers: readonly PostgresServerFacts[],
@@ -159,30 +162,42 @@ export function markStalledServers(
   hasPersisted: HasPersisted,
 ): readonly PostgresServerFacts[] {
   const reportedConnections = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
-  const isStalled = ({
-    node,
-    answers,
-    absenceReason,
-    report,
-    startsAsPrimary,
-    sessionRefusal,
-  }: PostgresServerFacts) => {
-    // A server that only locks out the superuser may still serve clients.
-    if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(sessionRefusal ?? '')) return false;
-    const isOutOfRecovery = report?.recovery === false;
-    const isPrimary = startsAsPrimary ?? isOutOfRecovery;
-    if (isPrimary) return !answers && absenceReason === 'unknown' && hasPersisted(node.name, stallThresholdMs.primary);
+  const isPrimaryStalled = ({ node, answers, absenceReason }: PostgresServerFacts) => {
+    // The server does not respond, although its files show neither that it is stopped nor that it has no data.
+    const seemsHung = !answers && absenceReason === 'unknown';
+    return seemsHung && hasPersisted(node.name, stallThresholdMs.primary);
+  };
+  const isStandbyStalled = ({ node, answers, report }: PostgresServerFacts) => {
     if (report === null) return false;
-    const { isDeaf: hasReceivedNothingForTooLong } = report;
-    if (answers && hasReceivedNothingForTooLong) return true;
-    // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
+    // The standby's own view: `isDeaf` means that it has received nothing from its source for too long.
+    if (answers && report.isDeaf) return true;
+    // Its source's view. After a restart, the source lists the standby's old connection beside the new one. A
+    // connection in the state `backup` copies a base backup, and does not replicate.
     const connections = reportedConnections.filter(
       ({ address, state }) => address !== null && state !== 'backup' && findNodeByHost(address) === node.name,
     );
-    // The confirmed positions are part of the key of the timer, so any progress restarts it.
-    const positions = connections.map(({ behindAt: confirmedPositionIfBehind }) => confirmedPositionIfBehind);
+    // `behindAt` is the last WAL position that the standby has confirmed. It is only set if the source has written more.
+    const positions = connections.map(({ behindAt }) => behindAt);
     const isBehind = connections.length > 0 && positions.every((position) => position != null);
+    // The positions are part of the key, so any progress restarts the timer.
     return isBehind && hasPersisted(`${node.name} ${positions.join()}`, stallThresholdMs.standby);
   };
+  const isStalled = (server: PostgresServerFacts) => {
+    if (server.node.state !== 'running' || locksOutObserver(server)) return false;
+    return isPrimary(server) ? isPrimaryStalled(server) : isStandbyStalled(server);
+  };
   return servers.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
+}
+
+/** Whether a server refuses the login of the observer, which is the superuser. It may still serve clients. */
+function locksOutObserver({ sessionRefusal }: PostgresServerFacts): boolean {
+  return /pg_hba\.conf|authentication failed/.test(sessionRefusal ?? '');
+}
+
+/**
+ * Whether a server is a primary. If it does not respond, its files may tell (`startsAsPrimary`). Otherwise its last
+ * report decides: a standby is always in recovery.
+ */
+function isPrimary({ startsAsPrimary, report }: PostgresServerFacts): boolean {
+  return startsAsPrimary ?? report?.recovery === false;
 }

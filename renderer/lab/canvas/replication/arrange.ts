@@ -35,7 +35,10 @@ export const minZoomForLinkLabels = 0.9;
 const formsByDetail = ['card', 'small', 'tile'] as const;
 type Form = (typeof formsByDetail)[number];
 
-/** The distance between the rows of a tree, in world units (the canvas's pixels at a zoom of 100 %). */
+/**
+ * The pitch of a tree's rows. A *pitch* is the distance between the centres of neighbouring nodes. Sizes are in world
+ * units, the canvas's pixels at a zoom of 100 %.
+ */
 const treeRowPitch: Readonly<Record<Form, number>> = { card: 148, small: 104, tile: 36 };
 
 /** Room for the name of a host above its nodes, in world units. */
@@ -64,7 +67,8 @@ export function layoutReplicationNodes(
     buildRowLayout(nodeNames, links, form, screen, surroundings),
   ]);
   const getFitZoom = ({ bounds }: CanvasLayout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
-  // A layout fits if its labels stay readable, and its nodes keep their minimum width (give or take rounding).
+  // A layout fits if its labels stay readable, and if each node, once zoomed out, still has room for its form's minimum
+  // width and the gap beside it (give or take rounding).
   const fits = (layout: CanvasLayout) =>
     getFitZoom(layout) >= minZoomForLinkLabels &&
     layout.spacePerNode.width * Math.min(1, getFitZoom(layout)) >= getMinPitch(layout.baseForm) - 1e-6;
@@ -108,7 +112,10 @@ function assignTreeGridPositions(
   return gridPositions.size < nodeNames.length ? null : gridPositions;
 }
 
-/** Converts the columns and rows of the tree into a layout in world units. A tree has nothing but nodes and links. */
+/**
+ * Converts the columns and rows of the tree into a layout in world units. A tree has nothing but nodes and links. A
+ * node may not fill the whole pitch (`spacePerNode` is narrower), because the arrows run between the columns.
+ */
 function buildTreeLayout(gridPositions: ReadonlyMap<string, WorldPoint>, form: Form, screen: BoxSize): CanvasLayout {
   const columnCount = Math.max(...[...gridPositions.values()].map(({ x }) => x)) + 1;
   const nodeSize = { width: getNodeWidth(form, columnCount, treeGap, screen), height: sizeByForm[form].height };
@@ -163,20 +170,14 @@ function buildRowLayout(
   const pitch = { width: pitchWidth, height: pitchByForm[form].height };
   const positions = new Map(nodeNames.map((name, index) => [name, { x: index * pitchWidth, y: 0 }]));
   const labelClearance = surroundings.hasHostFrames ? hostNameHeight : 0;
-  // The arrows run in horizontal lanes above the row, and the buses move up to make space for them.
+  // The arrows run in horizontal lanes above the row, and above the hosts' names if there are any. The buses are lifted
+  // to make space for all that.
   const highestLane = Math.max(0, ...assignArrowLanes(links, positions).values());
   const busLift = labelClearance + arrowLabelSpace - 8 + highestLane * laneGap;
-  const heightAboveNodes =
-    busLift +
-    (surroundings.busCount === 0
-      ? margin.belowNodes
-      : margin.aboveNodes + (surroundings.busCount - 1) * margin.perExtraBus);
+  const heightAboveNodes = busLift + getTopMargin(surroundings.busCount);
   const lowerLayerHeight = form === 'tile' ? surroundings.lowerLayerHeightForTiles : surroundings.lowerLayerHeight;
   const arcHeight = surroundings.hasTunnelArcs ? getRowArcHeight(form, columnCount) : 0;
-  const heightBelowNodes =
-    lowerLayerHeight === 0
-      ? Math.max(arcHeight + margin.belowLowerLayer, margin.belowNodes)
-      : arcHeight + lowerLayerHeight + margin.belowLowerLayer;
+  const heightBelowNodes = getHeightBelowRow(arcHeight, lowerLayerHeight);
   // The arrows' labels occupy the left part of a node's upper edge, so the arrows and the node's lines to the buses
   // start at the right.
   const busLineCount = form === 'tile' ? 0 : surroundings.busCount;
@@ -187,6 +188,7 @@ function buildRowLayout(
     pitch,
     spacePerNode: pitch,
     hasTunnelArcs: surroundings.hasTunnelArcs,
+    // Whether the lower layer may be drawn: always below cards, but below tiles only if it was given a height.
     hasLowerLayer: form !== 'tile' || lowerLayerHeight > 0,
     columns: columnCount,
     rowCentresY: [0],
@@ -199,4 +201,15 @@ function buildRowLayout(
       height: heightAboveNodes + nodeSize.height + heightBelowNodes,
     },
   };
+}
+
+/** Returns the space above the arrows. It holds the buses. Without any, it equals the plain margin below the nodes. */
+function getTopMargin(busCount: number): number {
+  return busCount === 0 ? margin.belowNodes : margin.aboveNodes + (busCount - 1) * margin.perExtraBus;
+}
+
+/** Returns the space below the row for the arcs of the tunnels and the lower layer, each of which can be 0 high. */
+function getHeightBelowRow(arcHeight: number, lowerLayerHeight: number): number {
+  if (lowerLayerHeight === 0) return Math.max(arcHeight + margin.belowLowerLayer, margin.belowNodes);
+  return arcHeight + lowerLayerHeight + margin.belowLowerLayer;
 }

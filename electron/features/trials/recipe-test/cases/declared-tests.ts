@@ -13,8 +13,6 @@ import { waitUntilWritesWork } from '../../scripted/client-works.ts';
 /** How long the headline may take to show what a test expects, on top of the recipe's failover timeout. */
 const headlineGraceMs = 10_000;
 
-const noFaultName = '';
-
 /**
  * Returns a recipe-test case for each entry under `tests` in `recipe.yaml`. Each injects the entry's fault, waits for
  * the expected headline, verifies it with real kills, and tries the entry's repair.
@@ -29,8 +27,9 @@ export const listDeclaredTestCases = (recipe: RecipeFile): readonly FolderCase[]
 
 /**
  * Runs one declared test. Its fault is an action (`do`) or a script (`run`); with neither, it tests the healthy lab.
- * The headline is verified in rounds, each of which brings a lab into the test's state and then kills nodes. The repair
- * is only tested if no check has failed.
+ * 1. `testKillRounds` verifies the headline in rounds. In each, it calls `enterState` on a healthy lab, kills nodes,
+ *    and checks that writes continue or fail as the headline has predicted.
+ * 2. If no check has failed, the test's `repair` action is tried on the fault.
  */
 async function runDeclaredTest(baseContext: FolderCaseContext, test: FileTest, testName: string): Promise<void> {
   const sizeAndSettings = getLabSizeAndSettings(baseContext.recipe, test.nodes, test.set);
@@ -45,16 +44,17 @@ async function runDeclaredTest(baseContext: FolderCaseContext, test: FileTest, t
   };
   const enterState = async (roundContext: FolderCaseContext, client: CanaryClient) => {
     await injectTestFault(roundContext, client, test);
-    await awaitExpectedHeadline(roundContext, client, test);
-    if (hasFault) await testWritesAgainstHeadline(roundContext, client, 'write');
+    await checkExpectedHeadline(roundContext, client, test);
+    // Before any kill, check that writes work or fail as the headline says.
+    if (hasFault) await testWritesAgainstHeadline(roundContext, client, /* title of the check */ 'write');
   };
-  // A fault counts as irreversible, so that each round gets a new lab. A node that is killed and restarted may either
-  // lose the fault or keep it.
+  // The rounds do not use the test's repair, and a node that is killed and restarted may either lose the fault or keep
+  // it. So a lab with a fault is marked as irreversible, which gives each round a new lab.
   await testKillRounds(
     context,
     hasFault
       ? { labShape: sizeAndSettings, enterState, faultName: testName, isIrreversible: true }
-      : { labShape: sizeAndSettings, enterState, faultName: noFaultName },
+      : { labShape: sizeAndSettings, enterState, faultName: '' },
   );
   if (test.repair !== null && !hasFailed) await testRepair(context, test, test.repair);
 }
@@ -89,7 +89,7 @@ async function injectTestFault(
   const { reportProgress } = context;
   const { lab } = client;
   const nodes = resolveTestNodes(client, test);
-  const { run: script } = test;
+  const script = test.run;
   if (test.do !== null) {
     reportProgress(`do ${test.do}`);
     await runAction(context, client, test.do, nodes, test.with);
@@ -104,7 +104,7 @@ async function injectTestFault(
 }
 
 /** Waits for the headline that the test expects, and reports whether it appeared. */
-async function awaitExpectedHeadline(
+async function checkExpectedHeadline(
   { reportCheck, reportProgress }: FolderCaseContext,
   client: CanaryClient,
   test: FileTest,
@@ -112,17 +112,22 @@ async function awaitExpectedHeadline(
   const { lab } = client;
   const expectedText = describeExpectedHeadline(test.expect);
   reportProgress(`waiting for the headline: ${expectedText}`);
-  const timeoutMs = client.failoverTimeoutMs + headlineGraceMs * lab.timeoutFactor;
-  const isShown = await lab.waitUntil(
-    timeoutMs,
-    () => lab.isHeadlineStable && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
-  );
+  const isShown = await waitForExpectedHeadline(client, test);
   const check = { what: 'read the headline', claimed: expectedText, happened: `"${lab.headline.text}"` };
   reportCheck({
     ...check,
     result: isShown ? 'passed' : 'failed',
     details: [`The headline was ${quoteHeadline(lab)}.`],
   });
+}
+
+/** Waits until the headline is stable and as the test expects. @returns false on timeout */
+function waitForExpectedHeadline(client: CanaryClient, test: FileTest): Promise<boolean> {
+  const { lab } = client;
+  return lab.waitUntil(
+    client.failoverTimeoutMs + headlineGraceMs * lab.timeoutFactor,
+    () => lab.isHeadlineStable && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
+  );
 }
 
 /**
@@ -132,11 +137,8 @@ async function testRepair(context: FolderCaseContext, test: FileTest, repairActi
   const { labFixture, reportCheck, reportProgress, recipe } = context;
   const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe, test.nodes, test.set));
   const nodes = await injectTestFault(context, client, test);
-  const { lab } = client;
-  await lab.waitUntil(
-    client.failoverTimeoutMs + headlineGraceMs * lab.timeoutFactor,
-    () => lab.isHeadlineStable && isHeadlineAsExpected(client.recipe, lab.view, test.expect),
-  );
+  // Only let the fault take effect. The rounds have already checked the headline.
+  await waitForExpectedHeadline(client, test);
   reportProgress(`do ${repairAction}`);
   await runAction(context, client, repairAction, nodes, {});
   let failure = await labFixture.awaitRecovery();
@@ -144,5 +146,6 @@ async function testRepair(context: FolderCaseContext, test: FileTest, repairActi
   reportCheck(
     buildCheck(`do ${repairAction}`, 'the lab is healthy, and writes work', failure, client.lastFailureOutput),
   );
+  // Later cases must not reuse a lab that has had the fault. After a failure, the lab is left as it is.
   if (failure === null) await labFixture.destroyLab();
 }
