@@ -33,6 +33,31 @@
 
   const close = () => shell.dismissRun(lab.name);
 
+  /**
+   * Closes the panel if its run has ended and there is nothing left to read. In all other cases, the panel stays until
+   * the user closes it. That always applies to a proof or an experiment.
+   */
+  function closeIfNothingToRead(runView: RunView): void {
+    if (runView.proof !== undefined || runView.experiment !== undefined) return;
+    // `kept` means that a run has failed and was not undone. Normally the user has chosen that after reading the error.
+    // Only a data load gets there without asking, so its error must stay visible.
+    const hasUserAcceptedFailure = runView.state === 'kept' && runView.kind !== 'load-data';
+    if (hasUserAcceptedFailure) close();
+    if (runView.state === 'done' && isOutcomeShownElsewhere(runView)) {
+      close();
+      showDoneToast(shell, runView);
+    }
+  }
+
+  /**
+   * After a restore, the lab itself shows the outcome. A walkthrough describes it too, except for the finding of a
+   * diagnostic action, which only this panel shows.
+   */
+  function isOutcomeShownElsewhere(runView: RunView): boolean {
+    if (runView.kind === 'restore-snapshot') return true;
+    return untrack(() => isInWalkthrough) && findActionResult(runView) === null;
+  }
+
   $effect(() => {
     subscriptionError = null;
     return shell.client.subscribe(
@@ -40,20 +65,7 @@
       { runId },
       (runView) => {
         run = runView;
-        // The panel of a proof or an experiment stays until the user closes it, however the run ended.
-        if (runView.proof !== undefined || runView.experiment !== undefined) return;
-        // The state `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. But a
-        // failed data load ends as `kept` without the user's choice, and its error must stay visible.
-        if (runView.state === 'kept' && runView.kind !== 'load-data') close();
-        // The panel of a finished run stays open, so that its output can be read. There are two exceptions:
-        // - after a restore, because the lab itself shows the result;
-        // - in a walkthrough, if the run has no result text.
-        const staysOpenWhenDone =
-          runView.kind !== 'restore-snapshot' &&
-          (!untrack(() => isInWalkthrough) || findActionResult(runView) !== null);
-        if (runView.state !== 'done' || staysOpenWhenDone) return;
-        close();
-        showDoneToast(shell, runView);
+        closeIfNothingToRead(runView);
       },
       (error) => (subscriptionError = error),
     );

@@ -28,7 +28,7 @@ export function planAction(action: RecipeAction, actionRequest: ActionRequest): 
  * numbers later.
  */
 export function isActionPossible(action: RecipeAction, actionRequest: Omit<ActionRequest, 'settings'>): boolean {
-  if (isNeededDatabaseUnavailable(action, actionRequest)) return false;
+  if (isRequiredDatabaseUnavailable(action, actionRequest)) return false;
   return listSettingsToTry(action.info.parameters).some((settings) => {
     try {
       action.check?.({ request: actionRequest.request, settings });
@@ -43,32 +43,38 @@ export function isActionPossible(action: RecipeAction, actionRequest: Omit<Actio
 }
 
 /**
- * Whether a menu should offer this action now. A node action can also be offered for the whole lab, if it has `forAll`.
- * It then runs alongside test clients, so the lab must accept writes.
+ * Whether a menu should offer this action now. An action is meant either for the lab or for one node, and is normally
+ * offered only in that menu.
+ *
+ * A node action with `forAll` can also be started without a node, and so appears in the lab's menu too, if it is
+ * possible on some node. It then runs alongside test clients, so the lab must accept writes.
  */
 export function isActionOffered(action: RecipeAction, actionRequest: Omit<ActionRequest, 'settings'>): boolean {
   const { node, view } = actionRequest;
   const requestedScope = node === null ? 'lab' : 'node';
   if (action.info.on === requestedScope) return isActionPossible(action, actionRequest);
-  if (action.info.forAll === undefined || view === null || !canWrite(view, /* lostNodes */ []).canWrite) return false;
+  const canStartWithoutNode = action.info.forAll !== undefined;
+  if (!canStartWithoutNode || view === null || !canWrite(view, /* lostNodes */ []).canWrite) return false;
   return view.nodes.some(({ name }) => isActionPossible(action, { ...actionRequest, node: name }));
 }
 
 /**
- * Whether the database that the action needs is unavailable: it has no quorum, no replicas or no primary, or the lab
- * could not be observed. False if the action needs no database.
+ * Whether the database that the action needs is unavailable, so that the action's commands would fail or hang.
+ * - If the lab could not be observed (`view` is null), any needed database counts as unavailable.
+ * - A database with elections is unavailable if a lost quorum stops its writes, or if it has no replicas yet. A missing
+ *   leader does not count, since an election ends by itself within seconds.
+ * - A database without elections is unavailable if it has no primary.
  */
-function isNeededDatabaseUnavailable(
-  { requiredDatabaseId: neededDatabaseId }: RecipeAction,
+function isRequiredDatabaseUnavailable(
+  { requiredDatabaseId }: RecipeAction,
   { view }: Pick<ActionRequest, 'view'>,
 ): boolean {
-  const database = view?.databases.find(({ id }) => id === neededDatabaseId);
-  if (database === undefined) return neededDatabaseId !== undefined && view === null;
+  if (view === null) return requiredDatabaseId !== undefined;
+  const database = view.databases.find(({ id }) => id === requiredDatabaseId);
+  if (database === undefined) return false;
   const quorum = getQuorum(database);
-  // A voting database without a leader does not count as unavailable, since an election ends by itself within seconds.
-  if (quorum.votes) return stopsWrites(database, quorum) || hasNoReplicas(database);
-  const hasNoPrimary = quorum.leaders.length === 0;
-  return hasNoPrimary;
+  const hasElections = quorum.votes;
+  return hasElections ? stopsWrites(database, quorum) || hasNoReplicas(database) : quorum.leaders.length === 0;
 }
 
 /** Lists the default settings, and each variation of them in which one switch or choice is changed. */

@@ -45,21 +45,22 @@ export async function runChains(
     const entries = chain.flatMap((nodeCommand) => {
       const commandRecord = stepRecord.commands[nextCommandIndex];
       nextCommandIndex++;
-      if (commandRecord === undefined) return [];
-      // An earlier step may have captured the name of the node on which the command runs.
-      const { nodeFrom: nodeFromCapture } = nodeCommand;
-      if (nodeFromCapture !== undefined)
-        commandRecord.on = execution.record.capturedOutputs.get(nodeFromCapture) ?? commandRecord.on;
-      return [
-        {
-          nodeCommand: nodeFromCapture === undefined ? nodeCommand : { ...nodeCommand, node: commandRecord.on },
-          commandRecord,
-        },
-      ];
+      return commandRecord === undefined ? [] : [withCapturedNode({ nodeCommand, commandRecord }, execution)];
     });
     return runChain(step, stepRecord, entries, execution);
   });
   await waitForAll(chains);
+}
+
+/**
+ * Fills in the node of a command that was planned without knowing it. `nodeFrom` then names the output of an earlier
+ * step that has the node's name. The command's record is updated in place.
+ */
+function withCapturedNode(entry: ChainEntry, execution: ExecutionContext): ChainEntry {
+  const { nodeCommand, commandRecord } = entry;
+  if (nodeCommand.nodeFrom === undefined) return entry;
+  commandRecord.on = execution.record.capturedOutputs.get(nodeCommand.nodeFrom) ?? commandRecord.on;
+  return { nodeCommand: { ...nodeCommand, node: commandRecord.on }, commandRecord };
 }
 
 /** Runs one chain. If an earlier step is still starting the chain's node, first waits for that node. */
@@ -127,6 +128,7 @@ async function retryFailedCommand(
     step.prepareRetry?.(failedEntry.nodeCommand, failedEntry.commandRecord.output, error.code === 'command/timeout') ??
     null;
   if (preparationCommands === null) throw error;
+  // A command can report failure, e.g. after a timeout, and still take effect. The guard checks the lab for that.
   const { retryGuard } = step;
   const remainingEntries = group.slice(failedIndex + 1);
   if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, step.timeout, error, execution))) {
@@ -257,7 +259,7 @@ const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefi
  * - Several commands run through a script that prints markers around each, which `ChainOutputParser` reads.
  */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: ExecutionContext): Promise<void> {
-  const { capturedOutputs, secrets } = execution.record;
+  const { capturedOutputs } = execution.record;
   const argvs = group.map(({ nodeCommand, commandRecord }) => {
     commandRecord.line = formatCommandLine(nodeCommand, capturedOutputs);
     return resolveArguments(nodeCommand.words, capturedOutputs);
@@ -303,20 +305,10 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
         },
       },
     );
-    // A command with `capture` or `expectsFailure` always runs alone, so it is the group's first command.
+    // A command with `capture` or `expectsFailure` always runs alone, so only the group's first command can have them.
     const { capture } = nodeCommand;
     const outputValue = capture?.lastLineOnly === true ? getLastLine(result.stdout) : result.stdout.trim();
-    // The output of a recipe's script has an unknown format, so it is also masked if it looks like a secret.
-    const hasUnknownFormat = capture?.hasUnknownFormat === true;
-    const isCaptured = capture !== undefined && result.exitCode === 0;
-    const noName = ''; // Judge only the value, and not its name.
-    if (isCaptured && (capture.secret || (hasUnknownFormat && isSecret(noName, outputValue))))
-      secrets.add(outputValue, hasUnknownFormat);
-    // The command's record holds only the end of a long output. Masking searches for whole secrets and would miss that
-    // fragment, so the fragment is registered as a secret too.
-    const isSecretTruncated = capture?.secret === true && commandRecord.output.length < outputValue.length;
-    const hideFully = true;
-    if (isSecretTruncated) secrets.add(commandRecord.output.trim(), hideFully);
+    if (capture !== undefined) registerSecrets(capture, outputValue, result.exitCode, commandRecord, execution);
     if (isSingleCommand && !result.timedOut) commandRecord.exitCode = result.exitCode;
     const isExpectedToFail = nodeCommand.expectsFailure === true;
     const hasExpectedExitCode = isExpectedToFail ? isProgramFailure(result.exitCode) : result.exitCode === 0;
@@ -334,6 +326,27 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
   } finally {
     execution.notifyChange();
   }
+}
+
+/**
+ * Has a command's captured output masked from now on, if it is a secret. A mask normally shows the first characters.
+ * They are hidden too if they may be secret themselves: in an unknown format, and in a fragment.
+ */
+function registerSecrets(
+  capture: NonNullable<NodeCommand['capture']>,
+  outputValue: string,
+  exitCode: number,
+  commandRecord: CommandRecord,
+  { record: { secrets } }: ExecutionContext,
+): void {
+  // The output of a recipe's script has an unknown format, so it is also masked if it only looks like a secret.
+  const hasUnknownFormat = capture.hasUnknownFormat === true;
+  if (exitCode === 0 && (capture.secret || (hasUnknownFormat && isSecret(/* name */ '', outputValue))))
+    secrets.add(outputValue, /* hideFully */ hasUnknownFormat);
+  // The command's record holds only the end of a long output. Masking searches for whole secrets and would miss that
+  // fragment, so the fragment is registered as a secret too.
+  const isSecretTruncated = capture.secret === true && commandRecord.output.length < outputValue.length;
+  if (isSecretTruncated) secrets.add(commandRecord.output.trim(), /* hideFully */ true);
 }
 
 const getLastLine = (text: string) => text.trim().split('\n').at(-1)?.trim() ?? '';

@@ -81,40 +81,55 @@ export class NodeLogReader {
   /** Reads the new lines of one file. @returns the lines, and whether the size limit left a gap before them */
   async #readNewLines({ id: containerId, node }: FoundNode, { log, inode, size, changedAt, read }: NodeLogFile) {
     const position = this.#positions.get(log.name);
-    // An unknown inode matches any inode.
-    const isSameInode = inode === null || position?.inode === null || position?.inode === inode;
-    const isSameFile = position?.containerId === containerId && isSameInode && position.offset <= size;
-    const resumeOffset = isSameFile ? position.offset : 0;
-    if (isSameFile && resumeOffset === size) return { lines: [], hasGap: false };
+    const isResuming = position !== undefined && isSameFile(position, containerId, inode, size);
+    const resumeOffset = isResuming ? position.offset : 0;
+    if (isResuming && resumeOffset === size) return { lines: [], hasGap: false };
+
     const startOffset = Math.max(resumeOffset, size - this.maxBytesPerFile);
-    const text = await read(startOffset);
-    // Leave an unterminated last line for the next poll, since it is still being written.
-    const lastLineStart = text.lastIndexOf('\n') + 1;
-    // With invalid UTF-8 (decoded as U+FFFD), the line's length in bytes is unknown, so it is not held back.
-    const heldBackLine = text.includes('\ufffd', lastLineStart) ? '' : text.slice(lastLineStart);
-    // After skipped bytes, the text begins in the middle of a line.
     const hasSkippedBytes = startOffset > resumeOffset;
-    const firstLineStart = hasSkippedBytes ? text.indexOf('\n') + 1 : 0;
-    const completeLines = text.slice(firstLineStart, text.length - heldBackLine.length);
+    const { completeLines, heldBackLine } = trimPartialLines(await read(startOffset), hasSkippedBytes);
     const parsedLines = parseLogLines(completeLines, log, {
       node,
-      previousLine: isSameFile ? position.lastLine : null,
+      previousLine: isResuming ? position.lastLine : null,
       modifiedAt: changedAt,
     });
-    // A file that was restored or copied with its node begins with lines that were already read, so skip them by their
-    // time.
-    const lastSeenAt = isSameFile ? -Infinity : (position?.lastLine?.at ?? -Infinity);
+
+    // A file that is read anew may have been restored or copied with its node. It then begins with lines that were
+    // already returned, so skip them by their time.
+    const lastSeenAt = isResuming ? -Infinity : (position?.lastLine?.at ?? -Infinity);
     const lines = parsedLines.filter(({ at }) => at > lastSeenAt);
-    const lastLine = lines.at(-1) ?? position?.lastLine ?? null;
-    const offset = size - Buffer.byteLength(heldBackLine);
     this.#positions.set(log.name, {
       containerId,
-      inode: inode ?? (isSameFile ? position.inode : null),
-      offset,
-      lastLine,
+      inode: inode ?? (isResuming ? position.inode : null),
+      offset: size - Buffer.byteLength(heldBackLine),
+      lastLine: lines.at(-1) ?? position?.lastLine ?? null,
     });
     // If any of these lines was seen before, the skipped bytes were too, and there is no gap.
     const areAllLinesNew = lines.length === parsedLines.length;
     return { lines, hasGap: hasSkippedBytes && areAllLinesNew };
   }
+}
+
+/**
+ * Whether a file is still the one that was read up to `position`: it has the same container and inode, and is not
+ * shorter than that. An unknown inode (null) matches any inode.
+ */
+function isSameFile(position: Position, containerId: string, inode: string | null, size: number): boolean {
+  const isSameInode = inode === null || position.inode === null || position.inode === inode;
+  return position.containerId === containerId && isSameInode && position.offset <= size;
+}
+
+/**
+ * Removes the partial lines from both ends of a text. A partial first line is dropped. An unterminated last line is
+ * still being written, so it is held back for the next poll.
+ */
+function trimPartialLines(
+  text: string,
+  startsMidLine: boolean,
+): { readonly completeLines: string; readonly heldBackLine: string } {
+  const firstLineStart = startsMidLine ? text.indexOf('\n') + 1 : 0;
+  const lastLineStart = text.lastIndexOf('\n') + 1;
+  // With invalid UTF-8 (decoded as U+FFFD), the line's length in bytes is unknown, so it cannot be held back.
+  const heldBackLine = text.includes('\ufffd', lastLineStart) ? '' : text.slice(lastLineStart);
+  return { completeLines: text.slice(firstLineStart, text.length - heldBackLine.length), heldBackLine };
 }

@@ -21,13 +21,17 @@ const finishRemedies = [{ do: 'finish' }] as const;
 
 /**
  * Creates the hooks through which ordinary runs (stop, destroy, finish and so on) take account of a lab's trial. The
- * hooks refuse changes during an experiment, and clean up after interrupted trials. A trial is *open*, and has a
- * record, from its start until it has been cleaned up.
+ * hooks refuse changes during an experiment, and clean up after interrupted trials.
+ *
+ * A trial is *open*, and has a record in a file, from its start until it has been cleaned up. If its process has died
+ * meanwhile, it is *interrupted*. An interrupted drill or proof is also *discardable*: it has broken only one node,
+ * which the user can repair by hand, so its record can be dropped without a cleanup.
  */
 export const createTrialHooks = (openTrials: OpenTrials, keepWriting: WritingCoordinator): TrialHooks => ({
   // A lab is abandoned if the recipe test that deployed it was interrupted.
   isAbandonedTrialLab: async (lab) => {
-    // `find` matches the record against the lab's containers, but the record of a recipe test lists none.
+    // `find` lists the lab's nodes to tell whether the record belongs to an earlier lab of the same name. It skips that
+    // for a recipe test, the only kind that matters here, so the engine need not be queried.
     const listNoNodes = () => Promise.resolve({ nodes: [] });
     const trial = await openTrials.find(lab, listNoNodes);
     return trial?.record.kind === 'recipe-test' && !trial.isRunning;
@@ -39,7 +43,7 @@ export const createTrialHooks = (openTrials: OpenTrials, keepWriting: WritingCoo
     // may want to inject a second fault.
     if (trial?.isRunning === true && trial.record.kind === 'experiment') throw createTrialBusyError(lab, trial);
   },
-  // Once the user has changed the lab, an interrupted drill or proof is no longer rolled back.
+  // A user who changes the lab has taken over the repair, so a discardable trial is no longer rolled back.
   beforeChange: async ({ labs }, lab) => {
     const trial = await openTrials.find(lab, () => labs.requireResources(lab));
     if (trial !== null && isDiscardable(trial)) await openTrials.removeRecord(lab, trial.record.id);
@@ -59,21 +63,24 @@ export const createTrialHooks = (openTrials: OpenTrials, keepWriting: WritingCoo
 });
 
 /**
- * Returns the warning about a lab's running or interrupted trial, or null if none is needed. Call it only for a lab
- * that has no run in this process.
+ * Returns the warning about a lab's open trial, or null if none is needed.
+ * - A proof is judged by the snapshot that it takes at its start, and not by its record.
+ * - Of the other running trials, only an experiment gets a warning, because it blocks changes.
+ * - An interrupted trial gets a warning, unless it is discardable and its node works again.
+ *
+ * Call it only for a lab that has no run in this process, whose own proof would count as interrupted.
  */
 export async function findTrialWarning(engines: Engines, openTrials: OpenTrials, lab: string): Promise<Warning | null> {
   const engine = await engines.getForLab(lab);
   const proof = await findOpenProof(engine, lab);
   if (proof !== null) return buildProofWarning(lab, proof);
   const trial = await openTrials.find(lab, () => engine.list(lab));
-  // The proof's record is left, but its snapshot is gone. By removing the snapshot, the user has chosen to keep the lab
-  // as it is.
+  // `findOpenProof` has found no snapshot. If a proof's record is still there, the user has removed the snapshot, and
+  // so has chosen to keep the lab as it is.
   if (trial === null || trial.record.kind === 'proof') return null;
   const { kind } = trial.record;
   const texts = describeOpenTrial(lab, trial);
   if (trial.isRunning) return kind === 'experiment' ? { code: 'experiment/running', ...texts } : null;
-  // An interrupted drill needs no warning once its node works again.
   const isHarmless = isDiscardable(trial) && !isStillBroken(trial, await engine.list(lab));
   return isHarmless ? null : { code: `${kind}/interrupted`, ...texts, remedies: finishRemedies };
 }

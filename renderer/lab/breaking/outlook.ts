@@ -2,7 +2,7 @@ import { hasElections } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listWriteRequirements } from '../../../shared/verdict/can-write.ts';
 import { losesLeader } from '../../../shared/verdict/link-requirements.ts';
-import { listObstacles } from '../../../shared/verdict/write-requirements.ts';
+import { listObstacles, type WriteObstacle } from '../../../shared/verdict/write-requirements.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 
@@ -15,36 +15,44 @@ export interface FaultOutlook {
 }
 
 /**
- * Forecasts what clients experience if a node stops responding. Like the headline, it looks for obstacles: the reasons
- * why clients cannot write. There are three cases: an obstacle exists already, writes continue (perhaps after an
- * election or a failover), or the loss creates an obstacle.
+ * Forecasts what clients experience if a node stops responding. Like the headline, it looks for *obstacles*: the
+ * reasons why clients cannot write. There are three cases: an obstacle exists already, writes continue, or the loss
+ * creates an obstacle.
  */
 export function getNodeLossOutlook(view: LabView, node: string): FaultOutlook {
   const requirements = listWriteRequirements(view);
   const currentObstacles = listObstacles(requirements, /* lostNodes */ []);
+  // Nothing can be forecast before the lab has been observed, or during an election.
   if (currentObstacles.some(({ cause }) => cause === 'unknown' || cause === 'electing'))
     return { mark: 'todo', text: words.unknown };
   if (currentObstacles.length > 0) return { mark: 'danger', text: words.already };
   const obstaclesAfterLoss = listObstacles(requirements, [node]);
-  if (obstaclesAfterLoss.length === 0) {
-    const databasesLosingLeader = view.databases.filter((database) => {
-      const tally = getQuorum(database);
-      const doWritesNeedQuorum = database.withoutQuorum === undefined;
-      return doWritesNeedQuorum ? losesLeader(tally, [node]) : tally.leader === node;
-    });
-    const failoverManager = databasesLosingLeader.find((database) => !hasElections(database))?.promotedBy;
-    if (failoverManager !== undefined) return { mark: 'ok', text: words.failsOver };
-    return { mark: 'ok', text: databasesLosingLeader.length > 0 ? words.electsNewLeader : words.writesContinue };
-  }
-  if (obstaclesAfterLoss.every(({ isUncertain }) => isUncertain === true))
-    return { mark: 'warn', text: words.writesMayStop };
-  if (obstaclesAfterLoss.every(({ cause }) => cause === 'by-hand'))
-    return { mark: 'danger', text: words.needsManualPromotion };
-  if (obstaclesAfterLoss.some(({ cause }) => cause === 'bad-successor'))
-    return { mark: 'danger', text: words.badSuccessor };
-  // The cause `part` is the loss of a helper program such as northd. Writes are then still accepted, but have no
-  // effect.
-  const areWritesAccepted = obstaclesAfterLoss.every(({ cause }) => cause === 'part');
+  return obstaclesAfterLoss.length === 0 ? getSurvivalOutlook(view, node) : getOutageOutlook(obstaclesAfterLoss);
+}
+
+/** Says how writes survive the loss of a node: through a failover, through an election, or without interruption. */
+function getSurvivalOutlook(view: LabView, node: string): FaultOutlook {
+  const databasesLosingLeader = view.databases.filter((database) => {
+    const tally = getQuorum(database);
+    // Normally a leader is also lost if it has no majority without the node. `withoutQuorum` is set if the servers keep
+    // running without a quorum, and then only the loss of the leader's own node counts.
+    const doWritesNeedQuorum = database.withoutQuorum === undefined;
+    return doWritesNeedQuorum ? losesLeader(tally, [node]) : tally.leader === node;
+  });
+  const failoverManager = databasesLosingLeader.find((database) => !hasElections(database))?.promotedBy;
+  if (failoverManager !== undefined) return { mark: 'ok', text: words.failsOver };
+  return { mark: 'ok', text: databasesLosingLeader.length > 0 ? words.electsNewLeader : words.writesContinue };
+}
+
+/** Says what the obstacles that a node's loss creates mean for clients. */
+function getOutageOutlook(obstacles: readonly WriteObstacle[]): FaultOutlook {
+  if (obstacles.every(({ isUncertain }) => isUncertain === true)) return { mark: 'warn', text: words.writesMayStop };
+  // `by-hand`: somebody has to promote a standby.
+  if (obstacles.every(({ cause }) => cause === 'by-hand')) return { mark: 'danger', text: words.needsManualPromotion };
+  // `bad-successor`: the replica that takes over lacks writes, or refuses clients.
+  if (obstacles.some(({ cause }) => cause === 'bad-successor')) return { mark: 'danger', text: words.badSuccessor };
+  // `part`: a program that applies writes is lost, such as northd. Writes are still accepted, but have no effect.
+  const areWritesAccepted = obstacles.every(({ cause }) => cause === 'part');
   return { mark: 'danger', text: areWritesAccepted ? words.writesHaveNoEffect : words.writesStop };
 }
 

@@ -19,6 +19,10 @@ interface MarkedFault {
 
 /** If an unresponsive node responds again within this time, both events share one label. */
 const briefUnresponsiveMs = 10_000;
+/** Fault events of one node within this time report the same fault. */
+const sameFaultMs = 1000;
+/** On a busy machine, a node can be reported as unresponsive this long after the cause, such as a kill. */
+const lateUnresponsiveMs = 10_000;
 
 /** The actions of events that are bad news, and so get a red label. */
 const dangerActions = new Set([
@@ -99,73 +103,89 @@ export function describeLabEvent(
 }
 
 /**
- * Builds the marks: the labels of events on the flight recorder's axis. A `silent` event means that a node became
- * unresponsive, and `answers` that it responds again. Related events share one mark:
- * - The engine reports a node's exit as several events (`kill`, `die`, sometimes `stop`). Of those within a second,
- *   only the first gets a mark.
- * - If `silent` is reported just before its cause, such as `kill`, the mark shows the cause.
- * - A brief unresponsive period gets one mark for both its start and its end.
- * - A normal stop is reported as `kill` followed by `stop`, and is marked as a stop.
- * - Link events in quick succession get one mark.
+ * Builds the marks: the labels of events on the flight recorder's axis. Related events share one mark:
  * - A snapshot or a restore gets one mark, at its end. Its effects on the nodes get none.
+ * - A normal stop is reported as `kill` followed by `stop`, and is marked as a stop.
+ * - {@link MarkCollector} merges the events of one node fault, and those of one link change.
  */
 export function buildRecorderMarks(events: readonly LabEvent[]): readonly RecorderMark[] {
-  const marks: RecorderMark[] = [];
-  const lastFaultByNode = new Map<string, MarkedFault>();
+  const collector = new MarkCollector();
   const snapshotEvents = collectSnapshotEvents(events, eventBurstMs);
-  let lastLinkMark: { readonly at: number; readonly markIndex: number } | null = null;
   for (const [index, event] of events.entries()) {
     if (snapshotEvents.has(event)) continue;
     const label = isKillOfNormalStop(events, index)
       ? words.subjectWithAction(event.actor_name, words.stopped)
       : findEventLabel(event);
     if (label === null) continue;
-    const at = getEventTime(event);
-    const endedFault =
-      event.type === 'node' && event.action === 'answers' ? lastFaultByNode.get(event.actor_name) : undefined;
-    // Merge a brief unresponsive period into one neutral label. Two labels would overlap, and only the red one would be
-    // shown.
-    if (endedFault?.isOnlyUnresponsive === true && at - endedFault.at < briefUnresponsiveMs) {
-      marks[endedFault.markIndex] = {
-        at: endedFault.at,
-        label: words.wasUnresponsive(event.actor_name, at - endedFault.at),
-        isDanger: false,
-      };
-      lastFaultByNode.delete(event.actor_name);
-      continue;
-    }
-    if (event.type === 'node' && ['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(event.action)) {
-      const previousFault = lastFaultByNode.get(event.actor_name);
-      const isOnlyUnresponsive = event.action === 'silent';
-      // On a busy machine, `silent` can come seconds after its cause, so it gets a longer window.
-      const mergeWindowMs =
-        isOnlyUnresponsive && previousFault?.isOnlyUnresponsive === false ? briefUnresponsiveMs : 1000;
-      if (previousFault !== undefined && at - previousFault.at < mergeWindowMs) {
-        const explainsUnresponsiveness = previousFault.isOnlyUnresponsive && !isOnlyUnresponsive;
-        if (!explainsUnresponsiveness) continue;
-        marks[previousFault.markIndex] = { at: previousFault.at, label, isDanger: true };
-        lastFaultByNode.set(event.actor_name, { ...previousFault, isOnlyUnresponsive });
-        continue;
-      }
-      lastFaultByNode.set(event.actor_name, { at, markIndex: marks.length, isOnlyUnresponsive });
-    }
-    if (event.type === 'node' && ['start', 'unpause', 'restore'].includes(event.action))
-      lastFaultByNode.delete(event.actor_name);
-    if (event.type === 'link') {
-      // A link change reaches the nodes one after the other, so it causes a burst of events. They share one mark, whose
-      // label each later event overwrites.
-      const markIndex: number =
-        lastLinkMark !== null && at - lastLinkMark.at < changeSettleMs ? lastLinkMark.markIndex : marks.length;
-      const isFault = event.action !== 'heal';
-      // A fault keeps the time at which its burst began, and a heal takes the time of the last event.
-      const burstStartAt = marks[markIndex]?.at ?? at;
-      marks[markIndex] = { at: isFault ? burstStartAt : at, label, isDanger: isFault };
-      lastLinkMark = { at, markIndex };
-      continue;
-    }
-    marks.push({ at, label, isDanger: dangerActions.has(event.action) });
+    const mark = { at: getEventTime(event), label, isDanger: dangerActions.has(event.action) };
+    if (event.type === 'node') collector.addNodeMark(event, mark);
+    else if (event.type === 'link') collector.addLinkMark(event, mark);
+    else collector.marks.push(mark);
   }
-  return marks;
+  return collector.marks;
+}
+
+/**
+ * Collects marks in the order of their events, and merges a mark into an earlier one if both belong to the same fault.
+ * The action `silent` means that a node became unresponsive, and `answers` that it responds again.
+ */
+class MarkCollector {
+  readonly marks: RecorderMark[] = [];
+  readonly #lastFaultByNode = new Map<string, MarkedFault>();
+  #lastLinkEvent: { readonly at: number; readonly markIndex: number } | null = null;
+
+  addNodeMark({ actor_name: node, action }: LabEvent, mark: RecorderMark): void {
+    if (action === 'answers') return this.#addRespondsAgainMark(node, mark);
+    if (['kill', 'die', 'stop', 'pause', 'cut', 'silent'].includes(action))
+      return this.#addFaultMark(node, mark, /* isOnlyUnresponsive */ action === 'silent');
+    if (['start', 'unpause', 'restore'].includes(action)) this.#lastFaultByNode.delete(node);
+    this.marks.push(mark);
+  }
+
+  /**
+   * A link change reaches the nodes one after the other, so it causes a burst of events. They share one mark, with the
+   * label of the last event. A fault is marked at the start of its burst, and a heal at the end.
+   */
+  addLinkMark({ action }: LabEvent, { at, label }: RecorderMark): void {
+    const lastEvent = this.#lastLinkEvent;
+    const continuesBurst = lastEvent !== null && at - lastEvent.at < changeSettleMs;
+    const markIndex = continuesBurst ? lastEvent.markIndex : this.marks.length;
+    const isFault = action !== 'heal';
+    const burstStartAt = this.marks[markIndex]?.at ?? at;
+    this.marks[markIndex] = { at: isFault ? burstStartAt : at, label, isDanger: isFault };
+    this.#lastLinkEvent = { at, markIndex };
+  }
+
+  /**
+   * One fault is reported as several events, e.g. `kill`, `die` and `silent`. Only the first gets a mark. If that was
+   * `silent` and its cause follows, the mark takes the label of the cause.
+   */
+  #addFaultMark(node: string, mark: RecorderMark, isOnlyUnresponsive: boolean): void {
+    const lastFault = this.#lastFaultByNode.get(node);
+    const followsItsCause = isOnlyUnresponsive && lastFault?.isOnlyUnresponsive === false;
+    const mergeWindowMs = followsItsCause ? lateUnresponsiveMs : sameFaultMs;
+    const isSameFault = lastFault !== undefined && mark.at - lastFault.at < mergeWindowMs;
+    if (!isSameFault) {
+      this.#lastFaultByNode.set(node, { at: mark.at, markIndex: this.marks.length, isOnlyUnresponsive });
+      this.marks.push(mark);
+    } else if (lastFault.isOnlyUnresponsive && !isOnlyUnresponsive) {
+      this.marks[lastFault.markIndex] = { at: lastFault.at, label: mark.label, isDanger: true };
+      this.#lastFaultByNode.set(node, { ...lastFault, isOnlyUnresponsive });
+    }
+  }
+
+  /**
+   * A brief unresponsive period gets one neutral mark for both its start and its end. Two labels would overlap, and
+   * only the red one would be shown.
+   */
+  #addRespondsAgainMark(node: string, mark: RecorderMark): void {
+    const fault = this.#lastFaultByNode.get(node);
+    if (fault?.isOnlyUnresponsive === true && mark.at - fault.at < briefUnresponsiveMs) {
+      const label = words.wasUnresponsive(node, mark.at - fault.at);
+      this.marks[fault.markIndex] = { at: fault.at, label, isDanger: false };
+      this.#lastFaultByNode.delete(node);
+    } else this.marks.push(mark);
+  }
 }
 
 /**

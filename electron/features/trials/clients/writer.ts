@@ -26,7 +26,7 @@ export interface WriterOptions {
    * - `wrote`: it is not clustered, and has accepted a request.
    * - `closed`: a connection to it has ended.
    */
-  readonly onServerEvent: (event: 'leads' | 'wrote' | 'closed', remote: ServerEndpoint, at: Millis) => void;
+  readonly onServerEvent: (event: 'leads' | 'wrote' | 'closed', server: ServerEndpoint, at: Millis) => void;
 }
 
 /** Limits for *costly* clients, which start a process for each request. */
@@ -42,7 +42,8 @@ const costlyLimits = {
  * addresses as any other client of the lab, and reads its rows back from every server. In a cluster it follows the
  * leader, and reconnects without the backoff that other clients can have.
  *
- * A *remote* is a server's address, and a *session* is one connection to it.
+ * A *server* is an address that clients write to (a `ServerEndpoint`), and a *session* is one connection to it. A
+ * server is *clustered* if it belongs to a group that elects a leader.
  */
 export class SeriesWriter {
   readonly node: string;
@@ -66,9 +67,9 @@ export class SeriesWriter {
     this.history = new WriteHistory(options.writeIntervalMs);
     this.#connections = new WriterConnections({
       ...options,
-      client: withMarkTracking(options.client, this.markedServers),
+      client: withMarkerTracking(options.client, this.markedServers),
       hasWritten: () => this.history.writes.length > 0,
-      onUnresponsive: (remote) => this.#readStates.set(remote, 'silent'),
+      onUnresponsive: (server) => this.#readStates.set(server, 'silent'),
       // Write to a new leader at once, because the next regular write can be 200 ms away.
       onWritableServer: () => this.writeNow(),
     });
@@ -76,11 +77,11 @@ export class SeriesWriter {
 
   /**
    * The outcome of the latest read from each server: `current` if it has the last acknowledged write, `stale` if not,
-   * and `silent` if it is unresponsive. A costly client leaves out addresses that belong to no node.
+   * and `silent` if it is unresponsive. A costly client leaves out virtual addresses, which move between nodes and so
+   * have no `node`.
    */
   get readStates(): readonly ReadState[] {
-    const isReported = ([{ node }]: readonly [ServerEndpoint, unknown]) =>
-      node !== null || this.options.client.startsProcessPerRequest !== true;
+    const isReported = ([{ node }]: readonly [ServerEndpoint, unknown]) => node !== null || !this.#isCostly();
     return [...this.#readStates]
       .filter(isReported)
       .map(([{ node, address }, state]) => ({ node: node ?? address, state }));
@@ -142,7 +143,7 @@ export class SeriesWriter {
    * slow each other down until all time out.
    */
   #isBacklogged(): boolean {
-    if (this.options.client.startsProcessPerRequest !== true) return false;
+    if (!this.#isCostly()) return false;
     const { pendingWrites, roundTrip } = this.history;
     const sinceLastSendMs = Date.now() - (pendingWrites.at(-1)?.sentAt ?? 0);
     const isWithinRoundTrip = sinceLastSendMs < roundTrip;
@@ -208,10 +209,10 @@ export class SeriesWriter {
    * ones are the real cause, since it is normal for a standby to refuse writes.
    */
   #explainFailure(failure: LabError, refusingServers: ReadonlySet<ServerEndpoint>): LabError {
-    const unresponsive = this.options.client.addresses.filter((remote) => !refusingServers.has(remote));
+    const unresponsive = this.options.client.addresses.filter((server) => !refusingServers.has(server));
     if (refusingServers.size === 0 || unresponsive.length === 0) return failure;
-    const formatServerNames = (remotes: Iterable<ServerEndpoint>) =>
-      formatList([...remotes].map(({ node, address }) => node ?? address).toSorted());
+    const formatServerNames = (servers: Iterable<ServerEndpoint>) =>
+      formatList([...servers].map(({ node, address }) => node ?? address).toSorted());
     const unresponsiveText = `${formatServerNames(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond`;
     const refusingText = `${formatServerNames(refusingServers)} ${plural(refusingServers.size, 'accepts', 'accept')} no writes`;
     const message = `${unresponsiveText}, and ${refusingText}.`;
@@ -223,6 +224,7 @@ export class SeriesWriter {
    * writes the marker again and retries.
    */
   async #writeRow(connection: TestConnection, writeNumber: number): Promise<void> {
+    // `write` resolves to false if the marker is missing.
     if (await connection.write(this.series, writeNumber)) return;
     if (this.#isWriting) {
       await connection.registerSeries(this.series);
@@ -236,25 +238,14 @@ export class SeriesWriter {
    * `silent`.
    */
   async #readBack(session: ServerSession): Promise<void> {
-    const { onChange, client } = this.options;
+    const { onChange } = this.options;
     const lastAcknowledged = this.history.listAcknowledged().at(-1);
     if (!session.isOpen || session.isReading || lastAcknowledged === undefined) return;
-    const costlyReadIntervalMs =
-      client.startsProcessPerRequest === true
-        ? Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip)
-        : null;
-    // A costly client reads less often, and only from the servers with the role `copy`, which get no writes.
-    if (costlyReadIntervalMs !== null) {
-      if (session.role !== 'copy') return;
-      const isTooSoon = Date.now() - session.lastReadStartedAt < costlyReadIntervalMs;
-      if (isTooSoon) return;
-    }
+    if (this.#isCostly() && this.#skipsCostlyRead(session)) return;
     session.isReading = true;
     session.lastReadStartedAt = Date.now();
-    const unresponsiveTimer = setTimeout(
-      () => this.#setReadState(session, 'silent'),
-      costlyReadIntervalMs ?? defaultWriteIntervalMs * 3,
-    );
+    const overdueAfterMs = this.#isCostly() ? this.#getCostlyReadIntervalMs() : defaultWriteIntervalMs * 3;
+    const unresponsiveTimer = setTimeout(() => this.#setReadState(session, 'silent'), overdueAfterMs);
     try {
       const { value: hasRow } = await session.query((connection) =>
         connection.hasWrite(this.series, lastAcknowledged.n),
@@ -270,6 +261,19 @@ export class SeriesWriter {
     }
   }
 
+  #isCostly(): boolean {
+    return this.options.client.startsProcessPerRequest === true;
+  }
+
+  /** A costly client reads less often, and only from the replicas that it never writes to (the role `copy`). */
+  #skipsCostlyRead({ role, lastReadStartedAt }: ServerSession): boolean {
+    return role !== 'copy' || Date.now() - lastReadStartedAt < this.#getCostlyReadIntervalMs();
+  }
+
+  #getCostlyReadIntervalMs(): number {
+    return Math.max(costlyLimits.readIntervalMs, 2 * this.history.roundTrip);
+  }
+
   /** Records the outcome of a read. A late response on a connection that has since ended is ignored. */
   #setReadState(session: ServerSession, state: ReadState['state']): void {
     if (session.isOpen || state === 'silent') this.#readStates.set(session.address, state);
@@ -283,12 +287,12 @@ export class SeriesWriter {
   }
 }
 
-/** Whether the server responded with an error, as opposed to not responding ('source/silent'). */
+/** Whether the server responded with an error ('source/unreadable'), as opposed to not responding ('source/silent'). */
 const isRefusal = (error: unknown) => error instanceof LabError && error.code === 'source/unreadable';
 
 /** Wraps a client so that each server that is sent a marker, and does not refuse it, is added to `markedServers`. */
-function withMarkTracking(client: TestClient, markedServers: Set<ServerEndpoint>): TestClient {
-  const wrapConnection = (remote: ServerEndpoint, connection: TestConnection): TestConnection => ({
+function withMarkerTracking(client: TestClient, markedServers: Set<ServerEndpoint>): TestClient {
+  const wrapConnection = (server: ServerEndpoint, connection: TestConnection): TestConnection => ({
     write: (series, writeNumber) => connection.write(series, writeNumber),
     hasWrite: (series, writeNumber) => connection.hasWrite(series, writeNumber),
     readAllRows: () => connection.readAllRows(),
@@ -297,12 +301,12 @@ function withMarkTracking(client: TestClient, markedServers: Set<ServerEndpoint>
     registerSeries: async (series) => {
       try {
         await connection.registerSeries(series);
-        markedServers.add(remote);
+        markedServers.add(server);
       } catch (error) {
-        if (!isRefusal(error)) markedServers.add(remote);
+        if (!isRefusal(error)) markedServers.add(server);
         throw error;
       }
     },
   });
-  return { ...client, connect: (remote, events) => wrapConnection(remote, client.connect(remote, events)) };
+  return { ...client, connect: (server, events) => wrapConnection(server, client.connect(server, events)) };
 }

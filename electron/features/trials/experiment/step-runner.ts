@@ -23,17 +23,22 @@ interface StepRunnerDependencies {
   /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
   /**
-   * Waits until faults can be ended without losing the user's data. Called before each step that ends faults.
+   * Waits until faults can be ended without losing the user's data. That is unsafe if a returning replica with less
+   * data would become the source of the others. Called before each step that ends faults.
    * @param ending the faults that are about to end; by default, all
    */
   readonly waitUntilSafe: (ending?: EndingFaults) => Promise<void>;
-  /** Whether the experiment's cached view has expired, and so lacks the latest writes. */
+  /**
+   * Whether the experiment's cached view (its results so far, as users see them) has expired, and so lacks the latest
+   * writes.
+   */
   readonly isViewExpired: () => boolean;
 }
 
 /**
  * Executes the steps of an experiment's schedule: waits, faults of nodes, links and disks, actions, failovers and
- * recoveries. `stage.runStep` shows each one as a step of the run.
+ * recoveries. `stage.runStep` shows a piece of work as a step of the run. Actions, disk faults and failovers add their
+ * own steps to the run. For the first two, the step that is added here only finds their nodes.
  */
 export class ScheduleStepRunner {
   readonly #roles: RoleResolver;
@@ -50,28 +55,23 @@ export class ScheduleStepRunner {
   async run(step: ScheduleStep): Promise<void> {
     const { stage, trial, dependencies } = this;
     const title = describeScheduleStep(step, trial.lab.recipe.info.actions);
-    const withResolvedNodes = async <S extends ScheduleStep>(unresolved: S, task: StepTaskContext): Promise<S> => {
-      const nodes = await this.#roles.resolveStepNodes(unresolved, task);
-      const hasResolvedRoles = nodes.join() !== unresolved.nodes.join();
-      if (hasResolvedRoles) task.note(formatList(nodes));
-      return { ...unresolved, nodes };
-    };
+
     switch (step.kind) {
       case 'wait':
         return stage.runStep('wait', title, (task) => this.#wait(task, step.ms));
       case 'node':
         return stage.runStep(step.action, title, async (task, onCommand) => {
-          const { nodes } = await withResolvedNodes(step, task);
+          const { nodes } = await this.#withResolvedNodes(step, task);
           if (bringsNodeBack(step.action)) await dependencies.waitUntilSafe({ nodes });
           await trial.faults.actOnNodes(nodes, step.action, onCommand);
         });
       case 'link':
       case 'partition':
         return stage.runStep(step.kind, title, async (task, onCommand) =>
-          this.#injectLinkFault(await withResolvedNodes(step, task), onCommand),
+          this.#injectLinkFault(await this.#withResolvedNodes(step, task), onCommand),
         );
       case 'action': {
-        const { nodes } = await stage.runStep('do', title, (task) => withResolvedNodes(step, task));
+        const { nodes } = await stage.runStep('do', title, (task) => this.#withResolvedNodes(step, task));
         return dependencies.actions.runForcingIfOnlyTestRows({
           action: step.action,
           node: nodes[0],
@@ -80,7 +80,7 @@ export class ScheduleStepRunner {
       }
       case 'disk': {
         const { nodes } = await stage.runStep('disk', `Find ${formatList(step.nodes.map(formatNodeOrRole))}`, (task) =>
-          withResolvedNodes(step, task),
+          this.#withResolvedNodes(step, task),
         );
         return dependencies.disks.inject(nodes, step.fault, dependencies.force);
       }
@@ -97,6 +97,14 @@ export class ScheduleStepRunner {
       default:
         return assertNever(step);
     }
+  }
+
+  /** Replaces the roles among a step's nodes, such as the leader, by node names. If there were any, shows the names. */
+  async #withResolvedNodes<S extends ScheduleStep>(step: S, task: StepTaskContext): Promise<S> {
+    const nodes = await this.#roles.resolveStepNodes(step, task);
+    const hasResolvedRoles = nodes.join() !== step.nodes.join();
+    if (hasResolvedRoles) task.note(formatList(nodes));
+    return { ...step, nodes };
   }
 
   /**
@@ -127,9 +135,10 @@ export class ScheduleStepRunner {
   /** Lets the clients write for `durationMs`, and keeps the experiment's view up to date meanwhile. */
   async #wait(task: StepTaskContext, durationMs: number): Promise<void> {
     const { waiter } = this.trial.clients;
+    // The waiter only checks its deadline after a change in the clients or at its next poll, so wake it right on time.
     const wakeTimer = setTimeout(() => waiter.notify(), durationMs);
-    // `waitAtMost` calls this after each change in the clients. It always returns false, so the wait takes its full
-    // duration.
+    // This serves as the wait's condition only to be called at each of those checks. It is never met, so the wait takes
+    // its full duration. `notifyChange` makes the run's watchers read the view, which rebuilds an expired one.
     const refreshExpiredView = () => {
       if (this.dependencies.isViewExpired()) task.notifyChange();
       return false;
@@ -143,7 +152,7 @@ export class ScheduleStepRunner {
    */
   async #injectLinkFault(step: LinkStep, onCommand: EngineCallRecorder): Promise<void> {
     const { deps, name, timeline } = this.trial;
-    // An edit that changes nothing reads the current link faults.
+    // `editLinks` returns the faulty links, so an edit that changes nothing serves to read them.
     const previousFaultyLinks = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
     timeline.recordLinkChange(await this.#applyLinkStep(step, onCommand), {
       title: describeScheduleStep(step, []),

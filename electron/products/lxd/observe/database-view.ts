@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import { markForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
@@ -71,9 +71,9 @@ export function isDqliteLeader({
 }
 
 /**
- * Returns the foreign nodes: those whose servers follow the leader of another cluster, e.g. after a reinstallation.
- * dqlite has no cluster ID, and every first server has the ID 1. So two leaders count as separate clusters if either
- * does not list the other. The leader that lists more servers is taken as that of the lab's cluster.
+ * Returns the foreign nodes: those whose servers lead or follow another cluster, e.g. after a reinstallation. dqlite
+ * has no cluster ID, so clusters are told apart by their lists of servers. The leader with the longest list is taken as
+ * that of the lab's cluster. Another leader is foreign if either of the two does not list the other.
  */
 export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly string[] {
   const respondingServers = servers.flatMap(({ node, daemon }) =>
@@ -86,8 +86,7 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
     (a, b) => (b.raftServers?.length ?? 0) - (a.raftServers?.length ?? 0),
   );
   if (labLeader === undefined) return [];
-  const doesNotList = (server: DaemonFacts, other: DaemonFacts) =>
-    server.raftServers?.every(({ address }) => address !== other.ownRaftServer?.address) === true;
+
   const foreignLeaderAddresses = otherLeaders
     .filter((otherLeader) => doesNotList(otherLeader, labLeader) || doesNotList(labLeader, otherLeader))
     .map(({ ownRaftServer }) => ownRaftServer?.address);
@@ -103,10 +102,16 @@ export function listForeignLxdNodes(servers: readonly LxdServer[]): readonly str
     .map(({ node }) => node.node);
 }
 
+/** Whether `other` is missing from the list of Raft servers that `daemon` has. False while that list is unknown. */
+function doesNotList(daemon: DaemonFacts, other: DaemonFacts): boolean {
+  return daemon.raftServers?.every(({ address }) => address !== other.ownRaftServer?.address) === true;
+}
+
 /** Returns the Raft servers according to the leader, or null if there is no leader. */
 export function findLeaderServerList(servers: readonly LxdServer[]): readonly RaftNode[] | null {
   const foreignNodes = listForeignLxdNodes(servers);
-  // Of two servers that claim to lead, prefer the one whose node is not cut.
+  // A cut leader may not have noticed yet that it was replaced. So sort the nodes by the number of networks from which
+  // they are cut, and take the first that claims to lead.
   const leader = servers
     .filter(({ node }) => node.state === 'running' && !foreignNodes.includes(node.node))
     .toSorted((a, b) => listDetachedAddresses(a.node).length - listDetachedAddresses(b.node).length)
@@ -127,53 +132,70 @@ export function buildDqliteDatabaseView({
   databaseInfo,
 }: DqliteDatabaseFacts): DatabaseView {
   const leaderServerList = findLeaderServerList(servers);
-  const hasMemberRow = (address: string) => memberRows?.some((row) => getCellText(row, 'address') === address) === true;
-  // A former member is a Raft server that has had no member row for a while. It is a 'leftover' if the leader still
-  // lists it, and 'removed' if only the server itself does. The result is null for a member, and while unknown.
-  const classifyFormerMember = (
-    name: string,
-    ownEntry: RaftNode | null,
-    leaderEntry: RaftNode | null,
-  ): FormerMember | null => {
-    const server = leaderEntry ?? ownEntry;
-    if (leaderServerList === null || memberRows === null || server === null || hasMemberRow(server.address))
-      return null;
-    if (!hasPersisted(`${name} has no row`, missingRowGraceMs)) return null;
-    return leaderEntry === null ? 'removed' : 'leftover';
-  };
-  const isRowOfNode = (row: SqlResultRow, name: string) =>
-    getCellText(row, 'name') === name || findLxdNodeByAddress(servers, getCellText(row, 'address')) === name;
   const foreignNodes = listForeignLxdNodes(servers);
-  const view: DatabaseView = {
-    ...databaseInfo,
-    replicas: servers.map(({ node, api, daemon }) => {
-      const ownEntry = daemon?.ownRaftServer ?? null;
-      // Prefer the leader's entry, because a server that was demoted while it was down may not know it yet.
-      const leaderEntry =
-        leaderServerList?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
-      const isForeign = foreignNodes.includes(node.node);
-      const formerMemberKind = isForeign ? null : classifyFormerMember(node.node, ownEntry, leaderEntry);
-      // The daemon's API can be down while its database responds, e.g. during its start, so the database's response
-      // counts. On a cut node, the database cannot be polled, because its address is gone. There the daemon's response
-      // counts.
-      const isResponsive = isCut(node) ? daemon?.answers : daemon?.isDatabaseResponsive;
-      return buildDqliteReplica({
-        node: node.node,
-        state: node.state,
-        detachedAddresses: listDetachedAddresses(node),
-        answers: node.state === 'running' && isResponsive === true,
-        asking: api.asking === true,
-        lastAnswerAt: daemon?.lastAnswerAt ?? null,
-        raftServers: daemon?.raftServers ?? null,
-        ownRaftEntry: isForeign ? ownEntry : (leaderEntry ?? ownEntry),
-        dqliteStatus: daemon?.dqliteStatus ?? null,
-        electionState: daemon?.raftMetadata ?? null,
-        ...(formerMemberKind === null ? {} : { formerMemberKind }),
-        isJoinPending:
-          memberRows?.some((row) => row['state'] === pendingJoinState && isRowOfNode(row, node.node)) === true,
-        findNodeByAddress: (address) => findLxdNodeByAddress(servers, address),
-      });
-    }),
-  };
+  const cluster: ClusterFacts = { servers, memberRows, hasPersisted, leaderServerList, foreignNodes };
+  const view: DatabaseView = { ...databaseInfo, replicas: servers.map((server) => buildReplica(server, cluster)) };
   return markForeignReplicas(view, foreignNodes);
+}
+
+/** What is known about the whole cluster while its replicas are built. */
+interface ClusterFacts extends Omit<DqliteDatabaseFacts, 'databaseInfo'> {
+  readonly leaderServerList: readonly RaftNode[] | null;
+  readonly foreignNodes: readonly string[];
+}
+
+/**
+ * Builds the replica of one node. Its *entry* is its address and role in a list of Raft servers. The leader's entry is
+ * preferred to its own, because a server that was demoted while it was down may not know it yet. That does not apply
+ * to a foreign server, which belongs to another cluster.
+ */
+function buildReplica({ node, api, daemon }: LxdServer, cluster: ClusterFacts): Replica {
+  const { servers, leaderServerList, foreignNodes } = cluster;
+  const ownEntry = daemon?.ownRaftServer ?? null;
+  const leaderEntry =
+    leaderServerList?.find(({ address }) => findLxdNodeByAddress(servers, address) === node.node) ?? null;
+  const isForeign = foreignNodes.includes(node.node);
+  const formerMemberKind = isForeign ? null : classifyFormerMember(node.node, ownEntry, leaderEntry, cluster);
+  // Normally the database's own response counts, because the daemon's API can be down while the database works, e.g.
+  // during its start. A cut node has lost the address at which its database is polled, so there the daemon's counts.
+  const isResponsive = isCut(node) ? daemon?.answers : daemon?.isDatabaseResponsive;
+  return buildDqliteReplica({
+    node: node.node,
+    state: node.state,
+    detachedAddresses: listDetachedAddresses(node),
+    answers: node.state === 'running' && isResponsive === true,
+    asking: api.asking === true,
+    lastAnswerAt: daemon?.lastAnswerAt ?? null,
+    raftServers: daemon?.raftServers ?? null,
+    ownRaftEntry: isForeign ? ownEntry : (leaderEntry ?? ownEntry),
+    dqliteStatus: daemon?.dqliteStatus ?? null,
+    electionState: daemon?.raftMetadata ?? null,
+    ...(formerMemberKind === null ? {} : { formerMemberKind }),
+    isJoinPending: isJoinPending(node.node, cluster),
+    findNodeByAddress: (address) => findLxdNodeByAddress(servers, address),
+  });
+}
+
+/**
+ * A former member is a Raft server that has had no member row for a while. It is a 'leftover' if the leader still lists
+ * it, and 'removed' if only the server itself does. Returns null for a member, and while that is unknown.
+ */
+function classifyFormerMember(
+  name: string,
+  ownEntry: RaftNode | null,
+  leaderEntry: RaftNode | null,
+  { leaderServerList, memberRows, hasPersisted }: ClusterFacts,
+): FormerMember | null {
+  const entry = leaderEntry ?? ownEntry;
+  if (leaderServerList === null || memberRows === null || entry === null) return null;
+  const hasMemberRow = memberRows.some((row) => getCellText(row, 'address') === entry.address);
+  if (hasMemberRow || !hasPersisted(`${name} has no row`, missingRowGraceMs)) return null;
+  return leaderEntry === null ? 'removed' : 'leftover';
+}
+
+/** Whether the node's member row, found by name or by address, says that its join is not complete. */
+function isJoinPending(name: string, { servers, memberRows }: ClusterFacts): boolean {
+  const isRowOfNode = (row: SqlResultRow) =>
+    getCellText(row, 'name') === name || findLxdNodeByAddress(servers, getCellText(row, 'address')) === name;
+  return memberRows?.some((row) => row['state'] === pendingJoinState && isRowOfNode(row)) === true;
 }

@@ -2,6 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
 import { nodesStep, getNodeAddresses, requireView } from '../../../core/recipes/lab-objects.ts';
 import { buildOvnNodeKind, type OvnNodeAddresses, type OvnSubnets, type OvnLab } from '../info.ts';
 import { refuseRemovalThatLosesQuorum, listRaftServerIds } from '../../../core/recipes/database-health.ts';
@@ -45,23 +46,14 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
   const allServers = hasServers ? [...existingServers, labNode] : existingServers;
   // The other nodes only need the new node's address if it has servers.
   const nodesToUpdate = hasServers ? otherNodes : [];
-  const createsCertificateAuthority = false;
-  // The existing node that runs the commands on behalf of the cluster: the Northbound leader, if there is one.
-  const adminNode = (
-    otherNodes.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirstRunningNode(otherNodes)
-  ).node;
-  const hasRunBefore = lab.resources.nodes.some(
-    (container) => container.node === node && container.state !== 'created',
-  );
-  // A rollback normally stops the new node's servers, so that they cannot join late. But if the existing servers alone
-  // are no majority of the enlarged cluster, the new servers must keep running, to vote for their own removal.
-  const needsNewNodesVote = view.databases.map(getQuorum).some(({ voting: voters, members }) => {
-    const countOthers = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
-    return countOthers(voters) < getMajority(countOthers(members) + 1);
-  });
+  const adminNode = chooseAdminNode(otherNodes, view);
+  // An earlier attempt may have started the node already, and left files on it.
+  const hasRunBefore = lab.resources.nodes.some((container) => container.node === node && hasEverStarted(container));
+  // A rollback stops the new node's servers, so that they cannot join late, unless their vote is needed to kick them.
+  const serversToStopOnUndo = needsVoteOfNewNode(view, node) ? [] : raftServices.servers;
   return [
     nodesStep(request, [labNode], buildOvnNodeKind(request, image)),
-    ...(transport === 'ssl' ? certificateSteps([labNode], createsCertificateAuthority) : []),
+    ...(transport === 'ssl' ? certificateSteps([labNode], /* createsAuthority */ false) : []),
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
@@ -72,7 +64,7 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
       {
         timeout: 30_000,
         undo: [
-          nodeCommand(node, 'sv', 'down', ...raftServices.clients, ...(needsNewNodesVote ? [] : raftServices.servers)),
+          nodeCommand(node, 'sv', 'down', ...raftServices.clients, ...serversToStopOnUndo),
           ...(hasServers ? raftDatabases : []).flatMap((database) =>
             buildKickCommands(adminNode, database, [formatRaftAddress(database, labNode, transport)]),
           ),
@@ -98,6 +90,31 @@ export function planOvnRaftAddNode(lab: OvnLab & { readonly node: string }): rea
 }
 
 /**
+ * Whether any database has no majority without the new node, once that has joined. For example, if one of three servers
+ * is down, the other two are no majority of four.
+ */
+function needsVoteOfNewNode(view: LabView, newNode: string): boolean {
+  const countOthers = (nodes: readonly string[]) => nodes.filter((node) => node !== newNode).length;
+  return view.databases.map(getQuorum).some(({ voting, members }) => {
+    const enlargedSize = countOthers(members) + 1;
+    const workingVoterCount = countOthers(voting);
+    return workingVoterCount < getMajority(enlargedSize);
+  });
+}
+
+/**
+ * Chooses the *admin node*, which runs commands on behalf of the cluster: the Northbound leader if it is among these
+ * running nodes, and otherwise the first of them.
+ */
+function chooseAdminNode(runningNodes: readonly OvnNodeAddresses[], view: LabView): string {
+  const leader = runningNodes.find(({ node }) => node === findLeader(view, 'nb'));
+  return (leader ?? requireFirstRunningNode(runningNodes)).node;
+}
+
+/** A container keeps the state `created` until its first start. */
+const hasEverStarted = ({ state }: FoundNode): boolean => state !== 'created';
+
+/**
  * Plans the removal of a node. A running node leaves with `cluster/leave`. If it does not run, or with `force`, another
  * node removes it with `cluster/kick`.
  * @throws LabError 'input/invalid' if a database would lose its quorum
@@ -119,9 +136,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const isRunning = runningNodes.some((other) => other.node === node);
   const leavesByItself = !isForced && isRunning;
-  // The remaining node that runs the commands on behalf of the cluster: the Northbound leader, if possible.
-  const adminNode =
-    otherNodes.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirstRunningNode(otherNodes).node;
+  const adminNode = chooseAdminNode(otherNodes, view);
   const removeContainerStep: Step = {
     kind: 'remove-nodes',
     id: `remove:${node}`,
@@ -152,6 +167,7 @@ export function planOvnRaftRemoveNode(lab: OvnLab & RemovalRequest): readonly St
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
       [
+        // One chain for each remaining node. That of the admin node comes last, and also deletes the chassis.
         ...otherNodes
           .filter((other) => other.node !== adminNode)
           .map((other) => buildAddressUpdateCommands(other, remainingServers, transport)),
@@ -322,7 +338,7 @@ function listRunningNodes(lab: CurrentLabState, subnets: OvnSubnets): readonly O
 /** Lists the nodes that may have a server, including stopped ones, which return with the same address. */
 function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly OvnNodeAddresses[] {
   return lab.resources.nodes
-    .filter(({ node, state }) => state !== 'created' && hasRaftServers(lab.request, node))
+    .filter((container) => hasEverStarted(container) && hasRaftServers(lab.request, container.node))
     .map(({ node }) => getNodeAddresses(node, subnets));
 }
 

@@ -82,22 +82,27 @@ export class Networks {
     return { command, node, flows: parseLogicalFlows(stdout) };
   }
 
-  /** Traces a packet with ovn-trace. With `send`, it also sends a real packet, and compares the two results. */
+  /**
+   * Traces a packet with ovn-trace. A *probe* is the packet to trace, with its sending port and next hop.
+   * - By default, the trace also takes the state of ports, nodes and tunnels into account.
+   * - With `input.rules`, it evaluates only the logical rules, as if all ports were bound and all nodes were running.
+   * - With `input.send`, it also sends a real packet, and compares the two results.
+   */
   async trace(lab: string, input: TraceInput, signal: AbortSignal): Promise<PacketTrace> {
     const onlyRules = input.rules === true;
     if (onlyRules && input.send === true)
       throw new LabError('input/invalid', 'A trace of only the rules cannot send a real packet.', { field: 'rules' });
-    // A trace of the rules alone needs no warnings, so its observers can close at once. That saves work: a large
-    // Southbound is unresponsive while ovn-trace reads it, and open observers would then load the whole database again
-    // from another server.
+    // A trace of only the rules does not depend on the lab's health, so the observers can close at once. That saves
+    // work: a large Southbound is unresponsive while ovn-trace reads it, and open observers would then load the whole
+    // database again from another server.
     const labState = await this.#observe(lab, onlyRules ? { isLastView: true } : { waitsForWarnings: true });
     const probe = buildTraceProbe(labState.network, input);
     let { traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
     if (input.send === true) {
       const arrival = await this.#sendRealPacket(labState, probe, simulatedTrace.hops, signal);
-      // If the trace stopped at a router's ARP request, repeat it: the real packet has made that router learn the MAC
-      // address.
+      // A *traversal* is the packet's passage through one switch or router. If one ended because a router lacked a MAC
+      // address, trace again: the real packet has made that router learn the address by ARP.
       if (traversals.some(needsMacResolution))
         ({ traversals, ...simulatedTrace } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
@@ -120,6 +125,7 @@ export class Networks {
     };
   }
 
+  /** Reads the current state of a lab. Throws the errors that {@link inspect} lists. */
   async #observe(lab: string, observeOptions: ObserveOptions = {}): Promise<LabState> {
     const { labs, recipes } = this.dependencies;
     const view = await labs.inspect(lab, { timeoutMs: timeoutsMs.observe, measuresUsage: false, ...observeOptions });
@@ -128,7 +134,8 @@ export class Networks {
         field: 'lab',
       });
     const network = labs.getLogicalNetwork(lab);
-    if (network === null || view.logical.nb.observedAt === null)
+    const hasNorthboundEverResponded = view.logical.nb.observedAt !== null;
+    if (network === null || !hasNorthboundEverResponded)
       throw new LabError('source/silent', `No server of the Northbound of ${lab} responds.`, {
         fix: 'Repair the lab first.',
       });
@@ -195,6 +202,8 @@ export class Networks {
     if (type === 'localnet') return { unsentReason: 'the packet comes from outside the lab' };
     const from = labState.runningNodes.find(({ node }) => node === boundTo?.node);
     if (from === undefined) return { unsentReason: `${name} is not on a running node` };
+    // A real frame needs the true MAC address of its next hop. For a host that OVN does not know, the probe has only a
+    // guess.
     if ('missingReason' in probe.nextHop)
       return { unsentReason: `${name} would not find the MAC address of the next hop` };
     if (probe.nextHop.isGuessed) return { unsentReason: `the MAC address of ${probe.destination} is not known` };

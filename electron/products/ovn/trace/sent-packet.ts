@@ -31,42 +31,71 @@ export function describeSentPacket(
   const arrived = arrival !== 'lost';
   const isDeliveredInTrace = hops.every(({ state }) => state === 'passed');
   const agrees = arrived === isDeliveredInTrace;
-  const isUndecided = hops.some(({ state }) => state === 'unknown');
-  // A ping to a router counts as arrived when the reply is captured at the sender's own port. A packet that the trace
-  // delivers to a port can also reach its sender, through NAT or a load balancer, but is no reply.
-  const isDeliveredToPort = isDeliveredInTrace && lastHop?.kind === 'port';
-  const expectsPingReply = protocol === 'icmp' && !isDeliveredToPort;
-  const replyPortId = expectsPingReply ? firstHop?.id : undefined;
-  const arrivalPortName =
-    arrival !== 'lost' && 'port' in arrival.at.interfaceSelector ? arrival.at.interfaceSelector.port : null;
-  const arrivalPort = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === arrivalPortName);
+  const replyPortId = findReplyPortId(hops, protocol);
+  const arrivalPort = findArrivalPort(network, arrival);
   const outcome =
     arrival === 'lost'
       ? 'A real packet did not arrive'
       : `A real packet ${describeArrival(arrival, arrivalPort, replyPortId)}`;
+  const isUndecided = hops.some(({ state }) => state === 'unknown');
   if (isUndecided) return { arrived, agrees: null, text: `${outcome}.` };
-  const matchedRowIds = new Set(hops.flatMap((hop) => hop.matched));
-  // The backends of those load balancers on the path that have a choice of several.
-  const possibleBackendAddresses = network.loadBalancers
-    .flatMap(({ id, vips }) => (matchedRowIds.has(id) ? vips : []))
-    .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => parseEndpoint(one).address) : []));
+
+  // A load balancer may pick another backend than the trace did. Any other unexpected port contradicts the trace.
+  const possibleBackendAddresses = listPossibleBackendAddresses(network, hops);
   const expectedPortId = lastHop?.kind === 'port' ? lastHop.id : replyPortId;
-  // The packet has arrived at another port than predicted. That only agrees with the trace if the port is a backend.
   if (isDeliveredInTrace && arrivalPort !== undefined && arrivalPort.id !== expectedPortId) {
-    const { ips } = arrivalPort;
-    const isBackend = possibleBackendAddresses.some((address) => ips.some((ip) => subnetContains(address, ip)));
-    return isBackend
+    return hasAnyAddress(arrivalPort, possibleBackendAddresses)
       ? { arrived, agrees: true, text: `${outcome}, another backend of the load balancer.` }
       : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${lastHop?.name}.` };
   }
   if (agrees) return { arrived, agrees, text: `${outcome}, as the trace says.` };
-  const hint =
-    possibleBackendAddresses.length > 0
-      ? 'The load balancer may have picked another backend.'
-      : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up and have the MAC addresses of their ports.';
-  const replyHint = !arrived && lastHop?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
-  const text = `${outcome}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${replyHint}${hint}`;
-  return { arrived, agrees, text };
+  const hint = suggestCauseOfMismatch(possibleBackendAddresses.length > 0, !arrived && lastHop?.kind === 'router');
+  return { arrived, agrees, text: `${outcome}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${hint}` };
+}
+
+/**
+ * Returns the id of the port at which a packet counts as a ping's reply, if any. A router has no interface to capture
+ * on, so a ping to it counts as arrived when the reply is captured at the sender's own port. A packet that the trace
+ * delivers to a port can also reach its sender, through NAT or a load balancer, but is no reply.
+ */
+function findReplyPortId(hops: readonly TraceHop[], protocol: PacketHeaders['protocol']): string | undefined {
+  const isDeliveredToPort = hops.every(({ state }) => state === 'passed') && hops.at(-1)?.kind === 'port';
+  return protocol === 'icmp' && !isDeliveredToPort ? hops[0]?.id : undefined;
+}
+
+/** Returns the switch port at which the packet was captured. A capture point can also be selected by its address. */
+function findArrivalPort(
+  network: LogicalNetwork,
+  arrival: Extract<PacketArrival, object> | 'lost',
+): SwitchPort | undefined {
+  if (arrival === 'lost') return undefined;
+  const { interfaceSelector } = arrival.at;
+  if (!('port' in interfaceSelector)) return undefined;
+  return network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === interfaceSelector.port);
+}
+
+/** Lists the backends of those load balancers on the path that have a choice of several. */
+function listPossibleBackendAddresses(network: LogicalNetwork, hops: readonly TraceHop[]): readonly string[] {
+  // Each hop lists the Northbound rows, such as ACLs and load balancers, that the packet has matched there.
+  const matchedRowIds = new Set(hops.flatMap((hop) => hop.matched));
+  return network.loadBalancers
+    .filter(({ id }) => matchedRowIds.has(id))
+    .flatMap(({ vips }) => vips)
+    .filter(({ backends }) => backends.length > 1)
+    .flatMap(({ backends }) => backends.map((backend) => parseEndpoint(backend).address));
+}
+
+/** Whether a port has one of these addresses. An address counts as a subnet of one, so any spelling of it matches. */
+const hasAnyAddress = ({ ips }: SwitchPort, addresses: readonly string[]): boolean =>
+  addresses.some((address) => ips.some((ip) => subnetContains(address, ip)));
+
+/** Suggests why the real packet arrived although the trace drops it, or the other way round. */
+function suggestCauseOfMismatch(hasChoiceOfBackends: boolean, isRouterReplyMissing: boolean): string {
+  const replyHint = isRouterReplyMissing ? "An ACL may have dropped the router's answer. " : '';
+  const generalHint = hasChoiceOfBackends
+    ? 'The load balancer may have picked another backend.'
+    : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up and have the MAC addresses of their ports.';
+  return `${replyHint}${generalHint}`;
 }
 
 /** Completes the sentence "A real packet …" with the place where the packet arrived. */

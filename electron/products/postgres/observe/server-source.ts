@@ -11,7 +11,9 @@ import { postgresServerLog } from '../logs.ts';
 const pollIntervalsMs = {
   responsive: 500,
   unresponsive: 250,
-  /** For a server that has been refusing sessions for some time. It logs each refusal. */
+  /**
+   * For a server that has been refusing sessions for some time. It is polled less often, because it logs each refusal.
+   */
   refused: 2000,
 };
 const diskCheckIntervalMs = 5000;
@@ -21,14 +23,19 @@ const queryTimeoutMs = 3000;
 const defaultSocket = '/var/run/postgresql/.s.PGSQL.5432';
 
 /**
- * Why a server does not respond: it has no data (`none`), or it is stopped. `unknown` in all other cases, also while it
- * responds.
+ * Why there is no server on a node, according to the node's files.
+ * - `none`: the node has no data directory.
+ * - `stopped`: it has data, but no server runs.
+ * - `unknown`: the server is not known to be absent. It may respond, hang, or refuse sessions.
  */
 export type ServerAbsence = 'none' | 'stopped' | 'unknown';
 
 /**
  * Polls the PostgreSQL server of one node over its unix socket, in one persistent session. If the server does not
  * respond, it inspects the node's files to find out why.
+ *
+ * The base class runs the polling loop. It also provides `mayBeSlow`, which is true for the first seconds without a
+ * response, in which the server may merely be busy or starting.
  */
 export class PostgresServerSource extends PolledSource {
   #client: PostgresClient | null = null;
@@ -39,7 +46,7 @@ export class PostgresServerSource extends PolledSource {
   #refusal: string | null = null;
   #socketPath = defaultSocket;
   #stopReasonFinder: StopReasonFinder | null = null;
-  /** Null while the node is not known to lack data. */
+  /** Checked once when the data is found missing, and null again as soon as it is not missing. */
   #hasLostData: boolean | null = null;
   #lowDisk: LowDisk | null = null;
   #disksCheckedAt = Number.NEGATIVE_INFINITY;
@@ -53,7 +60,10 @@ export class PostgresServerSource extends PolledSource {
     void this.poll();
   }
 
-  /** The last report. It is kept while the server does not respond. */
+  /**
+   * The server's last response to `reportQuery`, in which it describes its state. It is kept while the server does not
+   * respond.
+   */
   get report(): ServerReport | null {
     return this.#report;
   }
@@ -106,12 +116,13 @@ export class PostgresServerSource extends PolledSource {
 
   protected async pollOnce(): Promise<void> {
     await Promise.all([this.#queryServer(), this.#checkDisks()]);
-    // The finder exists for as long as the server is stopped.
+    // While the server is stopped, one finder searches for the reason in the background. Its `result` is null until it
+    // has one.
     if (this.#absence === 'stopped') this.#stopReasonFinder ??= new StopReasonFinder(this.options);
     else this.#stopReasonFinder = null;
     void this.#stopReasonFinder?.refresh();
-    // The log is read only once, when the data is first found missing.
-    if (this.#absence === 'none') this.#hasLostData = this.#hasLostData ?? (await this.#hasLog());
+    // A node without data has either lost it or never had any. Only in the first case has a server left a log.
+    if (this.#absence === 'none') this.#hasLostData = this.#hasLostData ?? (await this.#hasServerLog());
     else this.#hasLostData = null;
   }
 
@@ -136,8 +147,8 @@ export class PostgresServerSource extends PolledSource {
   }
 
   /**
-   * Queries the server for its report. If that fails, it records why, and reads the server's role from its files if
-   * necessary.
+   * Queries the server for its report. If that fails, it records why. It also reads from the files whether the server
+   * is a primary, if the server is stopped, or has data but has never responded.
    */
   async #queryServer(): Promise<void> {
     const { sockets, node } = this.options;
@@ -155,12 +166,16 @@ export class PostgresServerSource extends PolledSource {
       this.#refusal = null;
       this.#startsAsPrimary = null;
       this.recordResponse();
-      // Close the session, because a smart shutdown would wait for it forever.
+      // Close the session of a server that is shutting down, because PostgreSQL's smart shutdown waits for all sessions
+      // to end.
       if (this.#report.isStopping === true) this.#closeSession();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#closeSession();
-      const absence = error.reason === 'no-listener' ? await this.#findAbsence() : 'unknown';
+      // After a timeout or a refusal, a server may well be there. It can only be absent if nothing listens on its
+      // socket.
+      const isNothingListening = error.reason === 'no-listener';
+      const absence = isNothingListening ? await this.#findAbsence() : 'unknown';
       if (absence === 'moved') return this.#queryServer();
       const hasNeverResponded = this.#report === null;
       const needsRoleFromFiles =
@@ -174,7 +189,7 @@ export class PostgresServerSource extends PolledSource {
     }
   }
 
-  async #hasLog(): Promise<boolean> {
+  async #hasServerLog(): Promise<boolean> {
     return ((await readLastLogLines(this.options.sockets, this.options.node, postgresServerLog)) ?? []).length > 0;
   }
 

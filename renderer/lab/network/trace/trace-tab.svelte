@@ -15,8 +15,9 @@
   import OutputDialog from './output-dialog.svelte';
   import PacketForm from './packet-form.svelte';
 
-  // The dock's Trace tab for OVN labs: the packet form, the verdict, the hops of the packet (the ports, switches and
-  // routers on its path), and the ACLs of one hop.
+  // The dock's Trace tab for OVN labs. A trace simulates the path of one packet and of its reply. The tab shows the
+  // form for the packet, the verdict, the hops (the ports, switches and routers on the path), and the ACLs of one hop.
+  // `tracer` holds the form's values, runs the trace and keeps its result.
   const lab = getLab();
   const network = getNetwork();
   const { trace: tracer } = network;
@@ -26,7 +27,9 @@
   let isOutputDialogOpen = $state(false);
   const lastResult = $derived(tracer.lastResult);
   const markByVerdict = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
-  /** The hops to list. Those of the reply are included only if it stops somewhere. */
+  /**
+   * The hops to list. Those of the reply are included only if the reply stops: it is dropped, or cannot be followed.
+   */
   const hops = $derived.by(() => {
     const { hops: outbound = [], answer: reply = [] } = lastResult?.trace ?? {};
     return findStoppingHop(reply) === undefined ? outbound : [...outbound, ...reply];
@@ -47,11 +50,13 @@
       ? hop
       : undefined;
   });
+  /** Whether any port can send a packet. The source port `from` has a default, so it is only empty if none can. */
   const hasSourcePort = $derived(tracer.from !== '');
   const formHint = $derived(hasSourcePort ? words.hint : words.noPorts);
+  const doesNorthboundRespond = $derived(lab.liveView?.logical.nb.answers === true);
+  /** Why the logical network, which is read from the Northbound, has not been loaded. */
   const noNetworkText = $derived(
-    network.error?.message ??
-      networkWords.view[lab.liveView?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
+    network.error?.message ?? networkWords.view[doesNorthboundRespond ? 'loading' : 'noResponseYet'],
   );
 </script>
 
@@ -72,9 +77,11 @@
         </p>
         {#if lastResult !== null}
           <span class="dim age">{words.age(lab.presentTime - lastResult.trace.at)}</span>
+          <!-- Offer to trace as if all ports were bound and all nodes ran, if the packet might then get further. -->
           {#if lastResult.trace.rulesMayDiffer}<Button onclick={() => void tracer.run('rules')}>
               {words.traceRulesOnly}
             </Button>{/if}
+          <!-- `simulation` has the command line and the raw output of ovn-trace. -->
           {#if lastResult.trace.simulation !== null}<Button onclick={() => (isOutputDialogOpen = true)}>
               {words.showOutput}
             </Button>{/if}

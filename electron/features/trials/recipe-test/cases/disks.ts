@@ -8,6 +8,10 @@ import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { prepareLabWithWrite } from '../writing/faults.ts';
 import { describeLostWriteCount } from '../writing/judge-fault.ts';
 
+/**
+ * The faults that last until they are healed (`is: 'bad'`), by the name of their case. The other kinds happen once:
+ * `wipe` erases the disk, and `power` kills the node and drops what it had not synced.
+ */
 const persistentFaults: Readonly<Record<string, DiskFault>> = {
   slow: { is: 'bad', slowMs: 300 },
   full: { is: 'bad', full: true },
@@ -25,7 +29,9 @@ export function listDiskCases({ disk, canResize }: RecipeInfo): readonly RecipeT
     run: (context) => testDiskFault(context, fault),
   });
   const powerCutCase = { id: 'operations/power', title: 'Cut the power of a node, and start it', run: testPowerCut };
+  // A recipe declares that its disk `can fail`, which allows all faults, or only that it `can be wiped`.
   const supportsDiskFaults = disk === 'can fail';
+  // The repair after a wipe may replace the node, so the lab must be able to remove and add nodes.
   const supportsWipe = disk !== undefined && canResize;
   return [
     ...(supportsDiskFaults
@@ -65,7 +71,9 @@ async function testDiskFault(context: CaseContext, fault: DiskFault): Promise<vo
   const { reportCheck, labFixture } = context;
   const { client, node } = await breakFollowerDisk(context, fault);
   const { lab } = client;
+  // The number of the write, or null if it failed.
   const writeDuringFault = await client.write(lab.clientNodes.filter((one) => one !== node));
+  // A check consists of its subject, the expected outcome, and what happened instead, which is null if it passed.
   reportCheck(
     buildCheck(
       'write meanwhile',
@@ -107,11 +115,11 @@ async function repairAndCheck(
   client: CanaryClient,
   writesDuringFault: readonly number[],
 ): Promise<void> {
-  const wasRepairedByHand = false;
-  const repairCheck = await followAdvice(context, await SimulatedUser.create(client.lab), client, wasRepairedByHand);
+  const user = await SimulatedUser.create(client.lab);
+  const repairCheck = await followAdvice(context, user, client, /* wasRepairedByHand */ false);
   context.reportCheck(repairCheck);
   if (repairCheck.result === 'failed') return;
-  // `expectedWrites` has the numbers of the writes that the client expects to find.
+  // `client.write` has returned the numbers of these writes. Add them to those that the client must find.
   for (const write of writesDuringFault) client.expectedWrites.add(write);
   const lostCount = await client.countAndForgetLostWrites();
   let failure: string | null = null;

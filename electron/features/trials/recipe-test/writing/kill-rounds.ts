@@ -76,23 +76,10 @@ export function getKillKey(
  * writes with the headline, and recovers the lab. It stops at the first failure, and leaves the lab as it is.
  */
 export async function testKillRounds(baseContext: CaseContext, state: TestedLabState): Promise<void> {
-  let hasFailed = false;
-  const reportedFindings = new Set<string>();
-  const report = (check: CaseCheck) => {
-    hasFailed ||= check.result === 'failed';
-    reportedFindings.add(check.claimed + check.happened);
-    baseContext.reportCheck(check);
-  };
-  const context = { ...baseContext, reportCheck: report };
-  // The state is entered again for each round. On the way, only report problems that have not been reported before.
-  const isNewFinding = ({ result, claimed, happened }: CaseCheck) =>
-    result !== 'passed' && !reportedFindings.has(claimed + happened);
-  const contextWithoutDuplicates = {
-    ...baseContext,
-    reportCheck: (check: CaseCheck) => (isNewFinding(check) ? report(check) : undefined),
-  };
+  const { context, contextWithoutDuplicates, hasFailed } = trackChecks(baseContext);
   const doneLabels = new Set<string>();
-  // The rounds depend on the headline in the state, so they are listed anew each time that the state is entered.
+  // The rounds depend on the headline, which is only known once the state has been entered. So each pass lists the
+  // remaining rounds anew, runs the first, and notes whether it was the last.
   for (let isLastRound = false; !isLastRound;) {
     const client = await prepareLabWithWrite(context, state.labShape);
     await runFaultsAndRecover(context, client, async () => {
@@ -106,12 +93,40 @@ export async function testKillRounds(baseContext: CaseContext, state: TestedLabS
         context.triedKills.set(getKillKey(state, client, round.nodes), context.id);
         await testNodeLoss(context, client, 'kill', round.nodes);
       }
-      const shouldRecover = !hasFailed && state.isIrreversible !== true;
+      const shouldRecover = !hasFailed() && state.isIrreversible !== true;
       return shouldRecover;
     });
-    if (hasFailed) return;
+    if (hasFailed()) return;
     if (state.isIrreversible) await context.labFixture.destroyLab();
   }
+}
+
+/** Two variants of a case's context that keep track of the checks that are reported through them. */
+interface CheckTracker {
+  /** Reports every check. */
+  readonly context: CaseContext;
+  /** Reports only new problems. It is for entering the state again, which repeats the checks of the first round. */
+  readonly contextWithoutDuplicates: CaseContext;
+  /** Whether any reported check has failed. */
+  readonly hasFailed: () => boolean;
+}
+
+function trackChecks(baseContext: CaseContext): CheckTracker {
+  let hasFailed = false;
+  const reportedFindings = new Set<string>();
+  const report = (check: CaseCheck) => {
+    hasFailed ||= check.result === 'failed';
+    reportedFindings.add(check.claimed + check.happened);
+    baseContext.reportCheck(check);
+  };
+  const reportIfNewProblem = (check: CaseCheck) => {
+    if (check.result !== 'passed' && !reportedFindings.has(check.claimed + check.happened)) report(check);
+  };
+  return {
+    context: { ...baseContext, reportCheck: report },
+    contextWithoutDuplicates: { ...baseContext, reportCheck: reportIfNewProblem },
+    hasFailed: () => hasFailed,
+  };
 }
 
 /**
@@ -140,8 +155,8 @@ async function awaitStableHeadline(
 }
 
 /**
- * Returns the rounds that are still to do, which are none if clients cannot write. Skips duplicates and, in a quick
- * test, the slow rounds in which writes are expected to stop. Skipped rounds are reported and added to `doneLabels`.
+ * Returns the rounds that are still to do, which are none if clients cannot write. Rounds that are skipped are
+ * reported, and added to `doneLabels`.
  */
 function skipAndListRemainingRounds(
   context: CaseContext,
@@ -151,21 +166,40 @@ function skipAndListRemainingRounds(
 ): readonly KillRound[] {
   const { lab, roles } = client;
   if (!canWrite(lab.view, []).canWrite) return [];
-  return listKillRounds(roles, lab.headline.margin).filter(({ label, nodes }) => {
+  const remainingRounds: KillRound[] = [];
+  for (const round of listKillRounds(roles, lab.headline.margin)) {
     // Never kill all members, because the client needs a node to run on.
-    const killsAllMembers = lab.clientNodes.length <= nodes.length;
-    if (doneLabels.has(label) || killsAllMembers) return false;
-    const isSurvivalPromised = canWrite(lab.view, nodes).canWrite;
-    const duplicateCaseId = context.triedKills.get(getKillKey(state, client, nodes));
-    const isTooSlow = context.skipsUnpromisedKills && !isSurvivalPromised;
-    if (duplicateCaseId === undefined && !isTooSlow) return true;
-    doneLabels.add(label);
-    context.reportCheck({
-      what: `kill ${formatList(nodes.map((node) => roles.formatNode(node)))}`,
-      claimed: isSurvivalPromised ? 'writes go on' : 'writes stop',
-      happened: duplicateCaseId === undefined ? 'not in a quick run' : `see ${duplicateCaseId}`,
-      result: 'skipped',
-    });
-    return false;
-  });
+    const killsAllMembers = lab.clientNodes.length <= round.nodes.length;
+    if (doneLabels.has(round.label) || killsAllMembers) continue;
+    const skippedCheck = explainSkippedRound(context, state, client, round);
+    if (skippedCheck === null) remainingRounds.push(round);
+    else {
+      doneLabels.add(round.label);
+      context.reportCheck(skippedCheck);
+    }
+  }
+  return remainingRounds;
+}
+
+/**
+ * Returns the check that says why a round is skipped, or null if it must run. A round is skipped if a case has already
+ * tried an equivalent kill. A quick test also skips the slow rounds, in which writes are expected to stop.
+ */
+function explainSkippedRound(
+  context: CaseContext,
+  state: TestedLabState,
+  client: CanaryClient,
+  { nodes }: KillRound,
+): CaseCheck | null {
+  const { lab, roles } = client;
+  const isSurvivalPromised = canWrite(lab.view, nodes).canWrite;
+  const duplicateCaseId = context.triedKills.get(getKillKey(state, client, nodes));
+  const isTooSlow = context.skipsUnpromisedKills && !isSurvivalPromised;
+  if (duplicateCaseId === undefined && !isTooSlow) return null;
+  return {
+    what: `kill ${formatList(nodes.map((node) => roles.formatNode(node)))}`,
+    claimed: isSurvivalPromised ? 'writes go on' : 'writes stop',
+    happened: duplicateCaseId === undefined ? 'not in a quick run' : `see ${duplicateCaseId}`,
+    result: 'skipped',
+  };
 }

@@ -35,7 +35,7 @@ interface TunnelState {
   lostSince: Millis;
   /**
    * Set if the last test has lost a packet: the counters from before that test. The packet may only have been slow, so
-   * the next test compares against these.
+   * the next test compares against these, and counts a late arrival too.
    */
   counters: Counters | null;
   /** Whether a test is running. */
@@ -60,7 +60,10 @@ const downThreshold = { lossCount: 8, durationMs: 2000 };
  */
 const firstTestBatch = { maxSize: 45, delayPerTestMs: 50 };
 
-const isWorking = ({ crosses, lost: consecutiveLosses }: TunnelState) => crosses === true && consecutiveLosses === 0;
+const isWorking = (state: TunnelState) => state.crosses === true && state.lost === 0;
+const isLosingButNotDown = (state: TunnelState) => state.lost > 0 && state.crosses !== false;
+const awaitsFirstResult = (state: TunnelState) => state.lost === 0 && state.busy && state.crosses === null;
+const isIdle = (state: TunnelState) => !state.busy;
 const isUntested = ({ dueAt }: TunnelState) => dueAt === null;
 
 /**
@@ -118,11 +121,7 @@ export class TunnelProbe {
     const states = [...this.#states.values()];
     const canStartBatch = this.#nextBatchAt <= this.now();
     if (canStartBatch && states.some(isUntested)) return true;
-    return states.some(({ crosses, busy: isTestRunning, lost: consecutiveLosses }) => {
-      const isLosingButNotDown = consecutiveLosses > 0 && crosses !== false;
-      const awaitsFirstResult = consecutiveLosses === 0 && isTestRunning && crosses === null;
-      return isLosingButNotDown || awaitsFirstResult;
-    });
+    return states.some((state) => isLosingButNotDown(state) || awaitsFirstResult(state));
   }
 
   close(): void {
@@ -132,7 +131,7 @@ export class TunnelProbe {
   /** Sets the timer for the next test that is due. */
   #setTimer(): void {
     this.#stopTimer();
-    const idle = [...this.#states.values()].filter(({ busy: isTestRunning }) => !isTestRunning);
+    const idle = [...this.#states.values()].filter(isIdle);
     if (idle.length === 0) return;
     const nextDueAt = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#nextBatchAt));
     this.#stopTimer = nodeTimers.after(Math.max(0, nextDueAt - this.now()), () => void this.#runDueTests());
@@ -141,7 +140,7 @@ export class TunnelProbe {
   /** Runs one round: the next batch of first tests, together with the repeated tests that are due. */
   async #runDueTests(): Promise<void> {
     const startedAt = this.now();
-    const idle = [...this.#states.values()].filter(({ busy: isTestRunning }) => !isTestRunning);
+    const idle = [...this.#states.values()].filter(isIdle);
     const canStartBatch = startedAt >= this.#nextBatchAt;
     const untested = canStartBatch ? idle.filter(isUntested) : [];
     const firstTests = untested.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.maxSize);
@@ -166,12 +165,13 @@ export class TunnelProbe {
   }
 
   /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
-  #recordResult(state: TunnelState, counts: CounterReadings | null, startedAt: Millis): boolean {
-    const { crosses: previousResult, lost: previousLosses, counters: baseline } = state;
+  #recordResult(state: TunnelState, readings: CounterReadings | null, startedAt: Millis): boolean {
+    const previousResult = state.crosses;
+    const previousLosses = state.lost;
     // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
-    const crossed = counts === null ? null : haveBothRisen(baseline ?? counts.before, counts.after);
-    const isLost = crossed === false;
-    state.counters = isLost ? (counts?.before ?? null) : null;
+    const testResult = readings === null ? null : haveBothRisen(state.counters ?? readings.before, readings.after);
+    const isLost = testResult === false;
+    state.counters = isLost ? (readings?.before ?? null) : null;
     const now = this.now();
     state.busy = false;
     state.tried = true;
@@ -180,19 +180,20 @@ export class TunnelProbe {
     const isDown =
       state.lost >= downThreshold.lossCount &&
       now - state.lostSince >= downThreshold.durationMs * state.tunnel.timeoutFactor;
-    // A lost packet leaves the earlier result in place until the tunnel counts as down.
-    if (!isLost || isDown) state.crosses = crossed;
+    // A single lost packet proves nothing, so the earlier result stays in place until the tunnel counts as down.
+    if (!isLost || isDown) state.crosses = testResult;
     state.dueAt = this.#reserveNextTestTime(state, now);
     const hasJustGoneDown = previousResult !== false && state.crosses === false;
     if (hasJustGoneDown) for (const { node } of state.tunnel.ends) this.#retestNodeTunnels(node, now);
-    // A result that ends a period of uncertainty is reported too, even if it equals the previous one.
+    // While a tunnel was losing packets or had no result, observers may have waited (`isResultPending`). So a test that
+    // ends that period is reported, even if the result is unchanged.
     const wasUndecided = previousLosses > 0 || previousResult === null;
     return state.crosses !== previousResult || (!isLost && wasUndecided);
   }
 
   /** Returns when a tunnel is next tested, depending on whether it works, has begun to lose packets, or is broken. */
   #reserveNextTestTime(state: TunnelState, now: Millis): Millis {
-    const { crosses, lost: consecutiveLosses } = state;
+    // The tests of working tunnels queue up, so that they are at least `perTunnel` apart.
     if (isWorking(state)) {
       this.#latestRegularTestAt = Math.max(
         now + testIntervalMs.working,
@@ -201,7 +202,7 @@ export class TunnelProbe {
       return this.#latestRegularTestAt;
     }
     // A tunnel that has begun to lose packets is retried soon, with exponential backoff.
-    if (crosses !== false && consecutiveLosses > 0) return now + Math.min(500, 5 * 2 ** consecutiveLosses);
+    if (isLosingButNotDown(state)) return now + Math.min(500, 5 * 2 ** state.lost);
     const downOrUnknownTunnels = [...this.#states.values()].filter(
       (other) => other.crosses !== true && !isUntested(other),
     );
@@ -214,7 +215,7 @@ export class TunnelProbe {
    */
   #retestNodeTunnels(node: string, now: Millis): void {
     const nodeTunnels = [...this.#states.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
-    if (nodeTunnels.filter(({ lost: consecutiveLosses }) => consecutiveLosses > 0).length < 2) return;
+    if (nodeTunnels.filter((state) => state.lost > 0).length < 2) return;
     for (const state of nodeTunnels) if (isWorking(state)) state.dueAt = now;
   }
 }
@@ -256,8 +257,8 @@ async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly 
   return tunnels.map(({ ends }) => {
     const selectCounters = (counts: typeof before) =>
       ends.flatMap(({ bridge, port }) => counts.get(bridge)?.get(port) ?? []);
-    const counts = { before: selectCounters(before), after: selectCounters(after) };
-    const isComplete = counts.before.length === 2 && counts.after.length === 2;
-    return isComplete && ends.every(({ bridge }) => sent.get(bridge) === true) ? counts : null;
+    const readings = { before: selectCounters(before), after: selectCounters(after) };
+    const isComplete = readings.before.length === 2 && readings.after.length === 2;
+    return isComplete && ends.every(({ bridge }) => sent.get(bridge) === true) ? readings : null;
   });
 }

@@ -18,7 +18,7 @@ const debounceMs = { role: 500, connection: 2000, stopped: 2000, unresponsive: 3
 /** How long the first comparison of the rows in a split brain may take. */
 const firstComparisonTimeoutMs = 5000;
 
-/** An active-backup database, as the warnings need it. */
+/** The observer of an active-backup database, as the warnings need it. */
 export interface ActiveBackupDatabase {
   getView(): DatabaseView;
   /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
@@ -32,20 +32,27 @@ export interface SyncWarningFacts {
 }
 
 /**
- * Returns the warnings about active-backup databases: several active servers, none, and backups that replicate nothing
- * even if they report that they do.
+ * Returns the warnings about active-backup databases. These have no votes, so the state from `getQuorum` describes
+ * their active servers:
+ * - `split`: several are active.
+ * - `no-leader`: clients reach none.
+ * - `unknown`: it is not known whether one is active, e.g. because it hangs.
+ * - `quorum`: exactly one is active.
+ *
+ * The backups are only checked if there is no warning about the active servers to consider.
  */
 export function listActiveBackupWarnings(
   { lab, subjects }: SyncWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  return subjects.flatMap((subject) => {
-    const database = subject.getView();
+  return subjects.flatMap((observer) => {
+    const database = observer.getView();
     const { state } = getQuorum(database);
-    if (state === 'split') return splitWarnings(lab, subject, hasPersisted);
+    if (state === 'split') return splitWarnings(lab, observer, hasPersisted);
     if (state === 'no-leader') return noActiveWarnings(lab, database, hasPersisted);
-    const isOutageWithUnknownState = state === 'unknown' && database.outage !== undefined;
-    const hungActive = isOutageWithUnknownState ? database.replicas.find(mayBeActive) : undefined;
+    // A server that was active at its last response counts as hung once clients are known to be unable to write.
+    const doWritesFail = database.outage !== undefined;
+    const hungActive = state === 'unknown' && doWritesFail ? database.replicas.find(mayBeActive) : undefined;
     if (hungActive !== undefined) return hungActiveWarnings(lab, database, hungActive.node);
     return database.replicas.flatMap((replica) => [
       ...outOfSyncWarnings({ lab, database }, replica, hasPersisted),
@@ -58,13 +65,13 @@ export function listActiveBackupWarnings(
  * Returns the warning about several active servers. Without a failover manager, it offers one repair per possible
  * survivor.
  */
-function splitWarnings(lab: string, subject: ActiveBackupDatabase, hasPersisted: HasPersisted): readonly Warning[] {
-  const database = subject.getView();
+function splitWarnings(lab: string, observer: ActiveBackupDatabase, hasPersisted: HasPersisted): readonly Warning[] {
+  const database = observer.getView();
   const { id, short: shortName, promotedBy: failoverManager } = database;
   const { leaders } = getQuorum(database);
-  const differences = describeSplitDifferences(subject, leaders);
-  // The result is unused. The call starts a debounce, which makes `quorate inspect` wait for the comparison until the
-  // timeout.
+  const differences = describeSplitDifferences(observer, leaders);
+  // The rows have not been compared yet. Registering that as a pending problem makes `quorate inspect` wait for the
+  // comparison, up to the timeout. The result does not matter.
   if (differences === null) hasPersisted(`${id} contents`, firstComparisonTimeoutMs);
   if (!hasPersisted(`${id} split`, debounceMs.role)) return [];
   const bothOrAll = leaders.length === 2 ? 'both' : 'all';
@@ -91,24 +98,34 @@ function splitWarnings(lab: string, subject: ActiveBackupDatabase, hasPersisted:
 function noActiveWarnings(lab: string, database: DatabaseView, hasPersisted: HasPersisted): readonly Warning[] {
   // These databases have no votes, so `voting` lists the responding servers.
   const { leaders, voting: respondingNodes } = getQuorum(database);
-  const { id, short: shortName, replicas } = database;
+  const { id } = database;
   if (!hasPersisted(`${id} none`, debounceMs.role)) return [];
   // Clients reach no active server, so any that exists is cut off.
   const [cutActiveNode] = leaders;
-  const pausedNode = replicas.find(({ kind }) => kind === 'frozen')?.node;
-  const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
-  let message: string;
-  if (cutActiveNode !== undefined)
-    message = `${cutActiveNode} has the active copy of ${shortName}, but is cut off. The other copies are read-only, so writes fail.`;
-  else if (respondingNodes.length > 0)
-    message = `${shortName} has no active copy, so writes fail. The ${plural(respondingNodes.length, 'copy', 'copies')} on ${formatList(respondingNodes)} can only be read.`;
-  else
-    message = `${shortName} has no active copy, so writes fail. Its servers on ${formatList(stoppedNodes)} are stopped.`;
-  let alternativeFix = '';
-  if (cutActiveNode !== undefined) alternativeFix = ` · Reconnect ${cutActiveNode}`;
-  else if (pausedNode !== undefined) alternativeFix = ` · Resume ${pausedNode}`;
+  const message = describeMissingActive(database, cutActiveNode, respondingNodes);
+  const alternativeFix = formatAlternativeFix(database, cutActiveNode);
   const advice = suggestActivation(lab, database, respondingNodes);
   return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${alternativeFix}`, database: id }];
+}
+
+function describeMissingActive(
+  { short: shortName, replicas }: DatabaseView,
+  cutActiveNode: string | undefined,
+  respondingNodes: readonly string[],
+): string {
+  if (cutActiveNode !== undefined)
+    return `${cutActiveNode} has the active copy of ${shortName}, but is cut off. The other copies are read-only, so writes fail.`;
+  if (respondingNodes.length > 0)
+    return `${shortName} has no active copy, so writes fail. The ${plural(respondingNodes.length, 'copy', 'copies')} on ${formatList(respondingNodes)} can only be read.`;
+  const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
+  return `${shortName} has no active copy, so writes fail. Its servers on ${formatList(stoppedNodes)} are stopped.`;
+}
+
+/** Returns the suffix of a fix that offers to bring back a cut or paused node instead. Empty if there is none. */
+function formatAlternativeFix({ replicas }: DatabaseView, cutActiveNode: string | undefined): string {
+  if (cutActiveNode !== undefined) return ` · Reconnect ${cutActiveNode}`;
+  const pausedNode = replicas.find(({ kind }) => kind === 'frozen')?.node;
+  return pausedNode === undefined ? '' : ` · Resume ${pausedNode}`;
 }
 
 /**
@@ -177,6 +194,7 @@ function backupDownWarnings(
 ): readonly Warning[] {
   const { id, short: shortName, promotedBy: failoverManager } = database;
   const isStopped = kind === 'stopped';
+  // The kind `unknown` means that the node runs, but its server has not responded in time.
   const isDown = !answers && asking !== true && (isStopped || kind === 'unknown');
   if (failoverManager !== undefined || !isDown) return [];
   if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.unresponsive)) return [];
@@ -189,9 +207,8 @@ function backupDownWarnings(
 }
 
 /**
- * Returns the warning about a backup that replicates nothing. If its source is not the active server, the advice is to
- * point it at the active one. If an action has made it read-only, it may have unique rows, so the advice is to `rejoin`
- * instead.
+ * Returns the warning about a backup that replicates nothing, even if it reports that it does. If its source is not the
+ * active server, the advice is to point it at the active one.
  */
 function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
@@ -210,6 +227,7 @@ function outOfSyncWarnings(
   const { leader } = getQuorum(database);
   // A failover manager such as Pacemaker sets the source of its backups itself, and would undo a manual change.
   const canRepointByHand = failoverManager === undefined && leader !== null && leader !== sync?.node;
+  // A held server was active until an action made it read-only. It may have unique rows, so it gets `rejoin` instead.
   const advice = canRepointByHand
     ? advise(
         lab,

@@ -10,10 +10,15 @@ import { getFailedResourceId } from './crm-mon.ts';
 import { chooseBestReport } from './node-reports.ts';
 import type { PacemakerWarningFacts } from './warning-facts.ts';
 
-/** How long a warning is held back while its cause is unknown. The next failover forecast names the cause. */
+/** How long the warning about an unmanaged resource is held back while its cause is unknown. */
 const causeTimeoutMs = 5000;
 
-/** Returns the warnings about the configuration and the failures of Pacemaker's resources. */
+/**
+ * Returns the warnings about the configuration and the failures of Pacemaker's resources. They have three sources:
+ * - `reports`: Pacemaker's status as each node reports it, of which the best one is used.
+ * - `placementInputs.cib`: the configuration, with its resources and constraints.
+ * - `failoverOutlook.forecast`: a simulated failover. It also lists a *repair* for each setting that could be reverted.
+ */
 export function listResourceWarnings(
   facts: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
@@ -64,6 +69,9 @@ function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningW
 /**
  * Warns if Pacemaker does not manage the databases. Maintenance mode is easily forgotten, because nothing looks wrong
  * until something fails.
+ *
+ * The status only shows that a resource is unmanaged. The settings that cause it, `is-managed` or `maintenance…`, are
+ * known from the repairs that revert them.
  */
 function unmanagedWarnings(
   { reports, databaseResource, failoverOutlook }: PacemakerWarningFacts,
@@ -75,7 +83,7 @@ function unmanagedWarnings(
     /^(?:is-managed|maintenance)/.test(name),
   );
   if (unmanagedInstances.length === 0) return [];
-  // Each repair names a setting that is a cause. If there is none yet, wait for the next forecast.
+  // The forecast can be older than the status, so wait a while for one that names the cause.
   if (repairs.length === 0 && !hasPersisted('unmanaged', causeTimeoutMs)) return [];
   const nodes = unmanagedInstances.flatMap((instance) => instance.nodes).toSorted();
   const locationText = nodes.length === 0 ? '' : ` on ${formatList(nodes)}`;
@@ -86,8 +94,9 @@ function unmanagedWarnings(
 }
 
 /**
- * Warns about each failed action. A cleanup does not remove the cause, so it is not advised if a failed start or stop
- * has blocked the resource: that action would just fail again.
+ * Warns about each failed action, such as a start. The advice is a cleanup, which makes Pacemaker forget the failure
+ * and try again. If a failed start or stop has blocked the resource, it would just fail again, so the user is told to
+ * repair the cause first.
  */
 function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): readonly WarningWithCommands[] {
   const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
