@@ -39,7 +39,7 @@ export interface SyncWarningFacts {
  * - `unknown`: it is not known whether one is active, e.g. because it hangs.
  * - `quorum`: exactly one is active.
  *
- * The backups are only checked if there is no warning about the active servers to consider.
+ * A split, a missing active server or a hung one is reported alone. Otherwise each backup is checked.
  */
 export function listActiveBackupWarnings(
   { lab, subjects }: SyncWarningFacts,
