@@ -45,21 +45,36 @@ function formatUsageError(text: string, command: Command, commandPath: string): 
     .trim()
     .split('\n');
   const unknownCommand = /^unknown command '(.*)'$/s.exec(firstLine)?.[1];
-  // Replaces Commander's single quotes with double quotes.
-  const doubleQuotedLine = firstLine.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
-  const message =
+  const { message, didYouMeanHint } =
     unknownCommand === undefined
-      ? doubleQuotedLine.charAt(0).toUpperCase() + doubleQuotedLine.slice(1)
-      : `There is no command "${unknownCommand}"`;
-  const suggestions = unknownCommand === undefined ? [] : suggestCommands(unknownCommand, command);
-  const commandHint =
-    suggestions.length > 0
-      ? `Did you mean ${suggestions.map((one) => `\`${commandPath} ${one}\``).join(' or ')}? `
-      : '';
-  const optionHint =
-    unknownCommand === undefined && commanderHint !== undefined ? `${commanderHint.replaceAll(/[()]/g, '')} ` : '';
-  const usageHint = suggestAlternative(firstLine, command);
-  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${commandHint}${optionHint}${usageHint}See \`${commandPath} --help\`.\n`;
+      ? rewordCommanderError(firstLine, commanderHint)
+      : describeUnknownCommand(unknownCommand, command, commandPath);
+  const fix = `${didYouMeanHint}${suggestAlternative(firstLine, command)}See \`${commandPath} --help\`.`;
+  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${fix}\n`;
+}
+
+interface UsageProblem {
+  readonly message: string;
+  /** Either empty, or a question followed by a space, e.g. `Did you mean --name? `. */
+  readonly didYouMeanHint: string;
+}
+
+/** Keeps Commander's words, but with a capital letter, double quotes, and no parentheses around the hint. */
+function rewordCommanderError(firstLine: string, commanderHint: string | undefined): UsageProblem {
+  const doubleQuotedLine = firstLine.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
+  return {
+    message: doubleQuotedLine.charAt(0).toUpperCase() + doubleQuotedLine.slice(1),
+    didYouMeanHint: commanderHint === undefined ? '' : `${commanderHint.replaceAll(/[()]/g, '')} `,
+  };
+}
+
+/** Describes an unknown command with Quorate's own suggestions, which unlike Commander's include synonyms. */
+function describeUnknownCommand(typedName: string, command: Command, commandPath: string): UsageProblem {
+  const suggestions = suggestCommands(typedName, command).map((name) => `\`${commandPath} ${name}\``);
+  return {
+    message: `There is no command "${typedName}"`,
+    didYouMeanHint: suggestions.length > 0 ? `Did you mean ${suggestions.join(' or ')}? ` : '',
+  };
 }
 
 /**
@@ -73,8 +88,9 @@ function suggestAlternative(errorMessage: string, command: Command): string {
 }
 
 /**
- * Rewrites `help snapshot take` as `snapshot take --help`. Commander's own `help` command has two problems: it reads
- * only one argument, and it exits with `process.exitCode`, which Quorate holds at 1 until a command has finished.
+ * Rewrites `help snapshot take` as `snapshot take --help`, and returns any other arguments unchanged. Commander's own
+ * `help` command has two problems: it reads only one argument, and it exits with `process.exitCode`, which Quorate
+ * holds at 1 until a command has finished.
  */
 export function withHelpOption(program: Command, argv: readonly string[]): readonly string[] {
   const commandPath: string[] = [];
@@ -98,6 +114,7 @@ export function withHelpOption(program: Command, argv: readonly string[]): reado
 /** Suggests commands for an unknown command name: its synonyms, or else the command with the most similar spelling. */
 function suggestCommands(typedName: string, command: Command): readonly string[] {
   if (typedName === 'version' && command.parent === null) return ['--version'];
+  // Names that begin with `__` are internal commands.
   const commandNames = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
   const [, suggestions] = synonyms.find(([foreignNames]) => foreignNames.split(' ').includes(typedName)) ?? [];
   const equivalents = suggestions?.split(' ') ?? [];
@@ -112,19 +129,21 @@ const optionsByField: Readonly<Record<string, string>> = { nodes: '--nodes', mem
 
 /**
  * Rewrites the field names in an error message as the options that the user typed, e.g. `settings.transport` as
- * `--set transport`. The backend names fields as lab files do.
+ * `--set transport`. The backend names fields as lab files do. A field for which the user typed no option keeps its
+ * name.
  */
 export function withOptionNames(text: string, argv: readonly string[]): string {
   // The command line, with `--nodes=3` normalised to `--nodes 3`.
   const commandLine = argv.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
-  const findTypedOption = (options: readonly (string | undefined)[], valueSeparator: string) =>
-    options.find((option) => commandLine.includes(`${option}${valueSeparator}`));
+  const findSettingOption = (setting: string) =>
+    [`--set ${setting}`, `--set-file ${setting}`].find((option) => commandLine.includes(`${option}=`));
+  const findTopLevelOption = (field: string) => {
+    const option = optionsByField[field];
+    return commandLine.includes(`${option} `) ? option : undefined;
+  };
   const quotedField = /`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g;
   return text.replaceAll(quotedField, (match, setting?: string, topLevelField?: string) => {
-    const typedOption =
-      setting === undefined
-        ? findTypedOption([optionsByField[topLevelField ?? '']], ' ')
-        : findTypedOption([`--set ${setting}`, `--set-file ${setting}`], '=');
+    const typedOption = setting === undefined ? findTopLevelOption(topLevelField ?? '') : findSettingOption(setting);
     return typedOption === undefined ? match : `\`${typedOption}\``;
   });
 }

@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { describeDiskFaults, type DiskFaults } from '../../../shared/model/disk.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';
@@ -30,10 +30,9 @@ export function watchDisks(lab: ObservedLab): (observations: Observations) => Ob
 }
 
 /**
- * Adds injected disk faults to the observations, because probes never commit a write, and so cannot notice them. Each
- * disk with a fault gets a warning. If the disk is full or fails to sync, its database is marked too:
- * - a leader on that disk causes a partial outage;
- * - any other server on that disk is impaired.
+ * Adds injected disk faults to the observations. A recipe's probes never commit a write, so they cannot notice them.
+ * Each disk with a fault gets a warning. A failing disk, which is full or fails to sync, also marks the databases on
+ * it.
  * @param disks the faults by node
  */
 export function withDiskFaults(
@@ -41,29 +40,6 @@ export function withDiskFaults(
   observations: Observations,
   disks: ReadonlyMap<string, DiskFaults>,
 ): Observations {
-  const describeFailingDisk = (node: string) => {
-    const { full: isFull, errors: failsToSync } = disks.get(node) ?? {};
-    return isFull || failsToSync ? `the disk of ${node} ${failsToSync ? 'fails each sync' : 'is full'}` : null;
-  };
-  const applyDiskFaults = (database: DatabaseView): DatabaseView => {
-    const [leaderDiskProblem] = database.replicas.flatMap(({ node, answers, leads }) =>
-      answers && leads === true ? (describeFailingDisk(node) ?? []) : [],
-    );
-    const { clientCheck, ...withoutClientCheck } = database;
-    const isClientCheckMisleading = leaderDiskProblem !== undefined && clientCheck?.works === true;
-    // The spread of the observed values comes last, so that an observed outage or impairment wins over the added one.
-    return {
-      ...(leaderDiskProblem === undefined ? {} : { outage: { why: leaderDiskProblem, partly: true } }),
-      ...(isClientCheckMisleading ? withoutClientCheck : database),
-      replicas: database.replicas.map((replica) => {
-        const { node, answers, leads, kind } = replica;
-        if (answers && leads === true) return { ...replica, status: describeFailingDisk(node) ?? replica.status };
-        const isRespondingFollower = answers && leads !== true && kind !== 'none';
-        const message = isRespondingFollower ? describeFailingDisk(node) : null;
-        return message === null ? replica : { impaired: { cause: 'cannot-write', message }, ...replica };
-      }),
-    };
-  };
   const warnings = [...disks].map(([node, faults]): Warning => ({
     code: 'disk/fault',
     message: `The disk of ${node} ${describeDiskFaults(faults)}.`,
@@ -73,9 +49,45 @@ export function withDiskFaults(
   return {
     ...observations,
     disks,
-    databases: observations.databases.map(applyDiskFaults),
+    databases: observations.databases.map((database) => markDatabase(database, disks)),
     warnings: [...warnings, ...observations.warnings],
   };
+}
+
+/** Marks the replicas on failing disks. If the leader is among them, the database also has a partial outage. */
+function markDatabase(database: DatabaseView, disks: ReadonlyMap<string, DiskFaults>): DatabaseView {
+  const replicas = database.replicas.map((replica) => markReplica(replica, disks));
+  const leaderDiskProblem = database.replicas
+    .filter(isRespondingLeader)
+    .map(({ node }) => describeFailingDisk(node, disks))
+    .find((problem) => problem !== null);
+  if (leaderDiskProblem === undefined) return { ...database, replicas };
+  // The client check is a test write that is never committed. Its success would contradict the outage, so drop it.
+  const { clientCheck, ...withoutClientCheck } = database;
+  const observedDatabase = clientCheck?.works === true ? withoutClientCheck : database;
+  // The added outage comes first, so that one which the recipe has observed replaces it.
+  return { outage: { why: leaderDiskProblem, partly: true }, ...observedDatabase, replicas };
+}
+
+/**
+ * Marks a responding replica on a failing disk: a leader shows the problem as its status, and any other is impaired.
+ */
+function markReplica(replica: Replica, disks: ReadonlyMap<string, DiskFaults>): Replica {
+  const diskProblem = describeFailingDisk(replica.node, disks);
+  if (isRespondingLeader(replica)) return { ...replica, status: diskProblem ?? replica.status };
+  const nodeHasNoReplica = replica.kind === 'none';
+  if (diskProblem === null || !replica.answers || nodeHasNoReplica) return replica;
+  // As with the outage, an observed impairment replaces the added one.
+  return { impaired: { cause: 'cannot-write', message: diskProblem }, ...replica };
+}
+
+const isRespondingLeader = ({ answers, leads }: Replica): boolean => answers && leads === true;
+
+/** Says why a node's disk cannot store writes, or returns null if it can. */
+function describeFailingDisk(node: string, disks: ReadonlyMap<string, DiskFaults>): string | null {
+  const { full: isFull, errors: failsToSync } = disks.get(node) ?? {};
+  if (failsToSync) return `the disk of ${node} fails each sync`;
+  return isFull ? `the disk of ${node} is full` : null;
 }
 
 /** Polls the file in which a node lists the faults of its disk. */

@@ -7,9 +7,9 @@ import type { LabRequest, NextAction, Setting } from '../../../shared/model/requ
 export interface CurrentLab {
   /** The request with which the lab was deployed. */
   readonly request: LabRequest;
-  /** The nodes that count towards the key `nodes` of a lab file, in numerical order. */
+  /** The lab's present nodes, except auxiliary ones, in numerical order. */
   readonly members: readonly string[];
-  /** All actions from lab files that have run, both after the deploy and through `quorate apply`. */
+  /** The follow-ups that have run, whether after the deploy or through `quorate apply`. */
   readonly actions: readonly NextAction[];
 }
 
@@ -34,7 +34,10 @@ export interface LabFileDiff {
   readonly actions: readonly NextAction[];
 }
 
-/** Returns the net number of nodes that these actions add. The key `nodes` of a lab file does not include them. */
+/**
+ * Returns the number of nodes that these actions add, minus those that they remove. They come on top of the key `nodes`
+ * of a lab file: `nodes: 3` with a follow-up that adds a node gives four members.
+ */
 export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
   actions.reduce((sum, action) => {
     if (action.do === memberActions.add.id) return sum + 1;
@@ -43,7 +46,7 @@ export const countNetAddedNodes = (actions: readonly NextAction[]): number =>
 
 /**
  * Compares an existing lab with a lab file. There are three kinds of difference:
- * - A changed recipe, memory limit, engine target, setting or past action requires a new lab.
+ * - A changed recipe, memory limit, engine target, setting or past follow-up requires a new lab.
  * - A different number of nodes adds or removes members.
  * - Further follow-ups at the end of the file are still to run.
  * @param desired the lab file, with all its defaults filled in
@@ -53,42 +56,57 @@ export function diffLabAgainstFile(
   desired: LabRequest,
   info: RecipeInfo,
 ): LabFileDiff {
-  // The file's follow-ups must begin with the actions that have already run. The rest are still to run.
-  const { then: followUps = [] } = desired;
-  // Settings are compared only if the recipe is the same.
-  const comparedParameters = desired.recipe === request.recipe ? info.parameters : [];
-  const getImmutableValues = (source: LabRequest): Readonly<Record<string, Setting>> => ({
-    recipe: source.recipe,
-    memoryMiB: source.memoryMiB,
-    // `on` is the engine target. A file without one accepts the lab's present one.
-    on: source.on ?? request.on ?? '',
-    vm: source.vm === true,
-    // A lab deployed by an earlier version lacks the newer settings, so use their defaults.
-    ...Object.fromEntries(
-      comparedParameters.map(({ key, default: defaultValue }) => [
-        `settings.${key}`,
-        source.settings[key] ?? defaultValue,
-      ]),
-    ),
-  });
-  const currentValues = getImmutableValues(request);
-  const changedValues = Object.entries(getImmutableValues(desired)).flatMap(([key, fileValue]) =>
-    currentValues[key] === fileValue ? [] : [{ key, lab: currentValues[key] ?? null, file: fileValue }],
-  );
-  const changedActions = actions.flatMap((pastAction, index) => {
-    const fileAction = followUps[index];
-    if (fileAction !== undefined && isSameAction(pastAction, fileAction)) return [];
-    const lineInFile = fileAction === undefined ? null : formatActionLine(fileAction);
-    return [{ key: `then.${index}`, lab: formatActionLine(pastAction), file: lineInFile }];
-  });
-  // The actions that have already run may have added or removed nodes.
-  const targetNodeCount = desired.nodes + countNetAddedNodes(followUps.slice(0, actions.length));
+  // The file's follow-ups must begin with those that have already run. The rest are still to run.
+  const followUps = desired.then ?? [];
+  const pastFollowUps = followUps.slice(0, actions.length);
+  const targetNodeCount = desired.nodes + countNetAddedNodes(pastFollowUps);
   return {
-    needsReplace: [...changedValues, ...changedActions],
+    needsReplace: [...listChangedValues(request, desired, info), ...listChangedFollowUps(actions, pastFollowUps)],
     add: Math.max(0, targetNodeCount - members.length),
     remove: members.slice(targetNodeCount).toReversed(),
     actions: followUps.slice(actions.length),
   };
+}
+
+/** Lists the values that are fixed at the deploy, and that the file gives differently. */
+function listChangedValues(
+  deployed: LabRequest,
+  desired: LabRequest,
+  info: RecipeInfo,
+): readonly ImmutableDifference[] {
+  // Settings are compared only if the recipe is the same.
+  const comparedParameters = desired.recipe === deployed.recipe ? info.parameters : [];
+  const getImmutableValues = (request: LabRequest): Readonly<Record<string, Setting>> => ({
+    recipe: request.recipe,
+    memoryMiB: request.memoryMiB,
+    // `on` is the engine target. A file without one accepts the lab's present one.
+    on: request.on ?? deployed.on ?? '',
+    vm: request.vm === true,
+    // A lab deployed by an earlier version lacks the newer settings, so use their defaults.
+    ...Object.fromEntries(
+      comparedParameters.map(({ key, default: defaultValue }) => [
+        `settings.${key}`,
+        request.settings[key] ?? defaultValue,
+      ]),
+    ),
+  });
+  const labValues = getImmutableValues(deployed);
+  return Object.entries(getImmutableValues(desired)).flatMap(([key, fileValue]) =>
+    labValues[key] === fileValue ? [] : [{ key, lab: labValues[key] ?? null, file: fileValue }],
+  );
+}
+
+/** Lists the follow-ups that have run, but that the file no longer has at the same position. */
+function listChangedFollowUps(
+  pastActions: readonly NextAction[],
+  fileActions: readonly NextAction[],
+): readonly ImmutableDifference[] {
+  return pastActions.flatMap((pastAction, index) => {
+    const fileAction = fileActions[index];
+    if (fileAction !== undefined && isSameAction(pastAction, fileAction)) return [];
+    const lineInFile = fileAction === undefined ? null : formatActionLine(fileAction);
+    return [{ key: `then.${index}`, lab: formatActionLine(pastAction), file: lineInFile }];
+  });
 }
 
 /**
@@ -100,7 +118,7 @@ const isSameAction = (pastAction: NextAction, fileAction: NextAction): boolean =
   pastAction.on === fileAction.on &&
   includesSettings(fileAction.with, pastAction.with);
 
-/** Whether `settings` has every entry of `subset`. */
+/** Whether `settings` has every entry of `subset`, so that merging `subset` into it changes nothing. */
 const includesSettings = (settings: NextAction['with'], subset: NextAction['with']): boolean =>
   isDeepStrictEqual({ ...settings, ...subset }, settings);
 

@@ -53,7 +53,10 @@ export function collectSettings(
   return Object.fromEntries(settings);
 }
 
-/** Formats a field's path for a message, which counts follow-ups from 1: `then.0.on` becomes `then.1.on`. */
+/**
+ * Formats a field's path for a message. A lab file lists its follow-ups under `then`. Paths count them from 0, but
+ * users count from 1, so `then.0.on` becomes `then.1.on`.
+ */
 const formatField = (field: string) => field.replace(/(?<=^then\.)\d+/, (index) => String(Number(index) + 1));
 
 /**
@@ -63,22 +66,19 @@ const formatField = (field: string) => field.replace(/(?<=^then\.)\d+/, (index) 
 function validateSetting(value: Setting, parameter: Parameter, field: string): Setting {
   if (parameter.type === 'integer') return requireAmount(value, parameter, field, formatField(field));
   if (parameter.type === 'text') return validateText(String(value), parameter, field);
-  const text =
-    parameter.type === 'boolean'
-      ? String(parseBooleanWord(String(value)) ?? value)
-      : resolveChoice(String(value), parameter.choices);
-  const allowedValues =
-    parameter.type === 'boolean' ? ['true', 'false'] : parameter.choices.map((choice) => choice.value);
-  if (!allowedValues.includes(text)) {
-    throw new LabError(
-      'input/invalid',
-      `\`${formatField(field)}\` must be ${allowedValues.join(' or ')}, not "${truncateUserInput(text)}".`,
-      {
-        field,
-      },
-    );
+  if (parameter.type === 'boolean') {
+    const text = String(parseBooleanWord(String(value)) ?? value);
+    return requireOneOf(text, ['true', 'false'], field) === 'true';
   }
-  return parameter.type === 'boolean' ? text === 'true' : text;
+  const choiceValues = parameter.choices.map((choice) => choice.value);
+  return requireOneOf(resolveChoice(String(value), parameter.choices), choiceValues, field);
+}
+
+/** Returns the text if it is one of the allowed values. @throws LabError 'input/invalid' */
+function requireOneOf(text: string, allowedValues: readonly string[], field: string): string {
+  if (allowedValues.includes(text)) return text;
+  const message = `\`${formatField(field)}\` must be ${allowedValues.join(' or ')}, not "${truncateUserInput(text)}".`;
+  throw new LabError('input/invalid', message, { field });
 }
 
 /**
@@ -86,11 +86,13 @@ function validateSetting(value: Setting, parameter: Parameter, field: string): S
  * choice matches.
  */
 function resolveChoice(input: string, choices: readonly { readonly value: string; readonly title: string }[]): string {
-  // Also try the input as a number in its plain form, e.g. `1.5` for `1.50`.
+  // Also try the input as a number in its plain form, e.g. `1.5` for `1.50`. The exception is input such as `1.000`,
+  // which could mean one or a thousand.
   const spellings = hasThousandsSeparator(input) ? [input] : [input, String(parseYamlNumber(input))];
   const exactMatch = spellings.find((one) => choices.some(({ value }) => value === one));
   if (exactMatch !== undefined) return exactMatch;
-  // Ignore case and Unicode width, and treat `tls` and `ssl` as the same word.
+  // Otherwise match loosely: ignore case and full-width characters, and accept the input `tls` for the choice `ssl`, or
+  // the reverse.
   const normalise = (text: string) => text.normalize('NFKC').toLowerCase().replace(/^tls$/, 'ssl');
   return choices.find(({ value, title }) => [value, title].map(normalise).includes(normalise(input)))?.value ?? input;
 }

@@ -45,8 +45,13 @@ import { buildDiskFaultSteps, type DiskFaultRequest } from './disks/break-disks.
  * `LiveRuns` manages the runs once they have started.
  *
  * A run starts through the inherited `startRun`, which locks the lab and creates the plan, or through `beginChange`,
- * which adds the checks for an existing lab. A run's `equivalentRemedy` identifies the remedy that would make the same
- * change. `trials.announceRun` tells the clients of Keep writing that a run is coming.
+ * which adds the checks for an existing lab. These recur below:
+ * - `equivalentRemedy` is the run in the form in which a warning would advise it. If the run fails, warnings stop
+ *   advising it for a while.
+ * - `trials.announceRun` tells the clients of Keep writing that a run is coming, and waits until they are ready.
+ * - `planWhenIdle` first waits for any commands that a killed backend has left running in the nodes.
+ * - A plan's `replan` gives the steps for a retry (null: the same ones). Its `closeTerminals` returns how many
+ *   terminals it has closed, so `() => 0` leaves them all open.
  */
 export class Runs extends LiveRuns {
   /**
@@ -91,10 +96,12 @@ export class Runs extends LiveRuns {
     // If the lab only existed for a trial that was interrupted, all that remains to do is to destroy it.
     if ((await this.deps.trials?.isAbandonedTrialLab(lab)) === true) return this.destroy(lab);
     const runId = await this.startRun(lab, async (planner, deps) => {
+      // Only a proof that is still running is in the way. An interrupted one is what this run cleans up.
       await refuseDuringProof(deps.engine, lab, 'running');
       await this.deps.trials?.announceRun(deps, lab, 'finish');
       const runIdentity = { kind: 'finish', lab, title: `Finish ${lab}` } as const;
-      // If Keep writing has left rows behind, a plan that only removes them comes first.
+      // The last of the four plans. If Keep writing has left rows behind, a plan that only removes them comes first,
+      // and the run continues with `planNext`.
       const planFinishAfterRowRemoval = async (): Promise<RunPlan> => {
         const rowRemoval = (await this.deps.trials?.planLeftoverRowRemoval(deps, lab)) ?? null;
         const planFinish = () => planner.finish(lab, firstFollowUpNumber);
@@ -146,6 +153,7 @@ export class Runs extends LiveRuns {
   async removeMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const resources = await this.deps.labs.requireResources(lab);
     const hasContainer = resources.nodes.some((one) => one.node === node);
+    // The cluster can still list a member whose container is gone, and that member can be removed too.
     if (
       !hasContainer &&
       !listMembersWithoutContainer(resources, (await inspectLab(this.deps, lab)).view).includes(node)
@@ -315,6 +323,7 @@ export class Runs extends LiveRuns {
       await this.deps.trials?.refuseWhileRunning(deps, lab);
       await this.deps.trials?.announceRun(deps, lab, runIdentity.kind);
       const runPlan = await planWhenIdle(deps, runIdentity, () => preparePlan(planner, deps));
+      // Forget an interrupted restore, or a later `quorate finish` would repeat it and so discard this change.
       await clearRestoreMarker(deps.engine, lab);
       await this.deps.trials?.beforeChange(deps, lab);
       await recordOpenChange(deps, lab, runPlan);

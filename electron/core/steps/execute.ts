@@ -34,35 +34,37 @@ export async function executeSteps(
     .slice(options.firstStepIndex)
     .filter(({ state }) => state !== 'done' && state !== 'skipped');
   for (let currentRecord = pending.shift(); currentRecord !== undefined; currentRecord = pending.shift()) {
-    // From a step that must finish until the next wait, cancellation is ignored. Otherwise the change could be left
-    // half done.
-    const mustFinish =
-      currentRecord.step.kind === 'commands' && currentRecord.step.irreversible?.defersCancellation === true;
-    if (currentRecord.step.kind === 'wait') execution = cancellableExecution;
-    else if (mustFinish && !execution.signal.aborted)
-      execution = { ...cancellableExecution, signal: new AbortController().signal };
+    execution = chooseExecution(currentRecord.step, execution, cancellableExecution);
     const [nextRecord] = pending;
-    if (
-      currentRecord.step.kind === 'nodes' &&
-      nextRecord?.step.kind === 'commands' &&
-      nextRecord.step.runsAsEachNodeStarts === true
-    ) {
+    if (nextRecord !== undefined && canOverlapNodeStarts(currentRecord.step, nextRecord.step)) {
       pending.shift();
-      await runWhileNodesStart(
-        currentRecord,
-        [nextRecord, ...takeParallelSteps(pending)],
-        execution,
-        options.onStepEnded,
-      );
-      continue;
+      const commandSteps = [nextRecord, ...takeParallelSteps(pending)];
+      await runWhileNodesStart(currentRecord, commandSteps, execution, options.onStepEnded);
+    } else {
+      const parallelSteps = [currentRecord, ...takeParallelSteps(pending)];
+      await waitForAll(parallelSteps.map((step) => runAndRecordStep(step, execution, options.onStepEnded)));
     }
-    await waitForAll(
-      [currentRecord, ...takeParallelSteps(pending)].map((step) =>
-        runAndRecordStep(step, execution, options.onStepEnded),
-      ),
-    );
   }
 }
+
+/**
+ * Chooses the context for a step, which decides whether it can be cancelled. From a step that defers cancellation up to
+ * the next `wait` step, the context has a signal that never fires, so that the change is not left half done. A
+ * cancellation that came before that step still takes effect.
+ * @param current the context of the previous step
+ * @param cancellable the context with the run's real signal
+ */
+function chooseExecution(step: Step, current: ExecutionContext, cancellable: ExecutionContext): ExecutionContext {
+  if (step.kind === 'wait') return cancellable;
+  const defersCancellation = step.kind === 'commands' && step.irreversible?.defersCancellation === true;
+  return defersCancellation && !current.signal.aborted
+    ? { ...cancellable, signal: new AbortController().signal }
+    : current;
+}
+
+/** Whether `step` starts nodes, and `nextStep` runs its commands in each node as soon as that one is running. */
+const canOverlapNodeStarts = (step: Step, nextStep: Step): boolean =>
+  step.kind === 'nodes' && nextStep.kind === 'commands' && nextStep.runsAsEachNodeStarts === true;
 
 /** Removes and returns the leading steps that run in parallel with their previous step. */
 function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
@@ -73,9 +75,9 @@ function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
 }
 
 /**
- * Runs a `nodes` step and `commands` steps in parallel. The `commands` steps begin as soon as the first node is
- * running, and each of their chains waits for its own node through `execution.pendingNodeStarts`. Returns or throws
- * only when all steps have ended.
+ * Runs a `nodes` step, which creates and starts nodes, in parallel with `commands` steps. Those begin as soon as the
+ * first node is running, and each of their chains waits for its own node through `execution.pendingNodeStarts`. Returns
+ * or throws only when all steps have ended.
  */
 async function runWhileNodesStart(
   nodesStep: StepRecord,
@@ -139,8 +141,11 @@ async function runAndRecordStep(
 }
 
 /**
- * Undoes the steps of a record, newest first, and stops at a step that is irreversible. If the undo of one step fails,
- * the earlier steps are still undone.
+ * Undoes the steps of a record, newest first. If the undo of one step fails, the earlier steps are still undone. It
+ * stops at an irreversible step:
+ * - If that step is done, it and all earlier steps stay.
+ * - If it did not complete, it is undone. The earlier steps are only undone if its `noEffectCheck`, a command, proves
+ *   that it has changed nothing.
  * @param scope `at once` undoes only the steps that must be undone right after a failure, without asking the user
  * @returns the steps that could not be undone, with the reason
  */
@@ -153,6 +158,7 @@ export async function undoExecution(
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
   const hasStarted = ({ state, createdResourceNames }: StepRecord) =>
     state !== 'todo' || createdResourceNames.length > 0;
+  // A run can continue with a second plan. Undoing that one leaves the steps of the first alone.
   const startedSteps = record.steps
     .slice(firstStepIndex)
     .filter((stepRecord) => !stepRecord.isFromEarlierPlan && hasStarted(stepRecord));
@@ -179,8 +185,6 @@ export async function undoExecution(
       failures.push({ step: stepRecord.step.id, why: record.secrets.mask(toWireError(thrown).message) });
     }
     onChange();
-    // An irreversible step that did not complete may still have had its effect. Undo earlier steps only if its check
-    // proves that it changed nothing.
     if (irreversible !== undefined && !(await doesCommandSucceed(irreversible.noEffectCheck, execution))) break;
   }
   return failures;

@@ -81,9 +81,10 @@ export class IncusNodeFiles {
 
   async #listNames(instancePath: string, path: string): Promise<readonly string[] | null> {
     const names = await this.#requestPath(instancePath, path, (request) => this.api.requestFolderListing(request));
-    const isNotFolder = names === null;
-    if (isNotFolder) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
-    return names ?? null;
+    // Undefined means that the path does not exist, and null that it exists but is not a folder.
+    if (names === undefined) return null;
+    if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+    return names;
   }
 
   /**
@@ -93,6 +94,7 @@ export class IncusNodeFiles {
   async #withReadableInstance<T>(nodeId: string, path: string, read: (instancePath: string) => Promise<T>): Promise<T> {
     const instance = await findInstance(this.api, nodeId);
     if (instance === null) throw new LabError('engine/not-found', 'There is no such node.');
+    // The volumes of a container are devices with a path. Those of a virtual machine are listed separately.
     const mounts = Object.values(instance.expanded_devices ?? {}).flatMap((device) => device['path'] ?? []);
     const isInVolume = [...mounts, ...getMachineVolumePaths(instance)].some((mountPoint) =>
       path.startsWith(`${mountPoint}/`),
@@ -149,14 +151,14 @@ export class IncusNodeFiles {
     });
   }
 
+  /** Removes a file if it exists, as the first part of writing it. */
   async #remove(nodeId: string, path: string): Promise<void> {
-    const requestPurpose = 'write files into the node';
     await nullIfNotFound(
       this.api.requestJson({
         method: 'DELETE',
         path: `${getInstancePath(nodeId)}/files`,
         query: { path },
-        purpose: requestPurpose,
+        purpose: 'write files into the node',
       }),
     ).catch((error: unknown) => {
       if (!/no such file|not exist/i.test(String(error))) throw error;
@@ -194,8 +196,8 @@ export class IncusNodeFiles {
   }
 
   /**
-   * Reads from a volume of a stopped node. Incus can only read the root disk of a stopped instance, so this starts an
-   * idle temporary instance with the same volumes, and removes it afterwards.
+   * Reads from a volume of a stopped node. Incus does not mount the volumes of a stopped instance. So this starts the
+   * reader, an idle temporary instance with the same volumes, and removes it afterwards.
    */
   async #readInVolume<T>(
     instance: InstanceResponse,
@@ -224,7 +226,7 @@ export class IncusNodeFiles {
         devices: Object.fromEntries(disks),
         // `QUORATE_IDLE` keeps the reader from running the node's program, so minimal limits suffice.
         config: isMachine
-          ? buildMachineConfig(128, { QUORATE_IDLE: 'yes' }, getMachineVolumePaths(instance))
+          ? buildMachineConfig(/* memory in MiB */ 128, { QUORATE_IDLE: 'yes' }, getMachineVolumePaths(instance))
           : { 'environment.QUORATE_IDLE': 'yes', 'limits.memory': '64MiB', 'limits.processes': '20' },
         source: { type: 'image', alias: getImageAlias(imageTag, isMachine) },
       },

@@ -10,23 +10,29 @@ import type { OnCommand } from './shell-commands.ts';
 import { TerminalTypist } from './typist.ts';
 
 /**
- * Backpressure limits on the backlog, which is the output that waits for the screen. Larger limits would delay the
- * visible effect of Ctrl-C, which comes after the backlog and after what the engine has buffered (measured: 1.4 MB with
- * Docker 20.10).
+ * The sizes of the backlog (the output that waits for the screen) at which the shell is paused and resumed. They are
+ * small, because the user only sees the effect of Ctrl-C after the backlog, and after what the engine has buffered
+ * (measured: 1.4 MB with Docker 20.10).
  */
 const backlogLimitsBytes = {
-  /** Holds more very short lines than the scrollback does. They are the slowest for xterm (6 MB/s with Node 20). */
+  /**
+   * The usual limit. It is enough for a whole scrollback of very short lines, which xterm processes most slowly (6 MB/s
+   * with Node 20).
+   */
   pauseAbove: 1024 * 1024,
-  /** A line is only dropped once a whole scrollback of newer lines is waiting, which takes this much for wide lines. */
+  /**
+   * The limit while old output can be dropped. It is higher, because a line is only dropped once a whole scrollback of
+   * newer lines is waiting, and wide lines need this much room for that.
+   */
   pauseDroppableAbove: 2560 * 1024,
   resumeBelow: 64 * 1024,
 } as const;
 
 /**
- * While more bytes than this are waiting, the screen gets the next piece only after it has processed the last one. Only
- * then is it known how much of the waiting output can be dropped.
+ * Up to this many waiting bytes, pieces are written to the screen without waiting for it. Above it, a piece is only
+ * written once the screen has processed the last one, since the screen's state decides what can be dropped.
  */
-const maxInFlightBytes = 32 * 1024;
+const maxUnpacedBytes = 32 * 1024;
 
 /**
  * Resets what a program may have left on when it was killed: colours, mouse reports, bracketed paste, a hidden cursor.
@@ -220,7 +226,7 @@ export class Terminal {
     // received its piece.
     if (this.#isFlushing) return;
     this.#isFlushing = true;
-    const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes;
+    const canScreenTakeMore = () => this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxUnpacedBytes;
     while (!this.#isAnyFeedLagging && canScreenTakeMore()) {
       this.#backlog.dropScrolledOut(this.#screen.capacityInLines);
       if (this.#shouldHoldBackOutput) break;
@@ -241,30 +247,39 @@ export class Terminal {
     return true;
   }
 
+  /** The output that the screen has not processed yet, whether it is in the backlog or already written. */
   get #waitingBytes(): number {
     return this.#backlog.bytes + this.#screen.pendingBytes;
   }
 
-  /** Whether output is flooding and the next piece may be dropped soon, so that it is not worth sending yet. */
+  /**
+   * Whether to keep the next piece in the backlog, because output is flooding and newer lines may soon let it be
+   * dropped. A paused shell sends no newer lines, so nothing is held back then.
+   */
   get #shouldHoldBackOutput(): boolean {
     return this.#throttle.isThrottling && !this.#isPaused && this.#canDropOldOutput;
   }
 
+  /**
+   * Whether the oldest piece would leave no trace once it has scrolled out. That needs plain text (only characters,
+   * line ends and colours), and a screen that scrolls as a whole, unlike that of a full-screen program.
+   */
   get #canDropOldOutput(): boolean {
     return this.#backlog.isOldestPiecePlain && this.#screen.scrollsWholeScreen;
   }
 
+  /** Whether a page is behind with acknowledging its output. The screen and all other pages then wait for it. */
   get #isAnyFeedLagging(): boolean {
     return [...this.#feeds].some((feed) => feed.isLagging);
   }
 
-  /** Pauses the program while too much output waits. */
+  /** Pauses the shell when the backlog is too large, and resumes it when the backlog has drained. */
   #pauseIfNeeded(): void {
     if (!this.#shell) return;
     const pauseLimitBytes = this.#canDropOldOutput
       ? backlogLimitsBytes.pauseDroppableAbove
       : backlogLimitsBytes.pauseAbove;
-    // Once paused, the program stays paused until the backlog has shrunk much further.
+    // Once paused, the shell stays paused until the backlog has shrunk much further.
     const limitBytes = this.#isPaused ? backlogLimitsBytes.resumeBelow : pauseLimitBytes;
     const shouldPause = this.#backlog.bytes > limitBytes;
     if (shouldPause === this.#isPaused) return;

@@ -37,12 +37,17 @@ export interface TrialSubject {
   close?(): void;
 }
 
-/** Runs parts of a trial as steps that the user sees. */
+/**
+ * Runs parts of a trial as steps that the user sees. It is the part of a `TrialStage` that {@link runTrial} needs. A
+ * stage is the object through which trials add steps to their run.
+ */
 export interface TrialSteps extends Pick<TrialStage, 'runUncancellable'> {
   runStep(id: string, title: string, run: (task: Cancellable) => Promise<void>): Promise<void>;
 }
 
-/** The parts that differ between kinds of trial, in the order in which {@link runTrial} calls them. */
+/**
+ * The parts that differ between kinds of trial. The schedule runs first, and all other parts belong to the rollback.
+ */
 export interface TrialPlan {
   /** Starts the clients and injects the faults. @throws LabError */
   runSchedule(): Promise<void>;
@@ -123,7 +128,7 @@ async function rollBack(
   await trial.finishRollbackRecord?.(isRolledBack);
 }
 
-/** The body of a run that consists of trials. */
+/** The body of a run that consists of trials. Such a run is *conducted*: it decides its steps as it goes. */
 export interface TrialConductor {
   /** Runs the trials, adding their steps to the stage. @throws LabError */
   conduct(stage: TrialStage): Promise<void>;
@@ -140,12 +145,13 @@ export function buildTrialRunPlan(
   return {
     ...run,
     steps: [],
+    // A conducted run is never retried, so there is nothing to plan again.
     replan: () => Promise.resolve(null),
     conductedRun: {
-      conduct: (conductor) => trials.conduct(new TrialStage(deps, run.lab, conductor)),
+      conduct: (stepConductor) => trials.conduct(new TrialStage(deps, run.lab, stepConductor)),
       isRolledBack: () => trials.isRolledBack(),
     },
-    // Terminals stay open, because the nodes come back.
+    // This closes no terminal, and returns their number. They stay open, because the nodes come back.
     closeTerminals: () => 0,
   };
 }

@@ -16,27 +16,33 @@ export interface WalkthroughTask {
   readonly checks: readonly WalkthroughCheck[];
 }
 
-/** Groups the blocks of a step into its tasks, in order. Only the last task can be without checks. */
+/**
+ * Groups the blocks of a step into its tasks, in order. A task has commands, then checks, then the commands of hints
+ * and solutions, and any of these can be missing. A command or check that would break this order starts the next task.
+ * Only the last task can be without checks.
+ */
 export function groupIntoTasks(blocks: readonly WalkthroughBlock[]): readonly WalkthroughTask[] {
   const tasks: { commands: CommandBlock[]; checks: WalkthroughCheck[]; hasCommandsAfterChecks: boolean }[] = [];
-  /** Returns the current task. Starts a new one if there is none yet, or if the current one `isComplete`. */
-  const getOrStartTask = (isComplete: (current: (typeof tasks)[number]) => boolean) => {
-    const current = tasks.at(-1);
-    if (current !== undefined && !isComplete(current)) return current;
-    const newTask = { commands: [], checks: [], hasCommandsAfterChecks: false };
-    tasks.push(newTask);
-    return newTask;
+  const startTask = () => {
+    const task: (typeof tasks)[number] = { commands: [], checks: [], hasCommandsAfterChecks: false };
+    tasks.push(task);
+    return task;
   };
   for (const block of flattenBlocks(blocks)) {
-    if (block.type === 'checks') getOrStartTask((task) => task.hasCommandsAfterChecks).checks.push(...block.checks);
-    else if (block.type === 'command') getOrStartTask(({ checks }) => checks.length > 0).commands.push(block);
-    else if (block.type === 'hint' || block.type === 'solution') {
+    const current = tasks.at(-1);
+    if (block.type === 'command') {
+      const task = current === undefined || current.checks.length > 0 ? startTask() : current;
+      task.commands.push(block);
+    } else if (block.type === 'checks') {
+      const task = current === undefined || current.hasCommandsAfterChecks ? startTask() : current;
+      task.checks.push(...block.checks);
+    } else if (block.type === 'hint' || block.type === 'solution') {
       const commands = listCommandBlocks(block.blocks);
       if (commands.length === 0) continue;
-      // The commands of a hint or a solution always belong to the current task.
-      const current = getOrStartTask(() => false);
-      current.commands.push(...commands);
-      current.hasCommandsAfterChecks = current.checks.length > 0;
+      // These commands show how to fulfil the checks before them, so they always belong to the current task.
+      const task = current ?? startTask();
+      task.commands.push(...commands);
+      task.hasCommandsAfterChecks = task.checks.length > 0;
     }
   }
   return tasks;

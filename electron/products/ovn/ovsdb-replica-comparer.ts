@@ -35,7 +35,7 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
     const reachableActiveNodes = getTally(database).leaders.filter(
       (node) => node === source || !isCutFrom(survivorReplica, node),
     );
-    const reachesOnlySource = reachableActiveNodes.join() === source;
+    const reachesOnlySource = reachableActiveNodes.length === 1 && reachableActiveNodes[0] === source;
     const isSurvivorBackupOfSource = survivorReplica?.leads === false && reachesOnlySource;
     if (!isSurvivorBackupOfSource) return describeDivergentWrites(operator, database, source, survivor);
     return describeUnreplicatedWrites(operator, database, source, survivor, {
@@ -46,8 +46,8 @@ export const ovsdbReplicaComparer: ReplicaComparer = {
 };
 
 /**
- * How long to wait for rows that are still being replicated to a backup. A switchover needs less, because the active
- * server has already closed all client connections.
+ * How long to wait for rows that are still being replicated to a backup. `duringHold` is for a switchover. It is
+ * shorter, because the active server has already closed all client connections by then.
  */
 export const backupCatchUpTimeoutsMs = { normal: 5000, duringHold: 500 } as const;
 
@@ -64,9 +64,10 @@ const transactionSchema = v.record(v.string(), v.unknown());
 const tableSchema = v.record(v.string(), v.record(v.string(), v.unknown()));
 
 /**
- * Parses a dump into rows by UUID, each with a digest: a text that is equal for equal rows. The dump has a header and a
- * line of JSON for the schema, then a header and a line of JSON for all rows, without ephemeral columns (ovsdb(5), OVS
- * 3.1 and 3.5). Keys that start with `_` are metadata, such as `_date`.
+ * Parses a dump into rows by UUID. A row's `hash` is not hashed here: it is the JSON of its sorted columns, which is
+ * equal for equal rows, and which {@link excludeTestRows} parses again.
+ * The dump has a header and a line of JSON for the schema, then a header and a line of JSON for all rows, without
+ * ephemeral columns (ovsdb(5), OVS 3.1 and 3.5). Keys that start with `_` are metadata, such as `_date`.
  * @throws LabError 'source/unreadable'
  */
 export function parseOvsdbDump(text: string): OvsdbRowDigests {
@@ -113,7 +114,7 @@ export async function describeUnreplicatedWrites(
   { timeoutMs = 0, socket }: { readonly timeoutMs?: number; readonly socket?: string } = {},
 ): Promise<string | null> {
   // The active server is read twice: before the backup is read, and after. A row is pending if it is the same in both
-  // readings, but differs on the backup.
+  // readings, but differs on the backup. That includes a row that only one of the two servers has.
   const activeRowsBefore = await readOvsdbRows(operator, activeNode, database, socket);
   const backupRows = await readOvsdbRows(operator, backupNode, database);
   const differingRows = Object.values(diffOvsdbRows(activeRowsBefore, backupRows)).flat();
@@ -121,27 +122,49 @@ export async function describeUnreplicatedWrites(
   const activeRowsAfter = await readOvsdbRows(operator, activeNode, database, socket);
   const differsFromActive = (rows: OvsdbRowDigests, uuid: string) =>
     rows.get(uuid)?.hash !== activeRowsAfter.get(uuid)?.hash;
-  let pendingRows = [...new Map([...backupRows, ...activeRowsAfter])].filter(
+  const rowsOfBoth = new Map([...backupRows, ...activeRowsAfter]);
+  const pendingRows = [...rowsOfBoth].filter(
     ([uuid]) => !differsFromActive(activeRowsBefore, uuid) && differsFromActive(backupRows, uuid),
   );
-  const deadline = Date.now() + timeoutMs;
-  // Wait for the pending rows one by one. `watchRow` records the row's version on the backup, and returns a function
-  // that waits for it to change. The backup is reread before each wait, because the initial `backupRows` can contain a
-  // row that was created and deleted between the two readings of the active server.
-  for (let [nextPendingRow] = pendingRows; nextPendingRow !== undefined; [nextPendingRow] = pendingRows) {
-    const [uuid, { table }] = nextPendingRow;
-    const remainingMs = deadline - Date.now();
-    const waitForChange = remainingMs > 0 ? await watchRow(operator, backupNode, database, { table, uuid }) : null;
-    const currentBackupRows = await readOvsdbRows(operator, backupNode, database);
-    pendingRows = pendingRows.filter(([pendingUuid]) => differsFromActive(currentBackupRows, pendingUuid));
-    const isTimedOut = waitForChange === null;
-    if (isTimedOut) break;
-    if (differsFromActive(currentBackupRows, uuid)) await waitForChange(remainingMs);
-  }
-  const rows = pendingRows.map(([, row]) => row);
+  const rows = await waitForPendingRows(operator, database, backupNode, { pendingRows, differsFromActive, timeoutMs });
   return rows.length === 0
     ? null
     : `${database.short} on ${backupNode} lacks writes of ${activeNode} to ${describeOvsdbRows(rows)}`;
+}
+
+interface PendingRowsWait {
+  readonly pendingRows: readonly (readonly [uuid: string, row: OvsdbRowDigest])[];
+  readonly differsFromActive: (backupRows: OvsdbRowDigests, uuid: string) => boolean;
+  readonly timeoutMs: number;
+}
+
+/**
+ * Waits until the backup has received the pending rows, and returns those that it still lacks at the timeout. Each
+ * round starts to watch the first remaining row, rereads the backup, and waits if that row still differs.
+ *
+ * The backup is reread even if there is no time to wait. Its first reading can contain a row that was created and
+ * deleted between the two readings of the active server.
+ */
+async function waitForPendingRows(
+  operator: Operator,
+  database: OvsdbDatabaseRef,
+  backupNode: string,
+  { pendingRows, differsFromActive, timeoutMs }: PendingRowsWait,
+): Promise<readonly OvsdbRowDigest[]> {
+  const deadline = Date.now() + timeoutMs;
+  let remainingRows = pendingRows;
+  while (remainingRows[0] !== undefined) {
+    const [uuid, { table }] = remainingRows[0];
+    const remainingMs = deadline - Date.now();
+    // The watch begins before the reading, so that no change between the reading and the wait is missed.
+    const waitForChange = remainingMs > 0 ? await watchRow(operator, backupNode, database, { table, uuid }) : null;
+    const backupRows = await readOvsdbRows(operator, backupNode, database);
+    remainingRows = remainingRows.filter(([rowUuid]) => differsFromActive(backupRows, rowUuid));
+    const isTimedOut = waitForChange === null;
+    if (isTimedOut) break;
+    if (differsFromActive(backupRows, uuid)) await waitForChange(remainingMs);
+  }
+  return remainingRows.map(([, row]) => row);
 }
 
 /**

@@ -57,6 +57,8 @@ interface NodeMenuCallbacks {
 /**
  * Runs actions on nodes (stop, kill, add, remove and so on) with their confirmations, and builds their menu items. The
  * side panel, the menus, the keyboard shortcuts and the command palette all use it.
+ * "Action" here means a `NodeAction`, which every lab has. The recipe's own actions, such as `promote`, only get an
+ * item that opens their menu.
  */
 export class NodeTasks {
   readonly #busyNodes = new SvelteSet<string>();
@@ -96,20 +98,21 @@ export class NodeTasks {
   }
 
   /**
-   * Runs an action on a node. Asks for confirmation first if the action disrupts the node, or would create a second
-   * primary.
+   * Runs an action on a node, after at most one of two confirmations:
+   * - A start, resume, reconnect or restart asks if it would bring back a former primary as a second primary.
+   * - Otherwise a disruptive action, i.e. a fault or a restart, asks whether to disrupt the node.
    */
   async runAction(node: string, action: NodeAction): Promise<void> {
     const view = this.lab.liveView;
     if (view === null || this.isBusy(node)) return;
     const remedies = new RemedyRunner(this.shell);
-    // Bringing a node back can create a second primary. If it would, the user is asked, and the decision is `agreed` or
-    // `no`.
+    // The decision is `harmless` if there was nothing to ask, `agreed` if the user accepts the risk, and else `no`.
     const riskDecision = bringsNodeBack(action)
       ? await remedies.confirmSecondPrimaryRisk(this.lab.name, { do: action, nodes: [node] })
       : 'harmless';
     if (riskDecision === 'no') return;
-    if (isDisruptiveAction(action) && riskDecision !== 'agreed') {
+    const hasAlreadyConfirmed = riskDecision === 'agreed';
+    if (isDisruptiveAction(action) && !hasAlreadyConfirmed) {
       const question = buildFaultConfirmation(view, node, action, {
         commandTemplates: this.lab.commandTemplates,
         isDrill: false,
@@ -139,6 +142,7 @@ export class NodeTasks {
     if (await this.shell.questions.confirm(question)) await this.addMember();
   }
 
+  /** Adds a member. If that would run commands of a recipe that the user has not approved, it asks for approval. */
   async addMember(): Promise<void> {
     const startedRun = await this.shell.awaitOrShowError(
       this.shell.callWithRecipeApproval('member.add', { lab: this.lab.name }),
@@ -229,6 +233,7 @@ export class NodeTasks {
     };
   }
 
+  /** Lists Replace and Remove. They are only for members, in a lab whose recipe can add and remove nodes. */
   #listMemberItems({ name: node, auxiliary }: NodeView): readonly MenuItem[] {
     if (this.lab.recipe?.canResize !== true || auxiliary !== undefined) return [];
     return [
@@ -255,7 +260,7 @@ export class NodeTasks {
     const nodeView = liveView?.nodes.find((one) => one.name === node);
     if (liveView === null || nodeView === undefined) return [];
     const actions = this.listAllowedActions(nodeView);
-    // Restart and the harmless actions get their own items. The other faults are in the Break menu.
+    // Restart and the actions that repair a node get their own items. The faults are in the Break menu.
     const directItems = actions
       .filter((action) => action === 'restart' || !isDisruptiveAction(action))
       .map((action) => ({

@@ -9,7 +9,8 @@ const words = labWords.replication;
 
 /**
  * Lists what is known about one database's replication stream, for the side panel. The stream runs from a source to a
- * standby, which reports its status as `sync`. The lag is shown only while the stream is up.
+ * standby (`replica`), which reports its status as `sync`. Facts without a value are left out, such as the lag while
+ * the stream is down.
  * @param isPastView whether the view comes from the flight recorder, which stores no lag
  */
 export function listStreamFacts(stream: ReplicationStream, isPastView: boolean): readonly Fact[] {
@@ -26,18 +27,24 @@ export function listStreamFacts(stream: ReplicationStream, isPastView: boolean):
     (other) => other !== replica && other.answers && other.sync?.node === replica.node,
   );
   const formatMode = (mode: string) => (isUp ? describeMode(stream, mode) : words.lastKnownMode(mode));
+  // A cascading standby passes each change on at once, to the standbys that replicate from it.
   const isCascading = isUp && sync.cascades === true && downstreamStandbys.length > 0;
   const lag = formatReplicationLag(sync) ?? (isPastView ? words.notRecorded : labWords.sync.notMeasured);
+  // While no primary responds, the standbys are compared with each other instead.
+  const bytesBehindBest = replica.answers ? sync.lacks : undefined;
+  // Such a standby still receives changes, but does not apply them.
+  const isReplayPaused = replica.answers && sync.paused === true;
   return [
     ...optionalFact(words.state, reason === '' ? words.states[state] : `${words.states[state]}: ${reason}`),
     ...optionalFact(words.mode, sync.mode === undefined ? undefined : formatMode(sync.mode)),
     ...optionalFact(labWords.sync.behind, isUp ? lag : undefined),
     ...optionalFact(
       words.amongReplicas,
-      replica.answers && sync.lacks !== undefined ? words.bytesBehindBestStandby(sync.lacks) : undefined,
+      bytesBehindBest === undefined ? undefined : words.bytesBehindBestStandby(bytesBehindBest),
     ),
-    ...optionalFact(words.replay, replica.answers && sync.paused === true ? words.replayPaused : undefined),
+    ...optionalFact(words.replay, isReplayPaused ? words.replayPaused : undefined),
     ...optionalFact(labWords.replica.status, replica.answers ? replica.impaired?.message : undefined),
+    // The label is the product's own word for a term, e.g. "Timeline".
     ...optionalFact(capitaliseFirstLetter(database.traits.words.term), [...new Set(termTexts)].join(', ')),
     ...optionalFact(
       words.cascade,
@@ -49,9 +56,11 @@ export function listStreamFacts(stream: ReplicationStream, isPastView: boolean):
 }
 
 /**
- * Describes a replication mode, and whether commits wait for the standby. They never wait for an asynchronous standby.
- * They always wait for a synchronous one that is the only one of its source, or is listed in `commitsNeed`. Any other
- * synchronous standby is one of a group that confirms commits.
+ * Describes a replication mode, and whether commits wait for the standby:
+ * - They never wait for an asynchronous standby.
+ * - They always wait for a synchronous one that is the only one of its source, or without which they could not complete
+ *   (`commitsNeed`).
+ * - Any other synchronous standby is one of a group that confirms commits.
  */
 function describeMode({ database, replica: { node }, sync }: ReplicationStream, mode: string): string {
   if (sync.synchronous !== true) return `${mode}: ${words.commits.neverWait(node)}`;

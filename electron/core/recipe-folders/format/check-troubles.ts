@@ -7,8 +7,9 @@ import { createReferenceChecker } from './references.ts';
 import { checkTestLabSize, convertSettingValues } from './test-cases.ts';
 
 /**
- * Checks the `causes` of a `recipe.yaml` (known errors of the product): each has at most one repair, and the recipe
- * provides it.
+ * Checks the `causes` of a `recipe.yaml` (known errors of the product). Each has at most one way to repair it: a shell
+ * `command`, or the id of an action as `repair`. That action must be the recipe's own, or one of two built-in ones:
+ * removing the member, so that a new node joins in its place, or starting the services.
  */
 export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): void {
   for (const [index, { repair, command }] of recipe.causes.entries()) {
@@ -16,7 +17,7 @@ export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): v
     if (repair !== null && command !== null)
       findings.refuse(pathOf('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
     const replacesNode = repair === memberActions.remove.id;
-    // An invalid `join` is empty as well, but already has its own error.
+    // A `join` that could not be parsed is empty as well, but already has its own error.
     if (replacesNode && recipe.join.length === 0 && findings.isValueValid(['join']))
       findings.refuse(pathOf('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
     const isBuiltInRepair = replacesNode || repair === startServicesId;
@@ -49,7 +50,8 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
     const pathOf = (key: string) => ['troubles', trouble.name, key];
     const { nodes = null, expect = null, mend: repairSteps } = trouble;
     checkTestLabSize(recipe, { nodes, expect }, pathOf, findings);
-    // `says` holds the expected warning.
+    // Parsing turns `harmless: true` into `says: null`, i.e. no expected warning. So only `findings` still knows which
+    // keys the file itself has.
     const isHarmless = trouble.says === null;
     if (isHarmless)
       for (const key of keysOfHarmfulTrouble.filter((candidate) => findings.hasKey(pathOf(candidate))))
@@ -57,11 +59,10 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
           'A harmless trouble has no warning and no repair.',
           `Remove \`${key}\` or \`harmless\`.`,
         ]);
-    // The settings under `set` belong to the recipe, not to an action.
-    const noAction = null;
     return {
       ...trouble,
-      settings: convertSettingValues(recipe, noAction, trouble.settings ?? {}, pathOf('set'), findings),
+      // The file's key for these is `set`. They are settings of the recipe, not of an action.
+      settings: convertSettingValues(recipe, /* action */ null, trouble.settings ?? {}, pathOf('set'), findings),
       stage: validateFaultSteps(trouble.stage, pathOf('stage')),
       ...(repairSteps === undefined ? {} : { mend: validateFaultSteps(repairSteps, pathOf('mend')) }),
     };
@@ -71,6 +72,7 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
 /** The keys that a trouble with `harmless: true` must not have. */
 const keysOfHarmfulTrouble = ['about', 'says', 'quotes', 'mend', 'challenge'];
 
+/** Reports an action that the recipe does not have. Null names no action, and is accepted. */
 function checkActionExists(
   recipe: RecipeFile,
   action: string | null,

@@ -15,9 +15,10 @@ const hasExited = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
  * Returns the data that would be lost by stopping servers whose writes are only in memory. For each stopping replica
  * that may have the newest writes:
  * 1. Skip the replica if it is empty, or has stored its writes on disk.
- * 2. Otherwise check whether the survivors (the replicas that keep running) have those writes.
+ * 2. Otherwise its writes are lost, unless the survivors (the other replicas that respond) have them.
  *
- * Only the first replica with a loss is reported. A database with elections loses nothing.
+ * Only the first replica with a loss is reported: first why its writes are only in memory, then what the survivors
+ * lack. A database with elections loses nothing.
  */
 export async function findStopLosses(
   operator: Operator,
@@ -30,17 +31,26 @@ export async function findStopLosses(
     if (replica.answers && (await comparer.isEmpty?.(operator, database, replica.node)) === true) continue;
     const memoryOnlyData = await findMemoryOnlyData(operator, database, replica, comparer);
     if (memoryOnlyData === null) continue;
-    const losses = await findLossesOnSurvivors(operator, change, replica, comparer);
-    const hasNoSurvivors = losses === null;
-    if (hasNoSurvivors) return [memoryOnlyData];
+    const survivors = listSurvivors(change);
+    if (survivors.length === 0) return [memoryOnlyData];
+    const losses = await findLossesOnSurvivors(operator, change, replica, survivors, comparer);
     if (losses.length > 0) return [memoryOnlyData, ...losses];
   }
   return [];
 }
 
+/** Lists the nodes that do not stop, and whose servers respond and know whether they lead. */
+function listSurvivors({ database, nodes: stoppingNodes }: StopChange): readonly string[] {
+  return database.replicas
+    .filter(({ node, answers, leads }) => !stoppingNodes.includes(node) && answers && leads !== null)
+    .map(({ node }) => node);
+}
+
 /**
- * Lists the stopping replicas that may have the newest writes. If there is a primary, only primaries count. Without a
- * primary, all stopping replicas count, unless the last primary has exited with its writes on disk.
+ * Lists the stopping replicas that may have the newest writes:
+ * - If there are primaries, those of them that stop.
+ * - None, if the last primary has exited with its writes on disk, since the newest writes are then safe.
+ * - Otherwise all stopping replicas.
  */
 async function listNewestReplicas(
   operator: Operator,
@@ -48,12 +58,14 @@ async function listNewestReplicas(
   comparer: ReplicaComparer,
 ): Promise<readonly Replica[]> {
   const { leaders } = getTally(database);
+  // The kind `none` marks a node without a replica.
   const stoppingReplicas = database.replicas.filter(
     (replica) => stoppingNodes.includes(replica.node) && replica.kind !== 'none' && !hasExited(replica),
   );
   if (leaders.length > 0) return stoppingReplicas.filter(({ node }) => leaders.includes(node));
   const exitedPrimaries = database.replicas.filter((replica) => hasExited(replica) && wasPrimary(database, replica));
   for (const { node } of exitedPrimaries) {
+    // This reads the node's files, and says why its server would start without its writes. Null if it would not.
     const emptyStartReason = (await comparer.explainEmptyStart?.(operator, database, node)) ?? null;
     const hasWritesOnDisk = emptyStartReason === null;
     if (hasWritesOnDisk) return [];
@@ -80,7 +92,6 @@ async function findMemoryOnlyData(
 
 /**
  * Returns the writes of a stopping replica that the survivors lack. The cases:
- * - No survivor responds: returns null.
  * - The stopping replica does not respond: it only counts as a loss if it was the primary.
  * - It is the primary, and a failover manager will replace it: returns the losses of that promotion.
  * - Otherwise, nothing is lost if any survivor has all its writes.
@@ -89,13 +100,9 @@ async function findLossesOnSurvivors(
   operator: Operator,
   { database, nodes: stoppingNodes }: StopChange,
   replica: Replica,
+  survivors: readonly string[],
   comparer: ReplicaComparer,
-): Promise<readonly DataLoss[] | null> {
-  const hasKnownRole = ({ leads }: Replica) => leads !== null;
-  const survivors = database.replicas.filter(
-    (other) => !stoppingNodes.includes(other.node) && other.answers && hasKnownRole(other),
-  );
-  if (survivors.length === 0) return null;
+): Promise<readonly DataLoss[]> {
   if (!replica.answers) {
     const description = `It does not respond, so it is unknown which of its writes the others lack`;
     return wasPrimary(database, replica) ? [{ description, advice: `Bring ${replica.node} back first.` }] : [];
@@ -103,8 +110,8 @@ async function findLossesOnSurvivors(
   const candidates = listPromotableReplicas(database).filter(({ node }) => !stoppingNodes.includes(node));
   const hasFailoverManager = database.promotedBy !== undefined;
   if (replica.leads === true && hasFailoverManager && candidates.length > 0) {
-    // A failover manager that only promotes replicas in sync cannot choose one that stops too, so mark those as
-    // `passedOver`.
+    // The stopping replicas must not count as the possible new primary, and `passedOver` excludes them. That is only
+    // certain with a failover manager that promotes nothing but replicas in sync.
     const replicas = database.replicas.map((other) =>
       database.promotesInSync === true && stoppingNodes.includes(other.node)
         ? { ...other, passedOver: `${other.node} stops` }
@@ -112,12 +119,6 @@ async function findLossesOnSurvivors(
     );
     return findPromotionLosses(operator, { kind: 'promote', database: { ...database, replicas } }, comparer);
   }
-  const survivorNodes = survivors.map(({ node }) => node);
-  const description = await findWritesMissingFromAll(
-    operator,
-    { database, source: replica.node },
-    survivorNodes,
-    comparer,
-  );
+  const description = await findWritesMissingFromAll(operator, { database, source: replica.node }, survivors, comparer);
   return description === null ? [] : [{ description, advice: 'Or repair the replication.' }];
 }

@@ -14,7 +14,9 @@ import type { CommandHistory } from './history.ts';
 import { getRemedyKey } from '../../../../shared/verdict/remedy.ts';
 
 /**
- * The kinds of step whose lines describe a single operation with one duration, and so become one row of the history.
+ * The kinds of step that become one row of the history, rather than one row per command. `work` runs a function in the
+ * backend, and `copy` copies files between nodes. Each is a single operation, and its commands only show what a user
+ * would type instead.
  */
 const singleRowKinds: readonly Step['kind'][] = ['work', 'copy'];
 
@@ -29,8 +31,8 @@ const historyStates: Readonly<Record<RunState, HistoryState>> = {
 };
 
 /**
- * Records a run in the command history of its lab as it progresses. Removes that history if the lab no longer exists
- * after the run.
+ * Records a run in the command history of its lab as it progresses. It also removes that history if the run leaves no
+ * lab: after a destroy, and after an undo that has removed everything, such as that of a deploy.
  */
 export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine, 'list'>, run: LiveRun): void {
   // Do not record the snapshots that a walkthrough takes automatically for its steps.
@@ -43,16 +45,18 @@ export function recordRunInHistory(history: CommandHistory, engine: Pick<Engine,
   };
   let hasFailed = false;
   run.watch((view) => {
+    // After a destroy, the lab is gone for certain, so the engine need not be asked.
     if (view.kind === 'destroy' && view.state === 'done')
       return history.removeIfLabGone(view.lab, () => Promise.resolve(true));
     const singleRowStepIds = run.record.steps
       .filter(({ step }) => singleRowKinds.includes(step.kind))
       .map(({ step }) => step.id);
-    // An 'input/*' error is a refusal, not a failed attempt. An undo clears the run's error, so `hasFailed` is not
-    // updated during or after an undo.
+    // An undo clears the run's error, so `hasFailed` keeps its value from before the undo. An 'input/*' error is a
+    // refusal, not a failed attempt.
     if (view.state !== 'undoing' && view.state !== 'undone')
       hasFailed = view.error !== undefined && !view.error.code.startsWith('input/');
-    // Record a failed remedy, so that the lab's warnings can take the failure into account.
+    // `equivalentRemedy` is this run in the form in which a warning would advise it. If the run has failed, the entry
+    // names that remedy, so that the lab's warnings stop advising it for a while.
     const failedRepairField =
       hasFailed && run.equivalentRemedy !== undefined ? { failedRepair: getRemedyKey(run.equivalentRemedy) } : {};
     history.store(view.lab, { ...toHistoryEntry(view, singleRowStepIds), ...failedRepairField });

@@ -59,14 +59,15 @@ export async function planFinishSteps(
     deriveLabSubnets(resources, networkRoles) ??
     (await subnetChoice.chooseAndReserve(lab, networkRoles, /* subnets to avoid */ []));
   const labState = { request, subnets, resources, view, ...(await resolveImageTags(images, recipe, request)) };
+  // A lab from a recipe folder keeps the image that its nodes already run, so it needs no step that builds one.
   const imageInUse = await findImageInUse(engine, recipe, labState);
   const plan =
     imageInUse === null
       ? recipe.planDeploy(labState)
       : recipe.planDeploy({ ...labState, image: imageInUse }).filter(({ kind }) => kind !== 'image');
   const steps = reuseVolumes(plan, { nodesAndNetworks: resources, volumes }, reusedVolumes);
-  // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. So only the
-  // steps that create nodes are returned.
+  // In the middle of an upgrade the lab cannot become healthy, because upgraded nodes wait for the others. The steps
+  // that wait for it would fail, so only those that create nodes are returned.
   const { upgradedNodes } = await getLabImages(deps, recipe, { request, resources });
   const hasMixedVersions = upgradedNodes.length > 0 && upgradedNodes.length < resources.nodes.length;
   return hasMixedVersions ? steps.filter(({ kind }) => kind === 'nodes') : steps;
@@ -79,12 +80,13 @@ async function startStoppedNodes(deps: RunsDeps, lab: string): Promise<void> {
   const stoppedNodes = resources.nodes.filter(({ state }) => state === 'stopped');
   if (stoppedNodes.length === 0) return;
   const recipe = getLabRecipe(recipes, readLabRequest(lab, resources), resources);
-  // Only such a recipe has servers that can start as a primary, and so become a second one.
+  // Only a recipe with this method has servers that can start as a primary, and so become a second one.
   if (recipe.listDatabasesStartingAsPrimary !== undefined) {
     const view = hasRunningNode(resources) ? await labs.inspect(lab, { timeoutMs: planInspectTimeoutMs }) : null;
     await refuseSecondActive(engine, { lab, recipe, nodes: resources.nodes, view });
   }
-  // The user has not asked for this start explicitly; it is a side effect of finishing the lab.
+  // The user has not asked for this start explicitly. With `isImplied`, the guard also refuses if it cannot tell
+  // whether the start is safe.
   await guardNodeReturn(
     deps,
     lab,
@@ -108,11 +110,14 @@ export async function recreateMissingNodes(deps: RunsDeps, lab: string): Promise
   const labRemnants = { recipe, request, subnets, nodesAndNetworks: resources, volumes, images };
   if (!needsRecreation(labRemnants)) return;
   const view = hasRunningNode(resources) ? await waitForNodesToRespond(deps.labs, lab, recipe) : null;
-  const hasRespondingNode = view?.nodes.some(({ answers }) => answers.answers) === true;
+  const hasRespondingNode = view?.nodes.some(isResponding) === true;
   const membersIfKnown = hasRespondingNode ? listClusterMemberNames(view, subnets) : null;
   // A lab without any container has no cluster, so it is known to have no members.
   await recreateNodes(deps, { ...labRemnants, members: resources.nodes.length === 0 ? [] : membersIfKnown });
 }
+
+/** A node's field `answers` is an observed value, whose own `answers` says whether the node responds. */
+const isResponding = ({ answers: observation }: NodeView): boolean => observation.answers;
 
 const hasRunningNode = ({ nodes }: FoundResources): boolean => nodes.some(({ state }) => state === 'running');
 
@@ -155,9 +160,13 @@ export async function waitForNodesToRespond(
 }
 
 const listUnresponsiveNodes = ({ nodes }: LabView) =>
-  nodes.filter(({ state, answers }) => state === 'running' && !answers.answers);
+  nodes.filter((node) => node.state === 'running' && !isResponding(node));
 
-/** Returns how much longer to wait for an unresponsive node. */
+/**
+ * Returns how much longer to wait for an unresponsive node. If its daemons probably listen, they get the full time to
+ * respond. That is so if they need no cluster, if the first request is still outstanding (`asking`), or if they have
+ * responded before.
+ */
 function getRemainingWaitMs(
   { answers, since: startedAt }: NodeView,
   { respondsWithoutCluster }: Pick<Recipe, 'respondsWithoutCluster'>,
@@ -165,7 +174,7 @@ function getRemainingWaitMs(
   const hasRespondedBefore = answers.observedAt !== null;
   const isPresumedListening = respondsWithoutCluster === true || answers.asking === true || hasRespondedBefore;
   if (isPresumedListening) return responseTimeoutMs;
-  // Wait only for the rest of the time in which the daemons may begin to listen.
+  // Otherwise wait only for the rest of the time in which the daemons may begin to listen.
   const now = Date.now();
   return (startedAt ?? now) + responseTimeoutMs - now;
 }

@@ -10,9 +10,12 @@ import type { RunsDeps } from '../deps.ts';
 import { planInspectTimeoutMs } from '../read-lab.ts';
 import { getNodeChangeTime, listContainerIds } from './open-changes.ts';
 
-// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes. The abandoned nodes are
-// retained until the recovery's last step deletes them. A recovery stores a record when it begins. This file uses that
-// record to resume an interrupted recovery, and to keep the retained nodes from coming back as a second cluster.
+// A quorum recovery rebuilds a cluster from one survivor, and abandons the other nodes. An abandoned node is *retained*
+// while its container still exists, which is until the recovery's last step deletes it.
+//
+// A recovery stores a record in `openChanges`, the store of unfinished changes. The record only applies while the lab
+// is as the recovery left it. This file uses it to resume an interrupted recovery, and to keep the retained nodes from
+// coming back as a second cluster.
 
 type Deps = Pick<RunsDeps, 'labs' | 'openChanges'>;
 
@@ -28,8 +31,8 @@ async function findOpenRecovery({ labs, openChanges }: Deps, lab: string) {
 }
 
 /**
- * If an interrupted run of the same action exists, returns the nodes that it has abandoned (`gaveUp`), so that the new
- * run resumes it.
+ * Returns the nodes that an interrupted run of the same action on the same node has abandoned, so that the new run
+ * resumes it. The result is to be spread into the action's request, and is empty if there is no such run.
  */
 export async function findResumedRecovery(
   deps: Deps,
@@ -42,8 +45,9 @@ export async function findResumedRecovery(
 }
 
 /**
- * For an action that abandons nodes, inserts a step that stores the recovery's record before the first command that
- * changes anything. The guard has passed by then, so `quorate finish` does not run it again.
+ * Inserts a step that stores the recovery's record before the first command that changes anything. The guard's steps
+ * come earlier, so a record implies that the guard has passed, and `quorate finish` does not run it again. The steps of
+ * an action that abandons no nodes (`gaveUp` is missing) are returned unchanged.
  */
 export function withRecoveryRecord(
   { engine, openChanges }: RunsDeps,
@@ -60,7 +64,9 @@ export function withRecoveryRecord(
     const resources = await engine.list(lab);
     await openChanges?.store(lab, {
       title,
+      // The record stops applying if the lab's other containers are no longer exactly these.
       containers: listContainerIds(resources, abandonedNodes),
+      // It also stops applying if a retained container changes after `since`, because it may then have new writes.
       retained: resources.nodes
         .filter((container) => abandonedNodes.includes(container.node))
         .map((container) => ({ id: container.id, since: getNodeChangeTime(container) })),
@@ -78,13 +84,16 @@ export function withRecoveryRecord(
   });
 }
 
-/** Returns the advice after a failed recovery, or null if none is in progress; see `RunPlan.advice`. */
+/** Returns what to tell the user after a failed recovery, or null if none is in progress. */
 export async function getRecoveryAdvice(deps: Deps, lab: string): Promise<string | null> {
   const recovery = await findOpenRecovery(deps, lab);
   if (recovery === null) return null;
   const { retainedNodes } = recovery;
-  const retainedText = `${formatList(retainedNodes)} still ${plural(retainedNodes.length, 'has its disk', 'have their disks')}. `;
-  return `${retainedNodes.length === 0 ? '' : retainedText}Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the recovery.`;
+  const retainedText =
+    retainedNodes.length === 0
+      ? ''
+      : `${formatList(retainedNodes)} still ${plural(retainedNodes.length, 'has its disk', 'have their disks')}. `;
+  return `${retainedText}Once the cause is repaired, ${quoteRemedy(lab, { do: 'finish' })} completes the recovery.`;
 }
 
 /**

@@ -26,10 +26,12 @@ export interface MachineNodeDependencies {
 }
 
 /**
- * A node in the owner process (the daemon that runs all virtual machines). The Docker API presents the node as a
- * container. A node consists of its stored description (`node.json`), its disks and, while it runs, its *machine*: a
- * QEMU process. Commands run through the machine's agent, an SSH server in the guest. Each start launches a new
- * machine. Whenever a machine exits, the node stores the exit code and emits Docker's event `die`.
+ * A node in the owner process (the daemon that runs all virtual machines). A node consists of its stored description
+ * (`node.json`), its disks and, while it runs, its *machine*: a QEMU process. Commands run through the machine's agent,
+ * an SSH server in the guest.
+ * The Docker API presents the node as a container, and the guest's *main program* corresponds to the container's
+ * command. Each start launches a new machine. Whenever a machine exits, the node stores the exit code and emits
+ * Docker's event `die`.
  */
 export class MachineNode {
   #machine: QemuMachine | null = null;
@@ -38,6 +40,7 @@ export class MachineNode {
   #exitRecorded: Promise<void> = Promise.resolve();
   /** A mutex that serialises starting, stopping and saving. */
   readonly runExclusively = pLimit(1);
+  /** A mutex for writing `node.json`. */
   readonly #writeExclusively = pLimit(1);
 
   constructor(
@@ -90,7 +93,7 @@ export class MachineNode {
       // reconnected.
       console.error(`${this.description.name} was ended:`, error);
       await killMachine(this.id);
-      // An adopted machine records its own exit.
+      // If the machine was adopted before the error, its exit is recorded automatically.
       if (this.#machine === null) await this.#recordExit(Date.now());
       else await this.#exitRecorded;
     }
@@ -103,9 +106,9 @@ export class MachineNode {
       // Throws if one of the node's networks no longer exists.
       for (const { network } of this.description.interfaces) this.deps.networks.require(network);
       // A node that was restored from a snapshot resumes from its saved memory instead of booting.
-      const resumes = await fileExists(`${this.folder}/${machineFiles.savedMemory}`);
+      const resumesFromSnapshot = await fileExists(`${this.folder}/${machineFiles.savedMemory}`);
       await this.#store({ started: new Date().toISOString(), finished: null, exitCode: null });
-      const machine = await this.launch({ runsMainProgram: true, resumesFromMemory: resumes }).catch(
+      const machine = await this.launch({ runsMainProgram: true, resumesFromMemory: resumesFromSnapshot }).catch(
         async (error: unknown) => {
           await this.#recordExit(Date.now());
           throw error;
@@ -113,12 +116,13 @@ export class MachineNode {
       );
       this.#adoptMachine(machine);
       const plugInterfaces = () => this.#plugInterfaces(machine);
-      if (resumes) await machine.agent.delayConnectingUntil(this.#resume(machine).then(plugInterfaces));
+      // The saved memory holds an old SSH session, which only ends if nothing is connected while the machine resumes.
+      if (resumesFromSnapshot) await machine.agent.delayConnectingUntil(this.#resume(machine).then(plugInterfaces));
       else await plugInterfaces();
-      // The main program can exit before the agent responds. That still counts as a start.
+      // The wait fails if the main program exits before the agent responds. That still counts as a start.
       await machine.agent.waitUntilReady().catch(() => this.#exitRecorded);
-      // The guest's clock still shows the time of the snapshot.
-      if (resumes && this.#machine !== null) await machine.agent.wake();
+      // A resumed guest's clock still shows the time of the snapshot, and `wake` corrects it.
+      if (resumesFromSnapshot && this.#machine !== null) await machine.agent.wake();
       this.#emitEvent('start');
       return true;
     });
@@ -164,7 +168,7 @@ export class MachineNode {
     await machine.qmp.run('cont');
     this.#isPaused = false;
     this.#emitEvent('unpause');
-    // This runs in the background. A failure only matters if the machine still runs.
+    // Correct the guest's clock in the background. A failure only matters if the machine still runs.
     machine.agent.wake().catch((error: unknown) => {
       if (this.#machine === machine) console.error(`${this.description.name}:`, error);
     });
@@ -223,6 +227,7 @@ export class MachineNode {
     disks?: MachineDisks,
   ): Promise<QemuMachine> {
     const { keys } = this.deps;
+    // Without hardware acceleration, the guest's clock counts instructions, so that a busy host causes no timeouts.
     const accelerator = addInstructionClock(await this.deps.getAccelerator());
     const settings = formatMachineSettings(this.description, { sshPublicKey: keys.public, runsMainProgram });
     await openMachineStateFile(`${this.folder}/${machineFiles.settings}`).write(settings);

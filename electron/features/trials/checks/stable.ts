@@ -4,14 +4,16 @@ import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 
 /**
- * Returns the leader of a database, or its primary if it has no elections. Null if there is none.
- * @param ignoredNode a node that does not count as the primary, because a disconnected primary still claims that role
- *   after another node was promoted
+ * Returns the leader of a database, or its primary if it has no elections. Null if there is none. If several servers
+ * claim to be the primary, it returns the first one other than `ignoredNode`.
+ * @param ignoredNode the broken node. A disconnected primary still claims its role after another node was promoted. The
+ *   node is still returned if it is the undisputed leader
  */
 export function findDatabaseLeader(database: DatabaseView, ignoredNode: string | null = null): string | null {
-  const electedLeader = getQuorum(database).leader;
-  if (electedLeader !== null) return electedLeader;
+  const undisputedLeader = getQuorum(database).leader;
+  if (undisputedLeader !== null) return undisputedLeader;
   if (hasElections(database)) return null;
+  // Without elections, several servers may each claim to be the primary.
   return (
     database.replicas.find(({ node, leads, answers }) => leads === true && answers && node !== ignoredNode)?.node ??
     null
@@ -35,19 +37,21 @@ export function describeInstability(view: LabView, databaseId: string, ignoredNo
     ({ node, role, answers }) => node !== ignoredNode && answers && role === 'candidate',
   );
   if (candidate !== undefined) return `${candidate.node} asks for votes.`;
-  const { disagreeing: disagreeingNodes, disagreement: disagreementSentence, leaders } = getQuorum(databaseView);
-  const writableNodes = leaders.filter((node) => node !== ignoredNode);
+  const quorum = getQuorum(databaseView);
+  const writableNodes = quorum.leaders.filter((node) => node !== ignoredNode);
   if (writableNodes.length > 1) return `${formatList(writableNodes)} each accept writes.`;
-  return disagreeingNodes.some((node) => node !== ignoredNode) ? disagreementSentence : null;
+  // `disagreeing` are the nodes that name another leader than the rest, and `disagreement` says so in a sentence.
+  return quorum.disagreeing.some((node) => node !== ignoredNode) ? quorum.disagreement : null;
 }
 
 /** Returns why a repaired node does not count as recovered yet, or null once it responds and is connected. */
 export function describePendingRepair(view: LabView | null, databaseId: string, node: string): string | null {
   // An auxiliary node such as a load balancer has no replica, so it only needs to respond.
   const auxiliaryNode = view?.nodes.find(({ name, auxiliary }) => name === node && auxiliary !== undefined);
-  const isAuxiliaryResponding = auxiliaryNode?.answers.answers === true;
-  if (isAuxiliaryResponding) return null;
+  const nodeObservation = auxiliaryNode?.answers;
+  if (nodeObservation?.answers === true) return null;
   const databaseView = view?.databases.find(({ id }) => id === databaseId);
   const replica = databaseView?.replicas.find((candidateReplica) => candidateReplica.node === node);
+  // `connected` says whether the server reaches a majority. It is null if the server does not report that.
   return replica?.answers === true && replica.connected !== false ? null : `${node} does not respond yet.`;
 }

@@ -27,28 +27,40 @@ const pairDatabases = (before: LabView, after: LabView): readonly (readonly [Dat
 /**
  * Describes a change that restarting the killed node will not undo, so that the proof has to restore its snapshot. Null
  * if there is none.
- * - A promotion counts, because the promoted replica may lack some of the user's rows.
- * - A vote that moved to another node counts.
- * - An election does not count: the new leader has all rows, and a restore would not bring the old leader back.
+ * - Without elections, a promotion counts, because the promoted replica may lack some of the user's rows.
+ * - With elections, a vote that moved to another node counts. A new leader does not: it has all rows, and a restore
+ *   would not bring the old leader back.
  */
 export function describePersistentChange(before: LabView, after: LabView): string | null {
   for (const [oldDatabase, newDatabase] of pairDatabases(before, after)) {
-    const comparesVotes = hasElections(newDatabase);
-    const hasRole = ({ votes, leads }: DatabaseView['replicas'][number]) => (comparesVotes ? votes : leads);
-    const lackedRoleBefore = (node: string) =>
-      oldDatabase.replicas.some((replica) => replica.node === node && hasRole(replica) === false);
-    const replicaWithNewRole = newDatabase.replicas.find(
-      (replica) => replica.answers && hasRole(replica) === true && lackedRoleBefore(replica.node),
-    );
-    if (replicaWithNewRole !== undefined)
-      return `${replicaWithNewRole.node} ${comparesVotes ? 'got a vote in' : 'took over'} ${newDatabase.title}`;
+    if (hasElections(newDatabase)) {
+      const newVoter = findNodeThatGained('votes', oldDatabase, newDatabase);
+      if (newVoter !== undefined) return `${newVoter} got a vote in ${newDatabase.title}`;
+    } else {
+      const newPrimary = findNodeThatGained('leads', oldDatabase, newDatabase);
+      if (newPrimary !== undefined) return `${newPrimary} took over ${newDatabase.title}`;
+    }
   }
   return null;
 }
 
+/** Finds a responding node that votes or leads now, and is known not to have done so before. */
+function findNodeThatGained(
+  role: 'votes' | 'leads',
+  oldDatabase: DatabaseView,
+  newDatabase: DatabaseView,
+): string | undefined {
+  const lackedRoleBefore = (node: string) =>
+    oldDatabase.replicas.some((replica) => replica.node === node && replica[role] === false);
+  return newDatabase.replicas.find(
+    (replica) => replica.answers && replica[role] === true && lackedRoleBefore(replica.node),
+  )?.node;
+}
+
 /**
  * Describes something that worked before the kill and does not work yet, or returns null. It checks that the lab has
- * settled, that as many replicas are ready for a failover as before, and that the headline is no worse.
+ * settled, that as many replicas are ready for a failover as before, and that the headline is no worse. The proof is
+ * itself a run, so this file uses the idle headline: the one that users would see with no run in progress.
  */
 export function describeRemainingOutage(before: LabView, after: LabView): string | null {
   const unsettled = describeUnsettledState(captureSettledState(before), after);
@@ -57,6 +69,7 @@ export function describeRemainingOutage(before: LabView, after: LabView): string
     if (listFailoverReadyNodes(newDatabase).length < listFailoverReadyNodes(oldDatabase).length)
       return `not all copies of ${newDatabase.title} are in sync`;
   const [oldHeadline, newHeadline] = [getIdleHeadline(before), getIdleHeadline(after)];
+  // A node is expendable if writes would survive its loss.
   const canLoseFewerNodes = newHeadline.expendable.length < oldHeadline.expendable.length;
   const promisesWrites = (view: LabView) => predictWrites(view, /* killed node */ null).predicted;
   const isWorse = canLoseFewerNodes || (promisesWrites(before) && !promisesWrites(after));
@@ -93,11 +106,7 @@ export function listLabDifferences(before: ObservedLabState, after: ObservedLabS
       listDatabaseChanges(oldDatabase, newDatabase),
     ),
     ...listEntities(before.view).flatMap((oldEntity) => listEntityChanges(oldEntity, after.view)),
-    ...Object.entries(before.view.config ?? {}).flatMap(([key, oldValue]) => {
-      // A key that the later view lacks counts as unchanged.
-      const { [key]: newValue = oldValue } = after.view.config ?? {};
-      return newValue === oldValue ? [] : [`${key} is ${newValue}. It was ${oldValue}.`];
-    }),
+    ...listConfigChanges(before.view, after.view),
     ...subtractWarnings(before.view.warnings, after.view.warnings).map(
       ({ message }) => `This warning is gone: ${message}`,
     ),
@@ -119,13 +128,22 @@ function listLinkChanges(before: LabView, after: LabView): readonly string[] {
   return endedFaults.map((description) => `This fault of a link has ended: ${description}.`);
 }
 
+/** Lists the cluster's settings that have another value. One that the later view lacks counts as unchanged. */
+function listConfigChanges(before: LabView, after: LabView): readonly string[] {
+  return Object.entries(before.config ?? {}).flatMap(([key, oldValue]) => {
+    const newValue = after.config?.[key];
+    return newValue === undefined || newValue === oldValue ? [] : [`${key} is ${newValue}. It was ${oldValue}.`];
+  });
+}
+
 /** Lists a change of the leader, and each server that has started or stopped responding. */
 function listDatabaseChanges(oldDatabase: DatabaseView, newDatabase: DatabaseView): readonly string[] {
   const [oldLeader, newLeader] = [findDatabaseLeader(oldDatabase), findDatabaseLeader(newDatabase)];
   const { title, replicas } = newDatabase;
   const serverChanges = replicas.flatMap(({ node, answers, kind }) => {
     const oldReplica = oldDatabase.replicas.find((replica) => replica.node === node);
-    if (oldReplica === undefined || oldReplica.answers === answers || kind === 'none') return [];
+    const hasNoReplica = kind === 'none';
+    if (oldReplica === undefined || oldReplica.answers === answers || hasNoReplica) return [];
     return [`${title} on ${node} ${answers ? 'responds again' : 'does not respond any more'}.`];
   });
   return [

@@ -39,10 +39,11 @@ interface SectionOptions {
   /** For a key, a pattern of other spellings that are accepted. */
   readonly acceptedSpellings?: Readonly<Record<string, RegExp>>;
   /**
-   * Set this for a map that other programs read too. Its unknown keys are then skipped, unless they look like typos.
+   * Setting this allows foreign keys, for a map that other programs read too. Unknown keys are then skipped, unless
+   * they look like typos.
    *
-   * A key only counts as a typo of a known key if its value passes that key's test: `nods: 5` is a typo of `nodes`, but
-   * `notes: some text` is not.
+   * It has a test for the value of each known key. An unknown key only counts as a typo if its value passes that test:
+   * `nods: 5` is a typo of `nodes`, but `notes: some text` is not.
    */
   readonly typoValueTests?: Readonly<Record<string, (value: YamlTree) => boolean>>;
 }
@@ -87,7 +88,8 @@ export function section<K extends SectionDefinition['keys']>(
       }
       const writtenKeyByIntended = refuseUnknownKeys(tree, location, { name, keys }, options);
       return buildObjectFromKeys((key, { shape, help, defaultValue }) => {
-        const entry = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
+        const writtenKey = tree.entries.has(key) ? key : (writtenKeyByIntended.get(key) ?? key);
+        const entry = tree.entries.get(writtenKey);
         if (defaultValue !== undefined && (entry === undefined || isEmptyValue(entry.value))) return defaultValue.value;
         if (entry !== undefined) return shape.read(entry.value, getChildLocation(location, key, entry.at));
         reportInvalidValue(
@@ -122,40 +124,50 @@ const summariseHelp = (help: string) =>
   help.replace(/(?<!e\.g)\.(?: .*)?$/, '').replace(/^./, (letter) => letter.toLowerCase());
 
 /**
- * Reports the unknown keys of a map, except accepted spellings and keys that belong to other programs.
- * @returns for each key that was probably meant, the spelling that the file has. The caller reads the value under that
- *   spelling, so that a typo does not also cause a "missing" error
+ * Reports the unknown keys of a map, except accepted spellings and foreign keys (see `typoValueTests`).
+ * @returns for each key that was probably meant, the spelling that the file has, e.g. `nodes` to `nods`. The caller
+ *   reads the value under that spelling, so that a typo does not also cause a "missing" error
  */
 function refuseUnknownKeys(
   tree: YamlMapTree,
   { path, findings }: ValueLocation,
   { name, keys }: SectionDefinition,
-  { suggestedKeys = {}, acceptedSpellings = {}, typoValueTests }: SectionOptions,
+  options: SectionOptions,
 ): ReadonlyMap<string, string> {
-  const allowsForeignKeys = typoValueTests !== undefined;
+  const allowsForeignKeys = options.typoValueTests !== undefined;
   const knownKeys = Object.keys(keys);
   const absentKeys = knownKeys.filter((knownKey) => !tree.entries.has(knownKey));
   const writtenKeyByIntended = new Map<string, string>();
   for (const [key, { at, value }] of tree.entries) {
     if (knownKeys.includes(key) || isExtensionKey(key)) continue;
-    const keyWithThisSpelling = knownKeys.find((knownKey) => acceptedSpellings[knownKey]?.test(key));
+    const keyWithThisSpelling = knownKeys.find((knownKey) => options.acceptedSpellings?.[knownKey]?.test(key));
     if (keyWithThisSpelling !== undefined) {
       if (!writtenKeyByIntended.has(keyWithThisSpelling)) writtenKeyByIntended.set(keyWithThisSpelling, key);
       continue;
     }
-    const typoCandidates = allowsForeignKeys
-      ? absentKeys.filter((knownKey) => typoValueTests[knownKey]?.(value))
-      : absentKeys;
-    const suggestion = Object.hasOwn(suggestedKeys, key) ? suggestedKeys[key] : didYouMean(key, typoCandidates);
-    if (suggestion == null && allowsForeignKeys) continue;
-    // In `{ title: a, b }`, YAML reads `b` as a key without a value.
+    const suggestion = guessIntendedKey(key, value, absentKeys, options);
+    const isForeignKey = suggestion === null && allowsForeignKeys;
+    if (isForeignKey) continue;
+    // In `{ title: a, b }`, YAML reads `b` as a key without a value. It is then no typo, but the rest of a text.
     const isTextAfterComma = tree.isFlowStyle && isEmptyValue(value);
-    const keyFix = suggestion == null ? `Its keys: ${knownKeys.join(', ')}.` : `Did you mean "${suggestion}"?`;
+    const keyFix = suggestion === null ? `Its keys: ${knownKeys.join(', ')}.` : `Did you mean "${suggestion}"?`;
     const fix = isTextAfterComma
       ? 'Between braces, a comma ends a value. Put the text before it in quotes, together with this part.'
       : keyFix;
-    if (suggestion != null && !isTextAfterComma) writtenKeyByIntended.set(suggestion, key);
+    if (suggestion !== null && !isTextAfterComma) writtenKeyByIntended.set(suggestion, key);
     findings.reportUnreadable([...path, key], at, [`"${sanitiseInput(key)}" is not a key of ${name}.`, fix]);
   }
   return writtenKeyByIntended;
+}
+
+/** Guesses what an unknown key means: its entry in `suggestedKeys`, or else an absent key with a similar spelling. */
+function guessIntendedKey(
+  key: string,
+  value: YamlTree,
+  absentKeys: readonly string[],
+  { suggestedKeys = {}, typoValueTests }: SectionOptions,
+): string | null {
+  const typoCandidates =
+    typoValueTests === undefined ? absentKeys : absentKeys.filter((knownKey) => typoValueTests[knownKey]?.(value));
+  return Object.hasOwn(suggestedKeys, key) ? (suggestedKeys[key] ?? null) : didYouMean(key, typoCandidates);
 }

@@ -52,6 +52,7 @@ export const addStandbyAction = nodeAction({
         actionRequest.request.name,
         `${node} cannot copy the database from ${primary}, because their link is cut`,
       );
+    // If the primary has the only replica, it is not yet set up for replication.
     const isFirstStandby = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
       isFirstStandby ? preparePrimaryStep(primary) : capturePasswordsStep(primary),
@@ -88,15 +89,17 @@ const preparePrimaryStep = (primary: string): Step =>
 const hostReconfigurationHelp = 'Then every host is configured to use the new primary.';
 
 /**
- * The PostgreSQL recipe's `promote` action, which then also points every openATTIC host to the new primary, by writing
- * the primary's name into the host's `database.ini`.
+ * The PostgreSQL recipe's `promote` action, which then also points every host to the new primary, by writing the
+ * primary's name into the host's `database.ini`. A *host* is a node that is registered in openATTIC, and so is a client
+ * of the database.
  */
 export const promoteAndPointAction: RecipeAction = {
   info: {
     ...promoteAction.info,
     help: `${promoteAction.info.help} ${hostReconfigurationHelp}`,
     promotes: {
-      // The states of an old primary in which the promotion stops it from being one.
+      // `promotes` describes the action for its forecast. `ends` is unchanged: the states (e.g. responding or hung) in
+      // which an old primary is demoted or killed. `also` is a further sentence for the user.
       ends: promoteAction.info.promotes?.ends ?? [],
       also: hostReconfigurationHelp,
     },

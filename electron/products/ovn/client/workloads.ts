@@ -9,6 +9,7 @@ import type { PingEndpoints, DrillWorkloads } from '../../../core/recipes/worklo
  * until the Southbound names another chassis for each gateway of the broken node.
  */
 export const ovnDrillWorkloads: DrillWorkloads = {
+  // Checked when the user names `gateway` as the drill's target.
   targetValidators: { gateway: assertGatewayCanMove },
   choosePingEndpoints,
   listFailoverResources: (view, brokenNode) =>
@@ -19,7 +20,7 @@ export const ovnDrillWorkloads: DrillWorkloads = {
     })),
 };
 
-/** Lists the gateways that are active on a node and that another chassis can take over. */
+/** Lists the gateways that are active on a node, and have a `standby`: another running chassis that can take over. */
 const listMovableGateways = ({ logical }: LabView, node: string): readonly GatewayView[] =>
   logical.gateways?.filter((one) => one.node === node && one.standby.length > 0) ?? [];
 
@@ -34,35 +35,17 @@ function assertGatewayCanMove({ logical }: LabView, fault: DrillFault): void {
 
 /**
  * Chooses the two ports to ping between: on both sides of a gateway of the broken node if possible, otherwise on one
- * switch. Both are on running nodes other than the broken one. Returns null if there is no such pair.
+ * switch. They are on two different running nodes, and neither is the broken one. Returns null if there is no such
+ * pair.
  * @param preferredSourceNode the node to ping from, if it has a port
  */
 function choosePingEndpoints(view: LabView, brokenNode: string, preferredSourceNode: string): PingEndpoints | null {
-  const { logical, nodes } = view;
-  const isUsableNode = (name: string | null) =>
-    name !== brokenNode && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
-  // The port of a workload has the empty type.
-  const pingablePorts = logical.ports
-    .filter(
-      (port) => port.type === '' && port.up === true && isUsableNode(port.node) && findIpv4Address(port) !== undefined,
-    )
-    // The ping uses an interface with the name of the port, so that must be a valid interface name of at most 15
-    // characters.
-    .filter(({ name }) => /^\w[\w.-]{0,14}$/.test(name))
-    .toSorted((a, b) => Number(b.node === preferredSourceNode) - Number(a.node === preferredSourceNode));
-  const findRouterOfPort = (port: string | undefined) => logical.ports.find(({ name }) => name === port)?.parent;
-  const switchPortsToRouters = logical.ports.filter(({ type }) => type === 'router');
-  // For each gateway, pair every inner switch of its router with the switch on its outside. The `parent` of a port is
-  // its switch or router, and the `peer` of a switch port is the router port that it connects to.
-  const switchPairsAcrossGateways = listMovableGateways(view, brokenNode).flatMap(({ port: gatewayPort }) => {
-    const outerSwitch = switchPortsToRouters.find(({ peer }) => peer === gatewayPort)?.parent;
-    const innerSwitchPorts = switchPortsToRouters.filter(
-      ({ peer }) => peer !== gatewayPort && findRouterOfPort(peer) === findRouterOfPort(gatewayPort),
-    );
-    return innerSwitchPorts.map(({ parent: innerSwitch }) => [innerSwitch, outerSwitch]);
-  });
+  const pingablePorts = listPingablePorts(view, brokenNode).toSorted(
+    (a, b) => Number(b.node === preferredSourceNode) - Number(a.node === preferredSourceNode),
+  );
+  // The `parent` of a port is its switch or router.
   const sameSwitchPairs = pingablePorts.map(({ parent }) => [parent, parent]);
-  for (const [fromSwitch, toSwitch] of [...switchPairsAcrossGateways, ...sameSwitchPairs])
+  for (const [fromSwitch, toSwitch] of [...listSwitchPairsAcrossGateways(view, brokenNode), ...sameSwitchPairs])
     for (const from of pingablePorts.filter(({ parent }) => parent === fromSwitch)) {
       const to = pingablePorts.find(({ parent, node }) => parent === toSwitch && node !== from.node);
       if (to !== undefined)
@@ -72,6 +55,47 @@ function choosePingEndpoints(view: LabView, brokenNode: string, preferredSourceN
         };
     }
   return null;
+}
+
+/**
+ * Lists the ports of workloads that are up, have an IPv4 address, and are on a working node other than `brokenNode`.
+ */
+function listPingablePorts({ logical, nodes }: LabView, brokenNode: string): readonly LogicalPortView[] {
+  const isUsableNode = (name: string | null) =>
+    name !== brokenNode && nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
+  return logical.ports.filter((port) => {
+    const isWorkload = port.type === '';
+    // The ping uses an interface with the name of the port, and Linux allows at most 15 characters.
+    const isValidInterfaceName = /^\w[\w.-]{0,14}$/.test(port.name);
+    return (
+      isWorkload &&
+      isValidInterfaceName &&
+      port.up === true &&
+      isUsableNode(port.node) &&
+      findIpv4Address(port) !== undefined
+    );
+  });
+}
+
+/**
+ * Lists the pairs of switches whose traffic crosses a gateway of the broken node. A gateway is a port of a router. The
+ * outer switch is connected to that port, and the inner switches to the router's other ports.
+ */
+function listSwitchPairsAcrossGateways(
+  view: LabView,
+  brokenNode: string,
+): readonly (readonly [innerSwitch: string, outerSwitch: string | undefined])[] {
+  const { ports } = view.logical;
+  const findRouterOfPort = (port: string | undefined) => ports.find(({ name }) => name === port)?.parent;
+  // The `peer` of such a switch port is the router port that it connects to.
+  const switchPortsToRouters = ports.filter(({ type }) => type === 'router');
+  return listMovableGateways(view, brokenNode).flatMap(({ port: gatewayPort }) => {
+    const outerSwitch = switchPortsToRouters.find(({ peer }) => peer === gatewayPort)?.parent;
+    const innerSwitchPorts = switchPortsToRouters.filter(
+      ({ peer }) => peer !== gatewayPort && findRouterOfPort(peer) === findRouterOfPort(gatewayPort),
+    );
+    return innerSwitchPorts.map(({ parent: innerSwitch }) => [innerSwitch, outerSwitch] as const);
+  });
 }
 
 /** Returns the IPv4 address in a port's first entry of addresses, e.g. in `02:00:00:00:00:01 10.0.0.1`. */

@@ -57,8 +57,11 @@ export const addWorkloadAction = (programPrefix: OvnProgramPrefix): RecipeAction
 });
 
 /**
- * Checks that the node is a running chassis, and plans the workload. The steps create its logical port, or release an
- * existing port for this node, and then plug in its interface.
+ * Plans a workload on a node. The steps are:
+ * 1. If the switch has a router, check that the node's image can give the workload a route to it.
+ * 2. In a lab with the demo network, remove a leftover interface that would get in the way.
+ * 3. Create the logical port. If the user has named an existing port, make that one bindable on this node instead.
+ * 4. Plug in the interface, and wait until OVN has installed the port.
  */
 function planAddWorkload(
   { request, view, node, settings, isRetry }: ActionRequest,
@@ -80,6 +83,8 @@ function planAddWorkload(
     isRetry === true,
   );
   const { name, address, gateway, switchName, existingPort } = workload;
+  const switchHasRouter = gateway !== null;
+  const hasDemoNetwork = request.settings['demo'] === true;
   const nbctl = (...args: readonly string[]) => nodeCommand(node, `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
   const interfaceDevice = getWorkloadInterfaceName(name);
   const createPortStep = () =>
@@ -93,9 +98,9 @@ function planAddWorkload(
       },
     );
   return [
-    ...(gateway === null ? [] : [checkRoutingSupportStep(node)]),
-    ...(request.settings['demo'] === true ? planDemoLeftoverRemoval(view.logical.ports, workload, programPrefix) : []),
-    ...(existingPort === null ? [createPortStep()] : planPortRelease(existingPort, node, nbctl)),
+    ...(switchHasRouter ? [checkRoutingSupportStep(node)] : []),
+    ...(hasDemoNetwork ? planDemoLeftoverRemoval(view.logical.ports, workload, programPrefix) : []),
+    ...(existingPort === null ? [createPortStep()] : planMakingPortBindable(existingPort, node, nbctl)),
     commandsStep(
       'plug',
       `Connect ${existingPort?.alias ?? name} on ${node}`,
@@ -103,6 +108,7 @@ function planAddWorkload(
         [
           ...buildPlugCommands(request, programPrefix, {
             ...workload,
+            // An existing port may only accept an interface with a certain version (`iface-id-ver`).
             interfaceVersion: existingPort?.interfaceVersion,
           }),
           waitUntilInstalledCommand(programPrefix, workload),
@@ -127,10 +133,12 @@ function planAddWorkload(
 }
 
 /**
- * Plans the steps that let an existing port be bound on this node. A port that was loaded from a real cloud may request
- * a chassis of that cloud. A port in a trunk is only bound through its parent port.
+ * Plans the steps that remove what would keep this node from binding an existing port, e.g. one loaded from a real
+ * cloud. There are two such obstacles:
+ * - The port requests another chassis, and then only that chassis may bind it.
+ * - The port is in a VLAN trunk, and is then only bound through its parent port.
  */
-function planPortRelease(
+function planMakingPortBindable(
   { name, alias = name, asksFor: requestedChassis, childOf: parentPort }: LogicalPortView,
   node: string,
   nbctl: (...args: readonly string[]) => NodeCommand,
@@ -156,9 +164,10 @@ function planPortRelease(
 }
 
 /**
- * In a lab with the demo network, the node `node-N` has a demo workload with the address 10.0.0.N. Loading a user's
- * file deletes its logical port, but leaves its interface. If the new workload is in the same subnet, this plans the
- * removal of that interface. The node would otherwise treat packets for 10.0.0.N as its own.
+ * Plans the removal of the demo's interface on the node, if it has lost its port and is in the new workload's subnet.
+ * In a lab with the demo network, `node-2` has a demo workload with the address 10.0.0.2. Loading a user's file deletes
+ * that logical port, but leaves the interface. The node then still treats packets for 10.0.0.2 as its own, although the
+ * user's network may have given that address to another port.
  */
 function planDemoLeftoverRemoval(
   ports: readonly LogicalPortView[],
@@ -167,6 +176,7 @@ function planDemoLeftoverRemoval(
 ): readonly Step[] {
   const [demoPort, demoAddress] = [getDemoPortName(node), node.replace('node-', '10.0.0.')];
   const hasDemoPort = ports.some(({ name }) => name === demoPort);
+  // The workload's address has a prefix length, e.g. 10.0.0.20/24, so it also names its subnet.
   if (hasDemoPort || !subnetContains(address, demoAddress)) return [];
   const vsctl = (...args: readonly string[]) => nodeCommand(node, `${programPrefix}ovs-vsctl`, '--timeout=20', ...args);
   const demoInterfaceConditions = [
@@ -187,8 +197,8 @@ function planDemoLeftoverRemoval(
 }
 
 /**
- * Returns a step that checks that the node's image can route workloads. The images of earlier versions give a workload
- * its address, but no routes.
+ * Returns a step that checks that the node's image can route workloads. Its script `workload-ports` then mentions
+ * `quorate-gateway`. The images of earlier versions give a workload its address, but no routes.
  */
 function checkRoutingSupportStep(node: string): Step {
   return commandsStep(

@@ -32,57 +32,97 @@ export interface CommandSource extends FenceInfo {
 /**
  * Converts a code block of a walkthrough to command blocks, and to samples of the output between them.
  * 1. The text is split into passages. A passage is either a command or the output of one.
- * 2. The block and its commands are validated.
- * 3. Each passage becomes a block. The options `save` (store the output in a variable) and `fails` (expect an error)
- *    apply to the last command.
+ * 2. The block and its commands are validated. If the fence names no node, errors are only warnings, and the whole
+ *    block becomes a sample.
+ * 3. Each passage becomes a block.
  */
 export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
-  const { on, text, at, firstLine, language, usesDefaultNode } = source;
+  const { on, text, at, language, usesDefaultNode } = source;
   const { problems } = context;
   const reportError: ReportProblem = (...why) => problems.add(at, ...why);
-  const getLinePosition = (line: number) => ({ line: firstLine + line, column: 1 });
   const isQuorateCommand = on === 'quorate';
   if (!isQuorateCommand) reportUnknownNode(on, context, reportError);
   if (isQuorateCommand && source.save !== null) reportError('Only the output of a command on a node can be saved.');
   const isSqlBlock = !isQuorateCommand && isSql(text, language, context);
-  const transcriptPassages = isSqlBlock
-    ? toSqlPassages(text, source.save !== null, context)
-    : splitTranscript(text, isTranscriptLanguage(language), context, (line, why) =>
-        problems.warn(getLinePosition(line), ...why),
-      );
-  const passages = isQuorateCommand ? transcriptPassages.flatMap(splitIntoSingleCommands) : transcriptPassages;
+  const passages = splitIntoPassages(source, isSqlBlock, context);
   const commands = passages.filter(({ kind }) => kind === 'command');
-  const blockError = validateBlock(source, commands, isSqlBlock, context);
-  const commandErrors = commands.flatMap((command) =>
-    validatePassage(command, source, context).map(({ line, problem }) => ({
-      // SQL is wrapped in a call of its client, so the command's lines are not those of the file.
-      position: isSqlBlock ? at : getLinePosition(command.line + line),
-      why: problem,
-    })),
-  );
-  const errors = [...(blockError === null ? [] : [{ position: at, why: blockError }]), ...commandErrors];
+  const errors = listErrors(source, commands, isSqlBlock, context);
   for (const { position, why } of errors) {
     const [message, fix] = why;
     if (usesDefaultNode) problems.warn(position, `${message} The block is only shown.`, fix);
     else problems.add(position, ...why);
   }
-  if (usesDefaultNode && errors.length > 0) return [{ type: 'sample', text }];
-  return passages.map((passage): WalkthroughBlock => {
-    if (passage.kind === 'output') return { type: 'sample', text: passage.text.trimEnd() };
-    const isLast = passage === commands.at(-1);
+  const isValid = errors.length === 0;
+  if (usesDefaultNode && !isValid) return [{ type: 'sample', text }];
+  return passages.map((passage): WalkthroughBlock =>
+    passage.kind === 'output'
+      ? { type: 'sample', text: passage.text.trimEnd() }
+      : buildCommandBlock(describeCommand(passage, commands, source, context), isValid, context),
+  );
+}
+
+/** Converts a line of the block's text, counted from 0, to a position in the file. */
+const getLinePosition = ({ firstLine }: CommandSource, line: number): TextPosition => ({
+  line: firstLine + line,
+  column: 1,
+});
+
+/** Splits a block's text into commands and their output. SQL becomes one shell command that calls the SQL client. */
+function splitIntoPassages(
+  source: CommandSource,
+  isSqlBlock: boolean,
+  context: ParseContext,
+): readonly TranscriptPassage[] {
+  if (isSqlBlock) return toSqlPassages(source.text, source.save !== null, context);
+  const passages = splitTranscript(source.text, isTranscriptLanguage(source.language), context, (line, why) =>
+    context.problems.warn(getLinePosition(source, line), ...why),
+  );
+  return source.on === 'quorate' ? passages.flatMap(splitIntoSingleCommands) : passages;
+}
+
+/** Lists the errors of the block as a whole and of each command, with their positions in the file. */
+function listErrors(
+  source: CommandSource,
+  commands: readonly TranscriptPassage[],
+  isSqlBlock: boolean,
+  context: ParseContext,
+): readonly { readonly position: TextPosition; readonly why: ProblemText }[] {
+  const blockError = validateBlock(source, commands, isSqlBlock, context);
+  const commandErrors = commands.flatMap((command) =>
+    validatePassage(command, source, context).map(({ line, problem }) => ({
+      // SQL is wrapped in a call of its client, so the command's lines are not those of the file.
+      position: isSqlBlock ? source.at : getLinePosition(source, command.line + line),
+      why: problem,
+    })),
+  );
+  return [...(blockError === null ? [] : [{ position: source.at, why: blockError }]), ...commandErrors];
+}
+
+/**
+ * Gives one of the block's `commands` its options, node and line. The fence's options `save` (store the output in a
+ * variable) and `fails` (expect an error) apply only to the last command. `volatile` (a restart of the node undoes the
+ * effect) applies to all.
+ */
+function describeCommand(
+  passage: TranscriptPassage,
+  commands: readonly TranscriptPassage[],
+  source: CommandSource,
+  { nodes }: ParseContext,
+): Omit<CommandBlock, 'type' | 'id' | 'action'> {
+  const { on, at, firstLine, usesDefaultNode } = source;
+  const isLast = passage === commands.at(-1);
+  // If the fence names no node, the host name in a prompt takes precedence over the default node.
+  const usesPromptHost = usesDefaultNode && nodes.includes(passage.host ?? '');
+  const node = usesPromptHost ? (passage.host ?? on) : on;
+  return {
+    save: isLast ? source.save : null,
+    fails: isLast && source.fails,
+    volatile: source.volatile,
+    node: on === 'quorate' ? null : node,
+    text: passage.text,
     // The first command is located at the fence.
-    const line = passage === commands[0] ? at.line : firstLine + passage.line;
-    // If the fence names no node, the host name in a prompt takes precedence over the default node.
-    const usesPromptHost = usesDefaultNode && context.nodes.includes(passage.host ?? '');
-    const node = usesPromptHost ? (passage.host ?? on) : on;
-    const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
-    const isValid = errors.length === 0;
-    return buildCommandBlock(
-      { ...options, node: isQuorateCommand ? null : node, text: passage.text, line },
-      isValid,
-      context,
-    );
-  });
+    line: passage === commands[0] ? at.line : firstLine + passage.line,
+  };
 }
 
 /**
@@ -148,7 +188,10 @@ function validateBlock(
   return null;
 }
 
-/** Returns the errors of one command, with lines relative to its passage. */
+/**
+ * Returns the errors of one command, with lines relative to its passage. It finds text that a shell would misread in a
+ * node's terminal, and a prompt that names another node than the fence does.
+ */
 function validatePassage(
   { text, host }: TranscriptPassage,
   { on, usesDefaultNode }: CommandSource,

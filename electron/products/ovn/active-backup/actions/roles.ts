@@ -85,10 +85,12 @@ function checkSource({ settings }: Pick<ActionRequest, 'settings'>): void {
 }
 
 /**
- * Plans `demote` or `repoint`, which both give a node's servers a new source to replicate from. The steps are:
- * 1. For each of the node's servers that may have the only copy of a write, compare its rows with those of the source.
- * 2. For a demotion: stop northd if it has to move, make the servers read-only, and save the rows that the source
- *    lacks.
+ * Plans `demote` or `repoint`, which both give a node's servers a new source to replicate from. A server that follows a
+ * source loses its own rows, so each action protects them first. The steps are:
+ * 1. For `repoint`: if a backup may have the only copy of a write, refuse unless the source has its rows or the user
+ *    forces the change.
+ * 2. For `demote`: stop northd if it has to move, make the servers read-only, and save the rows that the source lacks
+ *    to a file.
  * 3. Let the servers follow the source, start northd if it moves, and wait until the servers replicate.
  * @param isDemotion whether the node's active servers get the new source, rather than its backups
  */
@@ -97,56 +99,28 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
   const source = getNodeWithAddresses(request, resolveSourceNode(request, 'source', node));
   const selectedDatabases = getSelectedDatabases(request);
   const view = requireRespondingServers(request, node, selectedDatabases);
-  const isActiveOnNode = (database: OvnDatabase) =>
-    findReplica(findOvnDatabaseView(view, database), node)?.leads === true;
-  const changedDatabases = selectedDatabases.filter((database) =>
-    isDemotion ? isActiveOnNode(database) : !isActiveOnNode(database),
-  );
-  if (changedDatabases.length === 0) {
-    const titles = formatList(selectedDatabases.map(({ short }) => short));
-    throw new LabError('input/invalid', `${node} is not ${isDemotion ? 'active' : 'a backup'} for ${titles}.`, {
-      field: 'node',
-      fix: isDemotion ? 'Change its source instead.' : 'Demote it instead.',
-    });
-  }
-  for (const database of changedDatabases)
-    refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source.node);
-  if (isDemotion) assertOtherActiveServer(view, node, changedDatabases, source.node);
-  // In a demotion, or without an active server, the node may have the only copy of some rows. The source must then
-  // respond, and must not replicate from this node.
-  if (isDemotion || changedDatabases.some((database) => listActiveNodes(view, database).length === 0)) {
-    requireRespondingServers(request, source.node, changedDatabases);
-    assertNoReplicationCycle(view, node, changedDatabases, source.node);
-  }
+  const changedDatabases = selectChangedDatabases(view, node, selectedDatabases, isDemotion);
+  assertUsableSource(request, view, changedDatabases, source.node, isDemotion);
   const sourcesByDatabase = {
     ...getCurrentSources(request, view, node),
     ...Object.fromEntries(changedDatabases.map(({ id }) => [id, source])),
   };
-  // The active node of each database after the change. Null if a database would have none, or several. northd must run
-  // on the node of the active Northbound.
+  // northd must run on the node of the active Northbound, and connects to both active servers. The prediction counts
+  // the source as active for the changed databases. It is null if another database has no active node, or several.
   const activeNodesAfterChange = predictActiveNodes(request, view, changedDatabases, source);
+  // If the node's Northbound is demoted, northd moves to the source.
   const givesUpNorthd = isDemotion && changedDatabases.some(({ id }) => id === 'nb');
   const northdMove =
     givesUpNorthd && activeNodesAfterChange !== null
       ? planNorthdMove(view, activeNodesAfterChange.nb, activeNodesAfterChange.sb)
       : null;
-  const runsNorthdAfterChange =
-    !givesUpNorthd && activeNodesAfterChange !== null && activeNodesAfterChange.nb.node === node;
+  // If the node keeps the active Northbound, the options saved for its next start must include northd's targets.
+  const keepsNorthd = !givesUpNorthd && activeNodesAfterChange?.nb.node === node;
+  const savedNorthdTargets = keepsNorthd ? activeNodesAfterChange : null;
   const servers = changedDatabases.map((database) => ({ node, database }));
-  const consentSettings = { source: source.node, database: String(request.settings['database']) };
-  const serversToCompare = servers.filter(({ database }) => mayHaveOnlyCopy(view, database, node));
+  const backupsToCompare = servers.filter(({ database }) => mayBackupHaveOnlyCopy(view, database, node));
   return [
-    ...(serversToCompare.length === 0
-      ? []
-      : [
-          compareRowsStep(
-            'compare',
-            view,
-            serversToCompare,
-            source.node,
-            getActionConsent('repoint', request, consentSettings),
-          ),
-        ]),
+    ...planRowComparison(request, view, backupsToCompare, source.node),
     ...stopNorthdStep(northdMove?.nodesToStop ?? []),
     ...(isDemotion ? [holdWritesStep(servers), saveRowsStep(servers, source.node)] : []),
     commandsStep(
@@ -155,7 +129,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
       [
         [
           ...changedDatabases.flatMap((database) => buildFollowCommands(view, node, database, source)),
-          buildSaveRolesCommand(node, sourcesByDatabase, runsNorthdAfterChange ? activeNodesAfterChange : null),
+          buildSaveRolesCommand(node, sourcesByDatabase, savedNorthdTargets),
         ],
       ],
       // Once this step has had its effect, earlier steps are not undone. A cancellation only takes effect in the final
@@ -182,10 +156,68 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
 }
 
 /**
- * Whether a node's server may have the only copy of a write: the database has no active server, or this server is held
- * read-only.
+ * Returns those of the selected databases for which the node is active (in a demotion) or a backup (otherwise).
+ * @throws LabError 'input/invalid' with field `node` if there are none
  */
-function mayHaveOnlyCopy(view: LabView, database: OvnDatabase, node: string): boolean {
+function selectChangedDatabases(
+  view: LabView,
+  node: string,
+  selectedDatabases: readonly OvnDatabase[],
+  isDemotion: boolean,
+): readonly OvnDatabase[] {
+  const isActiveOnNode = (database: OvnDatabase) =>
+    findReplica(findOvnDatabaseView(view, database), node)?.leads === true;
+  const changedDatabases = selectedDatabases.filter((database) =>
+    isDemotion ? isActiveOnNode(database) : !isActiveOnNode(database),
+  );
+  if (changedDatabases.length > 0) return changedDatabases;
+  const titles = formatList(selectedDatabases.map(({ short }) => short));
+  throw new LabError('input/invalid', `${node} is not ${isDemotion ? 'active' : 'a backup'} for ${titles}.`, {
+    field: 'node',
+    fix: isDemotion ? 'Change its source instead.' : 'Demote it instead.',
+  });
+}
+
+/** Refuses a source that the node cannot reach, or with which all rows could be lost. @throws LabError */
+function assertUsableSource(
+  request: NodeActionRequest,
+  view: LabView,
+  changedDatabases: readonly OvnDatabase[],
+  source: string,
+  isDemotion: boolean,
+): void {
+  const { node } = request;
+  for (const database of changedDatabases)
+    refuseCutSource(view.name, findOvnDatabaseView(view, database), node, source);
+  if (isDemotion) assertOtherActiveServer(view, node, changedDatabases, source);
+  // An ordinary backup can get its rows from the active server again. In a demotion, or without an active server, it
+  // depends on the source. That must then respond, and must not replicate from this node.
+  if (isDemotion || changedDatabases.some((database) => listActiveNodes(view, database).length === 0)) {
+    requireRespondingServers(request, source, changedDatabases);
+    assertNoReplicationCycle(view, node, changedDatabases, source);
+  }
+}
+
+/**
+ * Plans the guard, which refuses if the source lacks rows of these backups. Its refusal suggests the same `repoint`
+ * command with `force`. A demotion changes no backups, and so has no guard.
+ */
+function planRowComparison(
+  request: NodeActionRequest,
+  view: LabView,
+  backups: readonly { readonly node: string; readonly database: OvnDatabase }[],
+  source: string,
+): readonly Step[] {
+  if (backups.length === 0) return [];
+  const consent = getActionConsent('repoint', request, { source, database: String(request.settings['database']) });
+  return [compareRowsStep('compare', view, backups, source, consent)];
+}
+
+/**
+ * Whether a backup may have the only copy of a write. Normally the active server has all its rows. That is not so if
+ * there is no active server, or if this one is held: it was active until an action made it read-only.
+ */
+function mayBackupHaveOnlyCopy(view: LabView, database: OvnDatabase, node: string): boolean {
   return (
     listActiveNodes(view, database).length === 0 ||
     isHeldReadOnly(findReplica(findOvnDatabaseView(view, database), node))

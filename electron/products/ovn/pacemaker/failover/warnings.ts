@@ -23,9 +23,14 @@ export interface WarningWithCommands {
 }
 
 /**
- * Returns the warnings about failovers that Pacemaker does not perform, or would not perform if a node failed. There
- * are four kinds: the simulation of failovers has failed; Pacemaker is stuck now; a backup could not take over; and the
- * loss of a node would not be survived.
+ * Returns the warnings about failovers that Pacemaker does not perform, or would not perform if a node failed. They
+ * come from the forecast, a simulation of node failures. An *obstacle* is the reason why clients could not write in a
+ * simulated state. Its `repairs` are the changes that would remove it, or null if its cause is unknown.
+ *
+ * The first of these cases that applies decides:
+ * 1. The simulation has failed: one warning.
+ * 2. Pacemaker is stuck now, i.e. it will not restore writes: one warning.
+ * 3. Otherwise one warning for each node whose loss would not be survived, and each backup that could not take over.
  * @param databaseId the database that the warnings about backups belong to
  * @param otherWarnings warnings that are shown anyway. A repair that one of them advises is not repeated
  */
@@ -50,50 +55,55 @@ export function listPacemakerFailoverWarnings(
     ];
   }
   if (forecast === null) return [];
-  /**
-   * Returns the warning with its advice. Returns nothing if a shown warning already advises all its commands, or if the
-   * cause is unknown and the problem is new.
-   */
-  const buildWarningUnlessSuppressed = (
-    warning: Warning,
-    obstacle: FailoverObstacle,
-    shownWarnings: readonly WarningWithCommands[],
-  ): readonly WarningWithCommands[] => {
-    const commands = obstacle.repairs?.map(({ command }) => command);
-    const isAdvised = (command: string) => shownWarnings.some((other) => other.commands.includes(command));
-    const isCauseKnown = commands !== undefined;
-    const isSuppressed = isCauseKnown
-      ? commands.every(isAdvised)
-      : !hasPersisted(warning.message, unknownCauseDebounceMs);
-    if (isSuppressed) return [];
-    return [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands: commands ?? [] }];
-  };
   const { currentObstacle, blockedBackups, losses } = forecast;
   if (currentObstacle !== null) {
     const causesSuffix = currentObstacle.repairs === null ? '' : `: ${formatRepairCauses(currentObstacle.repairs)}`;
     const message = `Unless something is changed, Pacemaker will ${currentObstacle.predictedAction}${causesSuffix}.`;
-    return buildWarningUnlessSuppressed({ code: 'failover/stuck', message }, currentObstacle, otherWarnings).map(
-      ({ warning }) => warning,
+    const stuckWarnings = adviseOrSuppress(
+      { code: 'failover/stuck', message },
+      currentObstacle,
+      otherWarnings,
+      hasPersisted,
     );
+    return stuckWarnings.map(({ warning }) => warning);
   }
-  const backupWarnings = blockedBackups
-    .filter(({ obstacle }) => deservesNodeWarning(forecast, obstacle))
-    .flatMap(({ node, obstacle }) =>
-      buildWarningUnlessSuppressed(
-        { code: 'replica/blocked', message: `${describeBlockedTakeover(node, obstacle)}.`, node, database: databaseId },
-        obstacle,
-        otherWarnings,
-      ),
+  const backupWarnings = blockedBackups.flatMap(({ node, obstacle }) => {
+    // A backup gets no warning if its server only has to start, or if its obstacle is one of the whole cluster.
+    if (!deservesNodeWarning(forecast, obstacle)) return [];
+    const message = `${describeBlockedTakeover(node, obstacle)}.`;
+    return adviseOrSuppress(
+      { code: 'replica/blocked', message, node, database: databaseId },
+      obstacle,
+      otherWarnings,
+      hasPersisted,
     );
+  });
+  const shownWarnings = [...otherWarnings, ...backupWarnings];
   const nodeLossWarnings = losses.flatMap(({ lostNodes, obstacle }) => {
     const [node] = lostNodes;
     const isSingleNodeLoss = node !== undefined && lostNodes.length === 1;
     if (!isSingleNodeLoss || obstacle === undefined) return [];
     const message = `If ${node} fails, ${describeFailoverObstacle(obstacle)}.`;
-    return buildWarningUnlessSuppressed({ code: 'failover/blocked', message, node }, obstacle, [
-      ...otherWarnings,
-      ...backupWarnings,
-    ]);
+    return adviseOrSuppress({ code: 'failover/blocked', message, node }, obstacle, shownWarnings, hasPersisted);
   });
   return [...nodeLossWarnings, ...backupWarnings].map(({ warning }) => warning);
+}
+
+/**
+ * Returns the warning with advice on how to remove its obstacle. Returns nothing if the shown warnings already advise
+ * all its commands, or if the cause is unknown and the problem is new.
+ */
+function adviseOrSuppress(
+  warning: Warning,
+  obstacle: FailoverObstacle,
+  shownWarnings: readonly WarningWithCommands[],
+  hasPersisted: HasPersisted,
+): readonly WarningWithCommands[] {
+  const commands = obstacle.repairs?.map(({ command }) => command) ?? [];
+  const isAdvised = (command: string) => shownWarnings.some((other) => other.commands.includes(command));
+  const isCauseKnown = obstacle.repairs !== null;
+  const isSuppressed = isCauseKnown
+    ? commands.every(isAdvised)
+    : !hasPersisted(warning.message, unknownCauseDebounceMs);
+  return isSuppressed ? [] : [{ warning: { ...warning, ...adviseObstacleRemoval(obstacle) }, commands }];
 }

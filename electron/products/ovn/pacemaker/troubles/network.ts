@@ -10,7 +10,9 @@ import {
 import { appctlScript, debianOvnFolders } from '../../troubles/layout.ts';
 import { nodeLosses } from '../../../../core/recipes/troubles/common.ts';
 
+/** The start of an `ovs-appctl` command for the Northbound's server, to be followed by e.g. `/list-remotes`. */
 const serverCommandPrefix = `${appctlScript(debianOvnFolders)} ovsdb-server`;
+/** The settings of a lab whose clients connect through the load balancer. */
 const haproxySettings = { address: 'haproxy' };
 
 /**
@@ -27,6 +29,12 @@ function directReplicationScript(databaseId: 'nb' | 'sb', port: number): string 
  * Troubles with network faults between the servers, and between clients and the promoted server. Nodes are named by
  * role: `leader` is the promoted node, `follower` and `other` are the two backups (together `followers`), and `entry`
  * is the load balancer.
+ *
+ * In each trouble, `stage` causes the fault. There are two ways to say what Quorate must then show:
+ * - `marginTrouble` gives the `margin`, i.e. which nodes the lab can still lose, and the expected `warning`, if any.
+ * - `exactTrouble` gives the `headline`, and expects only the warning about the cut link. Its `sequel` then tests that
+ *   the headline is true: clients on the nodes in `writeOn` must be able to write and those in `failOn` must not, or a
+ *   node is killed to see whether writing `survives`.
  */
 export const pacemakerNetworkTroubles: readonly Trouble[] = [
   marginTrouble({
@@ -38,7 +46,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
         run: `${serverCommandPrefix}/list-remotes | grep -v ^punix | xargs -n 1 ${serverCommandPrefix}/remove-remote`,
       },
     ],
-    // The outage must last: Pacemaker must not end it by a failover either.
+    // The outage must last for `stableMs`: Pacemaker must not end it by a failover either.
     margin: { ...expectsOutage, stableMs: 30_000 },
     warning: 'client/unreachable',
   }),
@@ -47,9 +55,9 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
     title: 'The promoted node is isolated',
     stage: [cutLinks('leader', 'followers')],
     headline: 'Cannot lose another node',
-    // The steps in `sequel` test whether the headline is true.
     sequel: [
       { writeOn: ['followers'], failOn: ['leader'] },
+      // Quorate must refuse Pacemaker's action `standby` on the isolated node, with this text in its message.
       { on: 'leader', do: 'standby', refused: 'keep it from a quorum' },
     ],
   }),
@@ -74,6 +82,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
     stage: [{ on: 'leader', act: 'kill' }],
     margin: dependsOnNodes('followers'),
   }),
+  // One trouble each for a killed, a paused and a disconnected load balancer.
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
       name: `balancer-${state}`,
@@ -92,6 +101,7 @@ export const pacemakerNetworkTroubles: readonly Trouble[] = [
       { on: 'followers', run: `${directReplicationScript('nb', 6641)}\n${directReplicationScript('sb', 6642)}` },
       // Whether a backup listens depends on the order in which the servers were started.
       { on: 'followers', run: `${serverCommandPrefix}/add-remote ptcp:6641` },
+      // Remove the check that tells the promoted server from a backup. `sv 2` sends SIGUSR2, which reloads HAProxy.
       { on: 'entry', run: "sed -i '/tcp-check/d' /etc/haproxy/haproxy.cfg && sv 2 haproxy" },
     ],
     margin: expectsOutage,
