@@ -37,11 +37,11 @@ const minSynonymPrefixLength = 3;
 const referenceLimits = { maxEntries: 8, minQueryLetters: 3 } as const;
 
 /**
- * Searches the command palette: returns the entries that match all words of the query in any order, best first. An
- * entry's score is the sum of each word's best match, plus the bonuses and costs above. Two rules override the score:
+ * Searches the command palette: returns the entries that match all words of the query in any order, highest score first
+ * (see `scoreEntry`). Two rules override the score:
  * - While a lab is open, entries of other labs and entries that only open something to read follow the rest.
- * - Reference entries follow all others, except that they precede entries that only match as an abbreviation. So "RTO"
- *   finds the glossary before "Restore to a snapshot".
+ * - Reference entries, such as the manual's headings, follow the commands, except for commands that only match as an
+ *   abbreviation. So "RTO" finds the glossary before "Restore to a snapshot".
  */
 export function searchPaletteActions(
   actions: readonly PaletteAction[],
@@ -51,29 +51,45 @@ export function searchPaletteActions(
   const queryWords = query.toLowerCase().split(/\s+/).filter(Boolean);
   const isDemoted = (action: PaletteAction) =>
     isOfOtherLab(action, openLab) || (openLab !== null && action.isReadOnly === true);
+  const includesReferences = queryWords.join('').length >= referenceLimits.minQueryLetters;
   const ranked = actions
-    .filter(({ isReference }) => isReference !== true || queryWords.join('').length >= referenceLimits.minQueryLetters)
-    .flatMap((action) => {
-      const matches = queryWords.map((word) => findBestMatch(word, action));
-      if (!matches.every((match) => match !== null)) return [];
-      const isAbbreviation = matches.some((match) => match.score < fuzzyScores.insideWord);
-      if (action.isReference === true && isAbbreviation) return [];
-      const scoreOutsideOpenLab = action.isReadOnly === true ? -readOnlyCost : 0;
-      const baseScore = action.lab === openLab ? openLabBonus : scoreOutsideOpenLab;
-      // Favour a title that begins with the first search word: "kill leader" means the entry that kills, even if
-      // another title has both words.
-      const startsWithFirstWord = matches[0]?.matchedIndices[0] === 0;
-      const leadingWordBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
-      const score = matches.reduce((sum, match) => sum + match.score, baseScore + leadingWordBonus);
-      return [
-        { action, score, isAbbreviation, matchedIndices: matches.flatMap(({ matchedIndices }) => matchedIndices) },
-      ];
-    })
+    .filter(({ isReference }) => isReference !== true || includesReferences)
+    .flatMap((action) => scoreEntry(action, queryWords, openLab) ?? [])
     .toSorted((a, b) => Number(isDemoted(a.action)) - Number(isDemoted(b.action)) || b.score - a.score);
   const commands = ranked.filter(({ action }) => action.isReference !== true);
   const references = ranked.filter(({ action }) => action.isReference === true).slice(0, referenceLimits.maxEntries);
   const referencePosition = commands.findLastIndex(({ isAbbreviation }) => !isAbbreviation) + 1;
   return commands.toSpliced(referencePosition, 0, ...references);
+}
+
+interface ScoredMatch extends PaletteMatch {
+  readonly score: number;
+  /** Whether a search word only matches as an abbreviation, such as `dstry` for "Destroy". */
+  readonly isAbbreviation: boolean;
+}
+
+/**
+ * Scores an entry: the sum of each search word's best match, plus the entry's own bonuses and costs. Returns null if a
+ * word does not match, or if a reference entry only matches as an abbreviation.
+ */
+function scoreEntry(action: PaletteAction, queryWords: readonly string[], openLab: string | null): ScoredMatch | null {
+  const matches = queryWords.map((word) => findBestMatch(word, action));
+  if (!matches.every((match) => match !== null)) return null;
+  // The scores of a match descend from a whole word, through its start and its inside, to an abbreviation.
+  const isAbbreviation = matches.some((match) => match.score < fuzzyScores.insideWord);
+  if (action.isReference === true && isAbbreviation) return null;
+  // A title that begins with the first search word gets back the `synonymCost` that each further word may have lost. So
+  // "kill leader" finds the entry that kills, even if "leader" is only its keyword and another title has both words.
+  const startsWithFirstWord = matches[0]?.matchedIndices[0] === 0;
+  const leadingWordBonus = startsWithFirstWord ? (matches.length - 1) * synonymCost : 0;
+  const score = matches.reduce((sum, match) => sum + match.score, getBaseScore(action, openLab) + leadingWordBonus);
+  return { action, score, isAbbreviation, matchedIndices: matches.flatMap(({ matchedIndices }) => matchedIndices) };
+}
+
+/** Returns the part of an entry's score that does not depend on the query. */
+function getBaseScore(action: PaletteAction, openLab: string | null): number {
+  if (action.lab === openLab) return openLabBonus;
+  return action.isReadOnly === true ? -readOnlyCost : 0;
 }
 
 /**
@@ -93,23 +109,13 @@ const isOfOtherLab = (action: PaletteAction, openLab: string | null): boolean =>
  * start, which scores more than a match inside it.
  */
 function findBestMatch(word: string, { title, group, keywords = '' }: PaletteAction): FuzzyMatch | null {
-  // The words that the search word is a synonym of, each with the score that it earns if the entry has it.
-  const synonymScores = paletteSynonyms.flatMap(([synonyms, meantWords]) => {
-    const isWhole = synonyms.includes(word);
-    const isPrefix = word.length >= minSynonymPrefixLength && synonyms.some((synonym) => synonym.startsWith(word));
-    if (!isWhole && !isPrefix) return [];
-    // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
-    // "terminals".
-    const firstScore = (isWhole ? fuzzyScores.wholeWord : fuzzyScores.wordStart) - synonymCost;
-    return meantWords.map((meantWord, index) => [meantWord, firstScore - index * laterMeaningCost] as const);
-  });
   const titleMatch = findFuzzyMatch(word, title);
   const inGroup = findFuzzyMatch(word, group);
   const startsWordOfGroup = inGroup !== null && inGroup.score >= fuzzyScores.wordStart;
   const groupMatch = startsWordOfGroup ? { score: inGroup.score - groupCost, matchedIndices: [] } : null;
   const isKeyword = findWholeWordMatch(word, keywords) !== null;
   const keywordMatch = isKeyword ? { score: fuzzyScores.wholeWord - synonymCost, matchedIndices: [] } : null;
-  const synonymMatches = synonymScores.map(([meantWord, score]) => {
+  const synonymMatches = listMeantWords(word).map(([meantWord, score]) => {
     const inTitle = findWholeWordMatch(meantWord, title);
     if (inTitle !== null) return { score, matchedIndices: inTitle.matchedIndices };
     return findWholeWordMatch(meantWord, keywords) === null ? null : { score, matchedIndices: [] };
@@ -119,4 +125,20 @@ function findBestMatch(word: string, { title, group, keywords = '' }: PaletteAct
   // Break ties in favour of a title that begins with the word, e.g. "Restore a snapshot" for "restore".
   const startsTitle = best?.matchedIndices[0] === 0;
   return best === undefined ? null : { ...best, score: best.score + (startsTitle ? titleStartBonus : 0) };
+}
+
+/**
+ * Lists the words that a search word is a synonym of, e.g. `shell` for "terminal". Each comes with the score that an
+ * entry earns for having it.
+ */
+function listMeantWords(word: string): readonly (readonly [meantWord: string, score: number])[] {
+  return paletteSynonyms.flatMap(([synonyms, meantWords]) => {
+    const isWhole = synonyms.includes(word);
+    const isPrefix = word.length >= minSynonymPrefixLength && synonyms.some((synonym) => synonym.startsWith(word));
+    if (!isWhole && !isPrefix) return [];
+    // A synonym scores almost like the word itself, so "terminal" finds the shell before an entry that only has
+    // "terminals".
+    const firstScore = (isWhole ? fuzzyScores.wholeWord : fuzzyScores.wordStart) - synonymCost;
+    return meantWords.map((meantWord, index) => [meantWord, firstScore - index * laterMeaningCost] as const);
+  });
 }

@@ -11,9 +11,13 @@ const heavyLossPercent = 50;
 const symptomsOfCutLink: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
 
 /**
- * Annotates each replica with the effect of the known link faults. The effect is computed rather than observed: servers
- * need seconds or minutes to notice a cut, and never notice one on a link that only the next election would use. The
- * function is idempotent.
+ * Annotates each replica with the effect of the known link faults:
+ * - `cutFrom`: the peers to which its link is cut.
+ * - `farFrom`: the voters to which its link is too slow or lossy for an election.
+ * - `reachedBy`: the nodes whose clients can still reach it, if some cannot.
+ *
+ * The effect is computed rather than observed: servers need seconds or minutes to notice a cut, and never notice one on
+ * a link that only the next election would use. The function is idempotent.
  */
 export function withLinkFaultEffects(database: DatabaseView, links: KnownLinks): DatabaseView {
   if (links.faults.length === 0) return database;
@@ -27,21 +31,33 @@ export function withLinkFaultEffects(database: DatabaseView, links: KnownLinks):
       (peer) => !cutPeers.includes(peer) && areTooSlowToElect(database, links, replica, peer),
     );
     const { impaired, ...unimpaired } = replica;
-    // A voter that only seems impaired because it is cut from the leader is healthy: it can vote in the next election.
-    const isImpairedOnlyByCut =
-      hasElections(database) &&
-      database.traits.needsAllLinks !== true &&
-      symptomsOfCutLink.some((cause) => cause === impaired?.cause) &&
-      cutPeers.some(({ answers, leads }) => answers && leads === true);
     const reachingNodes = listReachingNodes(database, links, replica.node);
     return {
-      ...(isImpairedOnlyByCut ? unimpaired : replica),
+      ...(isImpairedOnlyByCut(database, impaired, cutPeers) ? unimpaired : replica),
       ...(cutPeers.length === 0 ? {} : { cutFrom: cutPeers.map(({ node }) => node) }),
       ...(slowPeers.length === 0 ? {} : { farFrom: slowPeers.map(({ node }) => node) }),
       ...(reachingNodes === null ? {} : { reachedBy: reachingNodes }),
     };
   });
   return withOutage({ ...database, replicas });
+}
+
+/**
+ * Whether a voter only seems impaired because it is cut from the leader. It is then healthy, since it can vote in the
+ * next election. That does not hold for a cluster that only forms if each member reaches every other one
+ * (`needsAllLinks`), as with Corosync.
+ */
+function isImpairedOnlyByCut(
+  database: DatabaseView,
+  impaired: Impairment | undefined,
+  cutPeers: readonly Replica[],
+): boolean {
+  return (
+    hasElections(database) &&
+    database.traits.needsAllLinks !== true &&
+    symptomsOfCutLink.some((cause) => cause === impaired?.cause) &&
+    cutPeers.some(({ answers, leads }) => answers && leads === true)
+  );
 }
 
 /**
@@ -54,6 +70,7 @@ function withOutage(database: DatabaseView): DatabaseView {
   if (state !== 'quorum' || leaderReplica === undefined) return database;
   const isLeaderUnreachable = leaderReplica.reachedBy?.length === 0;
   if (!isLeaderUnreachable || database.traits.forwardsWrites === true) return database;
+  // `database` is spread last, so that its own outage wins.
   return { outage: { why: describeClientReach(database, leaderReplica) }, ...database };
 }
 
@@ -69,6 +86,7 @@ export function getClientTraffic({ ports }: DatabaseView, { lab }: KnownLinks): 
   return { port: ports?.clients, network: lab.networks.find(({ role }) => role === ports?.clientNetwork)?.role };
 }
 
+/** Returns the node through which all clients connect (`entry`), if the lab has one. */
 const findLoadBalancer = ({ lab }: KnownLinks) => lab.nodes.find(({ entry }) => entry === true)?.name;
 
 /** Whether the route between two nodes is cut. @param viaNode the node that forwards the connection, if there is one */
@@ -98,7 +116,7 @@ function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica
   const { electionTimer, traits } = database;
   const { roundTripMs, loss } = links.getQuality(a.node, b.node, getPeerTraffic(database, b));
   // If a round trip exceeds a candidate's average election timeout, most responses to its vote requests arrive too
-  // late.
+  // late. That timeout is the timer plus a random time of up to `electionSpread`, which by default equals the timer.
   const averageElectionTimeoutMs =
     electionTimer === null ? Infinity : electionTimer + (traits.electionSpread ?? electionTimer) / 2;
   return loss >= heavyLossPercent || roundTripMs > averageElectionTimeoutMs;

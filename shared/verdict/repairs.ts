@@ -1,4 +1,4 @@
-import { hasElections } from '../model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../model/database.ts';
 import { getQuorum } from './quorum.ts';
 import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
 import { formatRemedyCommand, getRemedyKey, isNodeRemoval, type Remedy } from './remedy.ts';
@@ -23,6 +23,8 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     return [];
   // Finishing an interrupted proof restores its snapshot, which would discard any other repair.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
+  // An incomplete lab, whose run was interrupted or has failed, only needs finishing if its headline shows a problem.
+  const isIncompleteAndUnhealthy = () => lab.state === 'incomplete' && computeVerdict(lab, /* now */ 0).mark !== 'ok';
   const candidates: readonly Remedy[] = [
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Merely starting a node that has never run would not make it join, so finish the deploy.
@@ -32,7 +34,7 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     ...warningRepairs(lab),
     ...serverRepairs(lab, actions),
     ...quorumRecoveryRepairs(lab, actions),
-    ...(lab.state === 'incomplete' && computeVerdict(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
+    ...(isIncompleteAndUnhealthy() ? [{ do: 'finish' } as const] : []),
   ];
   // Two remedies are duplicates if they have the same command line.
   const anyLabName = '';
@@ -73,32 +75,39 @@ function warningRepairs({ warnings }: VerdictInput): readonly Remedy[] {
 }
 
 /**
- * Adds a `caution` to a remedy that would create a second primary. If the remedy safely brings back an old primary,
- * adds the node's new role (`backAs`) instead.
+ * Adds to a remedy what the user should know about it:
+ * - If it safely brings back an old primary: the node's new role (`backAs`).
+ * - If it would create a second primary, by a promotion or by bringing an old one back: a `caution`.
  */
 function annotateRemedy(lab: VerdictInput, remedy: Remedy, actions: Actions): Remedy {
   if (remedy.do === 'action' && remedy.node !== undefined) {
-    const { action, node, settings = {} } = remedy;
-    const rejoinRemedy = findRejoinRemedy(lab, node, actions);
-    if (rejoinRemedy?.action === action) return { ...rejoinRemedy, ...remedy };
-    const promotion = actions.find(({ id }) => id === action)?.promotes;
-    const nodesBeyondPartition = lab.databases.flatMap(
-      ({ replicas }) => replicas.find((replica) => replica.node === node)?.cutFrom ?? [],
-    );
-    if (promotion !== undefined) {
-      const splitCaution = forecastPromotion(lab.databases, {
-        node,
-        promotes: promotion,
-        settings,
-        nodesBeyondPartition,
-      })?.splitBrainWarning;
-      if (splitCaution != null) return { ...remedy, caution: splitCaution };
-    }
+    const rejoinRemedy = findRejoinRemedy(lab, remedy.node, actions);
+    // Both are then the same action on the same node, so `rejoinRemedy` only contributes `backAs`.
+    if (rejoinRemedy?.action === remedy.action) return { ...rejoinRemedy, ...remedy };
+    const promotionCaution = findPromotionCaution(lab, remedy, remedy.node, actions);
+    if (promotionCaution !== null) return { ...remedy, caution: promotionCaution };
   }
   const caution = findRemedySecondPrimaryRisk(lab, remedy, actions)?.caution;
   if (caution === undefined) return remedy;
   // Only actions and remedies for nodes can have a caution.
   return remedy.do === 'action' || 'nodes' in remedy ? { ...remedy, caution } : remedy;
+}
+
+/** Returns the caution for an action that promotes a node and thereby causes a split brain, or null. */
+function findPromotionCaution(
+  lab: VerdictInput,
+  { action, settings = {} }: Extract<Remedy, { do: 'action' }>,
+  node: string,
+  actions: Actions,
+): string | null {
+  const promotes = actions.find(({ id }) => id === action)?.promotes;
+  if (promotes === undefined) return null;
+  const nodesBeyondPartition = lab.databases.flatMap(
+    ({ replicas }) => replicas.find((replica) => replica.node === node)?.cutFrom ?? [],
+  );
+  return (
+    forecastPromotion(lab.databases, { node, promotes, settings, nodesBeyondPartition })?.splitBrainWarning ?? null
+  );
 }
 
 /**
@@ -158,13 +167,11 @@ function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): r
 }
 
 /**
- * Returns the remedies that start servers that are down on running members. A database is skipped if its failover
- * manager starts the servers. It is also skipped if it has no elections and no primary, because its warning then names
- * the server to start.
+ * Returns the remedies that start servers that are down on running members. A database is skipped if it has a failover
+ * manager, which starts the servers itself. It is also skipped if it has no elections and no primary, because its
+ * warning then names the server to start.
  */
 function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Actions): readonly Remedy[] {
-  const findActionThatRepairs = (subject: ActionInfo['repairs']) =>
-    actions.find(({ repairs }) => repairs === subject)?.id;
   const usableNodes = nodes.filter((node) => node.state === 'running' && node.cut !== true && isMember(node));
   return databases
     .filter((database) => {
@@ -172,25 +179,49 @@ function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Ac
       return !hasFailoverManager && (hasElections(database) || getQuorum(database).leader !== null);
     })
     .flatMap((database) =>
-      database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
-        // `unknown` means that the node runs but its server does not respond. With cut links, that need not be a hang:
-        // a voter can be unresponsive until it reaches the others again.
-        const isHung = kind === 'unknown' && cutFrom === undefined;
-        const isDown = kind === 'stopped' || isHung;
-        if (!isDown || answers || asking === true || impaired !== undefined) return [];
-        if (!usableNodes.some(({ name }) => name === node)) return [];
-        // A warning only appears once the server's state persists. Offer nothing before that.
-        const serverWarnings = warnings?.filter(
-          (warning) => warning.node === node && (warning.database ?? database.id) === database.id,
-        );
-        if (serverWarnings?.length === 0) return [];
-        // Starting does not help a server whose status cannot be read, or that keeps crashing.
-        if (serverWarnings?.some(({ code }) => code.startsWith('status/') || code === 'replica/crashing')) return [];
-        const oldPrimaryAction = leads === true ? findActionThatRepairs('old primary') : undefined;
-        const action = oldPrimaryAction ?? findActionThatRepairs('server');
-        // In a database without elections, the start action leaves a hung server as it is, so restart the node.
-        const needsRestart = action === undefined || (isHung && !hasElections(database));
-        return [needsRestart ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
-      }),
+      database.replicas
+        .filter((replica) => isServerDown(replica) && usableNodes.some(({ name }) => name === replica.node))
+        .filter(({ node }) => doWarningsAllowStart(warnings, database, node))
+        .map((replica) => chooseStartRemedy(database, replica, actions)),
     );
+}
+
+/**
+ * Whether a server hangs: its node runs, but it does not respond (`unknown`). With cut links, that need not be a hang,
+ * since a voter can be unresponsive until it reaches the others again.
+ */
+const isHung = ({ kind, cutFrom }: Replica): boolean => kind === 'unknown' && cutFrom === undefined;
+
+/** Whether a server is stopped or hangs. Not during its first poll, or if an impairment already names the cause. */
+function isServerDown(replica: Replica): boolean {
+  const { kind, answers, asking, impaired } = replica;
+  return (kind === 'stopped' || isHung(replica)) && !answers && asking !== true && impaired === undefined;
+}
+
+/**
+ * Whether the warnings speak for starting a server. It must have one, which only appears once its state persists. But
+ * starting does not help if its status cannot be read, or it keeps crashing. A lab without a list of warnings passes.
+ */
+function doWarningsAllowStart(warnings: VerdictInput['warnings'], database: DatabaseView, node: string): boolean {
+  if (warnings === undefined) return true;
+  const serverWarnings = warnings.filter(
+    (warning) => warning.node === node && (warning.database ?? database.id) === database.id,
+  );
+  const isStartFutile = serverWarnings.some(({ code }) => code.startsWith('status/') || code === 'replica/crashing');
+  return serverWarnings.length > 0 && !isStartFutile;
+}
+
+/**
+ * Chooses how to start a server: with the recipe's action for an old primary if it was one, else with its action for a
+ * server. Without such an action, the node is restarted.
+ */
+function chooseStartRemedy(database: DatabaseView, replica: Replica, actions: Actions): Remedy {
+  const { node, leads } = replica;
+  const findActionThatRepairs = (subject: ActionInfo['repairs']) =>
+    actions.find(({ repairs }) => repairs === subject)?.id;
+  const oldPrimaryAction = leads === true ? findActionThatRepairs('old primary') : undefined;
+  const action = oldPrimaryAction ?? findActionThatRepairs('server');
+  // In a database without elections, the start action leaves a hung server as it is, so restart the node.
+  const needsRestart = action === undefined || (isHung(replica) && !hasElections(database));
+  return needsRestart ? { do: 'restart', nodes: [node] } : { do: 'action', action, node };
 }

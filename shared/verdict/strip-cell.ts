@@ -9,14 +9,27 @@ import type { Quorum } from '../model/quorum.ts';
 /** The background colour that signals severity: `warn` is amber, and `danger` is red. */
 export type SeverityColour = 'none' | 'warn' | 'danger';
 
-/** The summary of one database in the strip, the bar with a lab's headline. */
+/**
+ * The summary of one database in the strip, the bar with a lab's headline.
+ *
+ * A database *with votes* (`quorum.votes`) elects its leader by a majority. One without has a primary and standbys. Its
+ * `quorum.state` is one of:
+ * - `quorum`: it has a leader with a majority or, without votes, exactly one primary.
+ * - `no-leader`: it has a majority but no leader or, without votes, no primary.
+ * - `lost`: too few voters respond for a majority. Only with votes.
+ * - `split`: it has several primaries. Only without votes.
+ * - `unknown`: no voter responds, or not all have been polled yet.
+ */
 export interface StripCell {
   readonly id: string;
   readonly short: string;
   readonly title: string;
   readonly traits: ReplicationTraits;
   readonly quorum: Quorum;
-  /** What happens when this database has no quorum. Missing if writes then simply stop. */
+  /**
+   * Set if clients can still write when this database has no quorum, because its failover manager keeps the servers
+   * running. Missing if writes then stop.
+   */
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
   /** E.g. `3 of 3 voting · can lose 1`, or without votes `1 active, 2 backups · promotion by hand`. */
   readonly statusText: string;
@@ -80,16 +93,16 @@ function getCellSeverity(database: DatabaseView, quorum: Quorum): SeverityColour
   // Some servers have not responded to their initial poll yet, so it is too early to judge.
   if (quorum.asking) return 'none';
   if (quorum.state === 'no-leader') return 'danger';
-  if (quorum.state !== 'quorum') return 'none';
+  if (quorum.state === 'unknown') return 'none';
   if (quorum.votes) return quorum.canLose === 0 && quorum.voters > 1 ? 'warn' : 'none';
-  // The database has no votes, so a standby must be able to take over from the primary.
+  // Without votes, a standby must be able to take over. `promotedBy` names the failover manager, if there is one.
   const isPromotedByHand = database.promotedBy === undefined;
   const hasSuccessor = isPromotedByHand ? listFailoverReadyNodes(database).length > 0 : quorum.canLose > 0;
   const lacksSuccessor = quorum.members.length > 1 && !hasSuccessor;
   return lacksSuccessor || hasStaleStandby(database) ? 'warn' : 'none';
 }
 
-/** Whether clients cannot write because too few voters respond. */
+/** Whether clients cannot write because too few voters respond, and no failover manager keeps the servers running. */
 export function stopsWrites({ withoutQuorum }: Partial<Pick<StripCell, 'withoutQuorum'>>, { state }: Quorum): boolean {
   return state === 'lost' && withoutQuorum === undefined;
 }
@@ -108,11 +121,11 @@ export function describeDatabaseStatus(database: DatabaseView): string {
  * `unknown · no response`.
  */
 export function describeQuorum(quorum: Quorum): string {
-  const { state, voters: voterCount, answering: respondingCount, needed: majority, canLose, asking } = quorum;
+  const { state, voters, answering, needed, canLose, asking } = quorum;
   if (state === 'unknown' && asking) return 'unknown · checking';
-  if (state === 'unknown') return `unknown · ${respondingCount === 0 ? 'no response' : 'still checking'}`;
-  if (state === 'lost') return `${respondingCount} of ${voterCount} voting · needs ${majority - respondingCount} more`;
-  return `${respondingCount} of ${voterCount} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
+  if (state === 'unknown') return `unknown · ${answering === 0 ? 'no response' : 'still checking'}`;
+  if (state === 'lost') return `${answering} of ${voters} voting · needs ${needed - answering} more`;
+  return `${answering} of ${voters} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
 }
 
 function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): string {
@@ -134,7 +147,7 @@ export function formatElapsed(ms: number): string {
 
 /**
  * Returns what a database is waiting for, e.g. `the upgrade of node-3`, if it would have a majority otherwise. Null if
- * it is not waiting, or lacks servers anyway.
+ * it is not waiting, or lacks servers anyway. A server that only waits is impaired, with the reason in `waitsFor`.
  */
 export function findQuorumWaitReason(database: DatabaseView): string | null {
   const reason = database.replicas.find(({ impaired }) => impaired?.waitsFor !== undefined)?.impaired?.waitsFor;

@@ -109,8 +109,8 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
 
 /**
  * Lists the snapshots of one lab or all labs, by grouping their labelled volumes and images.
- * @param options `measure` adds the copied volumes to the size of each node, which is slow. `skipsSavedNodes` leaves
- *   out the saved nodes
+ * @param options `measuresVolumes` adds the copied volumes to the size of each node, which is slow. `skipsSavedNodes`
+ *   lists no images, so that `savedNodes` is empty
  */
 export async function listSnapshots(
   api: DockerApi,
@@ -120,43 +120,54 @@ export async function listSnapshots(
     skipsSavedNodes = false,
   }: { readonly measuresVolumes?: boolean; readonly skipsSavedNodes?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
-  const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, /* withImages */ !skipsSavedNodes);
-  const isVolumeCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.originalVolume] !== undefined;
+  const { volumes, images } = await listSnapshotParts(api, lab, /* withImages */ !skipsSavedNodes);
   const bytesByVolume =
-    measuresVolumes && allVolumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
-  const descriptions = listDistinctSnapshots([...allVolumes, ...images]).map(
-    async (snapshot): Promise<FoundSnapshot> => {
-      const snapshotVolumes = allVolumes.filter((volume) => belongsToSnapshot(volume, snapshot));
-      const savedNodes = images
-        .filter((image) => belongsToSnapshot(image, snapshot))
-        .map(async (image) => {
-          const node = getSavedNodeName(image) ?? '';
-          const nodeVolumeCopies = snapshotVolumes.filter(
-            (volume) => isVolumeCopy(volume) && volume.Labels?.[labelKeys.node] === node,
-          );
-          const volumeBytes = nodeVolumeCopies.reduce((sum, { Name: name }) => sum + (bytesByVolume.get(name) ?? 0), 0);
-          const hasUnmeasuredVolumes = nodeVolumeCopies.some(({ Name: name }) => !bytesByVolume.has(name));
-          return {
-            node,
-            bytes: volumeBytes + (await getTopLayerBytes(api, image.Id)),
-            ...(hasUnmeasuredVolumes ? { hasUnmeasuredVolumes } : {}),
-          };
-        });
-      const record = snapshotVolumes
-        .map(({ Labels: labels }) => labels?.[labelKeys.snapshotRecord])
-        .find((label) => label !== undefined);
-      const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(snapshot.lab));
-      const operationLabel = markerVolume?.Labels?.[labelKeys.snapshotOperation];
-      const operation = operationLabel === 'take' || operationLabel === 'restore' ? operationLabel : null;
-      return {
-        ...snapshot,
-        record: record ?? null,
-        savedNodes: await Promise.all(savedNodes),
-        operationInProgress: operation,
-      };
-    },
-  );
+    measuresVolumes && volumes.some(isVolumeCopy) ? await measureVolumeSizes(api) : new Map<string, number>();
+  const descriptions = listDistinctSnapshots([...volumes, ...images]).map(async (snapshot): Promise<FoundSnapshot> => {
+    const snapshotVolumes = volumes.filter((volume) => belongsToSnapshot(volume, snapshot));
+    const savedNodes = images
+      .filter((image) => belongsToSnapshot(image, snapshot))
+      .map((image) => measureSavedNode(api, image, snapshotVolumes, bytesByVolume));
+    const record = findRecord(snapshotVolumes);
+    const operation = findOperationInProgress(snapshotVolumes, snapshot.lab);
+    return { ...snapshot, record, savedNodes: await Promise.all(savedNodes), operationInProgress: operation };
+  });
   return Promise.all(descriptions);
+}
+
+/** Whether a volume is the copy of a node's volume, rather than the record or the marker. */
+const isVolumeCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[labelKeys.originalVolume] !== undefined;
+
+/** Returns the node whose disk an image holds, with the size of that disk and of the node's measured volume copies. */
+async function measureSavedNode(
+  api: DockerApi,
+  image: ImageInfo,
+  snapshotVolumes: readonly VolumeInspectInfo[],
+  bytesByVolume: ReadonlyMap<string, number>,
+): Promise<FoundSnapshot['savedNodes'][number]> {
+  const node = getSavedNodeName(image) ?? '';
+  const nodeVolumeCopies = snapshotVolumes.filter(
+    (volume) => isVolumeCopy(volume) && volume.Labels?.[labelKeys.node] === node,
+  );
+  const volumeBytes = nodeVolumeCopies.reduce((sum, { Name: name }) => sum + (bytesByVolume.get(name) ?? 0), 0);
+  const hasUnmeasuredVolumes = nodeVolumeCopies.some(({ Name: name }) => !bytesByVolume.has(name));
+  return {
+    node,
+    bytes: volumeBytes + (await getTopLayerBytes(api, image.Id)),
+    ...(hasUnmeasuredVolumes ? { hasUnmeasuredVolumes } : {}),
+  };
+}
+
+function findRecord(snapshotVolumes: readonly VolumeInspectInfo[]): string | null {
+  const records = snapshotVolumes.map(({ Labels: labels }) => labels?.[labelKeys.snapshotRecord]);
+  return records.find((record) => record !== undefined) ?? null;
+}
+
+/** Returns the operation that the lab's marker volume names, or null if that marker is not among these volumes. */
+function findOperationInProgress(snapshotVolumes: readonly VolumeInspectInfo[], lab: string): SnapshotOperation | null {
+  const markerVolume = snapshotVolumes.find(({ Name: name }) => name === getSnapshotMarkerName(lab));
+  const operation = markerVolume?.Labels?.[labelKeys.snapshotOperation];
+  return operation === 'take' || operation === 'restore' ? operation : null;
 }
 
 /**

@@ -28,37 +28,46 @@ export const getTaskKey = (troubles: readonly { readonly name: string }[]): stri
 export function listChallengeTasks(
   troubles: readonly Trouble[],
 ): Readonly<Record<ChallengeLevel, readonly ChallengeTask[]>> {
-  // A harmless trouble has no expected warning, and makes no challenge.
-  const suitableTroubles = troubles.filter(
-    ({ challenge, says: expectedWarning }) => challenge !== undefined && expectedWarning !== null,
-  );
+  // A trouble needs `challenge`, which has its level, and a warning that it causes (`says`). A harmless one has none.
+  const suitableTroubles = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
   const listTroublesOfLevel = (level: ChallengeLevel) =>
     suitableTroubles.filter(({ challenge }) => challenge?.level === level);
-  // A hard task first stages a trouble that leaves writes working, then an outage that stops them. The order matters,
-  // because the first trouble can only be staged while the lab accepts writes.
-  // A trouble that is marked `alone` must not be combined with another.
-  const pairable = suitableTroubles.filter(({ challenge }) => challenge?.alone !== true);
-  const nonOutages = pairable.filter(
-    ({ challenge, expect: verdict }) => challenge?.level === 'medium' && verdict !== 'no-writes' && verdict !== 'split',
-  );
-  const pairs = pairable
-    .filter(({ expect: verdict }) => verdict === 'no-writes')
-    .flatMap((outage, index): readonly ChallengeTask[] => {
-      // Staging an outage on the followers needs their servers, so its partner must not make a server crash.
-      const { stage: stagingSteps } = outage;
-      const needsFollowers = stagingSteps.some(({ on: target }) => target !== 'leader');
-      const compatible = nonOutages
-        .filter((trouble) => getTaskLabKey([trouble]) === getTaskLabKey([outage]))
-        .filter(({ says: expectedWarning }) => !needsFollowers || expectedWarning?.code !== 'replica/crashing');
-      // Vary the partner from one outage to the next.
-      const partner = compatible[index % compatible.length];
-      return partner === undefined ? [] : [[partner, outage]];
-    });
   return {
     easy: listTroublesOfLevel('easy').map((trouble) => [trouble]),
     medium: listTroublesOfLevel('medium').map((trouble) => [trouble]),
-    hard: pairs,
+    hard: listHardTasks(suitableTroubles),
   };
+}
+
+/**
+ * Pairs each outage (a trouble that stops writes) with a *partner*: a medium trouble that causes neither an outage nor
+ * a split brain. The partner comes first, because it can only be staged while the lab accepts writes.
+ */
+function listHardTasks(troubles: readonly Trouble[]): readonly ChallengeTask[] {
+  // A trouble is marked `alone` if, in a pair, one warning would hide the other.
+  const pairable = troubles.filter(({ challenge }) => challenge?.alone !== true);
+  // `expect` is the headline that a trouble causes.
+  const outages = pairable.filter(({ expect }) => expect === 'no-writes');
+  const partners = pairable.filter(
+    ({ challenge, expect }) => challenge?.level === 'medium' && expect !== 'no-writes' && expect !== 'split',
+  );
+  return outages.flatMap((outage, index): readonly ChallengeTask[] => {
+    const compatible = partners.filter((trouble) => canPrecede(trouble, outage));
+    // Vary the partner from one outage to the next.
+    const partner = compatible[index % compatible.length];
+    return partner === undefined ? [] : [[partner, outage]];
+  });
+}
+
+/**
+ * Whether an outage can be staged after this partner. Both must need the same lab. If a step of the outage acts on
+ * other nodes than the leader, it needs their servers, so the partner must not make a server crash.
+ */
+function canPrecede(partner: Trouble, outage: Trouble): boolean {
+  const needsSameLab = getTaskLabKey([partner]) === getTaskLabKey([outage]);
+  const actsOnlyOnLeader = outage.stage.every(({ on }) => on === 'leader');
+  const crashesServer = partner.says?.code === 'replica/crashing';
+  return needsSameLab && (actsOnlyOnLeader || !crashesServer);
 }
 
 export interface ChosenChallenge {

@@ -1,6 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { LabRequest } from '../../../shared/model/request.ts';
 import type { CallInput, CallOutput } from '../../../shared/rpc/rpc.ts';
-import { explainUnsuitableLab, type Walkthrough } from '../../../shared/walkthrough/walkthrough.ts';
+import {
+  explainUnsuitableLab,
+  type Walkthrough,
+  type WalkthroughFile,
+} from '../../../shared/walkthrough/walkthrough.ts';
 import type { WalkthroughsDeps } from './deps.ts';
 import { hostRightsMark, refuseHostRights } from './session/host-rights.ts';
 import type { WalkthroughSession } from './session/session.ts';
@@ -31,35 +36,21 @@ export async function startWalkthrough(
 ): Promise<CallOutput<'walkthrough.start'>> {
   const { deps, sessions } = context;
   const file = await deps.fileReader.read(name);
-  const { walkthrough, problems } = file;
-  if (walkthrough === null) {
-    const detail = problems.map(({ line, message }) => `line ${line}: ${message}`).join('\n');
-    throw new LabError('input/invalid', 'This walkthrough has mistakes.', { field: 'name', detail });
-  }
-  if (!file.shipped && areCommandsConfirmed !== true)
-    throw new LabError('input/invalid', 'This walkthrough is not part of Quorate.', {
-      field: 'confirmed',
-      fix: 'Look at the commands that it runs, then confirm.',
-    });
-  // A walkthrough can replace its lab between steps. The lab of the stored progress may therefore suit any step,
-  // whereas another lab must suit the first.
+  const walkthrough = requireRunnableWalkthrough(file, areCommandsConfirmed === true);
+  // The candidate is the existing lab in which the walkthrough might run. Its request is null if there is no such lab.
   const storedProgress = (await deps.progress.readAll())[name] ?? null;
   const candidateLab = requestedLab ?? storedProgress?.lab ?? null;
-  const candidateSpec = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
-  const isResumableLab =
-    candidateSpec !== null && candidateLab === storedProgress?.lab && isLabSuitable(walkthrough, candidateSpec);
-  let unsuitableReason: string | null = null;
-  if (candidateSpec === null) unsuitableReason = 'it does not exist';
-  else if (!isResumableLab) unsuitableReason = explainUnsuitableLab(walkthrough.needs, candidateSpec);
+  const candidateRequest = candidateLab === null ? null : await deps.findLabRequest(candidateLab);
+  const unsuitableReason = explainUnusableLab(walkthrough, candidateRequest, candidateLab === storedProgress?.lab);
   const canUseCandidate = unsuitableReason === null;
   if (requestedLab !== undefined && !canUseCandidate)
     throw new LabError('input/invalid', `${requestedLab} cannot be used for this walkthrough: ${unsuitableReason}.`, {
       field: 'lab',
     });
-  const requestedLabSpec = requestedLab === undefined ? null : candidateSpec;
-  if (allowsHostRights !== true) refuseHostRights(file, requestedLabSpec);
-  const { client } = deps;
-  const deployment = canUseCandidate ? null : await client.call('lab.deploy', walkthrough.needs);
+  // Host rights are privileges that a lab has over this machine. Without consent, a user's file is refused if its own
+  // labs need them, or the requested lab has them.
+  if (allowsHostRights !== true) refuseHostRights(file, requestedLab === undefined ? null : candidateRequest);
+  const deployment = canUseCandidate ? null : await deps.client.call('lab.deploy', walkthrough.needs);
   const targetLab = deployment?.lab ?? candidateLab ?? '';
   const resumedProgress = canUseCandidate && storedProgress?.lab === targetLab ? storedProgress : null;
   const openSession = sessions.get(targetLab);
@@ -69,7 +60,7 @@ export async function startWalkthrough(
   const keepsOpenSession =
     resumedProgress !== null && openSession?.name === name && (file.shipped || openSession.isOperationRunning);
   if (keepsOpenSession) return { lab: targetLab, runId: null };
-  // What the user has consented to: the conditions of all checks, and possibly privileges over this machine.
+  // What the user has consented to: the conditions of all checks, which can run commands, and possibly host rights.
   const consents = [...listConditions(walkthrough), ...(allowsHostRights === true ? [hostRightsMark] : [])];
   const session = sessions.open(name, targetLab, file, resumedProgress, consents);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
@@ -78,6 +69,38 @@ export async function startWalkthrough(
     void prepareFirstStep(session, deployment?.runId ?? null, context);
   }
   return { lab: targetLab, runId: deployment?.runId ?? null };
+}
+
+/** Returns the walkthrough of a file that is valid, and is either shipped with Quorate or confirmed by the user. */
+function requireRunnableWalkthrough(
+  { walkthrough, problems, shipped }: WalkthroughFile,
+  areCommandsConfirmed: boolean,
+): Walkthrough {
+  if (walkthrough === null) {
+    const detail = problems.map(({ line, message }) => `line ${line}: ${message}`).join('\n');
+    throw new LabError('input/invalid', 'This walkthrough has mistakes.', { field: 'name', detail });
+  }
+  if (!shipped && !areCommandsConfirmed)
+    throw new LabError('input/invalid', 'This walkthrough is not part of Quorate.', {
+      field: 'confirmed',
+      fix: 'Look at the commands that it runs, then confirm.',
+    });
+  return walkthrough;
+}
+
+/**
+ * Returns why a walkthrough cannot run in the lab with this request, or null if it can. A walkthrough can replace its
+ * lab between steps. So the lab in which the user left it may suit any step, whereas another lab must suit the first
+ * (`needs`).
+ */
+function explainUnusableLab(
+  walkthrough: Walkthrough,
+  request: LabRequest | null,
+  isLabOfStoredProgress: boolean,
+): string | null {
+  if (request === null) return 'it does not exist';
+  if (isLabOfStoredProgress && isLabSuitable(walkthrough, request)) return null;
+  return explainUnsuitableLab(walkthrough.needs, request);
 }
 
 /** Waits until a new lab is deployed, and takes a snapshot so that the learner can return to the first step. */

@@ -82,10 +82,12 @@ export class CauseMatcher {
   }
 
   /**
-   * Returns the advice, with its button, for the repair with this id. Returns null if the recipe has no such repair.
+   * Returns the advice, with its button, for the repair that a recipe names by this id. That is one of two built-in
+   * repairs, or an action of the recipe. Returns null if the recipe has no such repair.
    */
   findRepairAdvice(id: string | null | undefined, node: string): Advice | null {
     const { lab, recipeFile } = this;
+    // The repair `remove-member` is offered as a replacement of the node. That needs the recipe's steps for a `join`.
     const canJoinNodes = recipeFile.join.length > 0;
     if (id === memberActions.remove.id && canJoinNodes)
       return advise(lab, `Replace ${node}`, { do: 'replace-member', node });
@@ -126,35 +128,43 @@ const matchesCause = ({ pattern: patterns }: FileCause, text: string) =>
  * Lists the log lines that may explain a symptom: those that are recent, from the service's current start, and from the
  * time of the problem.
  */
-function listRecentLines({ serviceReport: latestPoll, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
-  if (latestPoll === null) return [];
-  const serviceState = latestPoll.services.get(service ?? '');
+function listRecentLines({ serviceReport, service, lastHealthyAt }: NodeSymptom): readonly LogLine[] {
+  if (serviceReport === null) return [];
+  const serviceState = serviceReport.services.get(service ?? '');
   const runsWithoutCrashing = serviceState !== undefined && serviceState.pid !== null && !serviceState.isCrashing;
   // The uptime is rounded down, so add a second.
-  const currentStartAt = runsWithoutCrashing ? latestPoll.at - (serviceState.secondsInState + 1) * 1000 : 0;
+  const currentStartAt = runsWithoutCrashing ? serviceReport.at - (serviceState.secondsInState + 1) * 1000 : 0;
   // Include the 5 s before the node was last healthy, since a problem is logged a moment before a status shows it.
-  const since = Math.max(latestPoll.at - maxLogAgeMs, currentStartAt, (lastHealthyAt ?? 0) - 5000);
-  return latestPoll.logLines.filter(({ at }) => at >= since);
+  const since = Math.max(serviceReport.at - maxLogAgeMs, currentStartAt, (lastHealthyAt ?? 0) - 5000);
+  return serviceReport.logLines.filter(({ at }) => at >= since);
 }
 
 /**
- * Finds the log line that best explains a symptom, or null if there is none.
- * - If the service has exited: the last error among its final lines, or else the likeliest reason among them, unless
- *   that line is merely informational.
- * - Otherwise: the most recent error in any log.
+ * Finds the log line that best explains a symptom, or null if there is none. If the service has exited, that is the
+ * reason for the exit. Otherwise it is the most recent error in any log.
  */
 export function findRelevantLogLine(symptom: NodeSymptom): Quote | null {
-  const { serviceReport: latestPoll, service } = symptom;
-  const serviceState = latestPoll?.services.get(service ?? '');
+  const { serviceReport, service } = symptom;
+  const serviceState = serviceReport?.services.get(service ?? '');
   const hasExited = serviceState !== undefined && (serviceState.pid === null || serviceState.isCrashing);
-  const serviceLines = latestPoll?.logLines.filter(({ file }) => file === service) ?? [];
+  // A service's log file has the name of the service.
+  const serviceLines = serviceReport?.logLines.filter(({ file }) => file === service) ?? [];
+  const line = hasExited ? findExitReason(serviceLines) : findLastError(listRecentLines(symptom));
+  return line === undefined ? null : simplifyJsonQuote(quoteLogLine(line));
+}
+
+const findLastError = (lines: readonly LogLine[]) => lines.findLast(({ level }) => level === 'error');
+
+/**
+ * Finds the line that says why a service has exited: the last error among its final lines. Without an error, it is the
+ * very last line, or the one that introduces a final stack trace, unless that line is merely informational.
+ */
+function findExitReason(serviceLines: readonly LogLine[]): LogLine | undefined {
   const lastLineAt = serviceLines.at(-1)?.at ?? 0;
   const finalLines = serviceLines.filter(({ at }) => lastLineAt - at <= exitReasonWindowMs);
-  const likelyExitReason = hasExited ? finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))] : undefined;
-  const lastError = (hasExited ? finalLines : listRecentLines(symptom)).findLast(({ level }) => level === 'error');
-  const isInformational = likelyExitReason !== undefined && /\b(?:info|notice)\b/i.test(likelyExitReason.text);
-  const line = lastError ?? (isInformational ? undefined : likelyExitReason);
-  return line === undefined ? null : simplifyJsonQuote(quoteLogLine(line));
+  const likelyReason = finalLines[findCauseLineIndex(finalLines.map(({ text }) => text))];
+  const isInformational = likelyReason !== undefined && /\b(?:info|notice)\b/i.test(likelyReason.text);
+  return findLastError(finalLines) ?? (isInformational ? undefined : likelyReason);
 }
 
 /** Reduces a JSON log line to its message and error, since the rest can be a whole stack trace. */

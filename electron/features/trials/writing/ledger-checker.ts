@@ -49,10 +49,28 @@ function selectSidesToList({ database, sides }: CheckRound): readonly SideClient
 }
 
 /**
- * The background check of Keep writing. It compares the acknowledged writes in the `WriteLedger` with the rows in the
- * database, and removes the rows that are no longer needed.
- *
- * A write is lost if no server that accepts writes has it. It is at risk if a failover could lose it.
+ * Whether a round proves nothing about lost writes: in a consensus database, some writes are unlisted, but none was
+ * confirmed as missing. The server may then merely lag.
+ */
+function isInconclusive(
+  database: DatabaseView,
+  writes: readonly TrackedWrite[],
+  missingWrites: readonly TrackedWrite[],
+): boolean {
+  return (
+    hasElections(database) &&
+    missingWrites.length === 0 &&
+    writes.some(({ wasFoundInLastCheck }) => !wasFoundInLastCheck)
+  );
+}
+
+/**
+ * The background check of Keep writing. It compares the acknowledged writes in the `WriteLedger` (the list of writes
+ * that are still tracked) with the rows in the database, and removes the rows that are no longer needed. A write is:
+ * - *unlisted* if no side's client finds its row. The client's server may merely lag.
+ * - *missing* if it is still unlisted on servers that have just proved that they accept writes.
+ * - *lost* if it is missing, and no possible primary has it either.
+ * - *at risk* if a failover could lose it.
  */
 export class LedgerChecker {
   /**
@@ -79,8 +97,8 @@ export class LedgerChecker {
   /**
    * Runs one round, and updates the ledger.
    * 1. It lists the rows through each side's client.
-   * 2. It confirms that unlisted writes are really missing.
-   * 3. It polls each replica, to find out which nodes have each write.
+   * 2. It confirms that unlisted writes are missing.
+   * 3. It polls each replica, which records in each write's `replicaNodes` whether that node has it.
    * 4. It decides which writes are lost, which are at risk, and which need no more tracking.
    */
   async check(round: CheckRound): Promise<void> {
@@ -101,6 +119,7 @@ export class LedgerChecker {
     const missingWrites = await this.#confirmMissing(sides, unlistedWrites);
     // In a consensus database, no acknowledged write is at risk, so its replicas need no comparison.
     const replicas = hasElections(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
+    // A young write may still be replicating, so it is only looked for if it is unlisted.
     const writesToPoll = writes.filter(
       ({ acknowledgedAt, wasFoundInLastCheck }) =>
         startedAt - acknowledgedAt >= replicationGraceMs || wasFoundInLastCheck === false,
@@ -109,21 +128,9 @@ export class LedgerChecker {
     const runningNodes = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
     await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...runningNodes], writesToPoll);
     if (wasDisconnected()) return;
-    const wasRead = ({ node }: Replica) => this.#readers.get(node)?.lastError === null;
-    const possiblePrimaries = replicas.filter(mayAcceptWrites);
-    // A missing write is only lost if every possible primary was read, and none has it.
-    if (possiblePrimaries.every(wasRead))
-      ledger.recordLost(
-        missingWrites.filter(({ replicaNodes }) => !possiblePrimaries.some(({ node }) => replicaNodes.has(node))),
-      );
-    // In a consensus database, an unlisted write may only mean that the server lags. Unless a write was confirmed as
-    // missing, such a round proves nothing.
-    const isInconclusive =
-      hasElections(database) &&
-      missingWrites.length === 0 &&
-      writes.some(({ wasFoundInLastCheck }) => !wasFoundInLastCheck);
-    if (didAnySideRespond && !isInconclusive) lastCheckedAt.lost = startedAt;
-    const wereRespondingReplicasRead = replicas.every((replica) => wasRead(replica) || !replica.answers);
+    this.#recordLostWrites(missingWrites, replicas);
+    if (didAnySideRespond && !isInconclusive(database, writes, missingWrites)) lastCheckedAt.lost = startedAt;
+    const wereRespondingReplicasRead = replicas.every((replica) => this.#wasRead(replica) || !replica.answers);
     if (wereRespondingReplicasRead) {
       for (const write of writesToPoll) write.isAtRisk = isWriteAtRisk(write, replicas, round.nodesBySide);
       lastCheckedAt.atRisk = startedAt;
@@ -141,9 +148,9 @@ export class LedgerChecker {
     { dependencies: { id: trialId } }: TrialClients,
     sides: readonly SideClient[],
   ): Promise<void> {
-    // A busy series can contain writes that the ledger does not know yet.
-    const busySeriesOfAllSides = sides.flatMap(({ unflushedSeries }) => unflushedSeries);
-    const neededSeries = new Set([...busySeriesOfAllSides, ...this.ledger.trackedWrites.map(({ series }) => series)]);
+    // The ledger may not know all writes of an unflushed series yet, so such a series is needed too.
+    const unflushedSeries = sides.flatMap((side) => side.unflushedSeries);
+    const neededSeries = new Set([...unflushedSeries, ...this.ledger.trackedWrites.map(({ series }) => series)]);
     for (const side of sides.filter(wasLastWriteAcknowledged)) {
       const ownSeries = [...(this.#lastRowsBySide.get(side)?.keys() ?? [])].filter(
         (series) => getSeriesPrefix(series) === trialId,
@@ -176,6 +183,20 @@ export class LedgerChecker {
   disconnect(): void {
     for (const reader of this.#readers.values()) reader.close();
     this.#readers = new Map();
+  }
+
+  /** Whether the latest poll of a replica succeeded. */
+  #wasRead({ node }: Replica): boolean {
+    return this.#readers.get(node)?.lastError === null;
+  }
+
+  /** Records as lost the missing writes that no possible primary has. Records none unless all of those were read. */
+  #recordLostWrites(missingWrites: readonly TrackedWrite[], replicas: readonly Replica[]): void {
+    const possiblePrimaries = replicas.filter(mayAcceptWrites);
+    if (!possiblePrimaries.every((replica) => this.#wasRead(replica))) return;
+    this.ledger.recordLost(
+      missingWrites.filter(({ replicaNodes }) => !possiblePrimaries.some(({ node }) => replicaNodes.has(node))),
+    );
   }
 
   /**

@@ -39,34 +39,66 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   // A node or a variable, a `$` as the prompt, and a command, e.g. `node-1$ true` or `$leader$ true`.
   const commandMatch = /^([a-z][a-z0-9-]*|\$\w+)\$\s*(\S[\s\S]*)$/.exec(text.trim());
   if (commandMatch !== null) return { kind: 'command', node: commandMatch[1] ?? '', command: commandMatch[2] ?? '' };
-  // Otherwise the form is `[not] PATH [OPERATOR VALUE]`. Read the path first.
-  const notPrefix = /^not\s+/i.exec(text.trim());
-  const expression = text.trim().slice(notPrefix?.[0].length ?? 0);
+  return parseViewCondition(text.trim());
+}
+
+/** Parses the form `[not] PATH [OPERATOR VALUE]`, from left to right. Returns an error message if it is invalid. */
+function parseViewCondition(text: string): ViewCondition | string {
+  const notPrefix = /^not\s+/i.exec(text);
+  const expression = text.slice(notPrefix?.[0].length ?? 0);
   const { path, end } = parsePath(expression);
-  if (path.length === 0) return 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.';
   const afterPath = expression.slice(end).trim();
-  if (afterPath.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
-  const isBareNodeName = /^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1;
-  if (isBareNodeName) return `A condition cannot begin with the name of a node alone. ${syntaxHint}`;
+  const pathError = findPathError(path, afterPath);
+  if (pathError !== null) return pathError;
   if (afterPath === '') return { kind: 'view', path, comparison: null, isNegated: notPrefix !== null };
+
   // Also read operators that do not exist, such as `~` or `≠`, so that the error can name them.
   const operatorText = /^[!=<>~≠≤≥]+/.exec(afterPath)?.[0] ?? '';
+  if (operatorText === '') return explainMissingOperator(expression, path, afterPath);
   const normalisedOperator = operatorText === '==' ? '=' : operatorText;
   const operator = comparisonOperators.find((one) => one === normalisedOperator);
-  // The pattern needs the space before `and` or `or`, which was trimmed.
-  if (multipleConditionsPattern.test(` ${afterPath}`) && operatorText === '') return oneConditionMessage;
-  const beginsWithKnownField = Object.hasOwn(conditionFields, path[0]?.name ?? '');
-  if (operatorText === '' && !beginsWithKnownField) return `"${expression}" is not a condition. ${syntaxHint}`;
-  if (operator === undefined)
-    return `"${operatorText || afterPath}" is not an operator. Available: ${comparisonOperators.join(' ')}`;
+  if (operator === undefined) return describeUnknownOperator(operatorText);
   if (notPrefix !== null) return '`not` cannot be combined with a comparison. Use `!=`.';
-  // Finally, read the value.
+
   const valueText = afterPath.slice(operatorText.length).trim();
+  const valueError = findValueError(valueText, operator);
+  if (valueError !== null) return valueError;
+  return { kind: 'view', path, comparison: { operator, value: unquote(valueText) }, isNegated: false };
+}
+
+/** Returns the error message for a path that is missing or malformed, or null. */
+function findPathError(path: readonly PathSegment[], afterPath: string): string | null {
+  if (path.length === 0) return 'A condition begins with a field of `quorate inspect --json`, e.g. `members.node-2`.';
+  // The path includes all valid filters, so a bracket after it begins an invalid one, e.g. `[term>2]`.
+  if (afterPath.startsWith('[')) return 'A filter is written as `[key=value]`, and knows no other operator.';
+  const isBareNodeName = /^node-\d+$/.test(path[0]?.name ?? '') && path.length === 1;
+  return isBareNodeName ? `A condition cannot begin with the name of a node alone. ${syntaxHint}` : null;
+}
+
+/**
+ * Returns the error message for a path that is followed by something other than an operator. That is a second condition
+ * (`members.node-2 and members.node-3`), prose (`the lab works`), or a word in place of an operator (`warnings is 0`).
+ */
+function explainMissingOperator(expression: string, path: readonly PathSegment[], afterPath: string): string {
+  // The pattern needs the space before `and` or `or`, which was trimmed.
+  if (multipleConditionsPattern.test(` ${afterPath}`)) return oneConditionMessage;
+  const beginsWithKnownField = Object.hasOwn(conditionFields, path[0]?.name ?? '');
+  return beginsWithKnownField
+    ? describeUnknownOperator(afterPath)
+    : `"${expression}" is not a condition. ${syntaxHint}`;
+}
+
+const describeUnknownOperator = (text: string): string =>
+  `"${text}" is not an operator. Available: ${comparisonOperators.join(' ')}`;
+
+/** Returns the error message for the text after an operator, or null if it is one value that suits the operator. */
+function findValueError(valueText: string, operator: ComparisonOperator): string | null {
   const value = unquote(valueText);
   if (valueText === '') return `A value is missing after \`${operator}\`.`;
   const isUnquoted = value === valueText;
   if (isUnquoted && multipleConditionsPattern.test(valueText)) return oneConditionMessage;
   const hasStrayQuoteOrOperator = /^["'“”‘’]|[=<>]/.test(valueText);
+  // A value such as `mtu=1400` needs no quotes, despite its `=`.
   const isKeyValuePair = /^[\w.-]+=\S+$/.test(valueText);
   if (isUnquoted && hasStrayQuoteOrOperator && !isKeyValuePair)
     return `"${valueText}" is not one value. Put a value with quotes or operators in straight quotes.`;
@@ -75,7 +107,7 @@ export function parseCheckCondition(text: string): CheckCondition | string {
   // For example, `1.000` can mean one or a thousand.
   if (needsNumber && hasThousandsSeparator(value))
     return `"${value}" can be read in two ways. Write ${value.replace('.', '')} or ${Number(value)}.`;
-  return { kind: 'view', path, comparison: { operator, value }, isNegated: false };
+  return null;
 }
 
 const syntaxHint = 'Write e.g. `nodes.node-1.state = stopped`, `not members.node-2`, or `node-1$ COMMAND`.';
@@ -111,11 +143,11 @@ function parsePath(text: string): { readonly path: readonly PathSegment[]; reado
   let endOffset = 0;
   for (let match = segmentPattern.exec(text); match !== null; match = segmentPattern.exec(text)) {
     const [, quoted, unquoted, filtersText = '', dot = ''] = match;
-    const where = [...filtersText.matchAll(filterPattern)].map(([, key = '', value = '']) => ({
+    const filters = [...filtersText.matchAll(filterPattern)].map(([, key = '', value = '']) => ({
       key,
       value: unquote(value),
     }));
-    path.push({ name: quoted ?? unquoted ?? '', filters: where });
+    path.push({ name: quoted ?? unquoted ?? '', filters });
     endOffset = segmentPattern.lastIndex - dot.length;
     if (dot === '') break;
   }

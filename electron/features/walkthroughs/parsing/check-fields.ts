@@ -1,9 +1,9 @@
 import { genericWarnings } from '../../../../shared/model/warning-codes.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { parseCheckCondition, type ViewCondition } from '../checks/conditions.ts';
+import { parseCheckCondition, type PathSegment, type ViewCondition } from '../checks/conditions.ts';
 import { isAuxiliaryName } from './node-names.ts';
 import type { ParseContext } from './parse-context.ts';
-import { conditionFields, type ConditionField, type ConditionFields } from '../checks/view-facts.ts';
+import { conditionFields, type ConditionFields } from '../checks/view-facts.ts';
 
 /** What is known about a walkthrough's lab before it is deployed. */
 export type ExpectedLab = Pick<ParseContext, 'nodes' | 'recipe' | 'recipes'>;
@@ -28,43 +28,72 @@ export function validateConditionPath({ path, comparison }: ViewCondition, lab: 
       `Conditions cannot use "${root}".`,
       'Ask for the state of the lab, e.g. `verdict.healthy` or `warnings = 0`.',
     ];
-  // The fields that can follow the previous segment, or null if that segment was a plain value.
-  let fields: ConditionFields | null = conditionFields;
-  // If the previous segment named a list, that list's name. The current segment then names one of its items.
-  let parentList: string | null = null;
-  for (const { name, filters } of path) {
-    // The schema of the field that this segment names, if any. For a list, `itemFields` is the schema of its items.
-    const field: ConditionField | undefined =
-      parentList === null && Object.hasOwn(fields ?? {}, name) ? fields?.[name] : undefined;
-    const itemFields: ConditionFields | null = typeof field === 'object' && 'items' in field ? field.items : null;
-    if (parentList !== null) {
-      const problem = validateItemName(parentList, name, fields ?? {}, lab);
-      if (problem !== null) return problem;
-    } else if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
-    else if (field === undefined) return describeUnknownName(name, Object.keys(fields), 'There is no field');
-    // A field of the type `any` has no schema, so the rest of the path cannot be checked.
-    else if (field === 'any') return null;
-    else {
-      const objectFields: ConditionFields | null = typeof field === 'object' && 'fields' in field ? field.fields : null;
-      fields = itemFields ?? objectFields;
-    }
-    // Check the segment's filters, such as `[status=ONLINE]`, against the fields of the list's items.
-    if (itemFields === null && filters.length > 0)
-      return [
-        `"${name}" is not a list, so it cannot have a filter.`,
-        'Compare a field, e.g. `nodes.node-1.state = stopped`.',
-      ];
-    for (const { key } of filters)
-      if (!Object.hasOwn(itemFields ?? {}, key))
-        return describeUnknownName(key, Object.keys(itemFields ?? {}), `"${name}" has no field`);
-    parentList = itemFields === null ? null : name;
-  }
-  if (comparison !== null && parentList !== null && !/^\d+$/.test(comparison.value))
-    return [
-      `"${parentList}" is a list, so it can only be compared with a number of items.`,
-      `E.g. \`${parentList} = 3\`.`,
-    ];
-  return null;
+  return validateFieldPath(path, conditionFields, { comparison, lab });
+}
+
+/** What stays the same for all segments of a path. */
+interface PathContext {
+  readonly comparison: ViewCondition['comparison'];
+  readonly lab: ExpectedLab;
+}
+
+/**
+ * Validates the rest of a path, whose first segment names a field.
+ * @param fields the fields that it can name, or null if the previous segment named a plain value, which has none
+ */
+function validateFieldPath(
+  [segment, ...rest]: readonly PathSegment[],
+  fields: ConditionFields | null,
+  context: PathContext,
+): PathProblem | null {
+  if (segment === undefined) return null;
+  const { name } = segment;
+  if (fields === null) return [`"${name}" is part of a plain value.`, 'Remove it.'];
+  // The schema of a field is `{ items }` for a list, `{ fields }` for an object, and otherwise the name of a type.
+  const field = Object.hasOwn(fields, name) ? fields[name] : undefined;
+  if (field === undefined) return describeUnknownName(name, Object.keys(fields), 'There is no field');
+  // A field of the type `any` can have arbitrary keys, so the rest of the path cannot be checked.
+  if (field === 'any') return null;
+  if (typeof field === 'object' && 'items' in field)
+    return validateListFilters(segment, field.items) ?? validatePathAfterList(name, field.items, rest, context);
+  const nestedFields = typeof field === 'object' ? field.fields : null;
+  return validateNoFilters(segment) ?? validateFieldPath(rest, nestedFields, context);
+}
+
+/**
+ * Validates the rest of a path after a list. Either its first segment names an item (`members.node-2`), or the path has
+ * ended and a comparison is about the number of items (`members = 3`).
+ */
+function validatePathAfterList(
+  listName: string,
+  itemFields: ConditionFields,
+  [item, ...rest]: readonly PathSegment[],
+  context: PathContext,
+): PathProblem | null {
+  const { comparison, lab } = context;
+  if (item !== undefined)
+    return (
+      validateItemName(listName, item.name, itemFields, lab) ??
+      validateNoFilters(item) ??
+      validateFieldPath(rest, itemFields, context)
+    );
+  if (comparison === null || /^\d+$/.test(comparison.value)) return null;
+  return [`"${listName}" is a list, so it can only be compared with a number of items.`, `E.g. \`${listName} = 3\`.`];
+}
+
+/** Validates that each filter of a list, such as `[status=ONLINE]`, names a field of its items. */
+function validateListFilters({ name, filters }: PathSegment, itemFields: ConditionFields): PathProblem | null {
+  const unknownFilter = filters.find(({ key }) => !Object.hasOwn(itemFields, key));
+  if (unknownFilter === undefined) return null;
+  return describeUnknownName(unknownFilter.key, Object.keys(itemFields), `"${name}" has no field`);
+}
+
+function validateNoFilters({ name, filters }: PathSegment): PathProblem | null {
+  if (filters.length === 0) return null;
+  return [
+    `"${name}" is not a list, so it cannot have a filter.`,
+    'Compare a field, e.g. `nodes.node-1.state = stopped`.',
+  ];
 }
 
 /** Validates the name of a list item in a path. @param fields the fields of the list's items */

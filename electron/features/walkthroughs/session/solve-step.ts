@@ -3,7 +3,9 @@ import type { BackendClient } from '../../../../shared/rpc/client.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { inlineToPlainText } from '../parsing/inline.ts';
 import { checkResultTimeoutMs, findOpenChecks, playTask, type CheckViolation, type TaskResult } from './play-task.ts';
+import type { WalkthroughCommandResult } from './command-result.ts';
 import type { WalkthroughSession } from './session.ts';
+import type { ReportSessionProgress } from './session-work.ts';
 import { groupIntoTasks, type WalkthroughTask } from '../tasks.ts';
 import { listShellVariables } from '../variables.ts';
 
@@ -14,37 +16,16 @@ import { listShellVariables } from '../variables.ts';
 const lateChecksTimeoutMs = 15_000;
 
 /**
- * Solves the current step for the learner. A step consists of tasks: commands, and the checks that they fulfil. For
- * each task, this runs the remaining commands and waits for the checks. If all commands have run but a check stays
- * open, it runs them all again.
+ * Solves the current step for the learner. A step consists of tasks: commands, and the checks that they fulfil. A check
+ * is *open* until its condition is true, and then *done*. For each task in turn:
+ * - It is skipped if its checks are done or, if it has none, once all its commands have run.
+ * - Otherwise its remaining commands run, and then its checks must become done. If no command remains, all run again.
  * @throws LabError 'command/failed' or 'step/timeout' if a task is not completed
  */
 export async function solveStep(session: WalkthroughSession, client: Pick<BackendClient, 'subscribe'>): Promise<void> {
   await session.runOperation('solve', async (reportProgress, signal) => {
-    const { commands, shell } = session;
-    /**
-     * Runs one command. If the app shows the walkthrough, a command for a node is typed into an idle terminal of that
-     * node.
-     */
-    const runCommand = async (command: CommandBlock) => {
-      commands.assertValuesKnown(command);
-      const { node } = command;
-      const line = formatCommandProgress(session, command);
-      const needsTerminal = node !== null && session.isShownInApp;
-      // The terminal's `key` is null until an idle terminal is found.
-      reportProgress(line, /* runId */ undefined, needsTerminal ? { node, key: null } : undefined);
-      const terminal = needsTerminal ? await commands.waitForTerminal(node, signal) : null;
-      if (node !== null && terminal !== null) reportProgress(line, undefined, { node, key: terminal.key });
-      const result = await commands.run(command, signal, { terminal, onRun: reportProgress });
-      reportProgress('Waiting for the checks');
-      // A command can save its output in a variable. Fail at once if that variable is not set, because later commands
-      // need it.
-      const { save: outputVariable } = command;
-      const isOutputMissing = outputVariable !== null && !shell.hasSavedValue(outputVariable);
-      if (isOutputMissing) assertTaskCompleted({ checks: [] }, [{ command, result }]);
-      return result;
-    };
-    const player = { shell, client, signal, runCommand };
+    const runCommand = (command: CommandBlock) => runCommandForLearner(session, command, reportProgress, signal);
+    const player = { shell: session.shell, client, signal, runCommand };
     reportProgress('Looking at the checks');
     await session.waitUntilReady(signal);
     for (const task of groupIntoTasks(session.step.blocks)) {
@@ -52,20 +33,51 @@ export async function solveStep(session: WalkthroughSession, client: Pick<Backen
       const remainingCommands = listRemainingCommands(task, session);
       const haveAllCommandsRun = remainingCommands.length === 0;
       const checkViews = session.view().checks;
+      if (checks.length === 0 && haveAllCommandsRun) continue;
       if (checks.length > 0) {
         const areShownAsDone = checks.every(({ id }) => checkViews[id]?.state === 'done');
         if (areShownAsDone) continue;
-        // Evaluate the checks afresh. Give them time to become done only if there is no command left to run.
+        // Evaluate the checks afresh. If commands remain, only wait until each check has a result (`answered`).
+        // Otherwise give the checks time to become done.
         const openChecks = await (haveAllCommandsRun
           ? findOpenChecks(checks, 'done', lateChecksTimeoutMs, player)
           : findOpenChecks(checks, 'answered', checkResultTimeoutMs, player));
         if (openChecks.length === 0) continue;
-      } else if (haveAllCommandsRun) continue;
+      }
       const commandsToRun = haveAllCommandsRun ? task.commands : remainingCommands;
       const { failedCommands, checkViolations } = await playTask({ checks, commands: commandsToRun }, player);
       assertTaskCompleted(task, failedCommands, checkViolations);
     }
   });
+}
+
+/**
+ * Runs one command, and reports its progress. If the app shows the walkthrough, a command for a node is typed into an
+ * idle terminal of that node.
+ * @throws LabError 'command/failed' if the command is meant to save its output in a variable, which is then not set
+ */
+async function runCommandForLearner(
+  session: WalkthroughSession,
+  command: CommandBlock,
+  reportProgress: ReportSessionProgress,
+  signal: AbortSignal,
+): Promise<WalkthroughCommandResult> {
+  const { commands, shell } = session;
+  commands.assertValuesKnown(command);
+  const { node } = command;
+  const line = formatCommandProgress(session, command);
+  const needsTerminal = node !== null && session.isShownInApp;
+  // The progress names the terminal, whose `key` is null until an idle one is found.
+  reportProgress(line, /* runId */ undefined, needsTerminal ? { node, key: null } : undefined);
+  const terminal = needsTerminal ? await commands.waitForTerminal(node, signal) : null;
+  if (node !== null && terminal !== null) reportProgress(line, undefined, { node, key: terminal.key });
+  const result = await commands.run(command, signal, { terminal, onRun: reportProgress });
+  reportProgress('Waiting for the checks');
+  // Later commands need the saved output, so fail at once. For a failed command in a task without checks,
+  // `assertTaskCompleted` always throws.
+  const isOutputMissing = command.save !== null && !shell.hasSavedValue(command.save);
+  if (isOutputMissing) assertTaskCompleted({ checks: [] }, /* failedCommands */ [{ command, result }]);
+  return result;
 }
 
 /**

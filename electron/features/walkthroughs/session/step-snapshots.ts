@@ -14,11 +14,13 @@ const checkTimeoutsMs = { untilKnownAfterTake: 2000, untilDoneAfterRestore: 30_0
 
 /**
  * Takes and restores the snapshots of a lab at the start of its walkthrough's steps, so that the learner can jump to a
- * step. A snapshot's name contains a hash of the lab's description and of all earlier commands, so the snapshot is no
- * longer used once the author changes those.
- * Two things are remembered with each snapshot: the saved outputs (variables that commands have stored with
- * `save=NAME`), and the results of the preceding step's checks. A check is *done* if its condition is true, and *open*
- * otherwise.
+ * step. A step consists of *tasks*: commands, and the checks that they fulfil. A check is *done* if its condition is
+ * true, and *open* otherwise.
+ *
+ * Two things are remembered with each snapshot:
+ * - The saved outputs: variables that commands have stored with `save=NAME`.
+ * - Which checks of the preceding step were done, so that `verify` can expect them again after a restore. A restore
+ *   restarts all nodes, so only the checks that survive a restart count (`listRestartSafeChecks`).
  */
 export class StepSnapshots {
   /**
@@ -43,8 +45,9 @@ export class StepSnapshots {
   }
 
   /**
-   * Whether a snapshot can be taken at the start of this step. A snapshot does not preserve the effect of a `volatile`
-   * command, so none is possible after such a command, until a deploy replaces the lab.
+   * Whether a snapshot can be taken at the start of this step. None can be taken after a `volatile` command, until a
+   * deploy replaces the lab. The effect of such a command is lost when its node restarts, so a snapshot would not keep
+   * it.
    */
   canTake(stepIndex: number): boolean {
     const earlierCommands = this.getWalkthrough()
@@ -88,7 +91,7 @@ export class StepSnapshots {
     const { runId } = await client.call('snapshot.take', { lab: shell.lab, name, force: true });
     await waitForRun(client, runId, signal);
     // Evaluate the checks only after the snapshot. The step's last command may have made a condition false, and
-    // observers need a moment to see that.
+    // observers need a moment to see that. `answered` waits only until each check has a result, whether done or open.
     const { all: precedingChecks } = listRestartSafeChecks(this.getWalkthrough().steps, stepIndex);
     const openChecks = await findOpenChecks(precedingChecks, 'answered', checkTimeoutsMs.untilKnownAfterTake, {
       client,
@@ -151,7 +154,10 @@ export class StepSnapshots {
     );
   }
 
-  /** Returns the name of a step's snapshot, e.g. `step-3-1f2e3d`. */
+  /**
+   * Returns the name of a step's snapshot, e.g. `step-3-1f2e3d`. It ends in a hash of the lab that the walkthrough
+   * `needs` and of all earlier commands, so the snapshot is no longer used once the author changes those.
+   */
   #getSnapshotName(stepIndex: number): string {
     const { needs, steps } = this.getWalkthrough();
     const hashInput = JSON.stringify([

@@ -28,7 +28,10 @@ const timingMs = {
   interval: 1000,
   /** A daemon with a stable dqlite leader needs fewer polls, because polling its dqlite server reveals a hang. */
   steadyInterval: 2500,
-  /** Without a dqlite server, this interval and `standaloneTimeout` detect a hang in less than 2 s. */
+  /**
+   * A *standalone* daemon is in no cluster, and has no dqlite server to poll. This interval and `standaloneTimeout`
+   * detect its hang in less than 2 s.
+   */
   standaloneInterval: 500,
   /** Generous, so that a busy engine is not mistaken for a daemon that hangs. */
   nodeFirstResponseTimeout: 10_000,
@@ -95,8 +98,11 @@ export class DaemonSource extends PolledSource {
   /** The contents of the local database, or null until they are read. */
   #localDatabase: LocalDatabaseFacts | null = null;
   #raftMetadata: RaftMetadata | null = null;
-  /** The status of the dqlite server. It is only updated once the matching Raft metadata has been read. */
-  #dqliteStatus: DqliteStatus | null = null;
+  /**
+   * The status of the dqlite server as this source reports it. It lags behind `#dqliteSource.status`, because a new
+   * status is only copied here once the matching Raft metadata has been read (see `#onDqliteChange`).
+   */
+  #reportedDqliteStatus: DqliteStatus | null = null;
 
   constructor(private readonly options: DaemonSourceOptions) {
     const { sockets, sources, now, onEvent } = options;
@@ -152,8 +158,8 @@ export class DaemonSource extends PolledSource {
   }
 
   /**
-   * Whether the daemon and its dqlite server respond. The server is polled more often than the API, so this detects a
-   * hang first.
+   * Whether the daemon responds, and no response of its dqlite server is overdue. The server is polled more often than
+   * the API, so this detects a hang first.
    */
   get isDatabaseResponsive(): boolean {
     return this.answers && !this.#dqliteSource.isLate;
@@ -190,7 +196,7 @@ export class DaemonSource extends PolledSource {
 
   /** The current status of the node's dqlite server, or null while it does not respond. */
   get dqliteStatus(): DqliteStatus | null {
-    return this.answers ? this.#dqliteStatus : null;
+    return this.answers ? this.#reportedDqliteStatus : null;
   }
 
   get raftMetadata(): RaftMetadata | null {
@@ -210,10 +216,12 @@ export class DaemonSource extends PolledSource {
     return this.options.node;
   }
 
-  /** True once the initial poll is over and, if the daemon responds, the first result of its dqlite server is known. */
+  /**
+   * True once the initial poll is over and, if the daemon responds, the first result of its dqlite server is reported.
+   */
   override get settled(): boolean {
-    const isDqliteSettled =
-      this.#dqliteSource.settled && (this.#dqliteSource.status === null || this.#dqliteStatus !== null);
+    const isStatusAwaitingMetadata = this.#dqliteSource.status !== null && this.#reportedDqliteStatus === null;
+    const isDqliteSettled = this.#dqliteSource.settled && !isStatusAwaitingMetadata;
     return !this.asking && (!this.answers || isDqliteSettled);
   }
 
@@ -230,9 +238,7 @@ export class DaemonSource extends PolledSource {
     const isInitialPoll = this.asking;
     if (isInitialPoll) await this.#readMetadata(timingMs.nodeFirstResponseTimeout);
     try {
-      const isStandalone = this.ownRaftServer === null;
-      const laterTimeoutMs = isStandalone ? timingMs.standaloneTimeout : timingMs.responseTimeout;
-      const timeoutMs = this.asking ? timingMs.daemonFirstResponseTimeout : laterTimeoutMs;
+      const timeoutMs = this.#getResponseTimeoutMs();
       const response = await requestDaemon(sockets, sources.socketPath, {
         path: '/internal/sql',
         body: localDatabaseQuery,
@@ -244,6 +250,7 @@ export class DaemonSource extends PolledSource {
       // Set `#isReady` only after the version request. Otherwise a view built during that request would see `isServing`
       // as true while `lastServedAt` is still null.
       this.#isReady ||= isReady;
+      // A member that is not ready may be waiting for the upgrade of the others, which only its log reveals.
       const isUnreadyMember = !this.#isReady && this.ownRaftServer !== null;
       if (isUnreadyMember && !this.#waitsForUpgrade) {
         const logLines = (await readLastLogLines(sockets, this.node, sources.log)) ?? [];
@@ -267,6 +274,12 @@ export class DaemonSource extends PolledSource {
   protected getPollIntervalMs(): number {
     if (this.ownRaftServer === null) return timingMs.standaloneInterval;
     return this.isServing && this.dqliteStatus?.hasStableLeader === true ? timingMs.steadyInterval : timingMs.interval;
+  }
+
+  #getResponseTimeoutMs(): number {
+    if (this.asking) return timingMs.daemonFirstResponseTimeout;
+    const isStandalone = this.ownRaftServer === null;
+    return isStandalone ? timingMs.standaloneTimeout : timingMs.responseTimeout;
   }
 
   #markResponsive(): void {
@@ -306,7 +319,10 @@ export class DaemonSource extends PolledSource {
     return v.is(serverInfoSchema, server) ? server.environment.server_version : null;
   }
 
-  /** Records that the daemon is stopped or hangs, and reads its local database from the file, once per outage. */
+  /**
+   * Records that the daemon is stopped (nothing listens on its socket) or hangs. Since it cannot be asked for its local
+   * database, that is read from the file instead, once per outage.
+   */
   async #markUnresponsive(error: LabError): Promise<void> {
     this.recordNoResponse();
     const hasNoListener = error.reason === 'no-listener';
@@ -318,7 +334,8 @@ export class DaemonSource extends PolledSource {
     if (hasNoListener) this.#waitsForUpgrade = false;
     this.#reportIfChanged();
     const { engine, nodeId, sources, nodeStartedAt, now } = this.options;
-    if (this.#hasReadLocalDatabaseFile || !this.isActive) return;
+    const isPausedOrClosed = !this.isActive;
+    if (this.#hasReadLocalDatabaseFile || isPausedOrClosed) return;
     const hasNodeJustStarted = now() - (nodeStartedAt ?? 0) < startupGraceMs;
     if (hasNodeJustStarted) return;
     this.#hasReadLocalDatabaseFile = true;
@@ -349,7 +366,7 @@ export class DaemonSource extends PolledSource {
     const ownServer = this.answers
       ? (this.#localDatabase?.raftServers.find(({ address }) => this.#isOwnAddress(address)) ?? null)
       : null;
-    if (ownServer === null) this.#dqliteStatus = null;
+    if (ownServer === null) this.#reportedDqliteStatus = null;
     this.#dqliteSource.setPolledAddress(ownServer === null ? null : this.#toIpAddress(ownServer.address));
     this.#events.setFollowing(this.isServing);
   }
@@ -378,9 +395,9 @@ export class DaemonSource extends PolledSource {
    * and both are reported together. The loss of the status is reported immediately.
    */
   async #onDqliteChange(): Promise<void> {
-    if (this.#dqliteSource.status === null) this.#dqliteStatus = null;
+    if (this.#dqliteSource.status === null) this.#reportedDqliteStatus = null;
     else if (this.isActive) await this.#readMetadata();
-    this.#dqliteStatus = this.#dqliteSource.status;
+    this.#reportedDqliteStatus = this.#dqliteSource.status;
     this.#reportIfChanged();
   }
 

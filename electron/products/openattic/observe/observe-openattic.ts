@@ -9,19 +9,22 @@ import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFa
 import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
 
 /**
- * Starts observing an openATTIC lab, whose nodes share one PostgreSQL database. It polls the management agent of each
- * node for the cluster's members (which openATTIC calls hosts), the storage objects and the DRBD mirrors. A nested
- * watch observes the database.
+ * Starts observing an openATTIC lab, whose nodes share one PostgreSQL database. It merges two kinds of observations:
+ * - openATTIC's management agent on each node reports the cluster's members (which openATTIC calls hosts), the storage
+ *   objects and the DRBD mirrors.
+ * - A nested watch observes the database, and tests whether openATTIC, as its client, can use it.
  */
 export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatabaseIdentity): ProductWatch {
   const getAgents = pollNodes(lab, agentPoll);
   const observePostgres = lab.nestWatch((innerLab) =>
     watchPostgres(innerLab, databaseIdentity, {
+      // How openATTIC connects to the database.
       name: openatticDatabaseName,
       passwordFile: databaseIniFile,
       // Extracts `secret` from the line `password = secret`.
       findPassword: (text) => /^[ \t]*password[ \t]*=[ \t]*(.*?)[ \t]*$/m.exec(text)?.[1] ?? null,
       printPasswordCommand: `sed -n 's/^password *= *//p' ${databaseIniFile}`,
+      // It only connects from hosts that are set up. On the database's own node, it connects to `localhost`.
       canRunOn: (node) => getAgents().some(({ name, report }) => name === node && report?.isSetUp === true),
       usesLoopback: true,
     }),
@@ -36,6 +39,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatab
         lastAnswerAt,
       }));
       const members = buildHostMembers(agents, (address) => lab.nodes.findNameByAddress(address));
+      // A member is named after its node, and has openATTIC's name for the host as its `address`.
       const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
       const storage = buildStorageEntities(agents, findNodeByHostName);
       const hasBeenPolled = (node: string) =>
@@ -43,6 +47,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatab
       const polledMemberAgents = agents.filter(
         ({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node),
       );
+      // There is only one database.
       const [primary = null] = databaseObservations.databases.map((database) => getQuorum(database).leader);
       const hostWarnings = buildHostWarnings(
         { lab: lab.request.name, hosts: polledMemberAgents, primary, findNode: findNodeByHostName },
@@ -56,7 +61,9 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatab
       return {
         ...databaseObservations,
         members,
+        // Unresponsive nodes that may be members, while the list of hosts cannot be read.
         possibleMembers: listPossibleHosts(agents),
+        // Every host belongs to the cluster, whether or not it runs a database server.
         nodesWithoutServer: members.map(({ name }) => name),
         entities: { ...storage, entities: [...storage.entities, ...buildMirrorEntities(agents)] },
         services: new Map(agents.map((agent) => [agent.node, listServices(agent)])),

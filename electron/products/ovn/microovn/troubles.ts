@@ -5,6 +5,18 @@ import { expiredCertificateOptions, replaceCertificateScript, type OvnLayout } f
 import { ovsdbRaftTroubles } from '../troubles/raft.ts';
 import { microovnCommonFolder } from './commands.ts';
 
+/**
+ * The troubles of MicroOVN, for `quorate recipe test`. The keys of a trouble are:
+ * - `stage`: the steps that cause it. `on` selects nodes by their roles before the first step, and `other` is the
+ *   second follower. `save: 'key'` passes a script's output to later steps as `$key`.
+ * - `says`: the warning that Quorate must show, with the node that it is `about`, and patterns for its `texts` and for
+ *   the log line that it must `quote`.
+ * - `expect`: the headline that Quorate must show: `no-writes`, or the number of nodes that the lab can still lose.
+ * - `mend`: the repair by hand, for a warning that only gives advice in words.
+ * - `challenge`: makes it an exercise, with the users' `report` and a hint on where to `look`.
+ * - `leavesNoTrace`: the repair restores the lab completely, so the next case can reuse it.
+ */
+
 /** The paths of OVN in a MicroOVN node, and the commands that stop and start the Northbound server. */
 export const microovnLayout: OvnLayout = {
   runDir: `${microovnCommonFolder}/run/ovn`,
@@ -38,7 +50,6 @@ const connectionTroubles: readonly Trouble[] = [
     name: 'southbound-read-only',
     title: 'The Southbound is read-only',
     stage: [{ on: 'leader', run: reopenConnectionScript('read-only') }],
-    // The warning that Quorate must show.
     says: { code: 'client/refused', texts: ['read_only=false'], quote: 'read only mode' },
     challenge: {
       level: 'medium',
@@ -68,7 +79,6 @@ const connectionTroubles: readonly Trouble[] = [
     ],
     says: { code: 'northd/not-working', texts: ['not known', 'transaction error'] },
     expect: 'no-writes',
-    // The repair by hand.
     mend: [{ on: 'leader', run: reopenConnectionScript('') }],
   },
 ];
@@ -114,7 +124,6 @@ const certificateTroubles: readonly Trouble[] = [
       { on: 'other', run: `echo "$key" >/tmp/authority && ${expireClientCertificateScript}` },
     ],
     says: { about: 'other', code: 'client/refused', texts: ['reissue client'] },
-    // The number of nodes that the lab can still lose.
     expect: 1,
   },
 ];
@@ -138,12 +147,9 @@ const daemonsStopped: Trouble = {
   leavesNoTrace: true,
 };
 
-/**
- * The troubles (staged faults, each with the diagnosis that Quorate must give) of the MicroOVN recipe, for
- * `quorate recipe test`.
- */
+/** All troubles of the MicroOVN recipe: those that it shares with other OVN recipes, and its own. */
 export const microovnTroubles: RecipeTroubles = {
-  client: chassisClient(microovnLayout.runDir, 30),
+  client: chassisClient(microovnLayout.runDir, /* failoverSeconds */ 30),
   settings: { electionTimer: 3000 },
   troubles: [
     ...ovsdbRaftTroubles(microovnLayout),

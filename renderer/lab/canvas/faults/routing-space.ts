@@ -5,11 +5,18 @@ import { getBoundingRect, type WorldRect } from './rects.ts';
 import { routeFaultLines, type LinkToRoute } from './routes.ts';
 import type { RoutingSpace } from './candidate-paths.ts';
 
-/** The geometry of the canvas as currently drawn, from which the lines of faulty links are routed. */
+/**
+ * The geometry of the canvas as currently drawn, from which the lines of faulty links are routed. From top to bottom,
+ * the canvas has the buses, the rows of nodes, and the arcs of the tunnels. *World units* are its own coordinates,
+ * which equal CSS pixels at a zoom of 100 %.
+ */
 export interface CanvasGeometry {
   readonly layout: CanvasLayout;
   readonly positions: ReadonlyMap<string, WorldPoint>;
-  /** Size of a node in world units. */
+  /**
+   * The size of a node as currently drawn, in world units. It changes with the zoom, whereas the layout is spaced for
+   * nodes of one form (`layout.baseForm`, e.g. cards) and of the fixed size `layout.nodeSize`.
+   */
   readonly nodeWorldSize: BoxSize;
   /** World units per CSS pixel. */
   readonly contentScale: number;
@@ -21,19 +28,22 @@ export interface CanvasGeometry {
  * @param hasHostFrames whether the nodes are framed by host, with the host's name above them
  */
 export function getRoutingSpace(
-  { layout, positions, nodeWorldSize: nodeSize, contentScale: scale }: CanvasGeometry,
+  { layout, positions, nodeWorldSize, contentScale }: CanvasGeometry,
   hasHostFrames: boolean,
 ): RoutingSpace {
-  // Above a row of nodes, a line must fit between the nodes and the bus. Host frames and a row of replication arrows
-  // use that space too, and tiles leave none.
-  const isSpaceAboveTaken = hasHostFrames || layout.baseForm === 'tile' || layout.linkRouting?.shape === 'row';
-  const halfNodeHeight = Math.max(nodeSize.height, sizeByForm[layout.baseForm].height) / 2;
+  const isSpacedForTiles = layout.baseForm === 'tile';
+  const hasReplicationArrowsAbove = layout.linkRouting?.shape === 'row';
+  // Above a row, a line must fit between the nodes and the bus. Host frames and replication arrows use that space too,
+  // and tiles leave none.
+  const isSpaceAboveTaken = hasHostFrames || isSpacedForTiles || hasReplicationArrowsAbove;
+  // Keep clear of a node both as it is drawn now, and in the form that the layout is spaced for.
+  const halfNodeHeight = Math.max(nodeWorldSize.height, sizeByForm[layout.baseForm].height) / 2;
   return {
-    nodeSize,
-    scale,
+    nodeSize: nodeWorldSize,
+    scale: contentScale,
     heightAboveRow: isSpaceAboveTaken ? 0 : getBusOffset(layout.baseForm) - halfNodeHeight,
     lastRowY: Math.max(...[...positions.values()].map(({ y }) => y)),
-    tunnelArcHeight: layout.baseForm === 'tile' ? 0 : getLayoutArcHeight(layout),
+    tunnelArcHeight: isSpacedForTiles ? 0 : getLayoutArcHeight(layout),
   };
 }
 
@@ -51,8 +61,8 @@ export function listReplicationLabelRects({ replicationArrows, contentScale }: C
 }
 
 /**
- * Returns how far the lines of these faulty links, with their labels, reach below the arcs of the tunnels under the
- * last row of nodes, in world units.
+ * Returns how much extra room the lines of these faulty links need at the bottom of the canvas, in world units: how far
+ * the lowest line, with its label, reaches below the arcs of the tunnels. Zero if no line runs below the last row.
  */
 export function getFaultLineDepth(
   links: readonly LinkToRoute[],

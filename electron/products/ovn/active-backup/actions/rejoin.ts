@@ -1,4 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { willReturnAsPrimary } from '../../../../../shared/verdict/second-primary.ts';
@@ -48,8 +49,9 @@ export const rejoinAsBackupAction = nodeAction({
 });
 
 /**
- * Plans the rejoin of a former active node. Its servers are first *held*: they become backups of a source that does not
- * exist, so that they refuse writes but keep their rows. The steps are:
+ * Plans the rejoin of a former active node, which has one server for the Northbound and one for the Southbound. Both
+ * are first *held*: they become backups of a source that does not exist, so that they refuse writes but keep their
+ * rows. The steps are:
  * 1. Bring the node back without its network, if it is stopped, paused or cut.
  * 2. Hold its servers, now and for their next start, and stop its northd.
  * 3. Reconnect the node, and check that the active servers lack none of its writes. With `force`, save its rows to a
@@ -59,14 +61,52 @@ export const rejoinAsBackupAction = nodeAction({
 function planRejoin(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
-  const activeNodePerDatabase = activeBackupDatabases.map((database) => ({
+  const sources = activeBackupDatabases.map((database) => ({
     database,
     source: getOtherActiveNode(view, database, node),
   }));
-  const servers = activeBackupDatabases.map((database) => ({ node, database }));
   const databaseViews = activeBackupDatabases.map((database) => findOvnDatabaseView(view, database));
+  assertMayHaveBeenActive(databaseViews, node);
+  // For a former active node that is out of service, `wake` brings it back without its network, and `reconnectStep`
+  // reconnects it. A node that has to be started gets the edited file first, so that its servers start held.
+  const restartPlan = planIsolatedRestart(request, databaseViews, {
+    file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${startHeldOptionsLine}\n` },
+  });
+  const isNodeRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
+  if (restartPlan === null && !isNodeRunning)
+    throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
+  // Starting the node also starts its servers. On a node that keeps running, a server that is down needs a command.
+  const startsNode = restartPlan?.startsServers === true;
+  const needsServerStart = !startsNode && !databaseViews.every((database) => respondsWithRole(database, node));
+  const saveRowsSteps = sources.map(({ database, source }) => ({
+    ...saveRowsStep([{ node, database }], source),
+    id: `save-${database.id}`,
+  }));
+  return [
+    ...(restartPlan?.wake ?? []),
+    ...(startsNode ? [waitForServersStep(node)] : []),
+    ...holdServersSteps(node, needsServerStart),
+    ...(restartPlan === null ? [] : [restartPlan.reconnectStep]),
+    compareRowsStep(request, view, sources),
+    ...(request.settings['force'] === true ? saveRowsSteps : []),
+    replicateStep(request, sources),
+    waitForSyncStep(node, sources),
+  ];
+}
+
+/** A database, and the node of its active server, from which the rejoining node is going to replicate. */
+interface DatabaseSource {
+  readonly database: OvnDatabase;
+  readonly source: string;
+}
+
+const formatSourceNodes = (sources: readonly DatabaseSource[]): string =>
+  formatList([...new Set(sources.map(({ source }) => source))]);
+
+/** @throws LabError 'input/invalid' unless a server of the node is or was active, is held, or has an unknown role */
+function assertMayHaveBeenActive(databaseViews: readonly (DatabaseView | undefined)[], node: string): void {
   const replicas = databaseViews.flatMap((database) => findReplica(database, node) ?? []);
-  // A server whose role is unknown (null) may have been active.
+  // `willReturnAsPrimary` is null if the role is unknown.
   const mayHaveBeenActive = replicas.some(
     (replica) => willReturnAsPrimary(replica) !== false || isHeldReadOnly(replica),
   );
@@ -75,26 +115,12 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
       field: 'node',
       fix: 'Start it, or change its source if it does not replicate.',
     });
-  // Has the steps that bring the node back and reconnect it. Null if the node runs and is connected.
-  const restartPlan = planIsolatedRestart(request, databaseViews, {
-    file: { path: ovnCentralOptionsFile, mode: 0o644, edit: (text) => `${text}\n${startHeldOptionsLine}\n` },
-  });
-  const isNodeRunning = view.nodes.some(({ name, state }) => name === node && state === 'running');
-  if (restartPlan === null && !isNodeRunning)
-    throw new LabError('node/not-running', `${node} does not run.`, { field: 'node', fix: `Start ${node}.` });
-  const activeNodeNames = formatList([...new Set(activeNodePerDatabase.map(({ source }) => source))]);
-  const [nbSource = null, sbSource = null] = activeNodePerDatabase.map(({ source }) =>
-    getNodeWithAddresses(request, source),
-  );
-  const needsServerStart =
-    restartPlan?.startsServers !== true && !databaseViews.every((database) => respondsWithRole(database, node));
-  const saveRowsSteps = activeNodePerDatabase.map(({ database, source }) => ({
-    ...saveRowsStep([{ node, database }], source),
-    id: `save-${database.id}`,
-  }));
+}
+
+/** The steps that hold both servers of a node, first for their next start and then now, and stop its northd. */
+function holdServersSteps(node: string, needsServerStart: boolean): readonly Step[] {
+  const servers = activeBackupDatabases.map((database) => ({ node, database }));
   return [
-    ...(restartPlan?.wake ?? []),
-    ...(restartPlan?.startsServers === true ? [waitForServersStep(node)] : []),
     commandsStep('save-held', `Keep ${node} from starting as active`, [
       [
         { ...nodeCommand(node, 'tee', '-a', ovnCentralOptionsFile), stdin: [startHeldOptionsLine] },
@@ -107,56 +133,65 @@ function planRejoin(request: NodeActionRequest): readonly Step[] {
       ...holdWritesStep(servers).chains,
       [awaitNodeStartCommand(node), stopNorthdCommand(node)],
     ]),
-    ...(restartPlan === null ? [] : [restartPlan.reconnectStep]),
-    procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-      const lostWritesNote = await runGuard(operator, {
-        changes: activeNodePerDatabase.flatMap(({ database, source: survivor }) =>
-          view.databases
-            .filter(({ id }) => id === database.id)
-            .map((one) => ({ kind: 'replace', database: one, source: node, survivor }) as const),
-        ),
-        comparer: formerActiveComparer,
-        consent: getActionConsent('rejoin', request),
-        advice: `${node} keeps its rows, and can only be read. Add them on ${activeNodeNames} first.`,
-      });
-      return lostWritesNote ?? `${activeNodeNames} lacks no write of ${node}.`;
-    }),
-    ...(request.settings['force'] === true ? saveRowsSteps : []),
-    commandsStep(
-      'follow',
-      `Let ${node} replicate from ${activeNodeNames}`,
-      [
-        [
-          ...activeNodePerDatabase.flatMap(({ database, source }) => [
-            ovsdbServerCommand(
-              node,
-              database,
-              'set-active-ovsdb-server',
-              formatOvsdbRemote(database, getNodeWithAddresses(request, source)),
-            ),
-            // A backup only connects to its new source when its excluded tables are set (see `buildRepointCommands`).
-            ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
-          ]),
-          buildSaveRolesCommand(node, { nb: nbSource, sb: sbSource }, /* northd */ null),
-        ],
-      ],
-      { irreversible: { defersCancellation: true } },
-    ),
-    {
-      kind: 'wait',
-      id: 'settled',
-      title: `Wait until ${node} replicates from ${activeNodeNames}`,
-      node,
-      timeout: 30_000,
-      unmet: (latestView) =>
-        latestView.databases.flatMap((database) => {
-          const syncProblem = describeUnsyncedBackup(database, node);
-          return syncProblem === null ? [] : [`${database.short} on ${node}: ${syncProblem}`];
-        })[0] ?? null,
-      exportedCommands: syncStatusCommands(node),
-    },
   ];
 }
+
+/** A step in which the guard refuses to go on without `force` if the node has writes that an active server lacks. */
+function compareRowsStep(request: NodeActionRequest, view: LabView, sources: readonly DatabaseSource[]): Step {
+  const { node } = request;
+  const activeNodeNames = formatSourceNodes(sources);
+  return procedureStep('compare', `Check what only ${node} has`, async (operator) => {
+    const lostWritesNote = await runGuard(operator, {
+      // To the guard, `source` is the origin of the writes at risk: the rejoining node, whose replica is replaced by
+      // that of `survivor`.
+      changes: sources.flatMap(({ database, source: activeNode }) =>
+        view.databases
+          .filter(({ id }) => id === database.id)
+          .map((one) => ({ kind: 'replace', database: one, source: node, survivor: activeNode }) as const),
+      ),
+      comparer: formerActiveComparer,
+      consent: getActionConsent('rejoin', request),
+      advice: `${node} keeps its rows, and can only be read. Add them on ${activeNodeNames} first.`,
+    });
+    return lostWritesNote ?? `${activeNodeNames} lacks no write of ${node}.`;
+  });
+}
+
+/** A step that points the node's servers at the active ones, now and for their next start. It replaces their rows. */
+function replicateStep(request: NodeActionRequest, sources: readonly DatabaseSource[]): Step {
+  const { node } = request;
+  const [nbSource = null, sbSource = null] = sources.map(({ source }) => getNodeWithAddresses(request, source));
+  const repointCommands = sources.flatMap(({ database, source }) => [
+    ovsdbServerCommand(
+      node,
+      database,
+      'set-active-ovsdb-server',
+      formatOvsdbRemote(database, getNodeWithAddresses(request, source)),
+    ),
+    // A backup only connects to its new source when its list of excluded tables is set, even to an empty one.
+    ovsdbServerCommand(node, database, 'set-sync-exclude-tables', ''),
+  ]);
+  return commandsStep(
+    'follow',
+    `Let ${node} replicate from ${formatSourceNodes(sources)}`,
+    [[...repointCommands, buildSaveRolesCommand(node, { nb: nbSource, sb: sbSource }, /* northd */ null)]],
+    { irreversible: { defersCancellation: true } },
+  );
+}
+
+const waitForSyncStep = (node: string, sources: readonly DatabaseSource[]): Step => ({
+  kind: 'wait',
+  id: 'settled',
+  title: `Wait until ${node} replicates from ${formatSourceNodes(sources)}`,
+  node,
+  timeout: 30_000,
+  unmet: (view) =>
+    view.databases.flatMap((database) => {
+      const syncProblem = describeUnsyncedBackup(database, node);
+      return syncProblem === null ? [] : [`${database.short} on ${node}: ${syncProblem}`];
+    })[0] ?? null,
+  exportedCommands: syncStatusCommands(node),
+});
 
 /**
  * A line for ovn-central's options file, which makes both servers start held. ovn-ctl joins the options into
