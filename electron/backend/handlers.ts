@@ -78,7 +78,7 @@ export interface HandlerDependencies {
  * - `calls`: each handler takes an input and an abort signal, and returns one response.
  * - `topics`: each handler takes an input, `push` to send a value, and `end` to end the subscription. It returns a
  *   function that unsubscribes.
- * - `attach`: connects a client to the byte stream of a terminal.
+ * - `attachTerminal`: connects a client to the byte stream of a terminal.
  */
 export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
@@ -113,6 +113,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'lab.recipe': ({ lab }) => recipeCards.getLabRecipe(lab),
       'image.old': () => images.listOutdated(),
       'image.removeOld': () => images.removeOutdated(),
+      // Validates a deploy with the engine. If that fails, it also validates without one, to report all invalid values.
       'lab.check': (input) =>
         validateWithFallback(
           () => runs.validateDeploy(input),
@@ -142,10 +143,12 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'lab.past': async ({ lab, at }) => labs.getPastView(lab, at),
       'lab.script': async (target) => ({ script: await runs.exportScript(target) }),
       'lab.documents': ({ lab }) => getLabDocuments(deps, lab),
+      // The templates of the engine's own commands for actions on a node, such as `docker kill`.
       'lab.nodeLines': async ({ lab }) => (await deps.engine.getForLab(lab)).traits.commandLines.nodeActionTemplates,
       'lab.followUps': ({ lab }) => runs.listFollowUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
+      // `lab.act` and `node.act` stop, start or otherwise act on nodes. The guard throws if that would lose data.
       'lab.act': async ({ lab, action, force }) => {
         if (force !== true) await runs.guardNodes(lab, action);
         await directChanges.actOnLab(lab, action);
@@ -175,6 +178,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'network.trace': ({ lab, ...request }, signal) => networks.trace(lab, request, signal),
       'capture.start': ({ lab, ...request }, signal) => captures.start(lab, request, signal),
       'capture.stop': ({ lab }) => captures.stop(lab),
+      // The user's request waits until the capture is archived (`dismiss`). `captures.discard` would not wait.
       'capture.discard': ({ lab }) => captures.dismiss(lab),
       'capture.packets': async ({ id, from, count }) => captures.require(id).getRows(from, count),
       'capture.sequence': async ({ id, service, ...diagramOptions }) =>

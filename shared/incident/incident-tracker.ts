@@ -4,6 +4,7 @@ import type { LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import { getVerdictSeverity, computeVerdict } from '../verdict/verdict.ts';
+import type { Verdict } from '../verdict/verdict-types.ts';
 import { changeSettleMs } from './onset.ts';
 import { analyseFaults, isAftermath, type IncidentFault } from './faults.ts';
 import { findWorstWriteEffect, getWriteEffect } from './write-effect.ts';
@@ -28,8 +29,8 @@ const hasActiveRun = (view: LabView): boolean => view.runId !== null || isChange
  * - It opens with the first fault outside a run, and is repaired when no fault is left.
  * - A repaired incident is reopened if a fault follows soon.
  * - An open incident is replaced by a new one if all its faults give way to others.
- *
- * *Aftermath* means warnings that may just be left over from an earlier fault. One change of a lab can take
+ * A fault is a node that is down, faulty links, or (kind `warning`) a problem that only a warning shows. *Aftermath* is
+ * a fault of the last kind that may just be left over from an earlier fault. One change of a lab can take
  * `changeSettleMs` to show in full.
  */
 export class IncidentTracker {
@@ -63,62 +64,57 @@ export class IncidentTracker {
    * @returns the previous incident, if this view shows that a new one has replaced it before it was repaired
    */
   observe(view: LabView, now: Millis): StoredIncident | null {
-    // A snapshot is no fault, and a lab has no headline until its initial poll has finished.
+    // A snapshot (`saving`) pauses nodes without a fault, and a lab has no headline during its initial poll
+    // (`unsettled`).
     if (view.saving !== undefined || view.unsettled === true) return null;
     const verdict = computeVerdict(view, now);
-    const isOngoing = this.#incident?.isRepaired === false;
     const isRunActive = hasActiveRun(view);
     // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
-    // incident continues until the run has ended, unless the observation was interrupted.
-    if (isRunActive && (!isOngoing || this.#wasUnobserved)) return null;
+    // incident that has been observed without a break continues during it.
+    const isObservingOpenIncident = this.#incident?.isRepaired === false && !this.#wasUnobserved;
+    if (isRunActive && !isObservingOpenIncident) return null;
+
     this.#accumulateHeadlineTime(now);
     const { faults, explainedWarnings } = analyseFaults(view, []);
+    // A lab that is stopped or only partly deployed opens no incident, but an open one continues.
     const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
-    const endedWhileUnobserved = this.#wasUnobserved && !faults.some(({ key }) => this.#lastFaultKeys.includes(key));
-    const isRepairedAndLabOff = isLabOff && !isOngoing;
-    if (endedWhileUnobserved || isRepairedAndLabOff) this.#incident = null;
-    this.#wasUnobserved = false;
-    // Links are healed node by node, and the cuts that remain meanwhile are no new fault.
-    const isTransitional = isRunActive || (this.#trackLinkHealing(view, now) && this.#incident !== null);
-    const startsNewIncident = !isTransitional && this.#trackAndDetectNewIncident(faults, now);
+    this.#forgetIncidentIfOver(faults, isLabOff);
+    // During a run, and while an incident's links are healed node by node, the faults are only intermediate states.
+    // They neither start an incident nor get an entry.
+    const isMidChange = isRunActive || (this.#trackLinkHealing(view, now) && this.#incident !== null);
+    const startsNewIncident = !isMidChange && this.#trackAndDetectNewIncident(faults, now);
     if (isLabOff && this.#incident === null) return null;
     if (faults.length === 0 && !isRunActive) {
       if (this.#incident !== null) this.#incident = { ...this.#incident, isRepaired: true };
       return null;
     }
-    const previousIncident = this.#incident;
-    // A repaired incident is reopened if a fault follows soon. The window is longer for mere aftermath.
-    const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : incidentGapMs;
-    const continuesPrevious =
-      previousIncident !== null &&
-      !startsNewIncident &&
-      (!previousIncident.isRepaired || now - previousIncident.until < reopenWindowMs);
-    const baseIncident: StoredIncident = continuesPrevious
-      ? previousIncident
-      : { lab: view.name, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
-    const { text } = verdict;
-    // The headline of a run is not recorded.
-    const isNewHeadline = verdict.mark !== 'run' && !baseIncident.headlines.some((one) => one.text === text);
-    const headlines = [
-      ...baseIncident.headlines,
-      ...(isNewHeadline ? [{ text, ground: getVerdictSeverity(verdict), ms: 0 }] : []),
-    ];
-    const recordedFaults = isTransitional
-      ? baseIncident.faults
-      : mergeFaults(baseIncident.faults, faults, explainedWarnings, now);
+
+    const previous = this.#incident;
+    const continuesPrevious = previous !== null && !startsNewIncident && canContinue(previous, faults, now);
+    const incident = continuesPrevious ? previous : createIncident(view.name, now);
+    const recordedFaults = isMidChange ? incident.faults : mergeFaults(incident.faults, faults, explainedWarnings, now);
     this.#incident = {
-      ...baseIncident,
+      ...incident,
       faults: recordedFaults.slice(0, maxEntries),
-      headlines: headlines.slice(0, maxEntries),
-      writes: findWorstWriteEffect([baseIncident.writes, getWriteEffect(view)]),
+      headlines: addHeadline(incident.headlines, verdict).slice(0, maxEntries),
+      writes: findWorstWriteEffect([incident.writes, getWriteEffect(view)]),
       until: now,
       isRepaired: false,
     };
-    this.#timedHeadline = { text, since: now };
+    this.#timedHeadline = { text: verdict.text, since: now };
     if (faults.length > 0) this.#lastFaultKeys = faults.map(({ key }) => key);
-    return startsNewIncident && previousIncident?.isRepaired === false
-      ? { ...previousIncident, isReplaced: true }
-      : null;
+    const hasReplacedOpenIncident = startsNewIncident && previous?.isRepaired === false;
+    return hasReplacedOpenIncident ? { ...previous, isReplaced: true } : null;
+  }
+
+  /**
+   * Forgets the incident, so that no later fault can continue it, in two cases: all its faults ended while the lab was
+   * not observed, or it was repaired and the lab is now off.
+   */
+  #forgetIncidentIfOver(faults: readonly IncidentFault[], isLabOff: boolean): void {
+    const endedWhileUnobserved = this.#wasUnobserved && !faults.some(({ key }) => this.#lastFaultKeys.includes(key));
+    if (endedWhileUnobserved || (isLabOff && this.#incident?.isRepaired === true)) this.#incident = null;
+    this.#wasUnobserved = false;
   }
 
   /** Records that the lab is no longer observed. */
@@ -170,27 +166,48 @@ export class IncidentTracker {
   }
 }
 
-/** Merges the current faults into those that an incident has recorded. */
+function createIncident(lab: string, now: Millis): StoredIncident {
+  return { lab, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
+}
+
+/** Whether an incident is open, or was repaired so recently that these faults reopen it. Aftermath may come later. */
+function canContinue(incident: StoredIncident, faults: readonly IncidentFault[], now: Millis): boolean {
+  const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : incidentGapMs;
+  return !incident.isRepaired || now - incident.until < reopenWindowMs;
+}
+
+/** Adds a headline, unless it is already recorded or only says that a run is in progress. */
+function addHeadline(headlines: StoredIncident['headlines'], verdict: Verdict): StoredIncident['headlines'] {
+  const { text } = verdict;
+  if (verdict.mark === 'run' || headlines.some((one) => one.text === text)) return headlines;
+  return [...headlines, { text, ground: getVerdictSeverity(verdict), ms: 0 }];
+}
+
+/**
+ * Merges the current faults into those that an incident has recorded. An entry is identified by `happened`, which is
+ * the fault's `eventText`, e.g. `node-1 was killed`.
+ * @param effects the warnings that follow from the faults
+ */
 function mergeFaults(
   earlierFaults: RecordedFaults,
   faults: readonly IncidentFault[],
   effects: readonly Warning[],
   now: Millis,
 ): RecordedFaults {
-  // A fault of a node or link is certain, unlike one that only a warning shows.
   const hadNodeOrLinkFault = earlierFaults.some(({ kind }) => kind !== 'warning');
   const hasNodeOrLinkFault = faults.some(({ kind }) => kind !== 'warning');
-  // Drop a recent entry that was only transitional: links change one after the other, and a server can notice a fault
-  // before the engine reports it.
-  const wasTransitional = ({ kind, happened, at }: RecordedFaults[number]) =>
+  // A recent entry for links or a warning is superseded if it is gone and a node or link fault is there instead. For
+  // example, a server can report an unreachable peer just before the engine reports that the peer was killed.
+  const isSuperseded = ({ kind, happened, at }: RecordedFaults[number]) =>
     kind !== 'node' &&
     hasNodeOrLinkFault &&
     now - at < changeSettleMs &&
     !faults.some((fault) => fault.eventText === happened);
-  const recorded = earlierFaults.filter((one) => !wasTransitional(one));
-  // The aftermath of a recorded node or link fault gets no entry. A quote is a log line that a warning cites.
+  const recorded = earlierFaults.filter((one) => !isSuperseded(one));
+  // The aftermath of a recorded node or link fault gets no entry.
   const faultsToRecord = faults.filter((fault) => !hadNodeOrLinkFault || !isAftermath(fault));
   for (const { kind, eventText, at, warnings } of faultsToRecord) {
+    // A quote is a log line that a warning cites. An entry keeps the first one that it gets.
     const quote = [...warnings, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
     const index = recorded.findIndex((one) => one.happened === eventText);
     const existingEntry = recorded[index];

@@ -22,8 +22,9 @@ export interface DoOptions {
 
 /**
  * Runs `quorate do`: runs an action of the lab's recipe, and prints the output of its commands. Without an action, it
- * lists the available ones. An action that loses data asks for confirmation first.
- * @returns an exit code only for a rolling upgrade of all nodes, which runs as an experiment
+ * lists the available ones. Before it runs the action, it prints any warnings, and asks for confirmation if the action
+ * loses data.
+ * @returns the exit code of the experiment, if the action is a rolling upgrade of all nodes. Otherwise nothing
  * @throws LabError 'input/*' before anything was done; the error of the run; 'cancelled'
  */
 export async function doAction(
@@ -42,19 +43,23 @@ export async function doAction(
   const node = actionInfo.on === 'lab' ? nodeArg : await resolveNodeArgument(cli, lab, nodeArg);
   const settings = Object.fromEntries(options.set.map((text) => parseSettingOption(text)));
   const request = { lab, action: actionId, ...(node === undefined ? {} : { node }), settings };
-  const canRunOnAllNodes = actionInfo.forAll !== undefined;
-  const runsOnAllNodes = canRunOnAllNodes && node === undefined;
-  const { warns: mayHaveCaution, loses: dataLossText } = actionInfo;
-  const caution =
-    mayHaveCaution && !runsOnAllNodes ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
-  if (caution !== null) printNote(cli, `warning: ${caution}`);
-  const targetText = runsOnAllNodes ? 'all nodes' : (node ?? null);
-  const question = `${formatActionTitleWithNode(actionInfo, targetText)}? ${dataLossText ?? ''}`.trimEnd();
-  if (dataLossText !== undefined) await requireConsent(cli, options, question, 'Nothing was changed.');
+  // Only the action `upgrade` has `forAll`. Without a node, it upgrades one node after another while test clients
+  // write, so the backend runs it as an experiment.
+  const isRollingUpgrade = actionInfo.forAll !== undefined && node === undefined;
+  // An action with `warns` can have a caution that depends on the lab's current state, so the backend is asked for it.
+  if (actionInfo.warns && !isRollingUpgrade) {
+    const { caution } = await cli.client.call('action.caution', request, cli.signal);
+    if (caution !== null) printNote(cli, `warning: ${caution}`);
+  }
+  // `loses` is a sentence about the data that the action will lose.
+  if (actionInfo.loses !== undefined) {
+    const title = formatActionTitleWithNode(actionInfo, isRollingUpgrade ? 'all nodes' : (node ?? null));
+    await requireConsent(cli, options, `${title}? ${actionInfo.loses}`.trimEnd(), 'Nothing was changed.');
+  }
   // Repairing a server starts it, so it can bring back an old primary just as a restart can.
   if (actionInfo.repairs === 'server' && node !== undefined) await warnOfSecondPrimary(cli, 'restart', lab, [node]);
   const { runId } = await cli.client.call('lab.action', request);
-  if (runsOnAllNodes) return followExperiment(cli, runId);
+  if (isRollingUpgrade) return followExperiment(cli, runId);
   const run = await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: false });
   printResult(cli, 'do', run, () => formatTranscript(run));
   if (actionId === recoverQuorumId) printNote(cli, `Next: \`quorate member replace ${lab} NODE\` for each lost node.`);

@@ -1,5 +1,5 @@
 import { viewWithLinks } from '../../../shared/links/change.ts';
-import { hasElections } from '../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import { listReplicatingStandbys } from '../../../shared/verdict/activity.ts';
@@ -41,9 +41,10 @@ export async function guardLinks(deps: GuardDeps, lab: string, edit: LinkEdit, h
 
 /**
  * Lists the reunions that a change of link faults causes. A reunion means that a failover manager can reach a node
- * again after a partition. Databases that elect their own leader by vote are skipped. There are two kinds of reunion:
+ * again after a partition. There are two kinds:
  * - Immediate: the change itself reconnects a node that is out of sync.
  * - Delayed: a timed fault partitions a node, which is reconnected when the fault expires.
+ * Only primary/standby databases have reunions. A database with elections never elects a stale replica.
  */
 export function listReunions(
   view: LabView,
@@ -51,44 +52,65 @@ export function listReunions(
   faultsAfter: readonly LabLink[],
 ): readonly GuardedChangeOfKind<'reunite'>[] {
   const untimedFaults = faultsAfter.filter((fault) => !isTimed(fault));
-  const wasPartitioned = createPartitionTest(view, faultsBefore);
-  const isPartitioned = createPartitionTest(view, faultsAfter);
-  const isPartitionedAfterExpiry = createPartitionTest(view, untimedFaults);
-  const isRunningAndConnected = (node: string) =>
-    view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut);
-  return view.databases.flatMap((database) => {
-    if (hasElections(database)) return [];
-    const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    const connectedMembers = members.filter(isRunningAndConnected);
-    // Whether the node still reaches at least half of the members, itself included.
-    const mayKeepQuorum = (node: string) => {
-      const reachableCount = connectedMembers.filter((peer) => !isPartitioned(node, peer)).length;
-      return 2 * reachableCount >= members.length;
-    };
-    const inSyncNodes = listReplicatingStandbys(database).map(({ node }) => node);
-    return connectedMembers.flatMap((node): readonly GuardedChangeOfKind<'reunite'>[] => {
-      const reunion = { kind: 'reunite', database, node } as const;
-      const isReconnectedTo = (peer: string) => wasPartitioned(node, peer) && !isPartitioned(node, peer);
-      const rejoinsStale = !inSyncNodes.includes(node) && connectedMembers.some(isReconnectedTo);
-      // The nodes that a timed fault separates from `node`, and that may be promoted before the fault expires.
-      const promotionCandidates = connectedMembers.filter(
-        (peer) => isPartitioned(node, peer) && !isPartitionedAfterExpiry(node, peer) && mayKeepQuorum(peer),
-      );
-      const immediateReunions = rejoinsStale ? [reunion] : [];
-      const delayedReunions = promotionCandidates.length > 0 ? [{ ...reunion, promotionCandidates }] : [];
-      return [...immediateReunions, ...delayedReunions];
-    });
-  });
+  const partitions: Partitions = {
+    wasPartitioned: createPartitionTest(view, faultsBefore),
+    isPartitioned: createPartitionTest(view, faultsAfter),
+    isPartitionedAfterExpiry: createPartitionTest(view, untimedFaults),
+  };
+  return view.databases
+    .filter((database) => !hasElections(database))
+    .flatMap((database) => listReunionsOfDatabase(view, database, partitions));
 }
 
-/** Returns a predicate that tells whether these faults partition the failover managers on two nodes from each other. */
-function createPartitionTest(view: LabView, faults: readonly LabLink[]): (a: string, b: string) => boolean {
+type PartitionTest = (a: string, b: string) => boolean;
+
+/** Whether two nodes are partitioned before the change, right after it, and once its timed faults have expired. */
+interface Partitions {
+  readonly wasPartitioned: PartitionTest;
+  readonly isPartitioned: PartitionTest;
+  readonly isPartitionedAfterExpiry: PartitionTest;
+}
+
+function listReunionsOfDatabase(
+  view: LabView,
+  database: DatabaseView,
+  { wasPartitioned, isPartitioned, isPartitionedAfterExpiry }: Partitions,
+): readonly GuardedChangeOfKind<'reunite'>[] {
+  const members = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+  // A member that is down, or disconnected by `quorate cut`, stays unreachable whatever happens to the links.
+  const liveMembers = members.filter((node) =>
+    view.nodes.some((one) => one.name === node && one.state === 'running' && !one.cut),
+  );
+  const inSyncNodes = listReplicatingStandbys(database).map(({ node }) => node);
+  const rejoinsStale = (node: string) =>
+    !inSyncNodes.includes(node) && liveMembers.some((peer) => wasPartitioned(node, peer) && !isPartitioned(node, peer));
+  // The failover manager needs a quorum to promote. It may have one where a node reaches at least half of the members,
+  // itself included.
+  const mayBePromoted = (node: string) =>
+    2 * liveMembers.filter((peer) => !isPartitioned(node, peer)).length >= members.length;
+
+  const reunions: GuardedChangeOfKind<'reunite'>[] = [];
+  for (const node of liveMembers) {
+    if (rejoinsStale(node)) reunions.push({ kind: 'reunite', database, node });
+    // A delayed reunion: one of these peers may be promoted while a timed fault separates it from `node`.
+    const promotionCandidates = liveMembers.filter(
+      (peer) => isPartitioned(node, peer) && !isPartitionedAfterExpiry(node, peer) && mayBePromoted(peer),
+    );
+    if (promotionCandidates.length > 0) reunions.push({ kind: 'reunite', database, node, promotionCandidates });
+  }
+  return reunions;
+}
+
+/**
+ * Returns a predicate that tells whether these faults partition the failover managers on two nodes from each other.
+ * Failover managers talk to each other through a database of their own that has elections, such as Corosync for
+ * Pacemaker. A fault may apply to that database's port only, so its traffic is tested as well as general traffic.
+ */
+function createPartitionTest(view: LabView, faults: readonly LabLink[]): PartitionTest {
   const links = new KnownLinks(viewWithLinks(view, faults));
-  // A fault may apply to one port only, so test general traffic (`{}`) and the peer traffic of each voting database.
-  const trafficKinds = [
-    {},
-    ...view.databases.filter(hasElections).map((one) => getPeerTraffic(one, { address: null })),
-  ];
+  const generalTraffic = {};
+  const managerTraffic = view.databases.filter(hasElections).map((one) => getPeerTraffic(one, { address: null }));
+  const trafficKinds = [generalTraffic, ...managerTraffic];
   return (a, b) =>
     trafficKinds.some((traffic) => {
       const { loss, roundTripMs } = links.getQuality(a, b, traffic);

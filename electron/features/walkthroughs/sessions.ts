@@ -68,9 +68,11 @@ export class WalkthroughSessions {
   }
 
   /**
-   * Opens a session in a lab, replacing any other there. Returns null if the file has errors.
-   * @param userConsents what the user has confirmed for a file that is not shipped with Quorate: each check that can
-   *   run commands, and `hostRightsMark` if the file may use privileges on this machine
+   * Opens a session in a lab, replacing any other there. Returns null if the file has errors, or if its labs need
+   * privileges on this machine that the user has not confirmed.
+   * @param userConsents what the user has allowed this file to do. The list has the text of each condition that may run
+   *   a command to check the user's progress, and one special entry if the file may use privileges on this machine. A
+   *   file that is shipped with Quorate needs no consent
    */
   open(
     walkthroughName: string,
@@ -79,8 +81,7 @@ export class WalkthroughSessions {
     progress: WalkthroughProgress | null,
     userConsents: readonly string[],
   ): WalkthroughSession | null {
-    // `walkthrough` is null if the file has errors, or needs privileges on this machine that the user has not
-    // confirmed.
+    // For a file that lacks consent to its privileges, `walkthrough` is null, just as for a file with errors.
     const { walkthrough, shipped } = enforceConfirmedRights(file, userConsents);
     if (walkthrough === null) return null;
     this.close(lab);
@@ -93,11 +94,12 @@ export class WalkthroughSessions {
         walkthrough,
         shipped,
         progress: progress === null ? null : migrateProgress(walkthroughName, progress),
+        // Null means that all conditions may run.
         approvedConditions: shipped ? null : userConsents,
       },
     );
     this.#sessionsByLab.set(lab, session);
-    // Reload the session when its file changes.
+    // Reload the session when its file changes. The edited file may ask for more privileges, so check it again.
     this.#unwatchFileByLab.set(
       lab,
       this.deps.fileReader.watch(walkthroughName, (changedFile) => {
@@ -105,6 +107,7 @@ export class WalkthroughSessions {
         session.replaceWalkthrough(reloaded.walkthrough, reloaded.problems);
       }),
     );
+    // All sessions share one subscription to the list of labs, which the first session starts.
     this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (listedLabs) =>
       this.#closeSessionsOfDestroyedLabs(listedLabs.map((one) => one.name)),
     );
@@ -134,7 +137,9 @@ export class WalkthroughSessions {
   }
 
   /**
-   * Returns the session of a lab, or null. After a restart of Quorate, the session is resumed from the stored progress.
+   * Returns the session of a lab, or null. After a restart of Quorate, the session is resumed from the stored progress,
+   * which includes the user's consents (`confirmed`). The lab must still suit the walkthrough, since another lab may
+   * have taken its name.
    */
   async #findOrResume(lab: string): Promise<WalkthroughSession | null> {
     const existing = this.#sessionsByLab.get(lab);

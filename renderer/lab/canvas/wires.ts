@@ -40,8 +40,8 @@ export function listBusNetworks(networks: readonly NetworkView[]): readonly Netw
 }
 
 /**
- * Builds the geometry of one network's bus. Each node is connected to the nearest line above it, even if the user moved
- * the node.
+ * Builds the geometry of one network's bus: its horizontal lines, the trunk that joins them, and a drop to each node.
+ * @param positions the centre of each node, where the user may have moved it
  * @param busIndex 0 for the lowest bus, 1 for the one above it
  */
 export function buildNetworkBus(
@@ -50,38 +50,59 @@ export function buildNetworkBus(
   busIndex = 0,
   busCount = 1,
 ): NetworkBus {
-  const areNodesCards = layout.baseForm === 'card' || layout.baseForm === 'small';
-  // Cards get a line above each row. Smaller nodes only get one above the first row.
-  const lineYs = (areNodesCards ? layout.rowCentresY : layout.rowCentresY.slice(0, 1)).map(
-    (y, row) => y - getBusOffset(layout.baseForm, busIndex, row) - (layout.linkRouting?.busLift ?? 0),
-  );
-  const xs = [...positions.values()].map((centre) => centre.x);
-  const halfNodeWidth = layout.nodeSize.width / 2;
-  // With several rows, each bus has a vertical trunk at the left. The trunks of lower buses are further inside.
-  const trunkInset = (busCount - 1 - busIndex) * 8;
-  const defaultLeft = layout.bounds.x + (lineYs.length > 1 ? 4 + trunkInset : sideMargin);
-  const left = Math.min(defaultLeft, ...xs.map((x) => x - halfNodeWidth));
-  const right = Math.max(layout.bounds.x + layout.bounds.width - sideMargin, ...xs.map((x) => x + halfNodeWidth));
+  const lineYs = listBusLineYs(layout, busIndex);
   const top = lineYs[0] ?? -getBusOffset(layout.baseForm, busIndex);
-  const trunk = lineYs.length > 1 ? `M${coord(left)} ${coord(top)}V${coord(lineYs.at(-1) ?? top)}` : '';
-  const path = lineYs.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('') + trunk;
-  const drops = !areNodesCards
-    ? []
-    : [...positions].map(([node, centre]) => {
-        const y = lineYs.filter((lineY) => lineY < centre.y).at(-1) ?? top;
-        const x = centre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busIndex * busLineGap;
-        return { node, junction: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(centre.y)}` };
-      });
+  const hasTrunk = lineYs.length > 1;
+  // The trunks of lower buses are further inside, so that they do not overlap.
+  const leftMargin = hasTrunk ? 4 + (busCount - 1 - busIndex) * 8 : sideMargin;
+  const { left, right } = getBusEnds(layout, positions, leftMargin);
+  const linesPath = lineYs.map((y) => `M${coord(left)} ${coord(y)}H${coord(right)}`).join('');
+  const trunkPath = hasTrunk ? `M${coord(left)} ${coord(top)}V${coord(lineYs.at(-1) ?? top)}` : '';
+  // A drop runs from the nearest line above its node.
+  const buildDrop = ([node, centre]: readonly [string, WorldPoint]): BusDrop => {
+    const y = lineYs.filter((lineY) => lineY < centre.y).at(-1) ?? top;
+    const x = getDropX(layout, centre, busIndex);
+    return { node, junction: { x, y }, path: `M${coord(x)} ${coord(y)}V${coord(centre.y)}` };
+  };
   const firstNodeCentre = [...positions.values()][0] ?? { x: left, y: top };
   return {
-    path,
+    path: linesPath + trunkPath,
     topBusLabelPosition: { x: left, y: top },
-    lowerBusLabelPosition: {
-      x: firstNodeCentre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busLineGap + 10,
-      y: top,
-    },
-    drops,
+    lowerBusLabelPosition: { x: getDropX(layout, firstNodeCentre, /* busIndex */ 1) + 10, y: top },
+    drops: areNodesCards(layout) ? [...positions].map(buildDrop) : [],
   };
+}
+
+/** Whether nodes are drawn as cards, full-size or `small`, rather than as tiles or cells. */
+const areNodesCards = ({ baseForm }: CanvasLayout): boolean => baseForm === 'card' || baseForm === 'small';
+
+/**
+ * Returns the height of each line of a bus. Cards get a line above each row, and smaller nodes only above the first.
+ */
+function listBusLineYs(layout: CanvasLayout, busIndex: number): readonly number[] {
+  const rowYs = areNodesCards(layout) ? layout.rowCentresY : layout.rowCentresY.slice(0, 1);
+  // `linkRouting` is set if replication arrows are drawn between the nodes. Buses are raised to make room for them.
+  const roomForArrows = layout.linkRouting?.busLift ?? 0;
+  return rowYs.map((y, row) => y - getBusOffset(layout.baseForm, busIndex, row) - roomForArrows);
+}
+
+/** Returns where a bus begins and ends: at the margins of the layout, or further out if a node was moved there. */
+function getBusEnds(
+  { bounds, nodeSize }: CanvasLayout,
+  positions: ReadonlyMap<string, WorldPoint>,
+  leftMargin: number,
+): { left: number; right: number } {
+  const xs = [...positions.values()].map((centre) => centre.x);
+  const halfNodeWidth = nodeSize.width / 2;
+  return {
+    left: Math.min(bounds.x + leftMargin, ...xs.map((x) => x - halfNodeWidth)),
+    right: Math.max(bounds.x + bounds.width - sideMargin, ...xs.map((x) => x + halfNodeWidth)),
+  };
+}
+
+/** Returns the x of a node's drop from a bus. Replication arrows shift the drops aside by `busLineOffsetX`. */
+function getDropX(layout: CanvasLayout, nodeCentre: WorldPoint, busIndex: number): number {
+  return nodeCentre.x + (layout.linkRouting?.busLineOffsetX ?? 0) + busIndex * busLineGap;
 }
 
 /** The geometry of a tunnel between two nodes on the canvas. */
@@ -129,6 +150,7 @@ export function buildTunnelWires(
       },
     ];
   });
+  // `half` means that only one of the two nodes has set up the tunnel.
   const rank = { up: 0, unknown: 1, half: 2, down: 3 } as const;
   return wires.sort((one, other) => rank[one.state] - rank[other.state]);
 }
@@ -139,6 +161,7 @@ function routeTunnel(
   leftCentre: WorldPoint,
   rightCentre: WorldPoint,
 ): { path: string; labelPosition: WorldPoint } {
+  // `pitch` is the distance between the centres of neighbours, so neighbours have a span of 1.
   const columnSpan = (rightCentre.x - leftCentre.x) / layout.pitch.width;
   const middle = { x: (leftCentre.x + rightCentre.x) / 2, y: (leftCentre.y + rightCentre.y) / 2 };
   const areNodesCompact = layout.baseForm === 'tile' || layout.baseForm === 'cell';

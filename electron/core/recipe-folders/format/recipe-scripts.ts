@@ -1,4 +1,5 @@
-import type { FileStep, RecipeFile, BashScript } from './recipe-file.ts';
+import type { Trouble } from '../../recipes/troubles/trouble.ts';
+import type { FileDatabase, FileStep, RecipeFile, BashScript } from './recipe-file.ts';
 import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 import type { ScriptKind } from './variables.ts';
 
@@ -9,7 +10,10 @@ export interface RecipeScript {
   /** A label for the user, e.g. `join: Add a learner`. */
   readonly title: string;
   readonly text: BashScript;
-  /** Determines which environment variables the script gets. */
+  /**
+   * Determines which environment variables the script gets, and nothing else. For example, a `node` script only gets
+   * those of its own node, and a `step` also those of the cluster and its leader. `variables.ts` lists all kinds.
+   */
   readonly kind: ScriptKind;
   /** The Unix user that runs the script. Null if the recipe specifies none. */
   readonly user: string | null;
@@ -29,7 +33,11 @@ export const listOperationSteps = ({
   { path: ['data', 'switch'], steps: data?.switch ?? [] },
 ];
 
-/** The kind of the script under each key of `canary`. */
+/**
+ * The kind of the script under each key of `canary`, the test client. A `client` script gets the addresses of all
+ * members. In addition, `series` gets the name of the series, `write` also the number of the write, and `probe` the
+ * server to test.
+ */
 const canaryScriptKinds = {
   prepare: 'client',
   write: 'write',
@@ -47,29 +55,11 @@ const canaryScriptKinds = {
  */
 export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
   const { services, databases, actions, canary, tests, troubles, upgrade, recoverQuorum, data } = recipe;
-  // Returns a list of one script, or an empty list if the recipe does not define it.
-  const scriptIfPresent = (
-    path: YamlPath,
-    title: string,
-    text: BashScript | null,
-    details: Pick<RecipeScript, 'kind' | 'user'>,
-  ) => (text === null ? [] : [{ path, title, text, ...details }]);
-  const listStepScripts = (path: YamlPath, titlePrefix: string, steps: readonly FileStep[]) =>
-    steps.flatMap(({ title, run, user }, index) =>
-      scriptIfPresent([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
-    );
   return [
     ...services.flatMap(({ name, run, user }) =>
       scriptIfPresent(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
     ),
-    ...databases.flatMap((database) =>
-      (['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty', 'givenUp'] as const).flatMap((key) =>
-        scriptIfPresent(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
-          kind: 'node',
-          user: database.user,
-        }),
-      ),
-    ),
+    ...databases.flatMap(listDatabaseScripts),
     ...lifecyclePhases.flatMap((phase) => listStepScripts([phase], phase, recipe[phase])),
     ...actions.flatMap(({ id, steps }) => listStepScripts(['actions', id, 'steps'], `action ${id}`, steps)),
     ...scriptIfPresent(['upgrade', 'install'], 'upgrade: install', upgrade?.install ?? null, {
@@ -77,6 +67,7 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
       user: null,
     }),
     ...listOperationSteps(recipe).flatMap(({ path, steps }) => listStepScripts(path, String(path[0]), steps)),
+    // A script of the kind `file` gets a path in `$file`.
     ...scriptIfPresent(
       ['recoverQuorum', 'log', 'lastWrite'],
       'recoverQuorum: lastWrite',
@@ -101,23 +92,47 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
     ...tests.flatMap(({ title, run }, index) =>
       scriptIfPresent(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),
-    // `stage` causes a trouble and `mend` repairs it. Both are lists of fault steps, of which only some have a script.
-    ...troubles.flatMap((trouble) =>
-      (['stage', 'mend'] as const).flatMap((key) =>
-        (trouble[key] ?? []).flatMap((faultStep, index) =>
-          'run' in faultStep
-            ? scriptIfPresent(
-                ['troubles', trouble.name, key, index, 'run'],
-                `trouble ${trouble.name}: ${key}`,
-                faultStep.run,
-                {
-                  kind: 'move',
-                  user: faultStep.user ?? null,
-                },
-              )
-            : [],
-        ),
-      ),
-    ),
+    ...troubles.flatMap((trouble) => [...listTroubleScripts(trouble, 'stage'), ...listTroubleScripts(trouble, 'mend')]),
   ];
+}
+
+/** Returns a list of one script, or an empty list if the recipe does not define it (`text` is null). */
+function scriptIfPresent(
+  path: YamlPath,
+  title: string,
+  text: BashScript | null,
+  details: Pick<RecipeScript, 'kind' | 'user'>,
+): readonly RecipeScript[] {
+  return text === null ? [] : [{ path, title, text, ...details }];
+}
+
+function listStepScripts(path: YamlPath, titlePrefix: string, steps: readonly FileStep[]): readonly RecipeScript[] {
+  return steps.flatMap(({ title, run, user }, index) =>
+    scriptIfPresent([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
+  );
+}
+
+function listDatabaseScripts(database: FileDatabase): readonly RecipeScript[] {
+  const scriptKeys = ['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty', 'givenUp'] as const;
+  return scriptKeys.flatMap((key) =>
+    scriptIfPresent(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
+      kind: 'node',
+      user: database.user,
+    }),
+  );
+}
+
+/**
+ * Lists the scripts among the steps that cause a trouble (`stage`) or repair it (`mend`). Only some of these steps have
+ * a script. Its kind is `move`, which gets the names and addresses of the leader and of two followers.
+ */
+function listTroubleScripts(trouble: Trouble, key: 'stage' | 'mend'): readonly RecipeScript[] {
+  return (trouble[key] ?? []).flatMap((faultStep, index) => {
+    if (!('run' in faultStep)) return [];
+    const path = ['troubles', trouble.name, key, index, 'run'];
+    return scriptIfPresent(path, `trouble ${trouble.name}: ${key}`, faultStep.run, {
+      kind: 'move',
+      user: faultStep.user ?? null,
+    });
+  });
 }

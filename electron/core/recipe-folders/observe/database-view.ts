@@ -46,47 +46,83 @@ export function buildFolderDatabaseView(
   database: FileDatabase,
   polledResults: readonly NodeStatusResult[],
 ): DatabaseView {
-  const { promotedBy: failoverManager, withoutQuorum: behaviourWithoutQuorum } = database;
-  const databasesNeededToPromote = [failoverManager?.needs ?? []].flat();
   const nodeResults = database.kind === 'majority' ? treatJoiningAsCandidates(polledResults) : polledResults;
-  // A foreign replica is one that belongs to another cluster.
-  const view = markForeignReplicas({
-    ...toDatabaseInfo(database, file),
-    electionTimer: null,
-    ...(behaviourWithoutQuorum === null ? {} : { withoutQuorum: behaviourWithoutQuorum }),
-    ...(failoverManager === null
-      ? {}
-      : { promotedBy: failoverManager.title, promotionNeeds: databasesNeededToPromote }),
-    ...(failoverManager?.choosesNewest === true ? { promotesInSync: true } : {}),
-    replicas: nodeResults.map((result) => buildReplica(database, result, nodeResults)),
-  });
   const statuses = nodeResults.flatMap(({ name, answers, report }) =>
     answers && report !== null ? [{ ...report, name }] : [],
   );
-  const reportedQuorumSizes = statuses.flatMap((status) => status.needed ?? []);
-  const quorumSize = computeQuorumSize(reportedQuorumSizes, view);
-  const viewWithQuorumSize = quorumSize === 0 || database.kind !== 'majority' ? view : { ...view, needed: quorumSize };
-  const { leader, voting } = getTally(viewWithQuorumSize);
-  // The servers that accept writes. The database has an outage only if all of them report one.
-  const writableServers = statuses.filter(({ name }) =>
-    database.leaderless ? voting.includes(name) : name === leader,
-  );
-  const outage = writableServers.every((status) => status.outage !== undefined)
-    ? writableServers[0]?.outage
-    : undefined;
-  const followersNeeded = database.kind === 'primary' ? (writableServers[0]?.needsFollowers ?? 0) : 0;
-  // How many promotable standbys the failover manager requires before it fails over.
-  const successorsNeeded =
-    failoverManager === null ? 1 : Math.max(1, ...statuses.map((status) => status.needsCandidates ?? 1));
-  const completeView = {
-    ...viewWithQuorumSize,
-    ...(successorsNeeded === 1 ? {} : { successorsNeeded }),
-    // Report an outage once for the database, not per replica. Otherwise the headline would repeat the reason for each
-    // node.
-    ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
-    ...(followersNeeded === 0 ? {} : { needsFollowers: { count: followersNeeded } }),
-  };
-  return database.kind === 'primary' ? markStandbysNeedingMoreFollowers(completeView, nodeResults) : completeView;
+  let view = buildViewOfReplicas(file, database, nodeResults);
+  if (database.kind === 'majority') view = withQuorumSize(view, statuses);
+  const writableServers = listWritableServers(view, database, statuses);
+  if (database.promotedBy !== null) view = withSuccessorsNeeded(view, statuses);
+  view = withOutage(view, writableServers);
+  if (database.kind !== 'primary') return view;
+  return markStandbysNeedingMoreFollowers(withFollowersNeeded(view, writableServers), nodeResults);
+}
+
+/** The current status line of a responding node, with the name of that node. */
+type NodeStatus = StatusLine & { readonly name: string };
+
+/** Builds a view with the replicas, and with what the recipe declares about the database. */
+function buildViewOfReplicas(
+  file: Pick<RecipeFile, 'databases' | 'founders'>,
+  database: FileDatabase,
+  nodeResults: readonly NodeStatusResult[],
+): DatabaseView {
+  const { promotedBy: failoverManager, withoutQuorum } = database;
+  // The id of the database whose quorum the failover manager needs in order to promote, if there is one.
+  const promotionNeeds = [failoverManager?.needs ?? []].flat();
+  // A foreign replica is one that belongs to another cluster.
+  return markForeignReplicas({
+    ...toDatabaseInfo(database, file),
+    electionTimer: null,
+    ...(withoutQuorum === null ? {} : { withoutQuorum }),
+    ...(failoverManager === null ? {} : { promotedBy: failoverManager.title, promotionNeeds }),
+    // A manager that chooses the newest standby counts as promoting only standbys that are in sync.
+    ...(failoverManager?.choosesNewest === true ? { promotesInSync: true } : {}),
+    replicas: nodeResults.map((result) => buildReplica(database, result, nodeResults)),
+  });
+}
+
+/** Adds the quorum size, which status lines and the view both call `needed`, if any server reports it. */
+function withQuorumSize(view: DatabaseView, statuses: readonly NodeStatus[]): DatabaseView {
+  const reportedSizes = statuses.flatMap((status) => status.needed ?? []);
+  const quorumSize = computeQuorumSize(reportedSizes, view);
+  return quorumSize === 0 ? view : { ...view, needed: quorumSize };
+}
+
+/** Returns the statuses of the servers that accept writes: the leader, or all voters if the database has no leader. */
+function listWritableServers(
+  view: DatabaseView,
+  { leaderless }: FileDatabase,
+  statuses: readonly NodeStatus[],
+): readonly NodeStatus[] {
+  const { leader, voting } = getTally(view);
+  return statuses.filter(({ name }) => (leaderless ? voting.includes(name) : name === leader));
+}
+
+/**
+ * Adds how many standbys must remain for the failover manager to promote one, if that is more than one. Status lines
+ * call this number `needsCandidates`.
+ */
+function withSuccessorsNeeded(view: DatabaseView, statuses: readonly NodeStatus[]): DatabaseView {
+  const successorsNeeded = Math.max(1, ...statuses.map((status) => status.needsCandidates ?? 1));
+  return successorsNeeded === 1 ? view : { ...view, successorsNeeded };
+}
+
+/**
+ * Adds an outage if all writable servers report one, i.e. a reason why they refuse clients. That reason is then removed
+ * from the replicas, because the headline would otherwise repeat it for each node.
+ */
+function withOutage(view: DatabaseView, writableServers: readonly NodeStatus[]): DatabaseView {
+  const outage = writableServers[0]?.outage;
+  if (outage === undefined || writableServers.some((status) => status.outage === undefined)) return view;
+  return { ...view, outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) };
+}
+
+/** Adds how many standbys the primary needs in order to accept writes, if it needs any. */
+function withFollowersNeeded(view: DatabaseView, [primary]: readonly NodeStatus[]): DatabaseView {
+  const count = primary?.needsFollowers ?? 0;
+  return count === 0 ? view : { ...view, needsFollowers: { count } };
 }
 
 /**
@@ -196,44 +232,61 @@ function buildReplica(
 }
 
 /**
- * Describes the replica of a server that is stopped or unresponsive. Its last role is not shown. Whether it was the
- * leader is retained, because a former leader may return as a second primary.
+ * Describes the replica of a server that is stopped or unresponsive. Its last role is not shown, but what follows from
+ * that role is retained: whether it has a vote, or whether it was the primary, since a former primary may return as a
+ * second one.
  */
 function describeAbsentReplica(
   database: FileDatabase,
   nodeResult: NodeStatusResult,
   nodeResults: readonly NodeStatusResult[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
-  const { state, report: lastStatus, failure, logQuote } = nodeResult;
-  // `buildReplica` calls this function for a responding script only if the server is stopped or keeps crashing.
-  const isStopped = nodeResult.answers || nodeResult.isCrashing;
+  const { state, report: lastStatus, failure } = nodeResult;
+  // An absent server is known to be stopped if its script says so, or if it keeps crashing. Otherwise it is unresponsive.
+  const isReportedStopped = nodeResult.answers;
+  const isStopped = isReportedStopped || nodeResult.isCrashing;
   const kind = getAbsentKind(state, isStopped);
-  // If a connected follower names this node as its leader, the node still leads, even if its own status is unknown.
-  const isFollowed = nodeResults.some(
-    ({ answers, report }) =>
-      answers && report?.connected === true && findLeaderNode(report, nodeResults) === nodeResult.name,
-  );
-  // Null if the last role is not known.
-  const wasLeader = lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
-  const leads = kind === 'unknown' && isFollowed ? true : wasLeader;
-  const logSuffix = logQuote === null ? '' : `. Its log: ${sanitiseScriptText(logQuote.text)}`;
-  const errorSuffix = failure === null || failure.stderrLine === '' ? '' : `: ${failure.stderrLine}`;
-  const failureStatus = failure === null ? null : `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
-  const stoppedStatus = `${nodeResult.isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
+  const hadVote = state !== 'created' && lastStatus?.role !== 'none' && lastStatus?.role !== 'learner';
   return {
     kind,
-    status: isStopped ? stoppedStatus : failureStatus,
+    status: describeAbsence(nodeResult, isStopped),
+    // Two failures of the script get a flag: the server refused to tell its state, or the script printed invalid fields.
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
     ...(failure?.violatesSchema === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A stopped server that awaits manual recovery can still report its log position from its files.
-    ...(nodeResult.answers && lastStatus?.role === 'stopped' && database.kind === 'majority'
+    ...(isReportedStopped && lastStatus?.role === 'stopped' && database.kind === 'majority'
       ? { index: lastStatus.index ?? null }
       : {}),
     serverId: lastStatus?.id ?? null,
     ...(database.kind === 'majority'
-      ? { votes: state !== 'created' && lastStatus?.role !== 'none' && lastStatus?.role !== 'learner' }
-      : { leads, term: lastStatus?.term ?? null }),
+      ? { votes: hadVote }
+      : { leads: isAbsentPrimary(nodeResult, kind, nodeResults), term: lastStatus?.term ?? null }),
   };
+}
+
+/** Says why a server is absent, e.g. `keeps crashing. Its log: …`. Returns null if no reason is known. */
+function describeAbsence({ failure, logQuote, isCrashing }: NodeStatusResult, isStopped: boolean): string | null {
+  const logSuffix = logQuote === null ? '' : `. Its log: ${sanitiseScriptText(logQuote.text)}`;
+  if (isStopped) return `${isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
+  if (failure === null) return null;
+  const errorSuffix = failure.stderrLine === '' ? '' : `: ${failure.stderrLine}`;
+  return `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
+}
+
+/**
+ * Whether an absent server counts as the primary, or null if that is not known. Its last status decides, except that
+ * an unresponsive server (kind `unknown`) is the primary as long as a connected standby follows it.
+ */
+function isAbsentPrimary(
+  { name, report: lastStatus }: NodeStatusResult,
+  kind: ReplicaKind,
+  nodeResults: readonly NodeStatusResult[],
+): boolean | null {
+  const isFollowed = nodeResults.some(
+    ({ answers, report }) => answers && report?.connected === true && findLeaderNode(report, nodeResults) === name,
+  );
+  if (kind === 'unknown' && isFollowed) return true;
+  return lastStatus === null || lastStatus.role === 'stopped' ? null : lastStatus.role === 'leader';
 }
 
 /**

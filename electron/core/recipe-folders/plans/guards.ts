@@ -38,9 +38,13 @@ export function buildActionGuard(file: RecipeFile, action: FileAction, request: 
 }
 
 /**
- * Translates an action's declared effect into the changes to one database that the guard has to check. Erasing a
- * replica is checked in any database. Promotions and split brains only concern databases without elections. If the
- * effect is unknown, both a promotion and the erasure of either side of a split brain are checked.
+ * Translates an action's effect into the changes to one database that the guard has to check:
+ * - `none`: nothing.
+ * - `replaces node`: the replica on the action's node is erased. Only this effect concerns databases with elections.
+ * - `promotes node`: the action's node becomes the primary.
+ * - `promotes any`: the product chooses a new primary.
+ * - `ends split`: the failover manager erases one side of a split brain.
+ * - `unknown`: the recipe does not say, so the action may promote any node or end a split brain.
  */
 function listChanges(
   file: RecipeFile,
@@ -50,37 +54,44 @@ function listChanges(
 ): readonly GuardedChange[] {
   const { node, view } = request;
   const effect = getActionEffect(file, action);
-  const eraseThisNode = node === null ? [] : [{ kind: 'erase', database, node } as const];
-  if (effect === 'replaces node') return eraseThisNode;
+  if (effect === 'replaces node') return node === null ? [] : [{ kind: 'erase', database, node }];
   if (effect === 'none' || hasElections(database)) return [];
   if (effect === 'promotes any') return [{ kind: 'promote', database }];
-  const promoteThisNode =
-    node === null
-      ? []
-      : [{ kind: 'promote', database, candidate: node, exceptNodes: listNodesBeyondCut(view, node) } as const];
   if (effect === 'promotes node') {
-    // If some databases name this action as their `promote`, it affects only those. Otherwise it affects all.
-    const promotedDatabases = file.databases.filter(({ promote }) => promote === action.id);
-    return promotedDatabases.length === 0 || promotedDatabases.some(({ id }) => id === database.id)
-      ? promoteThisNode
-      : [];
+    if (node === null || !isPromotedByAction(file, action, database)) return [];
+    // Nodes on the other side of a partition keep their replicas and roles, so the promotion cannot erase their writes.
+    return [{ kind: 'promote', database, candidate: node, exceptNodes: listNodesBeyondCut(view, node) }];
   }
-  const { leaders } = getTally(database);
-  // The failover manager chooses which side of a split brain is erased, so check both sides.
-  const isSplit = leaders.length > 1;
-  const eraseEitherSide = (isSplit ? leaders : []).map((one) => ({ kind: 'erase', database, node: one }) as const);
-  if (effect === 'ends split') return eraseEitherSide;
+  if (effect === 'ends split') return listSplitErasures(database);
   // The effect is unknown. Without a primary the action is more likely a repair than a promotion, unless it declares
   // that it loses data.
+  const hasPrimary = getTally(database).leaders.length > 0;
   const declaresDataLoss = action.loses !== null;
-  if (leaders.length === 0 && !declaresDataLoss) return [];
-  return [{ kind: 'promote', database, followsOtherFaults: true }, ...eraseEitherSide];
+  if (!hasPrimary && !declaresDataLoss) return [];
+  // `followsOtherFaults` assumes the worst: the newest standby may be gone by then, so every standby must be up to date.
+  return [{ kind: 'promote', database, followsOtherFaults: true }, ...listSplitErasures(database)];
+}
+
+/**
+ * Whether an action that promotes its node does so in this database. If some databases name the action in their key
+ * `promote`, it affects only those. Otherwise it affects all.
+ */
+function isPromotedByAction(file: RecipeFile, action: FileAction, database: DatabaseView): boolean {
+  const promotedDatabases = file.databases.filter(({ promote }) => promote === action.id);
+  return promotedDatabases.length === 0 || promotedDatabases.some(({ id }) => id === database.id);
+}
+
+/** In a split brain, lists the erasure of each primary, since the failover manager may choose either side. */
+function listSplitErasures(database: DatabaseView): readonly GuardedChange[] {
+  const { leaders } = getTally(database);
+  return leaders.length > 1 ? leaders.map((node): GuardedChange => ({ kind: 'erase', database, node })) : [];
 }
 
 /** Builds the steps that check for data loss before an action starts those servers of its node that are down. */
 export function buildStartGuard(file: RecipeFile, actionId: string, request: ActionRequest): readonly Step[] {
   const { node } = request;
   if (node === null || !canStartLoseWrites(file)) return [];
+  // Only primary/standby databases are at risk, and only if the node's server does not already respond.
   const changes = requireView(request)
     .databases.filter((database) => !hasElections(database) && !respondsWithRole(database, node))
     .map((database): GuardedChange => ({ kind: 'start', database, node }));
@@ -102,12 +113,14 @@ export function buildRemovalGuard(
   databases: readonly DatabaseView[],
 ): readonly Step[] {
   const { node } = removal;
-  // A node is new if it has not finished its setup.
-  const isNew = !requireView(removal).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);
+  // A node that has not finished its setup has never been a full member.
+  const hasFinishedSetup = requireView(removal).nodes.some(
+    ({ name, unfinished }) => name === node && unfinished !== true,
+  );
   const changes = databases.map((database): GuardedChange =>
     isOnlyPrimary(database, node)
       ? { kind: 'promote', database }
-      : { kind: 'erase', database, node, wasNeverMember: isNew },
+      : { kind: 'erase', database, node, wasNeverMember: !hasFinishedSetup },
   );
   const consent = getRemovalConsent(removal);
   return buildGuardSteps(`guard:${node}`, { changes, comparer: new FolderReplicaComparer(file, removal), consent });

@@ -30,7 +30,10 @@ const statesFileSchema = v.object({
   states: v.array(v.picklist(followUpStates)),
 });
 
-/** The follow-up actions of a lab's deploy, with their states. */
+/**
+ * The follow-ups of a lab, with their states. `actions` are the follow-ups in the order of `then` in the lab file.
+ * Messages for users also call them actions.
+ */
 export interface FollowUpList {
   readonly request: LabRequest;
   readonly actions: readonly FollowUp[];
@@ -42,9 +45,9 @@ export interface FollowUpList {
 const inspectTimeoutMs = 10_000;
 
 /**
- * Reads a lab's follow-up actions, with the states stored on its nodes. The states are written as soon as the nodes
- * run, and are lost with their containers. So if the lab is complete but no node has the file, every state is
- * 'unknown'.
+ * Reads a lab's follow-ups, with the states stored on its nodes. If no node has the file, there are two cases:
+ * - The deploy never got as far as writing it, so every follow-up is still 'todo'.
+ * - The file may have been lost with the nodes' containers, so every state is 'unknown'.
  */
 export async function readFollowUps(
   { labs, engine, recipes }: Pick<RunsDeps, 'labs' | 'engine' | 'recipes'>,
@@ -58,18 +61,18 @@ export async function readFollowUps(
   const storedRecord = await readNewestNodeRecord(engine, resources, statesFilePath, statesFileSchema);
   const areStatesUnknown =
     storedRecord === null &&
-    (await couldFollowUpHaveStarted({ labs, engine }, labName, resources, recipe?.upgrade?.image));
+    (await mayStatesHaveBeenLost({ labs, engine }, labName, resources, recipe?.upgrade?.image));
   const knownActions = recipe === undefined ? [] : listLabFileActions(recipe.info);
   const stateWithoutRecord = areStatesUnknown ? 'unknown' : 'todo';
-  const actionsWithStates = actions.map((action, index): FollowUp => ({
+  const followUps = actions.map((action, index): FollowUp => ({
     ...action,
     title: knownActions.find(({ id }) => id === action.do)?.title ?? action.do,
     state: storedRecord?.states[index] ?? stateWithoutRecord,
   }));
-  return { request, actions: actionsWithStates, seq: storedRecord?.seq ?? 0 };
+  return { request, actions: followUps, seq: storedRecord?.seq ?? 0 };
 }
 
-/** Returns the follow-up actions of a lab that does not exist yet, all in the state 'todo'. */
+/** Returns the follow-ups of a lab that does not exist yet, all in the state 'todo'. */
 export function createFollowUpList(request: LabRequest): FollowUpList {
   const actions = (request.then ?? []).map((action) => ({ ...action, title: action.do, state: 'todo' as const }));
   return { request, actions, seq: 0 };
@@ -103,11 +106,12 @@ export async function preserveFollowUpStates(
 }
 
 /**
- * Whether a follow-up action could have been started although no node has the states. The result is true if the
- * containers with the states may have been lost. It is false if the lab was never fully deployed.
+ * For a lab in which no node has the states file: whether the file may have existed and been lost. A deploy writes it
+ * as soon as the nodes run, and it lives in their containers. So it may be lost if containers were removed or
+ * recreated, or if the deploy is complete.
  * @param upgradeImageName the image that the recipe's upgrade switches to, if there is one
  */
-async function couldFollowUpHaveStarted(
+async function mayStatesHaveBeenLost(
   { labs, engine }: Pick<RunsDeps, 'labs' | 'engine'>,
   labName: string,
   { nodes }: FoundResources,
@@ -115,13 +119,14 @@ async function couldFollowUpHaveStarted(
 ): Promise<boolean> {
   // Volumes without containers mean that the lab once had nodes.
   if (nodes.length === 0) return (await engine.volumes.list(labName)).length > 0;
-  // An interrupted upgrade can have removed the only container with the states.
+  // An upgrade replaces containers, so an interrupted one can have removed the only container with the states.
   if (upgradeImageName !== undefined) {
-    // `listNodesWithImage` compares only the part of the tag before the colon.
-    const upgradeImage = { folder: upgradeImageName, tag: `quorate/${upgradeImageName}:any` };
-    if (listNodesWithImage(nodes, await engine.images.list(), upgradeImage).length > 0) return true;
+    // This matches every build of the image, because the part of the tag after the colon is ignored.
+    const anyUpgradeImage = { folder: upgradeImageName, tag: `quorate/${upgradeImageName}:any` };
+    const upgradedNodes = listNodesWithImage(nodes, await engine.images.list(), anyUpgradeImage);
+    if (upgradedNodes.length > 0) return true;
   }
-  // A node with the label `again` was recreated, by a run that was killed before it could write the states.
+  // A recreated node has a new container. The run that recreated it may have been killed before it wrote the states.
   if (nodes.some(({ labels }) => labels[labelKeys.recreated] !== undefined)) return true;
   // A node that has never been started shows that the deploy did not complete.
   if (nodes.some(({ state }) => state === 'created')) return false;
@@ -129,24 +134,26 @@ async function couldFollowUpHaveStarted(
 }
 
 /**
- * Returns the index of the follow-up action that `quorate finish` continues with.
- * @param chosenNumber the value of `--from`: the number of an action, starting at 1. One more than the last number
+ * Returns the index of the follow-up that `quorate finish` continues with: the one that the user chose, or else the
+ * first that is still 'todo'. An index past the end means that none is left.
+ * @param chosenNumber the value of `--from`: the number of a follow-up, starting at 1. One more than the last number
  *   skips them all
- * @throws LabError 'input/invalid' with field `from` if there is no such action, or if the user must choose one because
- *   an action was interrupted or the states are unknown
+ * @throws LabError 'input/invalid' with field `from` if there is no such follow-up, or if the user must choose one
+ *   because a follow-up was interrupted (state 'begun') or the states are unknown
  */
 export function findFirstFollowUpToRun({ request, actions }: FollowUpList, chosenNumber: number | undefined): number {
   const createRefusal = (message: string, fix: string) =>
     new LabError('input/invalid', message, { field: 'from', fix });
-  const actionCount = actions.length;
-  const quoteFinishCommand = (actionNumber: number) => quoteRemedy(request.name, { do: 'finish', from: actionNumber });
+  const followUpCount = actions.length;
+  const quoteFinishCommand = (followUpNumber: number) =>
+    quoteRemedy(request.name, { do: 'finish', from: followUpNumber });
   if (chosenNumber !== undefined) {
-    if (chosenNumber >= 1 && chosenNumber <= actionCount + 1) return chosenNumber - 1;
-    throw actionCount === 0
+    if (chosenNumber >= 1 && chosenNumber <= followUpCount + 1) return chosenNumber - 1;
+    throw followUpCount === 0
       ? createRefusal(`${request.name} has no actions after the deploy.`, 'Leave out `--from`.')
       : createRefusal(
           `There is no action ${chosenNumber}.`,
-          `Use 1 to ${actionCount}, or ${actionCount + 1} to skip all.`,
+          `Use 1 to ${followUpCount}, or ${followUpCount + 1} to skip all.`,
         );
   }
   const interruptedIndex = actions.findIndex(({ state }) => state === 'begun');
@@ -159,9 +166,9 @@ export function findFirstFollowUpToRun({ request, actions }: FollowUpList, chose
   if (actions.some(({ state }) => state === 'unknown')) {
     throw createRefusal(
       `It is unknown which actions ran after the deploy: ${actions.map(({ title }) => title).join(', ')}.`,
-      `Choose where to continue, from 1 to ${actionCount}, e.g. ${quoteFinishCommand(1)}. To skip all: ${quoteFinishCommand(actionCount + 1)}`,
+      `Choose where to continue, from 1 to ${followUpCount}, e.g. ${quoteFinishCommand(1)}. To skip all: ${quoteFinishCommand(followUpCount + 1)}`,
     );
   }
   const firstTodoIndex = actions.findIndex(({ state }) => state === 'todo');
-  return firstTodoIndex < 0 ? actionCount : firstTodoIndex;
+  return firstTodoIndex < 0 ? followUpCount : firstTodoIndex;
 }

@@ -23,11 +23,8 @@ export interface LabBeforeStart {
 
 /**
  * Refuses to start stopped nodes if one of them would come up as a second primary, because it does not know that
- * another node was promoted in its place. "Active" below means being the primary. For each database:
- * 1. Find the role of each node. A running node reports its role. For a stopped node, the recipe's `startsActive` says
- *    how to read the role from its files.
- * 2. List the nodes that are active or may be.
- * 3. Refuse if there are at least two, and one of them is stopped.
+ * another node was promoted in its place. "Active" below means being the primary. For each database, it finds the role
+ * of each node, and refuses if at least two nodes are or may be active, and one of them is stopped.
  * @throws LabError 'input/invalid' with field `lab`
  */
 export async function refuseSecondActive(
@@ -35,41 +32,80 @@ export async function refuseSecondActive(
   labBeforeStart: LabBeforeStart,
 ): Promise<void> {
   const { lab, recipe, view } = labBeforeStart;
+  // A node in the state `created` has never run, so it has no role yet.
   const nodes = labBeforeStart.nodes
     .filter(({ state }) => state !== 'created')
     .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }));
   const stoppedNodes = nodes.filter(({ state }) => state === 'stopped').map(({ node }) => node);
-  const activeDatabasesByNode = await Promise.all(
-    nodes.map(({ id }) => readDatabasesActiveOnStart(engine, recipe, id)),
+  const savedRoles = await Promise.all(
+    nodes.map(async ({ id, node }) => ({
+      node,
+      activeDatabaseIds: await readDatabasesActiveOnStart(engine, recipe, id),
+    })),
   );
   for (const databaseInfo of recipe.info.databases) {
-    const database = view?.databases.find(({ id }) => id === databaseInfo.id);
-    const hasManualFailover = database !== undefined && !hasElections(database) && database.promotedBy === undefined;
-    // With manual failover, a stopped node can come back in any role. Only `startsActive` can tell which.
-    const isStoppedRoleUnknown = hasManualFailover && recipe.listDatabasesStartingAsPrimary === undefined;
-    const nodeRoles = nodes.map(({ node }, index) => {
-      const replica = findReplica(database, node);
-      // Both values are undefined if the role is unknown.
-      const startsActive = isStoppedRoleUnknown ? undefined : activeDatabasesByNode[index]?.includes(databaseInfo.id);
-      const isActive = respondsWithRole(database, node) ? replica?.leads : startsActive;
-      // A lab begins with its first node as the primary, in term 1. Any other primary was promoted.
-      const wasPromoted = index > 0 || (replica?.term ?? 1) > 1;
-      return { node, isActive, wasPromoted };
-    });
-    const activeNodes = nodeRoles.filter(({ isActive }) => isActive === true);
-    // Not every engine can read a stopped node's files. A node of unknown role is a risk only after a promotion;
-    // otherwise it is still the standby that it was created as.
-    const riskyNodesOfUnknownRole = activeNodes.some(({ wasPromoted }) => wasPromoted)
-      ? nodeRoles.filter(({ isActive }) => isActive === undefined)
-      : [];
-    const possiblyActiveNodes = [...activeNodes, ...riskyNodesOfUnknownRole].map(({ node }) => node);
-    const startingNode = possiblyActiveNodes.find((node) => stoppedNodes.includes(node));
-    if (startingNode === undefined || possiblyActiveNodes.length < 2) continue;
-    const otherActiveNodes = activeNodes.map(({ node }) => node).filter((node) => node !== startingNode);
-    const isCertain = activeNodes.some(({ node }) => node === startingNode);
-    const safeRemedy = view === null ? null : findRejoinRemedy(view, startingNode, recipe.info.actions);
-    throw secondActiveError(lab, databaseInfo, { startingNode, otherActiveNodes, isCertain }, safeRemedy);
+    const conflict = findConflict(listNodeRoles(labBeforeStart, databaseInfo.id, savedRoles), stoppedNodes);
+    if (conflict === null) continue;
+    const safeRemedy = view === null ? null : findRejoinRemedy(view, conflict.startingNode, recipe.info.actions);
+    throw secondActiveError(lab, databaseInfo, conflict, safeRemedy);
   }
+}
+
+/** What a node's files say about its next start, as the recipe's `listDatabasesStartingAsPrimary` reads them. */
+interface SavedRoles {
+  readonly node: string;
+  /**
+   * The databases in which the node starts as active. Empty if the recipe lacks that method, and null if the engine
+   * cannot read the files.
+   */
+  readonly activeDatabaseIds: readonly string[] | null;
+}
+
+/** The role of a node in one database. */
+interface NodeRole {
+  readonly node: string;
+  /** Undefined if the role is unknown. */
+  readonly isActive: boolean | undefined;
+  /** For an active node: whether it became so by a promotion. */
+  readonly wasPromoted: boolean;
+}
+
+/**
+ * Returns each node's role in a database: the one that its server reports, or else the one that its files have saved.
+ * @param savedRoles those of all nodes, beginning with the lab's first node
+ */
+function listNodeRoles(
+  { recipe, view }: LabBeforeStart,
+  databaseId: string,
+  savedRoles: readonly SavedRoles[],
+): readonly NodeRole[] {
+  const database = view?.databases.find(({ id }) => id === databaseId);
+  // Elections or a failover manager (`promotedBy`) give a returning node its role. With manual failover, only its files
+  // decide, so the role is unknown if the recipe cannot interpret them.
+  const hasManualFailover = database !== undefined && !hasElections(database) && database.promotedBy === undefined;
+  const areSavedRolesUnknown = hasManualFailover && recipe.listDatabasesStartingAsPrimary === undefined;
+  return savedRoles.map(({ node, activeDatabaseIds }, index) => {
+    const replica = findReplica(database, node);
+    const startsActive = areSavedRolesUnknown ? undefined : activeDatabaseIds?.includes(databaseId);
+    const isActive = respondsWithRole(database, node) ? replica?.leads === true : startsActive;
+    // A lab begins with its first node as the primary, in term 1. Any other primary was promoted.
+    const wasPromoted = index > 0 || (replica?.term ?? 1) > 1;
+    return { node, isActive, wasPromoted };
+  });
+}
+
+/** Finds a stopped node that would or may start as active beside another node that is or may be active. */
+function findConflict(nodeRoles: readonly NodeRole[], stoppedNodes: readonly string[]): Conflict | null {
+  const activeRoles = nodeRoles.filter(({ isActive }) => isActive === true);
+  // A node of unknown role is a risk only after a promotion. Otherwise it is still the standby that it was created as.
+  const hasPromotion = activeRoles.some(({ wasPromoted }) => wasPromoted);
+  const riskyUnknownRoles = hasPromotion ? nodeRoles.filter(({ isActive }) => isActive === undefined) : [];
+  const possiblyActiveNodes = [...activeRoles, ...riskyUnknownRoles].map(({ node }) => node);
+  const startingNode = possiblyActiveNodes.find((node) => stoppedNodes.includes(node));
+  if (startingNode === undefined || possiblyActiveNodes.length < 2) return null;
+  const otherActiveNodes = activeRoles.map(({ node }) => node).filter((node) => node !== startingNode);
+  const isCertain = activeRoles.some(({ node }) => node === startingNode);
+  return { startingNode, otherActiveNodes, isCertain };
 }
 
 interface Conflict {

@@ -108,7 +108,7 @@ export class NodeClient {
   /** Sends one write, and records its result. Returns the delay until the next write. */
   async #write(): Promise<number> {
     if (this.areWritesPaused) return delaysMs.afterWrite;
-    const { history, writeConnection, series } = this;
+    const { history, writeConnection } = this;
     const n = history.writes.length + 1;
     const startedAt = Date.now();
     const connectFailure = await catchFailureMessage(writeConnection.connect());
@@ -118,19 +118,30 @@ export class NodeClient {
       recordFailure('refused', Date.now(), connectFailure);
       return delaysMs.afterNoConnection;
     }
+    return this.#sendAndRecord(n);
+  }
+
+  /**
+   * Sends write number `n` over the open connection, and records its result. Returns the delay until the next write.
+   *
+   * A server only stores a write if it has the series' *mark*, the row that registers the series. A replica that was
+   * promoted before it had all rows can lack the mark. The client then writes the mark, and sends the write again. That
+   * cannot duplicate it, because the server has said that it stored nothing.
+   */
+  async #sendAndRecord(n: number): Promise<number> {
+    const { history, writeConnection, series } = this;
     const sentAt = Date.now();
     const recordResult = history.recordSend(n, sentAt);
-    // True while a write has no response. If it fails in that state, the server may still have committed it.
-    let isInDoubt = false;
+    // Tells the `catch` below whether the write itself failed, rather than something that came after its response.
+    let isWriteInFlight = false;
+    /** Returns false if the server lacks the mark. */
     const send = async () => {
-      isInDoubt = true;
-      const isWritten = await writeConnection.query((connection) => connection.write(series, n));
-      isInDoubt = false;
-      return isWritten;
+      isWriteInFlight = true;
+      const isStored = await writeConnection.query((connection) => connection.write(series, n));
+      isWriteInFlight = false;
+      return isStored;
     };
-    // A write returns false if the server lacks the series' mark, the row that registers the series. That happens on a
-    // replica that was promoted before it had all rows. Write the mark again, unless the client has stopped, because
-    // then the cleanup has removed it on purpose.
+    /** Does nothing once the client has stopped, because the cleanup then removes the mark on purpose. */
     const markAndResend = async () => {
       if (this.#isRunning) await writeConnection.query((connection) => connection.registerSeries(series));
       return this.#isRunning && send();
@@ -139,18 +150,26 @@ export class NodeClient {
       const isAcknowledged = (await send()) || (await markAndResend());
       if (!isAcknowledged) throw new LabError('source/unreadable', 'The mark of the client is missing.');
       recordResult('acknowledged', Date.now());
-      // A costly client waits about as long as its write took, so that its processes do not starve the servers on a
-      // busy machine.
-      const isCostly = this.#delayFactor !== 1;
-      if (!isCostly) return delaysMs.afterWrite;
-      const tookMs = Date.now() - sentAt;
-      return Math.min(maxCostlyDelayMs, Math.max(delaysMs.afterWrite, tookMs));
+      return this.#getDelayAfterSuccess(sentAt);
     } catch (error) {
       const { code, message } = toWireError(error);
+      // This code means that the server responded with an error. With any other code, the write got no response.
       const isRefusedByServer = code === 'source/unreadable';
-      recordResult(isInDoubt && !isRefusedByServer ? 'unknown' : 'refused', Date.now(), message);
+      const mayBeCommitted = isWriteInFlight && !isRefusedByServer;
+      recordResult(mayBeCommitted ? 'unknown' : 'refused', Date.now(), message);
       return delaysMs.afterWrite;
     }
+  }
+
+  /**
+   * Returns the delay after an acknowledged write. A costly client waits longer after a slow write, so that its
+   * processes do not starve the servers on a busy machine.
+   */
+  #getDelayAfterSuccess(sentAt: Millis): number {
+    const isCostly = this.#delayFactor !== 1;
+    if (!isCostly) return delaysMs.afterWrite;
+    const tookMs = Date.now() - sentAt;
+    return Math.min(maxCostlyDelayMs, Math.max(delaysMs.afterWrite, tookMs));
   }
 
   /**

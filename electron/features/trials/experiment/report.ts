@@ -1,7 +1,7 @@
 import { listLabLinks } from '../../../../shared/links/reach.ts';
 import type { ExperimentReport, ExperimentView } from '../../../../shared/model/experiment.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { checkHistory } from '../checks/check-history.ts';
+import { checkHistory, type FinalRead } from '../checks/check-history.ts';
 import type { ResolvedExperiment } from './preview.ts';
 import type { RowReadResult } from '../clients/trial-rows.ts';
 import { findWrittenDatabase } from '../trial-lab.ts';
@@ -21,7 +21,10 @@ export interface ExperimentProgress {
   stoppedAt: Millis | null;
   /** Whether the schedule has run to its end. */
   isScheduleComplete: boolean;
-  /** The result of reading the clients' rows from the database at the end. Null until then. */
+  /**
+   * The result of reading the clients' rows from the database at the end: the rows and the node that had them, or the
+   * reason why the read failed. Null until then.
+   */
   finalRead: RowReadResult | null;
 }
 
@@ -39,8 +42,8 @@ export function buildExperimentReport(
 
 /**
  * Builds the view of a running or finished experiment. Each client writes numbered rows, and has a history of its
- * writes and reads. The histories are compared with the rows that the database has at the end, to find lost writes,
- * stale reads and gaps without writes. All durations and offsets count from the start of the clients.
+ * writes and reads. The histories are compared with the rows that the database has at the end (the final read), to find
+ * lost writes, stale reads and gaps without writes. All durations and offsets count from the start of the clients.
  */
 export function buildExperimentView(
   trial: Trial,
@@ -51,20 +54,9 @@ export function buildExperimentView(
   const { request, view: labView } = trial.lab;
   const durationMs = startedAt === null ? 0 : (stoppedAt ?? Date.now()) - startedAt;
   const histories = collectClientHistories(trial, startedAt ?? 0);
-  const hasFinalRead = finalRead !== null;
-  const successfulRead = hasFinalRead && 'rowsBySeries' in finalRead ? finalRead : null;
-  const rowsByNode =
-    successfulRead === null
-      ? null
-      : new Map(
-          trial.clients.nodeClients.map(({ node, series }) => [
-            node,
-            successfulRead.rowsBySeries.get(series) ?? new Set<number>(),
-          ]),
-        );
+  const successfulRead = finalRead !== null && 'rowsBySeries' in finalRead ? finalRead : null;
+  const rowsByNode = successfulRead === null ? null : getRowsByClientNode(trial, successfulRead.rowsBySeries);
   const analysis = checkHistory(histories, rowsByNode, durationMs);
-  const unknownVerdictReason =
-    hasFinalRead && 'failureReason' in finalRead ? finalRead.failureReason : 'No write was acknowledged.';
   // The plot's time axis is divided into slots. Only the slowest write and the stalest read of each slot are drawn.
   const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
   return {
@@ -79,13 +71,15 @@ export function buildExperimentView(
     database: findWrittenDatabase(trial.lab, labView)?.title ?? '',
     at: startedAt,
     duration: durationMs,
-    verdict: hasFinalRead ? analysis.verdict : null,
-    why: hasFinalRead && analysis.verdict === 'unknown' ? unknownVerdictReason : null,
+    // Whether the acknowledged writes were `kept` or `lost`, or else `unknown`. Null until the final read.
+    verdict: finalRead === null ? null : analysis.verdict,
+    why: finalRead !== null && analysis.verdict === 'unknown' ? explainUnknownVerdict(finalRead) : null,
     complete: isScheduleComplete,
     faults: trial.timeline.listSpans(startedAt ?? 0),
     writes: analysis.writes,
     lost: analysis.lost,
     gaps: analysis.gaps,
+    // The summaries have the order of `nodeClients`. Each gets its client's server, and in `why` its last error.
     clients: analysis.clients.map((summary, index) => {
       const client = trial.clients.nodeClients[index];
       return {
@@ -95,11 +89,24 @@ export function buildExperimentView(
       };
     }),
     readFrom: successfulRead === null ? [] : [successfulRead.node],
+    // A point is a write that `took` some time. A stale read has an `age`.
     points: keepLargestPerKey(analysis.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
     stale: keepLargestPerKey(analysis.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     // `left` lists what the rollback could not undo.
     left: trial.rollbackFailures.map(describeRollbackFailure),
   };
+}
+
+/** Returns the numbers of each client's rows, by the client's node instead of by the name of its series. */
+function getRowsByClientNode({ clients }: Trial, rowsBySeries: ReadonlyMap<string, ReadonlySet<number>>): FinalRead {
+  return new Map(clients.nodeClients.map(({ node, series }) => [node, rowsBySeries.get(series) ?? new Set<number>()]));
+}
+
+/**
+ * A verdict is unknown for one of two reasons: the final read failed, or there is no acknowledged write to look for.
+ */
+function explainUnknownVerdict(finalRead: RowReadResult): string {
+  return 'failureReason' in finalRead ? finalRead.failureReason : 'No write was acknowledged.';
 }
 
 /** Returns the writes and reads of each client, with times relative to `originAt`. */
@@ -113,6 +120,7 @@ const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
 function listNonDefaultSettings(trial: Trial): readonly string[] {
   const { request, recipe, view, canary } = trial.lab;
   const database = findWrittenDatabase(trial.lab, view);
+  // A value that was observed in the database overrides the one that the lab was deployed with.
   const settings = { ...request.settings, ...(database && canary.getObservedSettings?.(database)) };
   const changedSettings = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) => {
     const isDefault = (settings[key] ?? defaultValue) === defaultValue;

@@ -25,7 +25,7 @@ import {
   type ReplicationSources,
 } from './commands.ts';
 import { activeBackupHealthStep } from './health-step.ts';
-import { listActiveNodes, findOvnDatabaseView, getActiveBackupNodes as placesOf } from './server-state.ts';
+import { listActiveNodes, findOvnDatabaseView, getActiveBackupNodes } from './server-state.ts';
 
 /** Declares the container of an active-backup node, which needs no privileges. */
 export const activeBackupNodeKind = (image: string): NodeKind => ({
@@ -39,14 +39,15 @@ export const activeBackupNodeKind = (image: string): NodeKind => ({
 export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode>>;
 
 /**
- * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Each database has one active
- * server, which is the source from which its backups replicate. The plan creates the nodes, starts their servers in
- * these roles, starts northd beside the active Northbound, and waits until the backups are in sync. Nodes whose servers
- * respond are not changed.
+ * Plans the deploy of an active-backup lab, or the completion of an interrupted one. Each node runs two servers, one
+ * for the Northbound (`nb`) and one for the Southbound (`sb`). Each database has one active server, which is the
+ * *source* from which its backups replicate. The plan creates the nodes, starts their servers in these roles, starts
+ * northd beside the active Northbound, and waits until the backups are in sync. Nodes whose servers respond are not
+ * changed.
  */
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const labNodes = placesOf(listNodesToDeploy(request, lab.resources), subnets);
+  const labNodes = getActiveBackupNodes(listNodesToDeploy(request, lab.resources), subnets);
   const activeNodes = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, activeNodes.nb);
@@ -54,6 +55,7 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
     ...saveFilesOfStoppedServers(labNode, activeNodes, lab),
     ...buildServerStartChain(labNode, activeNodes),
     ...(labNode === activeNodes.nb ? buildNorthdChain(activeNodes, labNodes, request.settings['demo'] === true) : []),
+    // `buildServerStartChain` has already saved the options of every other node.
     ...(isActiveForBoth(labNode, activeNodes) ? [saveNodeOptions(labNode, activeNodes)] : []),
   ]);
   // If the servers of the active node already run, northd may still be missing. The demo is not created in that case.
@@ -77,8 +79,9 @@ export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
 }
 
 /**
- * Returns the commands that start one node's servers in their roles. If one of them is a backup, the commands also save
- * the roles for the node's next start. Otherwise the caller saves them later, once northd runs.
+ * Returns the commands that start one node's servers in their roles. If the node has a backup server, they first save
+ * its options for its next start. For a node whose servers are both active, `planActiveBackupDeploy` saves the options
+ * instead, after it has started northd.
  */
 export function buildServerStartChain(
   labNode: ActiveBackupNode,
@@ -159,39 +162,45 @@ function buildNorthdChain(
  * @throws LabError 'input/invalid' if the user must first decide which rows to keep: in a split brain, or if servers
  *   have rows and neither 1 nor 2 applies
  */
-function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], { view }: CurrentLabState): ActiveNodeByDatabase {
+function chooseActiveNodes(labNodes: readonly ActiveBackupNode[], lab: CurrentLabState): ActiveNodeByDatabase {
   const [firstNode] = labNodes;
   if (firstNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const chooseActiveNode = (database: OvnDatabase) => {
-    const [activeNode, secondActiveNode] = listActiveNodes(view, database);
-    if (secondActiveNode !== undefined) {
-      throw new LabError('input/invalid', `${database.short} is split.`, {
-        field: 'lab',
-        fix: 'Repair the split first.',
-      });
-    }
-    const replicas = labNodes.flatMap(
-      (labNode) => findReplica(findOvnDatabaseView(view, database), labNode.node) ?? [],
-    );
-    const replicasWithRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
-    const stoppedNodes = replicasWithRows.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
-    const [stoppedNode, secondStoppedNode] = stoppedNodes;
-    // Without an active server, the choice is only safe if exactly one server is stopped, and all backups replicate
-    // from it. Any other choice could make the server that has the rows a backup, which empties it.
-    const isExactlyOneStopped = stoppedNode !== undefined && secondStoppedNode === undefined;
-    const backups = replicasWithRows.filter(({ kind }) => kind === 'standby');
-    const canUseStoppedNode = isExactlyOneStopped && backups.every(({ sync }) => sync?.node === stoppedNode);
-    if (activeNode === undefined && replicasWithRows.length > 0 && !canUseStoppedNode) {
-      const stoppedClause = stoppedNodes.length === 0 ? '' : `: stopped on ${formatList(stoppedNodes)}`;
-      throw new LabError('input/invalid', `${database.short} has no active copy${stoppedClause}.`, {
-        field: 'lab',
-        fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
-      });
-    }
-    return labNodes.find((labNode) => labNode.node === (activeNode ?? stoppedNode)) ?? firstNode;
-  };
-  const [nb = firstNode, sb = firstNode] = activeBackupDatabases.map(chooseActiveNode);
+  const [nb = firstNode, sb = firstNode] = activeBackupDatabases.map((database) => {
+    const nodeToKeep = findNodeWithRowsToKeep(database, labNodes, lab);
+    return labNodes.find(({ node }) => node === nodeToKeep) ?? firstNode;
+  });
   return { nb, sb };
+}
+
+/**
+ * Returns the node that has to be active so that a database keeps its rows, or undefined if no server has rows yet. It
+ * throws rather than guesses, because a server that starts as a backup discards its rows.
+ */
+function findNodeWithRowsToKeep(
+  database: OvnDatabase,
+  labNodes: readonly ActiveBackupNode[],
+  { view }: CurrentLabState,
+): string | undefined {
+  const [activeNode, secondActiveNode] = listActiveNodes(view, database);
+  if (secondActiveNode !== undefined) {
+    throw new LabError('input/invalid', `${database.short} is split.`, {
+      field: 'lab',
+      fix: 'Repair the split first.',
+    });
+  }
+  if (activeNode !== undefined) return activeNode;
+  const replicas = labNodes.flatMap((labNode) => findReplica(findOvnDatabaseView(view, database), labNode.node) ?? []);
+  const stoppedNodes = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
+  const backups = replicas.filter(({ kind }) => kind === 'standby');
+  if (stoppedNodes.length === 0 && backups.length === 0) return undefined;
+  // `sync.node` is a backup's source. If all backups point at the only stopped server, that one was the active server.
+  const [stoppedNode] = stoppedNodes;
+  if (stoppedNodes.length === 1 && backups.every(({ sync }) => sync?.node === stoppedNode)) return stoppedNode;
+  const stoppedClause = stoppedNodes.length === 0 ? '' : `: stopped on ${formatList(stoppedNodes)}`;
+  throw new LabError('input/invalid', `${database.short} has no active copy${stoppedClause}.`, {
+    field: 'lab',
+    fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
+  });
 }
 
 /**

@@ -9,7 +9,7 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
-import type { ClientProbe, ClientTarget, ClientAttempt } from '../../../core/observers/client-probe.ts';
+import type { ClientProbe, ClientTarget, ClientAttempt, ClientFailure } from '../../../core/observers/client-probe.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
@@ -106,8 +106,13 @@ export function formatAllRemotes(
 /**
  * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
  * Southbound. It tries a write that is aborted, and turns a failure into advice. It uses OVN's default port on the
- * management network; override `getAddress` if clients use another address.
- * @param getRemotes returns a node's list of server addresses (see {@link remoteKeys}), if the node's clients use it
+ * management network; override `getAddress` if clients use another address. `probeClients` makes three kinds of
+ * attempt:
+ * - The usual one tests a server at its default address.
+ * - With `loginOwnerNode`, it tests the client certificate of that node.
+ * - With `clientsWithThisAddress`, it tests a differing address that these nodes have in their remotes.
+ * @param getRemotes returns a node's *remotes*, its list of server addresses (see {@link remoteKeys}), if the node's
+ *   clients use it
  */
 export function createOvsdbProbe(
   lab: ObservedLab,
@@ -121,8 +126,8 @@ export function createOvsdbProbe(
   const { name: labName } = lab.request;
   const throttle = new TlsProbeThrottle(lab.now);
   /**
-   * Returns a server's fingerprint for the throttle. It omits the listeners and the certificate of a server that
-   * accepts writes, because that server is probed often anyway.
+   * Returns a server's fingerprint for the throttle. For a server that accepts no writes, it includes the listeners and
+   * the certificate, so that a change of them is tested at once. The other server is probed often enough without that.
    */
   const readFingerprint = async ({ node, address, acceptsWrites }: ClientTarget) => {
     const { id: nodeId = '', since: startedAt } = lab.nodes.findByName(node) ?? {};
@@ -134,6 +139,55 @@ export function createOvsdbProbe(
     return JSON.stringify([address, nodeId, startedAt, settings]);
   };
   const getAddress = (node: string) => getOvsdbClientAddress(lab, clients, id, node);
+
+  /** Makes an attempt, unless it uses TLS and the same test has succeeded recently. */
+  const attemptThrottled = async (attempt: ClientAttempt): Promise<void> => {
+    const { node: serverNode, address, clientNode, acceptsWrites, loginOwnerNode, sockets } = attempt;
+    const isRaftDatabase = hasElections(database);
+    const isBackup = !acceptsWrites && !isRaftDatabase;
+    const runAttempt = () => attemptOvsdb(attempt, { database: id, tls: clients.getTlsFiles(clientNode), isBackup });
+    const isPlainTcp = !address.startsWith('ssl:');
+    const testsDifferingAddress = attempt.clientsWithThisAddress !== undefined;
+    if (isPlainTcp || testsDifferingAddress) await runAttempt();
+    else if (loginOwnerNode !== undefined) {
+      // The client's certificate is the fingerprint, so a new certificate is tested at once.
+      const certificate = await readCertificate(sockets, clients.getTlsFiles(loginOwnerNode)?.certificate ?? '');
+      const validityMs = successValidityMs.clientCertificate;
+      await throttle.run(`${loginOwnerNode} to ${serverNode}`, certificate ?? '', validityMs, runAttempt);
+    } else {
+      const validityMs = acceptsWrites ? successValidityMs.leader[id] : successValidityMs.follower;
+      await throttle.run(`${serverNode} from ${clientNode}`, await readFingerprint(attempt), validityMs, runAttempt);
+    }
+  };
+
+  /** Reads a server's listener settings, and stores the advice if they explain the error. */
+  const storeListenerAdvice = async ({ node, address }: ClientTarget, error: LabError): Promise<void> => {
+    const server = lab.nodes.findByName(node);
+    const listeners = server === undefined ? null : await readListeners(lab.getSockets(server.id), database);
+    const failedServer = { lab: labName, node, address, database, clients };
+    const advice = listeners === null ? null : suggestListenerRepair(failedServer, error.message, listeners);
+    if (advice !== null) adviceByError.set(error, advice);
+  };
+
+  /**
+   * Advises clients whose remotes have a wrong protocol or port to use the default address of each server. The command
+   * is shown for one of them, if possible for the one whose error the warning quotes.
+   */
+  const adviseDefaultRemotes = ({ node, address, quote }: ClientFailure, clientNodes: readonly string[]): Advice => {
+    const clientNode = clientNodes.includes(quote.node) ? quote.node : (clientNodes[0] ?? quote.node);
+    const correctedRemotes = (getRemotes(clientNode) ?? '').replaceAll(
+      /(?:tcp|ssl):([\d.]+):\d+/g,
+      (remote, host: string) => getAddress(lab.nodes.findNameByAddress(host) ?? '') ?? remote,
+    );
+    const command = formatSetRemotesCommand(id, correctedRemotes);
+    const cause = `${remoteKeys[id]} on ${formatList(clientNodes)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
+    return advise(labName, `${cause} Set it${clientNodes.length > 1 ? ' on each' : ''}`, {
+      do: 'type',
+      node: clientNode,
+      command,
+    });
+  };
+
   return {
     getAddress: ({ node }) => getAddress(node),
     getConfiguredAddress: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
@@ -142,70 +196,25 @@ export function createOvsdbProbe(
     // The probe of the Northbound already tests these client certificates.
     areLoginsTestedElsewhere: id === 'sb',
     attempt: async (attempt) => {
-      const {
-        node: serverNode,
-        address,
-        clientNode,
-        acceptsWrites,
-        loginOwnerNode: certificateOwner,
-        sockets,
-      } = attempt;
       try {
-        const isRaftDatabase = hasElections(database);
-        const isBackup = !acceptsWrites && !isRaftDatabase;
-        const runAttempt = () =>
-          attemptOvsdb(attempt, { database: id, tls: clients.getTlsFiles(clientNode), isBackup });
-        // Plain TCP is cheap, so it is not throttled. Nor is an address that only certain clients have configured.
-        if (!address.startsWith('ssl:') || attempt.clientsWithThisAddress !== undefined) await runAttempt();
-        else if (certificateOwner !== undefined) {
-          const certificate = await readCertificate(sockets, clients.getTlsFiles(certificateOwner)?.certificate ?? '');
-          const validityMs = successValidityMs.clientCertificate;
-          await throttle.run(`${certificateOwner} to ${serverNode}`, certificate ?? '', validityMs, runAttempt);
-        } else {
-          const validityMs = acceptsWrites ? successValidityMs.leader[id] : successValidityMs.follower;
-          await throttle.run(
-            `${serverNode} from ${clientNode}`,
-            await readFingerprint(attempt),
-            validityMs,
-            runAttempt,
-          );
-        }
+        await attemptThrottled(attempt);
       } catch (error) {
-        // The listener settings of the server can explain these two errors. They are read here, because
-        // `explainFailure` is synchronous.
+        // The listener settings of the server can explain these two errors. They are read now, because `explainFailure`
+        // is synchronous.
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
-        if (!(error instanceof LabError) || !/Connection refused|read only mode/.test(error.message)) throw error;
-        const server = lab.nodes.findByName(serverNode);
-        const listeners = server === undefined ? null : await readListeners(lab.getSockets(server.id), database);
-        const failedServer = { lab: labName, node: serverNode, address, database, clients };
-        const advice = listeners === null ? null : suggestListenerRepair(failedServer, error.message, listeners);
-        if (advice !== null) adviceByError.set(error, advice);
+        if (error instanceof LabError && /Connection refused|read only mode/.test(error.message))
+          await storeListenerAdvice(attempt, error);
         throw error;
       }
     },
-    explainFailure: ({ node, address, error, quote, clientsWithThisAddress }) => {
-      if (clientsWithThisAddress === undefined)
-        return (
-          adviceByError.get(error) ??
-          explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
-        );
-      // These clients have a wrong protocol or port for this server. Advise the default address for each of their
-      // remotes.
-      const clientNode = clientsWithThisAddress.includes(quote.node)
-        ? quote.node
-        : (clientsWithThisAddress[0] ?? quote.node);
-      const correctedRemotes = (getRemotes(clientNode) ?? '').replaceAll(
-        /(?:tcp|ssl):([\d.]+):\d+/g,
-        (remote, host: string) => getAddress(lab.nodes.findNameByAddress(host) ?? '') ?? remote,
+    explainFailure: (failure) => {
+      // `quote` is the error message that a client got, and `quote.node` is that client's node.
+      const { node, address, error, quote, clientsWithThisAddress } = failure;
+      if (clientsWithThisAddress !== undefined) return adviseDefaultRemotes(failure, clientsWithThisAddress);
+      return (
+        adviceByError.get(error) ??
+        explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
       );
-      const key = remoteKeys[id];
-      const command = formatSetRemotesCommand(id, correctedRemotes);
-      const cause = `${key} on ${formatList(clientsWithThisAddress)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
-      return advise(labName, `${cause} Set it${clientsWithThisAddress.length > 1 ? ' on each' : ''}`, {
-        do: 'type',
-        node: clientNode,
-        command,
-      });
     },
   };
 }

@@ -12,7 +12,7 @@ import { listRaftServerIds } from '../../../core/recipes/database-health.ts';
 /** The data folder of MicroOVN, as in its snap. */
 export const microovnCommonFolder = '/var/snap/microovn/common';
 
-/** The database in which MicroOVN keeps its members and tokens. */
+/** The Raft database in which MicroOVN keeps its members and tokens. It is separate from OVN's two databases. */
 export const clusterDatabase = {
   id: 'cluster',
   name: 'MicroOVN',
@@ -27,8 +27,8 @@ export const microovnOvnDatabases = [
 ] as const;
 
 /**
- * Builds `microovn cluster add NAME`, to run on the member `peer`. The token that it prints is captured for
- * {@link buildJoinCommand}.
+ * Builds `microovn cluster add NODE`, to run on `executingNode`, which is already a member. The token that it prints is
+ * captured for {@link buildJoinCommand}.
  */
 export function buildAddMemberCommand(executingNode: string, node: string): NodeCommand {
   return {
@@ -61,19 +61,18 @@ export function buildRevokeTokenCommand(executingNode: string, node: string): No
 }
 
 /**
- * Builds a command that sets the MTU of the integration bridge. It creates the bridge first, since nodes with older
- * images may not have it yet.
+ * Builds one `ovs-vsctl` transaction that creates the integration bridge `br-int` if it is missing, optionally adds the
+ * demo workload's interface, and sets the bridge's MTU. Nodes with older images may not have the bridge yet.
  */
 export function buildMicroovnBridgeCommand(
   labNode: OvnNodeAddresses,
   datapath: DatapathType,
   addsDemoPort: boolean,
 ): NodeCommand {
-  const bridgeArgs = splitArgs(
-    `--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`,
-  );
+  const createBridge = `--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`;
+  // `--` separates the commands of a transaction. `buildWorkloadMtuCommand` appends the last one, which sets the MTU.
   return buildWorkloadMtuCommand(labNode.node, 'microovn.ovs-vsctl', [
-    ...bridgeArgs,
+    ...createBridge.split(' '),
     ...(addsDemoPort ? buildDemoInterfaceArgs(labNode) : []),
     '--',
   ]);
@@ -83,12 +82,10 @@ export function buildMicroovnBridgeCommand(
 export const buildMicroovnSwitchCommand = (executingNode: string, labNodes: readonly OvnNodeAddresses[]): NodeCommand =>
   nodeCommand(executingNode, 'microovn.ovn-nbctl', '--timeout=20', ...buildDemoSwitchArgs(labNodes));
 
-const splitArgs = (line: string) => line.split(' ');
-
 /**
- * Builds the `cluster/kick` commands that remove a node's servers from OVN's databases. A node can have old servers
- * besides its current one: those that were replaced, but are still listed as members.
- * @param leavesByItself whether the node's current server leaves by itself, so that only the old ones are kicked
+ * Builds the `cluster/kick` commands that remove a node's servers from OVN's two databases. Besides its current server,
+ * a node can have *leftover* servers: earlier ones that were replaced, but are still listed as members.
+ * @param leavesByItself whether the node's current server leaves by itself, so that only the leftovers are kicked
  */
 export function buildMicroovnKickCommands(
   view: LabView,
@@ -102,6 +99,7 @@ export function buildMicroovnKickCommands(
     // The leader if possible, otherwise any voter, but never the node that is kicked.
     const executingNode = [...(leader === null ? [] : [leader]), ...voting].find((one) => one !== node);
     if (executingNode === undefined) return [];
+    // The scope `old` lists only the leftovers.
     return listRaftServerIds(database, node, leavesByItself ? 'old' : 'all').map((server) =>
       nodeCommand(executingNode, 'microovn.ovn-appctl', '-t', ctl, 'cluster/kick', name, server),
     );
@@ -109,8 +107,8 @@ export function buildMicroovnKickCommands(
 }
 
 /**
- * Builds the commands that remove the old servers of all nodes from MicroOVN's cluster database. An old server is
- * listed as a voter, but never votes. If the removal of a member takes away further votes, the database could lose its
+ * Builds the commands that remove the leftover servers of all nodes from MicroOVN's own cluster database. A leftover is
+ * listed as a voter, but never votes. If the removal of a member takes away a further vote, the database could lose its
  * majority.
  */
 export function buildKickLeftoverServersCommands(view: LabView): readonly NodeCommand[] {

@@ -33,8 +33,11 @@ import { pacemakerTroubles } from './troubles/troubles.ts';
 import { pacemakerRecoverAction } from './actions/recover.ts';
 import { ovsdbDisk } from '../disk.ts';
 
-/** Placeholders for the subnets that a lab does not have. */
-const unknownSubnets = { mgmt: '', underlay: '' };
+/**
+ * Defaults that complete a lab's subnets to the type that OVN's helpers take. A subnet that the lab has overrides its
+ * default.
+ */
+const emptySubnets = { mgmt: '', underlay: '' };
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-pacemaker',
@@ -66,7 +69,9 @@ const info: Omit<RecipeInfo, 'actions'> = {
   connections: [northbound, southbound].flatMap(({ id }) =>
     listConnectionsByProtocol(id, `${id}_master_port`, `${id}_master_protocol`, getPacemakerTlsFiles('$node')),
   ),
+  // With `address=haproxy`, a lab has an auxiliary node with the role `balancer`, through which all clients connect.
   entryRole: 'balancer',
+  // The commands that the side panel suggests for that node, as `console` does for members.
   auxiliaryConsole: {
     [balancerNode]: [
       "echo 'show stat' | socat - /var/lib/haproxy/stats.sock | cut -d, -f1,2,5,18,24,37",
@@ -79,6 +84,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
   privileges: pacemakerPrivileges,
   canResize: true,
   hasNetwork: true,
+  // A generated file that the user can view (see `listDocuments` below). `none` is shown if the lab does not have it.
   documents: {
     title: 'HAProxy configuration',
     help: 'The load balancer gets it when the lab is deployed, and again when a node is added or removed. "Let HAProxy only connect" replaces it temporarily.',
@@ -95,10 +101,9 @@ const canary: CanarySpec = {
   database: northbound.id,
   createClient: (clientContext) => {
     const settings = getPacemakerSettings(clientContext.request);
-    const address = formatMasterRemotes(
-      getVirtualIp({ ...unknownSubnets, ...clientContext.subnets }, settings),
-      settings,
-    ).nb;
+    const virtualIp = getVirtualIp({ ...emptySubnets, ...clientContext.subnets }, settings);
+    // E.g. `tcp:172.28.31.100:6641`. OVN's resource agent calls the promoted server the master.
+    const address = formatMasterRemotes(virtualIp, settings).nb;
     const tls =
       clientContext.request.settings['nb_master_protocol'] === 'ssl' ? getPacemakerTlsFiles(clientContext.node) : null;
     return createNorthboundClient(clientContext, tls, { sharedAddress: address });
@@ -108,7 +113,11 @@ const canary: CanarySpec = {
   buildKillServerCommand: (node) => nodeCommand(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
-/** Observes Pacemaker, together with the OVN databases and the northd that it manages. */
+/**
+ * Observes Pacemaker, together with the OVN databases and the northd that it manages. `ovnSources` says where OVN's
+ * daemons usually are. This recipe differs in two ways: the databases' ports are settings, and northd may be started by
+ * Pacemaker.
+ */
 const watchCluster: OpenWatch = (lab) =>
   watchPacemaker(lab, {
     resource: ovndbResource,
@@ -121,6 +130,7 @@ const watchCluster: OpenWatch = (lab) =>
         })),
         northd: {
           ...ovnSources.northd,
+          // Either Pacemaker (`manager`) runs it beside the active Northbound, or runit runs it on every member.
           startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
         },
         activeBackup: { failoverManager: 'Pacemaker' },
@@ -143,6 +153,7 @@ const watchBalancerAndCluster: OpenWatch = (lab) =>
 export const ovnPacemaker = defineRecipe({
   info,
   image: 'pacemaker',
+  // The product's programs, by which walkthroughs tell commands from prose.
   programPattern: /^(?:pcs|crm\w*|corosync-[a-z]+)$/,
   auxiliaryImages: [balancerImage],
   logs: pacemakerLabLogs,
@@ -156,16 +167,19 @@ export const ovnPacemaker = defineRecipe({
   planDeploy: planPacemakerDeploy,
   planAddMember: planPacemakerAddNode,
   planRemoveMember: planPacemakerRemoveNode,
-  // 180 s is the timeout for pcs to set up a cluster.
+  // Waits for any `pcs` that a killed Quorate process left running in a node. 180 s is the timeout for pcs to set up a
+  // cluster.
   buildIdleWaitCommand: waitForExitCommand('pcs', 180),
   actions: [...pacemakerActions, pacemakerRecoverAction],
   disk: ovsdbDisk('/var/lib/ovn'),
   troubles: pacemakerTroubles,
   canary,
+  // Saves and loads the Northbound's rows. `idleMiB` is the memory that a node uses while the Northbound is empty.
   data: northboundData({ idleMiB: 190 }),
   createComparer: ({ request }) => createPacemakerComparer(request.name),
   listDocuments: ({ request, subnets, resources }) =>
-    listBalancerDocuments(request, getPacemakerSettings(request), { ...unknownSubnets, ...subnets }, resources),
+    listBalancerDocuments(request, getPacemakerSettings(request), { ...emptySubnets, ...subnets }, resources),
+  // The observers wrap each other, from the outside in: clients, the balancer if there is one, Pacemaker, and OVN.
   observe: observeWith((lab) =>
     watchPacemakerClients(lab, hasBalancer(lab.request) ? watchBalancerAndCluster : watchCluster),
   ),

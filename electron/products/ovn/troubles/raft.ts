@@ -18,9 +18,18 @@ import { raftMarginTroubles } from './margins.ts';
 import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdict-troubles.ts';
 
 /**
- * The troubles of the recipes whose OVN databases are Raft clusters. In each, `stage` causes the fault, `says` is the
- * warning that must appear, and `mend` is the repair. `expect` is what the headline must say: the number of nodes that
- * the lab can lose, `followers` if it can only lose a follower, or `no-writes`.
+ * The troubles of the recipes whose OVN databases are Raft clusters. Nodes are named by their role before the fault:
+ * `leader`, and the followers `follower` and `other`. Scripts get their addresses, e.g. as `$otherAddress`. The keys of
+ * a trouble are:
+ * - `stage`: the steps that cause the fault. `save` stores a step's output in a variable for later steps.
+ * - `says`: the warning that must appear `about` a node. Its message or advice must contain the `texts`, and the log
+ *   line or error that it cites must contain `quote`.
+ * - `expect`: what the headline must say. It is the number of nodes that the lab can lose, `followers` if it can only
+ *   lose a follower, or `no-writes`.
+ * - `mend`: a manual repair, if the remedies that Quorate offers are not enough.
+ * - `leavesNoTrace`: the repair restores the lab completely, so the next test case can reuse it.
+ * - `challenge`: offers the trouble as an exercise, with the symptom (`report`) and the first hint (`look`).
+ * @param layout the recipe's paths and commands for the Northbound's server
  */
 export const ovsdbRaftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftRoleNames),

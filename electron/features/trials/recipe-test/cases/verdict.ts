@@ -8,6 +8,10 @@ import { testNodeLoss, testWritesAgainstHeadline } from '../writing/faults.ts';
 import { getKillKey, testKillRounds, type TestedLabState } from '../writing/kill-rounds.ts';
 import type { RecipeUnderTest } from '../../scripted/recipe-under-test.ts';
 
+type Role = 'leader' | 'follower';
+
+/** The ways in which a case makes a lab lose a node. */
+const lossActions = ['kill', 'pause', 'cut'] as const;
 const pastTenseOfAction = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 
 /** The smallest lab in which a majority survives the loss of two nodes. */
@@ -16,7 +20,12 @@ const largeLabNodeCount = 5;
 /** The `faultName` of a healthy lab. */
 const noFault = '';
 
-/** Builds a case that brings a lab into one state, and verifies the headline there by killing nodes. */
+/**
+ * Builds a case that verifies the headline in one state of a lab. The case deploys a lab with the size and settings in
+ * `labShape`, injects the state's fault with `enterState`, and then kills further nodes, to see whether writes behave
+ * as the headline predicts. All cases share a record of these kills (`triedKills`), so that none is repeated.
+ * `faultName` tells the states apart in that record.
+ */
 const buildCase = (name: string, title: string, state: TestedLabState): RecipeTestCase => ({
   id: `verdict/${name}`,
   title,
@@ -38,42 +47,50 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const healthy = healthyCase(recipe);
   // A single-node lab has no degraded states to test, because the client needs a surviving node.
   if (shape.nodes === 1) return [healthy];
-  const { leaderless, words: roleNames } = getMainDatabase(recipe);
-  const roles = leaderless ? (['follower'] as const) : (['follower', 'leader'] as const);
-  const describeRole = (role: 'leader' | 'follower') =>
-    role === 'leader' ? `the ${roleNames.leader}` : `one ${roleNames.follower}`;
-  const lossCases = roles.flatMap((role) =>
-    (['kill', 'pause', 'cut'] as const).map((action) =>
-      buildCase(
-        `${role}-${pastTenseOfAction[action]}`,
-        `With ${describeRole(role)} ${action === 'cut' ? 'disconnected' : pastTenseOfAction[action]}`,
-        {
-          labShape: shape,
-          faultName: action,
-          enterState: (context, client) => {
-            // Further kills follow this loss, so it is enough to see writes work once.
-            const hasLaterKill = true;
-            return testNodeLoss(context, client, action, [client.roles.pickNode(role)], hasLaterKill);
-          },
-        },
-      ),
-    ),
-  );
+  const roles: readonly Role[] = getMainDatabase(recipe).leaderless ? ['follower'] : ['follower', 'leader'];
+  const lossCases = roles.flatMap((role) => lossActions.map((action) => buildLossCase(recipe, role, action)));
   const stoppedServiceCases = recipe.services.flatMap(({ name }) =>
-    roles.map((role) =>
-      buildCase(`${role}-without-${name}`, `With the service ${name} stopped on ${describeRole(role)}`, {
-        labShape: shape,
-        faultName: `stop ${name}`,
-        enterState: async (context, client) => {
-          const node = client.roles.pickNode(role);
-          const faultTitle = `stop ${name} on ${client.roles.formatNode(node)}`;
-          await stopServices(client.lab, [node], [name]);
-          await testWritesAgainstHeadline(context, client, faultTitle);
-        },
-      }),
-    ),
+    roles.map((role) => buildStoppedServiceCase(recipe, role, name)),
   );
   return [healthy, ...quorumCases(recipe), ...lossCases, ...stoppedServiceCases];
+}
+
+/** Builds the case in which one node with this role is killed, paused or disconnected. */
+function buildLossCase(recipe: RecipeFile, role: Role, action: (typeof lossActions)[number]): RecipeTestCase {
+  return buildCase(
+    `${role}-${pastTenseOfAction[action]}`,
+    `With ${describeRole(recipe, role)} ${action === 'cut' ? 'disconnected' : pastTenseOfAction[action]}`,
+    {
+      labShape: getLabSizeAndSettings(recipe),
+      faultName: action,
+      enterState: (context, client) =>
+        testNodeLoss(context, client, action, [client.roles.pickNode(role)], /* hasLaterKill */ true),
+    },
+  );
+}
+
+/** Builds the case in which a service is stopped on one node with this role. */
+function buildStoppedServiceCase(recipe: RecipeFile, role: Role, service: string): RecipeTestCase {
+  return buildCase(
+    `${role}-without-${service}`,
+    `With the service ${service} stopped on ${describeRole(recipe, role)}`,
+    {
+      labShape: getLabSizeAndSettings(recipe),
+      faultName: `stop ${service}`,
+      enterState: async (context, client) => {
+        const node = client.roles.pickNode(role);
+        const faultTitle = `stop ${service} on ${client.roles.formatNode(node)}`;
+        await stopServices(client.lab, [node], [service]);
+        await testWritesAgainstHeadline(context, client, faultTitle);
+      },
+    },
+  );
+}
+
+/** Names a node by its role in the product's own words, e.g. `the primary` or `one replica`. */
+function describeRole(recipe: RecipeFile, role: Role): string {
+  const { words } = getMainDatabase(recipe);
+  return role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`;
 }
 
 /**
@@ -83,17 +100,20 @@ export function stateCases(recipe: RecipeFile): readonly RecipeTestCase[] {
 const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
   roles.followers.slice(0, Math.ceil(lab.usableNodes.length / 2));
 
-/** Returns the cases in which a database loses its majority. A recipe without such a database has none. */
+/**
+ * Returns the cases in which a database with elections (kind `majority`) loses its quorum. A recipe without such a
+ * database has none.
+ */
 function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
   const shape = getLabSizeAndSettings(recipe);
   const killMajority = (context: CaseContext, client: CanaryClient) => {
-    // The healthy case would try the same kill. Register it, so that it is not repeated.
-    context.triedKills.set(
-      getKillKey({ labShape: shape, faultName: noFault }, client, pickNodesToLoseQuorum(client)),
-      context.id,
-    );
-    return testNodeLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
+    const majority = pickNodesToLoseQuorum(client);
+    // This state is entered by killing a majority of a healthy lab, which the healthy case would also try. So record the
+    // kill under the key that the healthy case would use, and that case skips it.
+    const keyInHealthyCase = getKillKey({ labShape: shape, faultName: noFault }, client, majority);
+    context.triedKills.set(keyInHealthyCase, context.id);
+    return testNodeLoss(context, client, 'kill', majority);
   };
   const killMajorityAndRestartRest = async (context: CaseContext, client: CanaryClient) => {
     const { lab, roles } = client;

@@ -59,7 +59,7 @@ export async function testNodeLoss(
   client: CanaryClient,
   action: 'kill' | 'pause' | 'cut',
   nodes: readonly string[],
-  /** A later kill will show whether the writes keep working, so it is enough to see them work once. */
+  /** Set if the caller kills more nodes afterwards, which tests again whether writes keep working. */
   hasLaterKill = false,
 ): Promise<boolean> {
   const { lab, roles } = client;
@@ -71,11 +71,13 @@ export async function testNodeLoss(
   const unresponsiveBefore = listUnresponsiveServers(lab);
   context.reportProgress(faultTitle);
   await lab.actOnNodes(action, nodes);
-  // An old leader can accept writes until it notices that it has lost its quorum, so writes that work at first may stop
-  // later. That cannot happen if the leader is among the lost nodes, because a new leader needs a quorum to be elected.
-  const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
-  const isConfirmedLater = hasLaterKill && prediction.canWrite;
-  const mayStopLater = !needsNewLeader && !isConfirmedLater;
+  // An old leader can accept writes until it notices that it has lost its quorum. So writes that work at first may stop
+  // later, and have to be watched for longer. There are two exceptions:
+  // - The leader is lost. Writes then need a new leader, whose election proves that there is a quorum.
+  // - Writes are predicted to work, and the caller's next kill tests that again anyway.
+  const isLeaderLost = roles.leader !== null && nodes.includes(roles.leader);
+  const isTestedAgainLater = hasLaterKill && prediction.canWrite;
+  const mayStopLater = !isLeaderLost && !isTestedAgainLater;
   const observedWrites = await watchWrites(client, mayStopLater);
   const lostCount = await reportFault(
     context,
@@ -84,6 +86,7 @@ export async function testNodeLoss(
     observedWrites,
   );
   const hasSurvived = observedWrites.writeOutcome !== 'stop' && lostCount === 0;
+  // Hand over both views with what really happened, so that they can be recorded. This does not affect the result.
   context.onJudgedMoment({ kind: 'before kill', view, nodes, hasSurvived });
   context.onJudgedMoment({ kind: 'after kill', view: observedWrites.view, writes: observedWrites.writeOutcome });
   return hasSurvived;
@@ -149,9 +152,12 @@ async function reportFault(
 }
 
 /**
- * Finds out whether the last acknowledged write is stored, which nodes are missing it, and how many earlier writes are
- * lost (null if not counted). In a split brain, it only checks which leaders are missing the write. If the headline
- * says that writes work, the client expects to find this write from now on.
+ * Finds out where the last acknowledged write is stored, and how many earlier writes are lost (null if not counted).
+ * - If no running node has the write, nothing more is checked.
+ * - In a split brain, the sides are expected to differ, so it only lists the leaders that lack the write.
+ * - Otherwise it counts the lost writes. If the headline says that writes work, the write must also reach all working
+ *   replicas, and must never be lost from now on.
+ * @param writability what the current headline says about writes
  */
 async function inspectRowsAfterFault(
   client: CanaryClient,
@@ -159,6 +165,7 @@ async function inspectRowsAfterFault(
   writability: Writability,
 ): Promise<RowsAfterFault> {
   const { lab } = client;
+  // This waits for replication, so it comes before the search for the write.
   const laggingNodes = writability.canWrite ? await client.findNodesMissingWrite(lastWriteNumber) : [];
   const runningNodes = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
   const nodesWithWrite = await client.findNodesWithWrite(lastWriteNumber, runningNodes);
@@ -177,9 +184,9 @@ async function inspectRowsAfterFault(
 }
 
 /**
- * Runs a schedule of faults, ends them, and waits until the lab is healthy. If the lab stays broken or has lost writes,
- * it is destroyed and a warning is reported. That is no failure, since no headline promises that nodes recover by
- * themselves.
+ * Runs a schedule of faults, ends them, waits until the lab is healthy, and checks that no write is lost. If the lab
+ * stays broken or has lost writes, it is destroyed and a warning is reported. That is no failure, since no headline
+ * promises that nodes recover by themselves.
  * @param schedule injects the faults, and returns whether the lab should then be recovered
  */
 export async function runFaultsAndRecover(
@@ -194,9 +201,10 @@ export async function runFaultsAndRecover(
   };
   await runScriptedTrial(client, {
     schedule,
+    // Gets the result of `schedule`. Returns whether it has recovered the lab, and only then does `check` run.
     undo: async (shouldRecover) => {
-      const wasLabDiscarded = labFixture.lab !== client.lab;
-      if (!shouldRecover || wasLabDiscarded || !client.lab.isBroken) return false;
+      const isLabGone = labFixture.lab !== client.lab;
+      if (!shouldRecover || isLabGone || !client.lab.isBroken) return false;
       reportProgress('ending the faults');
       const startedAt = Date.now();
       await client.lab.repair();

@@ -1,11 +1,18 @@
 import { LabError } from '../../../../../shared/errors.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
-import type { Step, StepOf } from '../../../../core/steps/step.ts';
+import type { NodeCommand, Step, StepOf } from '../../../../core/steps/step.ts';
 import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
-import { activeBackupDatabases, insecureRemoteOptions, ovnCtl, type OvnDatabase } from '../commands.ts';
+import {
+  activeBackupDatabases,
+  insecureRemoteOptions,
+  ovnCtl,
+  type ActiveBackupNode,
+  type OvnDatabase,
+  type ReplicationSources,
+} from '../commands.ts';
 import { activeBackupHealthStep, syncStatusCommands } from '../health-step.ts';
 import {
   listActiveNodes,
@@ -129,7 +136,8 @@ export const repairSplitAction = nodeAction({
 });
 
 /**
- * Plans the repair of a split brain, in which the rows of the chosen node survive:
+ * Plans the repair of a split brain, in which the rows of the chosen node (the survivor) are kept. The Northbound and
+ * the Southbound can be split independently, and only the selected databases that are split are repaired.
  * 1. Stop northd, and make the other active servers read-only.
  * 2. Save their rows to files, if the survivor lacks any.
  * 3. Let them replicate from the survivor, and save the new roles on all these nodes.
@@ -138,35 +146,24 @@ export const repairSplitAction = nodeAction({
 function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   const { node } = request;
   const view = requireActiveBackupView(request);
-  const splitDatabases = getSelectedDatabases(request).filter((database) => listActiveNodes(view, database).length > 1);
-  if (splitDatabases.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
-  requireRespondingServers(request, node, splitDatabases);
-  const inactiveDatabase = splitDatabases.find(
-    (database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true,
-  );
-  if (inactiveDatabase !== undefined) {
-    const activeNodesText = formatList(listActiveNodes(view, inactiveDatabase), 'or');
-    throw new LabError('input/invalid', `${node} is not active for ${inactiveDatabase.short}.`, {
-      field: 'node',
-      fix: `Keep the rows of ${activeNodesText}.`,
-    });
-  }
+  const splitDatabases = requireRepairableSplits(request, view);
   const survivor = getNodeWithAddresses(request, node);
-  const activeNodes = new Set(splitDatabases.flatMap((database) => listActiveNodes(view, database)));
-  const nodesToDemote = [...activeNodes].filter((name) => name !== node);
-  // Null if a database that is not repaired has no single active node. northd then stays where it is.
+  const serversToDemote = splitDatabases.flatMap((database) =>
+    listActiveNodes(view, database)
+      .filter((other) => other !== node)
+      .map((other) => ({ node: other, database })),
+  );
+  const nodesToDemote = [...new Set(serversToDemote.map((server) => server.node))];
+  // northd connects to the active servers of both databases. If a database that is not repaired has no single active
+  // node, this is null, and northd is left alone.
   const activeAfterRepair = predictActiveNodes(request, view, splitDatabases, survivor);
-  const survivorNorthdTargets = activeAfterRepair?.nb.node === node ? activeAfterRepair : null;
   const northdMove =
     activeAfterRepair === null ? null : planNorthdMove(view, activeAfterRepair.nb, activeAfterRepair.sb);
+  // The survivor's saved options name those servers only if it will run northd, i.e. has the active Northbound.
+  const survivorNorthdTargets = activeAfterRepair?.nb.node === node ? activeAfterRepair : null;
   // In the split databases, the survivor stays active, so it has no source.
-  const survivorSources = {
-    ...getCurrentSources(request, view, node),
-    ...Object.fromEntries(splitDatabases.map(({ id }) => [id, null])),
-  };
-  const serversToDemote = splitDatabases.flatMap((database) =>
-    listActiveNodes(view, database).flatMap((other) => (other === node ? [] : [{ node: other, database }])),
-  );
+  const survivorSources = withSource(getCurrentSources(request, view, node), splitDatabases, null);
+  // Refuse the repair if a cut link would keep a server from replicating from the survivor.
   for (const server of serversToDemote)
     refuseCutSource(view.name, findOvnDatabaseView(view, server.database), server.node, node);
   return [
@@ -178,19 +175,7 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       `Let ${formatList(nodesToDemote)} replicate from ${node}`,
       [
         [buildSaveRolesCommand(node, survivorSources, survivorNorthdTargets)],
-        ...nodesToDemote.map((other) => {
-          const affectedDatabases = splitDatabases.filter((database) =>
-            listActiveNodes(view, database).includes(other),
-          );
-          const sources = {
-            ...getCurrentSources(request, view, other),
-            ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, survivor])),
-          };
-          return [
-            ...affectedDatabases.flatMap((database) => buildFollowCommands(view, other, database, survivor)),
-            buildSaveRolesCommand(other, sources, /* northdTargets */ null),
-          ];
-        }),
+        ...nodesToDemote.map((other) => buildDemoteChain(request, view, other, splitDatabases, survivor)),
       ],
       // A point of no return: earlier steps are not undone after it, and a cancellation waits for it to finish.
       { irreversible: { defersCancellation: true } },
@@ -205,7 +190,57 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
   ];
 }
 
-/** Lists the nodes to wait for after the repair: those that were active, and the backups of the surviving node. */
+/**
+ * Returns those of the selected databases that are split.
+ * @throws LabError if there is none, or if the chosen node does not respond or is not active in each of them
+ */
+function requireRepairableSplits(request: NodeActionRequest, view: LabView): readonly OvnDatabase[] {
+  const { node } = request;
+  const splitDatabases = getSelectedDatabases(request).filter((database) => listActiveNodes(view, database).length > 1);
+  if (splitDatabases.length === 0) throw new LabError('input/invalid', 'There is no split.', { field: 'database' });
+  requireRespondingServers(request, node, splitDatabases);
+  const inactiveDatabase = splitDatabases.find(
+    (database) => findReplica(findOvnDatabaseView(view, database), node)?.leads !== true,
+  );
+  if (inactiveDatabase !== undefined) {
+    const activeNodesText = formatList(listActiveNodes(view, inactiveDatabase), 'or');
+    throw new LabError('input/invalid', `${node} is not active for ${inactiveDatabase.short}.`, {
+      field: 'node',
+      fix: `Keep the rows of ${activeNodesText}.`,
+    });
+  }
+  return splitDatabases;
+}
+
+/** Returns the commands that make a node's active servers in the split databases backups of the survivor. */
+function buildDemoteChain(
+  request: NodeActionRequest,
+  view: LabView,
+  node: string,
+  splitDatabases: readonly OvnDatabase[],
+  survivor: ActiveBackupNode,
+): readonly NodeCommand[] {
+  const databases = splitDatabases.filter((database) => listActiveNodes(view, database).includes(node));
+  const sources = withSource(getCurrentSources(request, view, node), databases, survivor);
+  return [
+    ...databases.flatMap((database) => buildFollowCommands(view, node, database, survivor)),
+    buildSaveRolesCommand(node, sources, /* northdTargets */ null),
+  ];
+}
+
+/** Returns a node's sources, with that of each of these databases replaced by `source`. */
+function withSource(
+  sources: ReplicationSources,
+  databases: readonly OvnDatabase[],
+  source: ActiveBackupNode | null,
+): ReplicationSources {
+  return { ...sources, ...Object.fromEntries(databases.map(({ id }) => [id, source])) };
+}
+
+/**
+ * Lists the nodes to wait for after the repair: those that were active, and those whose servers both have the survivor
+ * (`node`) as their source (`sync.node`).
+ */
 function listRepairedNodes(view: LabView, node: string, demotedNodes: readonly string[]): readonly string[] {
   const backupsOfSurvivor = view.nodes
     .map(({ name }) => name)

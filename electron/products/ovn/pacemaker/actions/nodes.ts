@@ -1,4 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
+import type { LabView } from '../../../../../shared/model/lab.ts';
 import { actionRemedy, quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { nodeAction, type RecipeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep } from '../../../../core/recipes/commands.ts';
@@ -16,8 +17,15 @@ import { pacemakerSwitchoverGuardSteps } from '../switchover-guard.ts';
 import { staleTakeoverGuardSteps } from '../takeover.ts';
 
 /**
- * The actions for the maintenance of a Pacemaker node. A node in standby stays a member and votes. A node whose cluster
- * is stopped leaves the membership.
+ * The actions for the maintenance of a Pacemaker node. Here "standby" is Pacemaker's term, not the role of a replica: a
+ * node in standby runs no resources, but stays a member and votes. A node whose cluster is stopped leaves the
+ * membership.
+ * Each plan has three parts:
+ * 1. A guard. If the node gives up its resources, `pacemakerSwitchoverGuardSteps` checks that promoting another node
+ *    loses no rows. If it returns, `staleTakeoverGuardSteps` checks that no constraint promotes its stale replica.
+ * 2. One `pcs` command.
+ * 3. A wait (`waitForEffectStep`). Its first callback returns what is still missing, or null when the wait is over. Its
+ *    second describes the result.
  */
 export const pacemakerNodeActions: readonly RecipeAction[] = [
   nodeAction({
@@ -32,7 +40,7 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
       const node = requireClusterMember(actionRequest);
       const executingNode = chooseControlNode(actionRequest);
       const { view } = actionRequest;
-      if (getPacemakerNodeStatus(view, node)?.startsWith('standby') === true)
+      if (isInStandby(view, node))
         throw new LabError('input/invalid', `${node} is already in standby.`, {
           field: 'node',
           fix: `To end its standby: ${quoteRemedy(actionRequest.request.name, actionRemedy('unstandby', node))}`,
@@ -46,15 +54,9 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
         waitForEffectStep(
           executingNode,
           'Wait until it has no resources',
-          (latestView) => {
-            if (getPacemakerNodeStatus(latestView, node) !== 'standby') return describePacemakerNode(latestView, node);
-            const remainingResources = (latestView.entities?.entities ?? []).filter((resource) =>
-              resource.on.some((placement) => placement.node === node),
-            );
-            if (remainingResources.length > 0)
-              return `still on ${node}: ${remainingResources.map(({ name }) => name).join(', ')}`;
-            return hasOtherOnlineMember ? describeMissingPromotion(latestView) : null;
-          },
+          (latestView) =>
+            describeUnfinishedStandby(latestView, node) ??
+            (hasOtherOnlineMember ? describeMissingPromotion(latestView) : null),
           (latestView) =>
             hasOtherOnlineMember
               ? `${listPromotedNodes(latestView).join()} is promoted`
@@ -71,8 +73,7 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (actionRequest) =>
-      getPacemakerNodeStatus(actionRequest.view, requireClusterMember(actionRequest))?.startsWith('standby') !== true,
+    hasNothingToDo: (actionRequest) => !isInStandby(actionRequest.view, requireClusterMember(actionRequest)),
     plan: (actionRequest) => {
       const node = requireClusterMember(actionRequest);
       const executingNode = chooseControlNode(actionRequest);
@@ -99,11 +100,10 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (actionRequest) =>
-      getPacemakerNodeStatus(actionRequest.view, requireClusterMember(actionRequest))?.startsWith('OFFLINE') === true,
+    hasNothingToDo: (actionRequest) => isOffline(actionRequest.view, requireClusterMember(actionRequest)),
     plan: (actionRequest) => {
       const node = requireClusterMember(actionRequest);
-      const executingNode = chooseControlNode(actionRequest, node);
+      const executingNode = chooseControlNode(actionRequest, /* excludedNode */ node);
       return [
         ...pacemakerSwitchoverGuardSteps(
           actionRequest.view,
@@ -116,10 +116,7 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
         waitForEffectStep(
           executingNode,
           `Wait until ${node} has left the membership`,
-          (latestView) =>
-            getPacemakerNodeStatus(latestView, node)?.startsWith('OFFLINE') === true
-              ? null
-              : describePacemakerNode(latestView, node),
+          (latestView) => (isOffline(latestView, node) ? null : describePacemakerNode(latestView, node)),
           (latestView) => `${listPromotedNodes(latestView).join() || 'No node'} is promoted`,
         ),
       ];
@@ -153,3 +150,23 @@ export const pacemakerNodeActions: readonly RecipeAction[] = [
     },
   }),
 ];
+
+/** Also true for statuses such as `standby (with active resources)`. */
+function isInStandby(view: LabView | null, node: string): boolean {
+  return getPacemakerNodeStatus(view, node)?.startsWith('standby') === true;
+}
+
+/** Also true for the status `OFFLINE (standby)`. */
+function isOffline(view: LabView | null, node: string): boolean {
+  return getPacemakerNodeStatus(view, node)?.startsWith('OFFLINE') === true;
+}
+
+/** Describes what is missing until a node is in standby and runs no resources. Returns null if nothing is. */
+function describeUnfinishedStandby(view: LabView, node: string): string | null {
+  if (getPacemakerNodeStatus(view, node) !== 'standby') return describePacemakerNode(view, node);
+  // In a view, Pacemaker's resources are called entities. `on` lists where each one runs.
+  const resources = view.entities?.entities ?? [];
+  const remainingResources = resources.filter(({ on }) => on.some((placement) => placement.node === node));
+  if (remainingResources.length === 0) return null;
+  return `still on ${node}: ${remainingResources.map(({ name }) => name).join(', ')}`;
+}
