@@ -42,17 +42,17 @@
     const { lab: deployRequest, problems } = checked;
     const isValid = problems.length === 0;
     if (checked.kind === 'experiment' && isValid) throw new Error(words.home.fileIsExperiment);
-    // Stop if the user declines to add the request's recipe.
-    if (deployRequest !== null && isValid && !(await ensureRecipeListed(deployRequest))) return;
-    const recipe = deployRequest === null ? undefined : shell.stores.recipe(deployRequest.recipe);
-    if (deployRequest === null || recipe === undefined || !isValid) onRefused({ name: file.name, checked });
-    else
-      onOpenDeployDialog(recipe, deployRequest, [words.options.filledFromFile(file.name), ...checked.notes].join(' '));
+    if (deployRequest === null || !isValid) return onRefused({ name: file.name, checked });
+    const hasUserDeclinedRecipe = !(await ensureRecipeListed(deployRequest));
+    if (hasUserDeclinedRecipe) return;
+    const recipe = shell.stores.recipe(deployRequest.recipe);
+    if (recipe === undefined) return onRefused({ name: file.name, checked });
+    onOpenDeployDialog(recipe, deployRequest, [words.options.filledFromFile(file.name), ...checked.notes].join(' '));
   }
 
   /**
-   * Makes sure that the lab file's recipe is in the list of recipes. If the file names a recipe folder that is not, the
-   * user is asked to add it. Returns false if they decline.
+   * Makes sure that the lab file's recipe is in the list of recipes. A lab file names a recipe folder by the hash of
+   * its version. If that version is not listed, the user is asked to add it. Returns false if they decline.
    */
   async function ensureRecipeListed({
     recipe,

@@ -30,6 +30,12 @@ interface Problems {
 }
 
 /**
+ * Returns the quote to show for a problem, given its latest quote.
+ * @param problemIdentity the values that identify the problem. If one changes, the new quote is shown at once
+ */
+type StabiliseQuote = (problemIdentity: readonly unknown[], quote: Quote) => Quote;
+
+/**
  * Prepares quotes for a view. A quote is the text of a server's error that an observer attaches to a warning or a
  * replica. This class masks secrets in each quote, and holds a quote unchanged while the server retries and logs
  * slightly different errors. Otherwise each retry would be a new view in the flight recorder. An error with another
@@ -43,64 +49,71 @@ export class QuoteStabiliser {
    */
   stabilise({ databases, warnings }: Problems, now: Millis): Problems {
     const heldAfterThisView = new Map<string, HeldQuote>();
-    // If any value of `problemIdentity` changes, it is another problem, whose quote is shown at once.
-    const stabiliseQuote = (problemIdentity: readonly unknown[], quote: Quote): Quote => {
+    const stabiliseQuote: StabiliseQuote = (problemIdentity, quote) => {
       const key = JSON.stringify([problemIdentity, quote.node, quote.log?.file]);
       const held = heldAfterThisView.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
       heldAfterThisView.set(key, held);
       return held.quote;
     };
-    // A replica has two possible quotes: why it is impaired, and why it refuses clients (the text in `refusesClients`).
-    const stabiliseReplica = (replica: Replica, database: string): Replica => {
-      const { node, impaired, refusesClients } = replica;
-      const warningCodesAndFixes = warnings.flatMap((one) =>
-        one.node === node && one.database === database ? [one.code, one.fix] : [],
-      );
-      return {
-        ...replica,
-        ...(impaired?.quote === undefined
-          ? {}
-          : {
-              impaired: {
-                ...impaired,
-                quote: stabiliseQuote([database, node, impaired.cause, impaired.fix], impaired.quote),
-              },
-            }),
-        ...(refusesClients === undefined
-          ? {}
-          : { refusesClients: stabiliseQuote([database, warningCodesAndFixes], { node, text: refusesClients }).text }),
-      };
-    };
     const stabilised = {
-      databases: databases.map((database) => {
-        const hasNoQuotes = database.replicas.every(
-          (one) => one.refusesClients === undefined && one.impaired?.quote === undefined,
-        );
-        if (hasNoQuotes) return database;
-        const { outage } = database;
-        const replicas = database.replicas.map((replica) => stabiliseReplica(replica, database.id));
-        // If the leader refuses clients, the reason for the outage repeats the leader's quote, and has to stay equal to
-        // it.
-        const quotedReplicaIndex = database.replicas.findIndex((replica) => replica.refusesClients === outage?.why);
-        const stabilisedOutageReason = replicas[quotedReplicaIndex]?.refusesClients;
-        return {
-          ...database,
-          replicas,
-          ...(outage === undefined || stabilisedOutageReason === undefined
-            ? {}
-            : { outage: { ...outage, why: stabilisedOutageReason } }),
-        };
-      }),
-      warnings: warnings.map((warning) => {
-        const { code, node, database, message, fix, quote } = warning;
-        return quote === undefined
-          ? warning
-          : { ...warning, quote: stabiliseQuote([code, node, database, normaliseWording(message), fix], quote) };
-      }),
+      databases: databases.map((database) => stabiliseDatabase(database, warnings, stabiliseQuote)),
+      warnings: warnings.map((warning) => stabiliseWarning(warning, stabiliseQuote)),
     };
     this.#held = heldAfterThisView;
     return stabilised;
   }
+}
+
+function stabiliseWarning(warning: Warning, stabiliseQuote: StabiliseQuote): Warning {
+  const { code, node, database, message, fix, quote } = warning;
+  if (quote === undefined) return warning;
+  return { ...warning, quote: stabiliseQuote([code, node, database, normaliseWording(message), fix], quote) };
+}
+
+/** Stabilises the quotes of a database's replicas, and the reason for its outage if that repeats one of them. */
+function stabiliseDatabase(
+  database: DatabaseView,
+  warnings: readonly Warning[],
+  stabiliseQuote: StabiliseQuote,
+): DatabaseView {
+  const hasNoQuotes = database.replicas.every(
+    (one) => one.refusesClients === undefined && one.impaired?.quote === undefined,
+  );
+  if (hasNoQuotes) return database;
+  const { outage } = database;
+  const replicas = database.replicas.map((replica) => stabiliseReplica(replica, database.id, warnings, stabiliseQuote));
+  // If the leader refuses clients, `outage.why` is a copy of its error, and has to stay equal to it.
+  const quotedReplicaIndex = database.replicas.findIndex((replica) => replica.refusesClients === outage?.why);
+  const stabilisedOutageReason = replicas[quotedReplicaIndex]?.refusesClients;
+  if (outage === undefined || stabilisedOutageReason === undefined) return { ...database, replicas };
+  return { ...database, replicas, outage: { ...outage, why: stabilisedOutageReason } };
+}
+
+/**
+ * Stabilises the two errors that a replica can have: `impaired.quote`, which says why it cannot vote or replicate, and
+ * `refusesClients`, which is the bare text of the error that its clients get.
+ */
+function stabiliseReplica(
+  replica: Replica,
+  databaseId: string,
+  warnings: readonly Warning[],
+  stabiliseQuote: StabiliseQuote,
+): Replica {
+  const { node, impaired, refusesClients } = replica;
+  let stabilised = { ...replica };
+  if (impaired?.quote !== undefined) {
+    const quote = stabiliseQuote([databaseId, node, impaired.cause, impaired.fix], impaired.quote);
+    stabilised = { ...stabilised, impaired: { ...impaired, quote } };
+  }
+  if (refusesClients !== undefined) {
+    // A bare text has no cause or advice to identify its problem, so the warnings about the replica stand in for them.
+    const warningCodesAndFixes = warnings.flatMap((one) =>
+      one.node === node && one.database === databaseId ? [one.code, one.fix] : [],
+    );
+    const { text } = stabiliseQuote([databaseId, warningCodesAndFixes], { node, text: refusesClients });
+    stabilised = { ...stabilised, refusesClients: text };
+  }
+  return stabilised;
 }
 
 /** Returns the quote to show. That is the held quote until its hold time is over, and then the new quote. */

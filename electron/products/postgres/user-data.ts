@@ -54,13 +54,14 @@ export async function mayHaveWrittenSinceFork(
   const tablesResult = await queryEachDatabase(operator, replica.node, userTablesQuery);
   if (tablesResult.exitCode !== 0) return true;
   const userTables = new Set(tablesResult.stdout.match(/\S+/g));
-  // `history` lists the replica's timelines, the oldest first. `fork.index` points at the one on which the fork lies.
+  if (userTables.size === 0) return false;
+  // `history` lists the replica's timelines, the oldest first. The one on which the fork lies is searched from the fork
+  // on, and the later ones in full. Each timeline ends where the next one starts.
   for (const [index, { number: timelineNumber, startPosition }] of replica.history.entries()) {
-    // The part of this timeline after the fork.
     const from = index === fork.historyIndex ? fork.position : startPosition;
     const to = replica.history[index + 1]?.startPosition ?? replica.endPosition;
     const hasPartAfterFork = index >= fork.historyIndex && to > from;
-    if (userTables.size === 0 || !hasPartAfterFork) continue;
+    if (!hasPartAfterFork) continue;
     const rangeArgs = [
       `--timeline=${timelineNumber}`,
       `--start=${formatWalPosition(from)}`,
@@ -69,6 +70,7 @@ export async function mayHaveWrittenSinceFork(
     const { exitCode, stdout, stderr } = await operator.attempt(
       asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...rangeArgs),
     );
+    // `pg_waldump` also exits with an error if the log ends before `--end`, but it has then searched all there is.
     const hasSearchFailed = exitCode !== 0 && !endOfWalError.test(stderr);
     const hasChangedUserTable = stdout.split('\n').some((table) => userTables.has(table));
     if (hasSearchFailed || hasChangedUserTable) return true;
@@ -82,8 +84,8 @@ export async function mayHaveWrittenSinceFork(
 const analyzeRecord = /desc: INPLACE| rel \d+\/\d+\/(?:2619|2840) /;
 
 /**
- * Whether every transaction between two readings of a server's state was an ANALYZE, which autovacuum can run at any
- * time.
+ * Whether there were transactions between two readings of a server's state, and each was an ANALYZE. Autovacuum can run
+ * one at any time, and it changes none of the user's data. False if the WAL cannot be read.
  */
 export async function hasOnlyAnalyzed(
   operator: Operator,
@@ -109,8 +111,8 @@ export async function hasOnlyAnalyzed(
     ),
   );
   const analyzeTransactions = new Set<string>();
-  // Each match is a record that belongs to a transaction (`tx` is not 0). Besides the records of ANALYZE, such a
-  // transaction may only have housekeeping records and its end.
+  // Each match is a record that belongs to a transaction (`tx` is not 0). A record of ANALYZE marks its transaction as
+  // harmless. Any other record must be the housekeeping or the end of a transaction that is marked so.
   for (const [line, transactionId = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
     if (analyzeRecord.test(line)) analyzeTransactions.add(transactionId);
     else {

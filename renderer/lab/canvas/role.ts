@@ -23,7 +23,11 @@ export interface CardRole {
   readonly accessibleName: string;
 }
 
-/** Quorate's own label for each kind of replica. */
+/**
+ * Quorate's own label for each kind of replica. `active` is the primary of a database without elections. The last five
+ * have no role: the node is paused (`frozen`) or stopped (`gone`), the server does not respond (`unknown`) or is not
+ * running (`stopped`), or the node has no replica (`none`).
+ */
 export const replicaKindLabels: Readonly<Record<ReplicaKind, string>> = {
   leader: 'leader',
   voter: 'voter',
@@ -40,9 +44,10 @@ export const replicaKindLabels: Readonly<Record<ReplicaKind, string>> = {
 };
 
 /**
- * Returns the label next to a replica's glyph: the product's own name for the role if the replica responds, otherwise
- * Quorate's. A standby counts as in sync only if its source is known to be healthy, whatever the standby itself
- * reports.
+ * Returns the label next to a replica's glyph. It is the first of these that applies:
+ * 1. `asking`, until the replica's first response.
+ * 2. That a standby is not in sync, or has paused its replay.
+ * 3. The role: in the product's words if the replica responds, otherwise in Quorate's. A standby's lag is added.
  */
 export function formatReplicaRole(replica: Replica, database: DatabaseView): string {
   if (replica.asking === true) return 'asking';
@@ -56,12 +61,18 @@ export function formatReplicaRole(replica: Replica, database: DatabaseView): str
     : roleLabel;
 }
 
-/** Returns the glyph for a role. A leader without a vote gets the square `active` glyph. */
+/**
+ * Returns the glyph for a role. A leader without a vote was not elected, so it gets the glyph of a primary, `active`.
+ */
 export function getRoleGlyph(role: Pick<CardRole, 'kind' | 'votes'>): ReplicaKind {
   return role.kind === 'leader' && !role.votes ? 'active' : role.kind;
 }
 
-/** Builds the role that a node's card shows for one database. */
+/**
+ * Builds the role that a node's card shows for one database.
+ * @param replica undefined if the database lists no replica on this node
+ * @param disagreesOnLeader whether this node names another leader than the other nodes do
+ */
 export function buildCardRole(
   node: NodeView,
   database: DatabaseView,
@@ -72,6 +83,7 @@ export function buildCardRole(
   const roleLabel = replica === undefined ? replicaKindLabels[kind] : formatReplicaRole(replica, database);
   const replicationStatus = replica === undefined ? null : getReplicationStatus(replica, database);
   const isOutOfSync = replicationStatus?.state === 'outOfSync';
+  // A paused replica (`frozen`) does not respond either, but its field is not dimmed, and still shows its term.
   const isInactive = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
   const needsAttention = kind === 'candidate' || disagreesOnLeader || isOutOfSync;
   let tone: FieldTone = 'plain';

@@ -26,8 +26,9 @@ const crashToleranceMs = 10_000;
 const reconnectTimeoutMs = 30_000;
 
 /**
- * Describes what keeps a database from being fully formed, or returns null if nothing does. It is formed when it
- * accepts writes, each of these nodes leads or follows in it, and their member lists agree.
+ * Describes what keeps a database from being fully formed, or returns null if nothing does. It is formed when each of
+ * these nodes leads or follows in it, and it has exactly one leader or primary. With elections, the nodes must also
+ * agree on the members and on the leader.
  * @param removedNodes the removed nodes, which must no longer be in any member list
  */
 export function describeUnformedDatabase(
@@ -42,8 +43,23 @@ export function describeUnformedDatabase(
   }
   const { state, leaders, disagreement } = getTally(database);
   if (state === 'split') return `${databaseName} is split: ${formatList(leaders)} accept writes`;
+  // The state `quorum` means that the database works, even if it has a primary instead of elections.
   if (state !== 'quorum') return `${databaseName} has no ${state === 'lost' ? 'quorum' : traits.words.leader} yet`;
   if (!hasElections(database)) return null;
+  // `disagreement` is a sentence on which node names which leader, or null if they agree.
+  return describeWrongMemberList(database, nodes, removedNodes) ?? disagreement;
+}
+
+/**
+ * Describes the first node whose member list lacks one of `nodes` as a voter, or still has a removed node. A node that
+ * reports no member list passes.
+ */
+function describeWrongMemberList(
+  database: DatabaseView,
+  nodes: readonly string[],
+  removedNodes: readonly string[],
+): string | null {
+  const databaseName = database.short;
   for (const node of nodes) {
     const memberList = findReplica(database, node)?.servers ?? [];
     const unlistedNodes = nodes.filter(
@@ -55,7 +71,7 @@ export function describeUnformedDatabase(
     const stillListed = removedNodes.filter((otherNode) => memberList.some((server) => server.node === otherNode));
     if (stillListed.length > 0) return `${databaseName} on ${node} still lists ${formatList(stillListed)}`;
   }
-  return disagreement;
+  return null;
 }
 
 /** Says why a node neither leads nor follows in a database, or returns null if it does one of the two. */
@@ -64,8 +80,9 @@ function explainNotWorking(database: DatabaseView, node: string): string | null 
   if (replica?.answers !== true) return replica?.status ?? 'no response yet';
   if (replica.kind === 'none') return 'not set up';
   const replication = getReplicationStatus(replica, database);
-  // Only a standby has a replication status.
+  // Only a standby of a primary has a replication status. For any other replica, its role decides.
   if (replication === null) return isReplicaWorking(replica) ? null : (replica.role ?? replica.kind);
+  // A standby's status script has to report whether it is connected to its primary.
   if (replica.connected === null) return 'its status does not say whether it is `connected`';
   return replication.state === 'follows' ? null : replication.reason;
 }
@@ -160,26 +177,24 @@ function findInvalidStatus({ databases }: LabView, nodes: readonly string[]) {
 
 /** Finds a follower that does not replicate, although its database has a primary. */
 function findNonReplicatingFollower({ databases }: LabView, nodes: readonly string[]) {
-  const [firstProblem] = databases
-    .filter((database) => getTally(database).leader !== null)
-    .flatMap((database) =>
-      database.replicas.flatMap((replica) => {
-        const replication =
-          nodes.includes(replica.node) && replica.answers ? getReplicationStatus(replica, database) : null;
-        if (replication?.state !== 'outOfSync') return [];
+  for (const database of databases.filter((one) => getTally(one).leader !== null)) {
+    for (const replica of database.replicas.filter(({ node, answers }) => nodes.includes(node) && answers)) {
+      const replication = getReplicationStatus(replica, database);
+      if (replication?.state === 'outOfSync')
         return {
           message: `${database.short} on ${replica.node} does not replicate: ${replication.reason}.`,
           fix: `${replica.node} is set up, so it was left as it is. Repair its replication, or remove it.`,
         };
-      }),
-    );
-  return firstProblem ?? null;
+    }
+  }
+  return null;
 }
 
 /**
- * The step that waits until these nodes work in every database, and are marked as set up. It also waits for the members
- * that worked in `viewBefore`. It fails early if a status line stays invalid, a server keeps crashing, or one of
- * `alreadySetUpNodes` does not resume replication.
+ * The step that waits until these nodes work in every database, and until no step of their set-up is missing. It also
+ * waits for the members that worked in `viewBefore`. It fails early if a status line stays invalid, a server keeps
+ * crashing, or one of `alreadySetUpNodes` does not resume replication.
+ * @param alreadySetUpNodes those of `nodes` that an earlier run has set up, and that this run leaves as they are
  * @param clusterSize only used by the commands that stand for this wait in an exported script
  */
 export function waitForMembersStep(
@@ -214,8 +229,8 @@ export function waitForMembersStep(
         ]);
         if (unmetReason !== null) return unmetReason;
       }
-      const unmarkedNode = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
-      return unmarkedNode === undefined ? null : `${unmarkedNode.name} is not marked as a member yet`;
+      const unfinishedNode = view.nodes.find(({ name, unfinished }) => nodes.includes(name) && unfinished === true);
+      return unfinishedNode === undefined ? null : `${unfinishedNode.name} is not marked as a member yet`;
     },
     exportedCommands: nodes.map((node) =>
       nodeCommand(node, 'timeout', String(clusterFormTimeoutMs / 1000), 'node-status', '--wait', String(clusterSize)),

@@ -31,26 +31,29 @@ interface CheckedFiles {
 }
 
 /**
- * Plans the load of checked files with a recipe's scripts: back up the present data, replace it, and roll back on
- * failure. There are two kinds of load:
- * - Direct: the `load` script runs on the writer (the node that accepts writes), and replaces the data.
- * - Staged, if the recipe has `planSwitchToStagedData`: the `load` script stages the data on every member, and the
- *   steps of `planSwitchToStagedData` then make all members switch to it.
+ * Plans the load of checked files with a recipe's scripts. The steps are: run the `prepare` script if there is one,
+ * back up the present data with `save`, and replace it with `load`. A rollback loads the backup in the same way. There
+ * are two kinds of load:
+ * - Direct: the `load` script runs on the node that accepts writes, and replaces the data.
+ * - Staged, if the recipe has `planSwitchToStagedData`: the `load` script only puts the data beside the present data on
+ *   every member, and the steps of `planSwitchToStagedData` then make all members switch to it.
  * @throws LabError 'input/invalid'
  */
 export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
   const { name, workspace, counts, environment } = files;
   const { lab, writableNode, backupFile } = context;
-  const stagingMembers = scripts.planSwitchToStagedData === undefined ? null : requireAllMembers(lab);
-  const isDirect = stagingMembers === null;
+  const isDirect = scripts.planSwitchToStagedData === undefined;
+  const loader = new LoadScriptRunner(
+    scripts,
+    context,
+    isDirect ? { kind: 'direct' } : { kind: 'staged', members: requireAllMembers(lab) },
+  );
   if (isDirect && writableNode !== workspace.node)
     throw new LabError(
       'input/invalid',
       `${name} was checked on ${workspace.node}, but ${writableNode} accepts writes now. Nothing was changed.`,
       { field: 'lab', fix: 'Load it again.' },
     );
-  // True once the present data may have been replaced.
-  let needsRollback = false;
   const loadFailurePrefix = `${name} could not be loaded`;
   /** Builds a step that runs a function on the server that has the checked files. The function may return a summary. */
   const buildStep = (id: string, title: string, run: (server: DataServer) => Promise<string | void>): Step => ({
@@ -66,44 +69,13 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   const buildSwitchSteps = (prefix: string) =>
     scripts.planSwitchToStagedData?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
 
-  /** The workspaces in which `load` runs, each with the file that the script gets. */
-  let loadTargets: readonly LoadTarget[] = [];
-  /** Sets `loadTargets`. For a staged load, this copies the file to every member. */
-  const distributeFile = async (server: DataServer) => {
-    loadTargets = isDirect ? [{ workspace: server.workspace }] : await copyToMembers(server, stagingMembers, context);
-  };
-  /**
-   * Runs the `load` script on all targets in parallel, and updates `needsRollback`. Returns the first target's output.
-   */
-  const loadOnTargets = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
-    const call = { scriptName: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
-    const neededRollbackBefore = needsRollback;
-    // Recorded in case Quorate is interrupted. For a direct load, the replacement begins now. For a staged load, it
-    // begins only once all members have staged the data.
-    await context.recordReplacementBegun(isDirect);
-    needsRollback ||= isDirect;
-    const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
-      const target = { ...server, workspace: targetWorkspace };
-      const result = await attemptScript(scripts, target, { ...call, ...input });
-      // A script that exits with an error has changed nothing. One that a signal killed has a higher exit code, and may
-      // have replaced the data.
-      const exitedWithError = result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode;
-      if (exitedWithError) needsRollback = neededRollbackBefore;
-      return requireSuccess(result, failurePrefix, target);
-    };
-    const [output = ''] = await waitForAllResults(loadTargets.map(loadOn));
-    needsRollback = true;
-    if (!isDirect) await context.recordReplacementBegun(true);
-    return output;
-  };
-
   const prepareStep = buildStep('prepare', `Prepare ${name} beside the present data`, async (server) =>
     context.reportFindings(
       parseDataDescription(await runScript(server, { scriptName: 'prepare', environment }, loadFailurePrefix)),
     ),
   );
   const backUpStep = buildStep('keep', 'Save the present data', async (server) => {
-    await distributeFile(server);
+    await loader.distributeFile(server);
     await runScript(server, { scriptName: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
     await backupFile.write(workspace.streamScriptOutput(`cat ${getScriptFilePath(server, 'save')}`, server.signal));
@@ -112,7 +84,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     'load',
     isDirect ? `Load ${name}` : `Prepare ${name} on each member`,
     async (server) => {
-      context.reportFindings(parseDataDescription(await loadOnTargets(server, environment, loadFailurePrefix)));
+      context.reportFindings(parseDataDescription(await loader.run(server, environment, loadFailurePrefix)));
       return formatDataCounts(counts);
     },
   );
@@ -127,19 +99,67 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
         throwIfDataIsLost(await runScript(server, { scriptName: 'check' }, failurePrefix), failurePrefix);
       if (scripts.prepare !== null)
         throwIfDataIsLost(await runScript(server, { scriptName: 'prepare' }, failurePrefix), failurePrefix);
-      await distributeFile(server);
-      await loadOnTargets(server, {}, failurePrefix);
+      await loader.distributeFile(server);
+      await loader.run(server, {}, failurePrefix);
     });
   return {
     prepare: scripts.prepare === null ? [backUpStep] : [prepareStep, backUpStep],
     replace: [replaceStep, ...buildSwitchSteps('switch')],
     verify: [],
-    rollBack: (node) => (needsRollback ? [buildRollbackStep(node), ...buildSwitchSteps('switch-back')] : []),
+    rollBack: (node) =>
+      loader.mayHaveReplacedData ? [buildRollbackStep(node), ...buildSwitchSteps('switch-back')] : [],
   };
 }
 
+type LoadMode = { readonly kind: 'direct' } | { readonly kind: 'staged'; readonly members: readonly string[] };
+
+/** A workspace in which the `load` script runs. Without `inputFile`, the script gets the user's files. */
 interface LoadTarget extends Pick<ScriptCall, 'inputFile'> {
   readonly workspace: DataWorkspace;
+}
+
+/** Runs a recipe's `load` script, for a load and for its rollback, and tracks whether a rollback is needed. */
+class LoadScriptRunner {
+  mayHaveReplacedData = false;
+  #targets: readonly LoadTarget[] = [];
+
+  constructor(
+    private readonly scripts: DataScripts,
+    private readonly context: LoadContext,
+    private readonly mode: LoadMode,
+  ) {}
+
+  /** Chooses the targets of the next {@link run}: this server, or for a staged load all members, which get a copy. */
+  async distributeFile(server: DataServer): Promise<void> {
+    const { mode, context } = this;
+    this.#targets =
+      mode.kind === 'direct' ? [{ workspace: server.workspace }] : await copyToMembers(server, mode.members, context);
+  }
+
+  /** Runs the script on all targets in parallel. Returns the first target's output. */
+  async run(server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string): Promise<string> {
+    const { scripts, context } = this;
+    const isDirect = this.mode.kind === 'direct';
+    const call = { scriptName: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
+    const mayHaveReplacedDataBefore = this.mayHaveReplacedData;
+    // A direct load begins to replace the data now, and a staged load only once all members have staged it. That is
+    // recorded for `quorate finish`, in case Quorate is interrupted.
+    await context.recordReplacementBegun(isDirect);
+    this.mayHaveReplacedData ||= isDirect;
+    const loadOn = async ({ workspace, ...input }: LoadTarget) => {
+      const target = { ...server, workspace };
+      const result = await attemptScript(scripts, target, { ...call, ...input });
+      // The script is atomic, so if it fails by itself (codes 1 to 127), it has changed nothing. Higher codes mean that
+      // a signal killed it, possibly after it had replaced the data.
+      const hasChangedNothing = result.exitCode > 0 && result.exitCode <= commandNotFoundExitCode;
+      if (hasChangedNothing) this.mayHaveReplacedData = mayHaveReplacedDataBefore;
+      return requireSuccess(result, failurePrefix, target);
+    };
+    const [output = ''] = await waitForAllResults(this.#targets.map(loadOn));
+    this.mayHaveReplacedData = true;
+    if (!isDirect) await context.recordReplacementBegun(true);
+    return output;
+  }
 }
 
 /**
@@ -166,11 +186,13 @@ function copyToMembers(
 }
 
 /**
- * Whether the `load` script may need files that the `check` script has written into the folder `$work`. If not, a
- * rollback skips `check`, which could refuse the lab's own backup, e.g. of an empty database.
+ * Whether the `load` script may need files that the `check` script has written into `$work`, the folder that the
+ * scripts share. That is assumed if `check` mentions the folder, if there is a `prepare` script, or if the recipe
+ * `accepts` more than replacing the data with one plain file. Otherwise a rollback skips `check`, which could refuse
+ * the lab's own backup, e.g. of an empty database.
  */
-const loadDependsOnCheck = ({ accepts: extraFeatures, prepare, check }: DataScripts): boolean =>
-  extraFeatures.length > 0 || prepare !== null || readsVariable(check, 'work');
+const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
+  accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
 
 /**
  * Fails a rollback if a script's `output` reports an error that loses data. If that rollback counted as done, the only

@@ -24,21 +24,29 @@ export async function findStartLosses(
   change: StartChange,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  const { database, node, keepsMemory } = change;
-  if (hasElections(database)) return [];
-  const { leaders } = getTally(database);
+  if (hasElections(change.database)) return [];
   const takeoverLosses = await findTakeoverLosses(operator, change, comparer);
-  const replica = findReplica(database, node);
-  let emptyStartLoss: DataLoss | null = null;
-  // A server that is only resumed or reconnected still has its memory, so it cannot start empty.
-  if (keepsMemory !== true && replica !== undefined) {
-    const isRunningPrimary = leaders.includes(node);
-    emptyStartLoss = isRunningPrimary
-      ? await findRestartLoss(operator, change, comparer)
-      : await findLossOnOtherReplicas(operator, change, replica, comparer);
-  }
+  const emptyStartLoss = await findEmptyStartLoss(operator, change, comparer);
   const pendingFailoverLoss = await findPendingFailoverLoss(operator, change, comparer);
   return [...takeoverLosses, emptyStartLoss, pendingFailoverLoss].filter((loss) => loss !== null);
+}
+
+/**
+ * Returns what is lost if the server starts empty: its own writes if it is the primary, or else those of the others.
+ */
+async function findEmptyStartLoss(
+  operator: Operator,
+  change: StartChange,
+  comparer: ReplicaComparer,
+): Promise<DataLoss | null> {
+  const { database, node, keepsMemory } = change;
+  const replica = findReplica(database, node);
+  // A server that is only resumed or reconnected still has its memory, so it cannot start empty.
+  if (keepsMemory === true || replica === undefined) return null;
+  const isRunningPrimary = getTally(database).leaders.includes(node);
+  return isRunningPrimary
+    ? findRestartLoss(operator, change, comparer)
+    : findLossOnOtherReplicas(operator, change, replica, comparer);
 }
 
 /**
@@ -63,37 +71,23 @@ async function findPendingFailoverLoss(
 /**
  * Returns the data that would be lost if the failover manager promoted a node as soon as that node is reachable again.
  * The returning node is compared with the primary that it would displace:
- * - If the node only returns when a timed fault ends: each node that can become the primary during that fault.
+ * - If the node only returns when a timed fault ends: each of `promotionCandidates`, the nodes that can become the
+ *   primary during that fault.
  * - Otherwise: the present primary.
  * - If there is no primary: the node that the manager promoted last.
  */
 export async function findTakeoverLosses(
   operator: Operator,
-  {
-    database,
-    node: returningNode,
-    promotionCandidates: primaryCandidates,
-  }: Omit<GuardedChangeOfKind<'reunite'>, 'kind'>,
+  { database, node: returningNode, promotionCandidates }: Omit<GuardedChangeOfKind<'reunite'>, 'kind'>,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   if (hasElections(database)) return [];
+  // In a takeover, the returning node's data survives, and the displaced primary's is overwritten.
   const findLossAgainst = async (displacedPrimary: string) =>
     (await comparer.findTakeoverLoss?.(operator, { database, source: displacedPrimary, survivor: returningNode })) ??
     null;
-  if (primaryCandidates !== undefined) {
-    const lossesByCandidate: (DataLoss | null)[] = [];
-    for (const displacedPrimary of primaryCandidates) lossesByCandidate.push(await findLossAgainst(displacedPrimary));
-    const [firstLoss] = lossesByCandidate;
-    // It is not known which candidate the manager will promote. So a loss is only certain if there is one against every
-    // candidate.
-    if (firstLoss == null || lossesByCandidate.includes(null)) return [];
-    return [
-      {
-        ...firstLoss,
-        description: `${returningNode} can lose its role, and would come back by itself. ${firstLoss.description}`,
-      },
-    ];
-  }
+  if (promotionCandidates !== undefined)
+    return findLossesAfterTimedFault(returningNode, promotionCandidates, findLossAgainst);
   const { leaders } = getTally(database);
   if (leaders.length > 0) {
     const otherPrimary = leaders.find((leader) => leader !== returningNode);
@@ -112,7 +106,27 @@ export async function findTakeoverLosses(
   return [];
 }
 
-/** Returns what a running primary would lose by restarting, because it has not stored its writes on disk. */
+/**
+ * Returns the loss if a node that returns after a timed fault would displace its successor. It is not known which
+ * candidate the manager will promote meanwhile, so a loss is only reported if there is one against every candidate.
+ */
+async function findLossesAfterTimedFault(
+  returningNode: string,
+  promotionCandidates: readonly string[],
+  findLossAgainst: (displacedPrimary: string) => Promise<DataLoss | null>,
+): Promise<readonly DataLoss[]> {
+  const lossesByCandidate: (DataLoss | null)[] = [];
+  for (const candidate of promotionCandidates) lossesByCandidate.push(await findLossAgainst(candidate));
+  const [firstLoss] = lossesByCandidate;
+  if (firstLoss == null || lossesByCandidate.includes(null)) return [];
+  const description = `${returningNode} can lose its role, and would come back by itself. ${firstLoss.description}`;
+  return [{ ...firstLoss, description }];
+}
+
+/**
+ * Returns what a running primary would lose by restarting: all its writes if it would start empty, and otherwise the
+ * data that it only has in memory.
+ */
 async function findRestartLoss(
   operator: Operator,
   { database, node }: StartChange,
@@ -140,20 +154,16 @@ async function findLossOnOtherReplicas(
   comparer: ReplicaComparer,
 ): Promise<DataLoss | null> {
   const { database, node } = change;
+  // The kind `none` marks a node without a server. `sync.node` is the node from which a follower replicates.
   const otherReplicas = database.replicas.filter((one) => one !== replica && one.kind !== 'none');
   const followers = otherReplicas.filter(
     ({ answers, leads, sync }) => answers && leads === false && sync?.node === node,
   );
-  const isKnownToReturnAsFollower = willReturnAsPrimary(replica) === false;
-  const doesAnotherLeadOrFollow = otherReplicas.some(
-    ({ answers, leads, sync }) => answers && (leads === true || sync?.node != null),
-  );
-  const mayBecomePrimary = !isKnownToReturnAsFollower && !doesAnotherLeadOrFollow;
-  if (followers.length === 0 && !mayBecomePrimary) return null;
+  if (followers.length === 0 && !mayBecomePrimary(replica, otherReplicas)) return null;
   const formatNodes = (replicas: readonly Replica[]) => formatList(replicas.map((one) => one.node));
-  // The recipe may not say whether the server stores its writes on disk. Then a start that the user has not explicitly
-  // requested must not put followers at risk. They are safe if the failover manager only promotes replicas that are in
-  // sync.
+  // A start that is only a side effect of another command must not put followers at risk, if the recipe does not say
+  // whether the server stores its writes on disk. The followers are safe if the failover manager only promotes replicas
+  // that are in sync, because it would then pass over an empty server.
   const areFollowersAtRisk = followers.length > 0 && database.promotesInSync !== true;
   if (change.isSideEffect && comparer.isPersistenceUnknown && areFollowersAtRisk)
     return {
@@ -178,6 +188,18 @@ async function findLossOnOtherReplicas(
     description: `${emptyStartReason}, so ${formatNodes(replicasWithData)} would lose all rows if it is ${primaryPhrase}`,
     advice: `Bring ${formatNodes(replicasWithData)} back first.`,
   };
+}
+
+/**
+ * Whether a server that is down may come back as the primary. It will not if it is known to return as a follower, or
+ * if a responding replica already leads or follows some node.
+ */
+function mayBecomePrimary(replica: Replica, otherReplicas: readonly Replica[]): boolean {
+  const isKnownToReturnAsFollower = willReturnAsPrimary(replica) === false;
+  const doesAnotherLeadOrFollow = otherReplicas.some(
+    ({ answers, leads, sync }) => answers && (leads === true || sync?.node != null),
+  );
+  return !isKnownToReturnAsFollower && !doesAnotherLeadOrFollow;
 }
 
 /**

@@ -9,6 +9,13 @@ export type FinalRead = ReadonlyMap<string, ReadonlySet<number>>;
 type Write = ClientHistory['writes'][number];
 type StaleRead = ExperimentView['stale'][number];
 
+/** A client's history, after its writes were compared with the rows that exist at the end. */
+interface CheckedClient extends ClientHistory {
+  readonly isLost: (write: Write) => boolean;
+  readonly surviving: readonly Write[];
+  readonly counts: WriteOutcomeCounts;
+}
+
 /**
  * The findings of {@link checkHistory}: lost writes, stale reads, gaps in availability, and a summary for each client.
  */
@@ -26,7 +33,7 @@ const getEndMs = ({ ms: sentAtMs, took: durationMs }: Write) => sentAtMs + durat
  * Checks an experiment for lost writes and stale reads, by comparing the results that the clients received with the
  * rows that exist at the end. Each write inserts its own row, so this needs no search over orderings. A write is *lost*
  * if it was acknowledged but has no row, and *surviving* if it was acknowledged and has one.
- * @param finalRead null if the rows were not read. The headline is then `unknown`, and figures that need the rows are
+ * @param finalRead null if the rows were not read. The verdict is then `unknown`, and figures that need the rows are
  *   null
  * @param durationMs how long the clients wrote
  */
@@ -35,58 +42,77 @@ export function checkHistory(
   finalRead: FinalRead | null,
   durationMs: number,
 ): HistoryCheckResult {
-  const checkedClients = history.map((client) => {
-    const presentRows = finalRead === null ? null : (finalRead.get(client.node) ?? new Set<number>());
-    const lostWrites = new Set(presentRows === null ? [] : findLostWrites(client.writes, presentRows));
-    const isLost = (write: Write) => lostWrites.has(write);
-    const surviving = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
-    return { ...client, isLost, surviving, counts: countWrites(client.writes, presentRows) };
-  });
+  const checkedClients = history.map((client) => checkClientWrites(client, finalRead));
   const staleReadsByClient = checkedClients.map((client) =>
-    finalRead === null ? [] : findStaleReads(client, checkedClients),
+    finalRead === null ? null : findStaleReads(client, checkedClients),
   );
-  const total = (key: keyof WriteOutcomeCounts) =>
-    checkedClients.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
-  const ifRowsWereRead = (count: number) => (finalRead === null ? null : count);
-  const [acknowledged, lost] = [total('acknowledged'), total('lost')];
-  const canJudge = finalRead !== null && acknowledged !== 0;
-  const verdictIfJudged = lost > 0 ? 'lost' : 'kept';
+  const totals = sumWriteCounts(checkedClients, finalRead);
   return {
-    verdict: canJudge ? verdictIfJudged : 'unknown',
-    writes: {
-      acknowledged,
-      refused: total('refused'),
-      unknown: total('unknown'),
-      lost: ifRowsWereRead(lost),
-      unknownPresent: ifRowsWereRead(total('unknownPresent')),
-      refusedPresent: ifRowsWereRead(total('refusedPresent')),
-    },
+    verdict: judgeWrites(totals),
+    writes: totals,
     lost: checkedClients.flatMap(({ node, writes, isLost }) => groupLostWrites(node, writes, isLost)),
     gaps: findWriteGaps(
       checkedClients.flatMap(({ surviving }) => surviving.map(getEndMs)),
       durationMs,
     ),
-    clients: checkedClients.map(({ node, writes, reads, counts }, index) => {
-      const staleReadAges = (staleReadsByClient[index] ?? []).map(({ age }) => age);
-      const failedReadCount = reads.filter(({ has: seenRangesByWriter }) => seenRangesByWriter === null).length;
-      return {
-        node,
-        acknowledged: counts.acknowledged,
-        refused: counts.refused,
-        unknown: counts.unknown,
-        lost: counts.lost,
-        latency: computeLatency(writes),
-        reads: reads.length - failedReadCount,
-        failedReads: failedReadCount,
-        staleReads: ifRowsWereRead(staleReadAges.length),
-        maxAge: staleReadAges.length === 0 ? null : staleReadAges.reduce((a, b) => Math.max(a, b)),
-      };
-    }),
+    clients: checkedClients.map((client, index) => summariseClient(client, staleReadsByClient[index] ?? null)),
     // One point in the chart for each write.
     points: checkedClients.flatMap(({ node, writes, isLost }) =>
       writes.map((write) => ({ node, ms: write.ms, took: write.took, result: isLost(write) ? 'lost' : write.result })),
     ),
-    stale: staleReadsByClient.flat(),
+    stale: staleReadsByClient.flatMap((staleReads) => staleReads ?? []),
+  };
+}
+
+/** Divides a client's acknowledged writes into lost and surviving ones. Without a final read, none counts as lost. */
+function checkClientWrites(client: ClientHistory, finalRead: FinalRead | null): CheckedClient {
+  const presentRows = finalRead === null ? null : (finalRead.get(client.node) ?? new Set<number>());
+  const lostWrites = new Set(presentRows === null ? [] : findLostWrites(client.writes, presentRows));
+  const isLost = (write: Write) => lostWrites.has(write);
+  const surviving = client.writes.filter((write) => write.result === 'acknowledged' && !isLost(write));
+  return { ...client, isLost, surviving, counts: countWrites(client.writes, presentRows) };
+}
+
+/**
+ * Adds up the counts of all clients. `unknownPresent` and `refusedPresent` count the writes that have a row although
+ * they got no response, or were refused.
+ */
+function sumWriteCounts(clients: readonly CheckedClient[], finalRead: FinalRead | null): HistoryCheckResult['writes'] {
+  const total = (key: keyof WriteOutcomeCounts) => clients.reduce((sum, { counts }) => sum + (counts[key] ?? 0), 0);
+  const ifRowsWereRead = (count: number) => (finalRead === null ? null : count);
+  return {
+    acknowledged: total('acknowledged'),
+    refused: total('refused'),
+    unknown: total('unknown'),
+    lost: ifRowsWereRead(total('lost')),
+    unknownPresent: ifRowsWereRead(total('unknownPresent')),
+    refusedPresent: ifRowsWereRead(total('refusedPresent')),
+  };
+}
+
+function judgeWrites({ acknowledged, lost }: HistoryCheckResult['writes']): HistoryCheckResult['verdict'] {
+  if (lost === null || acknowledged === 0) return 'unknown';
+  return lost > 0 ? 'lost' : 'kept';
+}
+
+/** Summarises one client's writes and reads. @param staleReads null if the rows were not read */
+function summariseClient(
+  { node, writes, reads, counts }: CheckedClient,
+  staleReads: readonly StaleRead[] | null,
+): HistoryCheckResult['clients'][number] {
+  const staleReadAges = (staleReads ?? []).map(({ age }) => age);
+  const failedReadCount = reads.filter(({ has: seenRangesByWriter }) => seenRangesByWriter === null).length;
+  return {
+    node,
+    acknowledged: counts.acknowledged,
+    refused: counts.refused,
+    unknown: counts.unknown,
+    lost: counts.lost,
+    latency: computeLatency(writes),
+    reads: reads.length - failedReadCount,
+    failedReads: failedReadCount,
+    staleReads: staleReads?.length ?? null,
+    maxAge: staleReadAges.length === 0 ? null : staleReadAges.reduce((a, b) => Math.max(a, b)),
   };
 }
 
@@ -99,6 +125,7 @@ function findStaleReads(
   writers: readonly { readonly node: string; readonly surviving: readonly Write[] }[],
 ): readonly StaleRead[] {
   return reads.flatMap(({ ms: readAtMs, has: seenRangesByWriter }) => {
+    // A read reports the write numbers that it saw of each client as ranges, e.g. `{ 'node-1': [[1, 40], [43, 50]] }`.
     const hasReadFailed = seenRangesByWriter === null;
     if (hasReadFailed) return [];
     const firstMissingWrites = writers.flatMap((writer) => {
@@ -106,7 +133,8 @@ function findStaleReads(
       return findFirstMissing(writer.surviving, seenRanges) ?? [];
     });
     if (firstMissingWrites.length === 0) return [];
-    // The age is how long before the read its oldest missing write was acknowledged.
+    // The age is how long before the read its oldest missing write was acknowledged. Unless it is positive, that write
+    // was not yet acknowledged when the read began, so the read is not stale.
     const ageMs = readAtMs - Math.min(...firstMissingWrites.map(getEndMs));
     return ageMs > 0 ? [{ node, ms: readAtMs, age: ageMs }] : [];
   });
@@ -163,8 +191,8 @@ function groupLostWrites(
 }
 
 /**
- * Returns the periods in which no client had a surviving write acknowledged, if they are long enough to count as a
- * pause. The threshold for a pause depends only on the default interval between writes, not on their latency.
+ * Returns the periods in which no client had a surviving write acknowledged, if they are too long to be the normal wait
+ * between two writes. With `roundTrip: 0`, slow writes do not raise that threshold.
  */
 const findWriteGaps = (acknowledgedAtMs: readonly number[], durationMs: number): HistoryCheckResult['gaps'] =>
   splitTimeSpan(acknowledgedAtMs, { from: 0, to: durationMs }).filter(

@@ -20,6 +20,13 @@ export interface ReplacedReplicas {
   readonly survivor: string | null;
 }
 
+/** The option of `runSteps` that makes a cancellation wait until the steps have finished. */
+const uncancellable = { whole: true } as const;
+
+/** Whether an action turns an old primary into a standby of the new one, which discards its own writes. */
+const demotesOldPrimary = (actionInfo: { readonly repairs?: string } | undefined): boolean =>
+  actionInfo?.repairs === 'old primary';
+
 /**
  * Runs a recipe's actions (promote, follow and so on) during a trial. An action may erase the test clients' rows, but
  * may erase other data only with the user's consent.
@@ -36,7 +43,8 @@ export class TrialActions {
   ) {}
 
   /**
-   * Runs an action, after checking the user's data if the action can overwrite replicas.
+   * Runs an action. If it has its own guard or can overwrite replicas, the user's data is checked first, see
+   * `#runChecked`. An old primary that is to be demoted refuses writes meanwhile, and accepts them again if that fails.
    * @param replacedReplicas the affected replicas. Default: those that the kind of action may overwrite
    * @throws LabError of the action; 'input/invalid' if it would erase the user's data
    */
@@ -46,21 +54,23 @@ export class TrialActions {
     const hasOwnGuard = actionInfo !== undefined && hasForceParameter(actionInfo);
     const overwritesReplicas = lab.canary.manualFailover?.replicaOverwritingActionIds.includes(input.action) === true;
     if (!hasOwnGuard && !overwritesReplicas) return this.runWithoutDataCheck(input);
-    const mayForceDemotion = hasOwnGuard && !this.hasUserConsent && actionInfo.repairs === 'old primary';
-    const unblockSteps = mayForceDemotion ? await this.#blockWrites(input.node) : [];
+    // With the user's consent nothing is compared, so there is no need to keep the data from changing.
+    const needsWriteBlock = hasOwnGuard && !this.hasUserConsent && demotesOldPrimary(actionInfo);
+    const unblockSteps = needsWriteBlock ? await this.#blockWrites(input.node) : [];
     try {
       await this.#runChecked(input, hasOwnGuard, replacedReplicas);
     } catch (error) {
       // Unblocking fails if the action has left the server stopped. That failure is shown in its step, but not thrown,
-      // so that it does not hide the action's error. With `whole`, a cancellation waits for the steps.
-      await catchFailureMessage(this.stage.runSteps(unblockSteps, { whole: true }));
+      // so that it does not hide the action's error.
+      await catchFailureMessage(this.stage.runSteps(unblockSteps, uncancellable));
       throw error;
     }
   }
 
   /**
    * Makes the old primary of a split brain refuse writes, because a forced action would also erase writes that arrive
-   * after {@link UserDataChecker} has compared the data.
+   * after {@link UserDataChecker} has compared the data. Does nothing unless the node is a running, connected primary
+   * of a split brain, and the recipe can block its writes.
    * @returns the steps that make it accept writes again
    */
   async #blockWrites(node: string | undefined): Promise<readonly Step[]> {
@@ -72,8 +82,7 @@ export class TrialActions {
     const isSplit = leaders.length > 1;
     const isUsableLeader = leaders.some((leader) => leader === node && usableNodes.includes(leader));
     if (commands === undefined || !isSplit || !isUsableLeader) return [];
-    // With `whole`, a cancellation waits until the steps have finished.
-    await stage.runSteps([commandsStep('hold', `Refuse writes on ${node}`, [commands.block])], { whole: true });
+    await stage.runSteps([commandsStep('hold', `Refuse writes on ${node}`, [commands.block])], uncancellable);
     return [commandsStep('release', `Accept writes on ${node} again`, [commands.unblock])];
   }
 
@@ -109,9 +118,11 @@ export class TrialActions {
     const { stage, trial } = this;
     const { title, steps } = await this.planAction(input);
     const { node = null } = input;
+    // The record lists each node that the trial may have promoted. In a split brain, the latest of them keeps its data.
     if (node !== null && input.action === trial.lab.canary.manualFailover?.promoteActionId)
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
-    await trial.timeline.recordAction(title, node, () => stage.runSteps(steps, { whole: true }));
+    await trial.timeline.recordAction(title, node, () => stage.runSteps(steps, uncancellable));
+    // A step of the kind `nodes` creates containers, e.g. to replace a member.
     const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
     if (hasCreatedContainers) await trial.trackReplacedContainers();
   }
@@ -130,7 +141,7 @@ export class TrialActions {
 
   /**
    * Works out which replicas an action may overwrite:
-   * - The repair of an old primary: only that node's replica.
+   * - The demotion of an old primary: only that node's replica.
    * - A promotion: the replicas of all running nodes except the promoted one.
    * - Any other action: the replicas of all running nodes.
    */
@@ -138,13 +149,13 @@ export class TrialActions {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
     const actionInfo = trial.lab.recipe.info.actions.find(({ id }) => id === action);
-    if (actionInfo?.repairs === 'old primary' && node !== undefined) {
+    if (demotesOldPrimary(actionInfo) && node !== undefined) {
       // The survivor is only known if exactly one other node leads.
       const otherLeaders = trial.listLeaders(view).filter((leader) => leader !== node);
       return { nodes: [node], survivor: otherLeaders.length === 1 ? (otherLeaders[0] ?? null) : null };
     }
-    // Cut nodes count as running, since commands still reach them.
-    const runningNodes = listUsableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
+    // Cut nodes are included, since commands still reach them.
+    const runningNodes = view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
     if (action !== trial.lab.canary.manualFailover?.promoteActionId) return { nodes: runningNodes, survivor: null };
     return { nodes: runningNodes.filter((one) => one !== node), survivor: node ?? null };
   }

@@ -19,9 +19,10 @@ export interface CheckResult {
 const doneResult: CheckResult = { state: 'done', message: '' };
 
 /**
- * Evaluates a check's condition, such as `members.node-2.status = ONLINE`, against a view of the lab. The result is
- * `done` if every value at the condition's path meets it, `open` if one does not, and `unknown` if the source of the
- * value does not respond.
+ * Evaluates a check's condition against a view of the lab. A condition is a path, with a comparison
+ * (`members.node-2.status = ONLINE`) or without one. Without one, the value must exist, or after `not` (`isNegated`)
+ * must not exist. The result is `done` if every value at the path meets the condition, `open` if one does not, and
+ * `unknown` if the source of the value does not respond.
  */
 export function evaluateViewCondition(condition: ViewCondition, view: LabView): CheckResult {
   const { path, comparison, isNegated } = condition;
@@ -31,6 +32,7 @@ export function evaluateViewCondition(condition: ViewCondition, view: LabView): 
   if (unknownReason !== null) return { state: 'unknown', message: unknownReason };
   const facts = getLabFacts(view);
   const lookup = lookUpViewPath(facts, path);
+  // `silent`: the path leads through a source that does not respond. `missing`: it names an item that its list lacks.
   if (lookup.kind === 'silent') return { state: 'unknown', message: describeUnresponsiveSource(lookup) };
   if (lookup.kind === 'missing')
     return isNegated ? doneResult : { state: 'open', message: describeMissingItem(lookup, facts) };
@@ -83,14 +85,18 @@ function satisfiesComparison(value: unknown, operator: ComparisonOperator, expec
 }
 
 /**
- * Returns why a top-level field of the view is unknown because its sources do not respond, or null if it is known.
- * `nodes` only needs the engine to respond. `verdict` is always known, because it states any uncertainty itself.
+ * Returns why a top-level field of the view is unknown, or null if it is known.
+ * - `verdict` is always known, because it states any uncertainty itself.
+ * - `nodes` needs the engine to respond.
+ * - Any other field needs the nodes to respond. `logical` and `entities` also need their own sources, such as OVN's
+ *   Northbound and Southbound.
  */
 function findUnresponsiveSource(rootField: string, { nodes, logical, entities }: LabView): string | null {
   if (rootField === 'verdict') return null;
   if (rootField === 'nodes')
     return nodes.some(({ state }) => state === 'unreachable') ? 'The engine of this lab does not respond.' : null;
   const runningNodes = nodes.filter(({ state }) => state === 'running');
+  // A node's `answers` is an observed value, with its own `answers`, `asking` and time of the last response.
   const pendingNode = runningNodes.find(({ answers: observation }) => observation.asking === true);
   if (pendingNode !== undefined) return `${pendingNode.name} has not responded yet.`;
   // If no node has ever responded, the lab is taken to be unformed rather than unknown: nothing listens on a MicroOVN

@@ -10,12 +10,12 @@ import { proposeChecks } from './true-conditions.ts';
 /** The maximum length of a step title that is made from a command. */
 const maxTitleLength = 60;
 
-/** Matches commands that print a token. */
+/** Matches commands that may print a join token, such as `microovn cluster add`. */
 const tokenCommandPattern = /\b(?:add|token|invite)\b/;
 
 /** A command of a draft. */
-/** The variable that stores the command's output for a later command, or null. */
 interface DraftCommand extends ShellHistoryEntry {
+  /** The variable that stores the command's output for a later command, or null. */
   readonly outputVariable: string | null;
 }
 
@@ -23,6 +23,7 @@ interface DraftCommand extends ShellHistoryEntry {
  * Builds the Markdown draft of a walkthrough from a recording of what the user did in a lab. Each command that changed
  * something becomes a step, with checks (conditions on the lab) for what changed. A command that changed nothing goes
  * into the step of the next command.
+ * @param recording the lab's states over time, and the `quorate` commands that were inferred from their changes
  * @param typedCommands the commands that the user typed on nodes
  * @param minutes the duration that the front matter states
  */
@@ -38,9 +39,8 @@ export function buildWalkthroughDraft(
   for (const [index, command] of commands.entries()) {
     pendingFences.push(formatFence(command));
     const nextCommand = commands[index + 1];
-    // Compare the state just before this command with the state just before the next one. The state at a command's own
-    // time would be too late: Quorate's commands are inferred from their effects, so that state already includes the
-    // effect.
+    // A command's effect is the difference between the states just before it and just before the next command. It has
+    // to be *before*: an inferred command has the time of its effect, so the state at that time already includes it.
     const checks = proposeChecks(
       recording.getConditionsBefore(command.at),
       recording.getConditionsBefore(nextCommand?.at ?? Infinity),
@@ -108,16 +108,23 @@ function maskSecrets(commands: readonly ShellHistoryEntry[]): readonly DraftComm
       if (existingName !== undefined) return `$${existingName}`;
       const name = variableByToken.size === 0 ? 'token' : `token${variableByToken.size + 1}`;
       variableByToken.set(token, name);
-      // Assume that the token comes from the latest earlier command that can print one.
-      const producerIndex = masked.findLastIndex(
-        (candidate, candidateIndex) =>
-          candidateIndex < index && candidate.outputVariable === null && tokenCommandPattern.test(candidate.text),
-      );
-      const producer = masked[producerIndex];
-      if (producer !== undefined) masked[producerIndex] = { ...producer, outputVariable: name };
+      assignToTokenProducer(masked, index, name);
       return `$${name}`;
     });
     masked[index] = { ...(masked[index] ?? command), text: maskPasswords(text) };
   }
   return masked;
+}
+
+/**
+ * Sets `outputVariable` on the command that is assumed to have printed a token: the latest one before `consumerIndex`
+ * that may print a token and has no variable yet. It changes `commands` in place.
+ */
+function assignToTokenProducer(commands: DraftCommand[], consumerIndex: number, variableName: string): void {
+  const producerIndex = commands.findLastIndex(
+    ({ outputVariable, text }, index) =>
+      index < consumerIndex && outputVariable === null && tokenCommandPattern.test(text),
+  );
+  const producer = commands[producerIndex];
+  if (producer !== undefined) commands[producerIndex] = { ...producer, outputVariable: variableName };
 }

@@ -49,8 +49,12 @@ const newMemberGraceMs = 2000;
 
 /**
  * Finds the members of an LXD or Incus cluster that have a fault, and returns each fault by node name. A `MemberFault`
- * is an `Impairment` together with its effect on the member's vote, if that is known. {@link applyMemberFaults} acts on
- * the effect.
+ * is an `Impairment` together with its `effect` on the member, which {@link applyMemberFaults} acts on:
+ * - `now`: it has stopped taking part in commits.
+ * - `later`: it takes part until it needs a new connection or file.
+ * - `clients`: it votes, but serves no requests.
+ * - `none`: it votes and serves requests.
+ * - missing: only a symptom is known, so it may still vote.
  */
 export function findMemberFaults(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, findNodeByAddress } = facts;
@@ -86,38 +90,61 @@ interface ExaminedMember {
  * 2. a rolling upgrade that blocks it;
  * 3. a symptom, such as a missing heartbeat.
  */
-function detectMemberFault(
-  facts: ImpairmentFacts,
-  { replica, member, leader, isListCurrent }: ExaminedMember,
-): MemberFault | null {
+function detectMemberFault(facts: ImpairmentFacts, examined: ExaminedMember): MemberFault | null {
+  const { replica, member, leader } = examined;
   const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
   const rootCause =
     detectLostData(facts, replica, member) ??
     (evidence === undefined ? null : diagnoseMember({ ...facts, leader }, evidence));
-  // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
-  const isStartBlockedByUpgrade =
-    rootCause?.cause === 'blocked' && rootCause.effect === 'now' && facts.upgrade !== null;
+  // `diagnoseMember` reports a daemon that does not start because its version is too old as `blocked` and `now`. During
+  // a rolling upgrade that is expected, so it is reported as part of the upgrade.
+  const isTooOldToStart = rootCause?.cause === 'blocked' && rootCause.effect === 'now';
+  const isStartBlockedByUpgrade = isTooOldToStart && facts.upgrade !== null;
   if (rootCause !== null && !isStartBlockedByUpgrade) return rootCause;
   // An unresponsive member only has a fault if its root cause is known.
   if (!replica.answers && !isStartBlockedByUpgrade) return null;
-  const statusImpairment =
-    isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
-  const linkImpairment =
-    detectUnreachableVoter(facts, replica, leader) ?? detectLeaderlessVoter(facts, replica, leader);
-  const symptom = statusImpairment ?? linkImpairment;
-  // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade, not
-  // to the network.
+  const symptoms = detectSymptoms(facts, examined);
+  return detectUpgradeFault(facts, examined, symptoms, isStartBlockedByUpgrade) ?? symptoms.status ?? symptoms.link;
+}
+
+/** The signs that a member does not work, without a known root cause. */
+interface Symptoms {
+  /** The product reports it as Blocked or Offline. */
+  readonly status: Impairment | null;
+  /** It is a voter without a connection to the leader. */
+  readonly link: Impairment | null;
+}
+
+function detectSymptoms(facts: ImpairmentFacts, { replica, member, leader, isListCurrent }: ExaminedMember): Symptoms {
+  return {
+    status: isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null,
+    link: detectUnreachableVoter(facts, replica, leader) ?? detectLeaderlessVoter(facts, replica, leader),
+  };
+}
+
+/**
+ * Returns the fault of a member that waits for a rolling upgrade to finish, or null. The fault only has an `effect` if
+ * the member is known to vote while it waits.
+ */
+function detectUpgradeFault(
+  facts: ImpairmentFacts,
+  { replica, leader }: ExaminedMember,
+  symptoms: Symptoms,
+  isStartBlockedByUpgrade: boolean,
+): MemberFault | null {
+  // The symptoms of a member with the older version are attributed to the upgrade, not to the network, because its
+  // daemon can stop when it finds a newer one.
   const isOutdated = facts.upgrade?.outdatedNodes.includes(replica.node) === true;
-  const isOutdatedWithSymptom = isOutdated && (symptom !== null || isStartBlockedByUpgrade);
-  const impairment = detectUpgradeWait(facts, replica.node, isOutdatedWithSymptom) ?? symptom;
+  const hasSymptom = symptoms.status !== null || symptoms.link !== null || isStartBlockedByUpgrade;
+  const isOutdatedWithSymptom = isOutdated && hasSymptom;
+  const impairment = detectUpgradeWait(facts, replica.node, isOutdatedWithSymptom);
   if (impairment === null) return null;
-  const waitsForUpgrade = impairment.waitsFor !== undefined;
   const followsLeader =
-    linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
-  const isOffline = statusImpairment?.cause === 'offline';
-  const votesWhileWaiting = waitsForUpgrade && followsLeader && !isOffline && !isStartBlockedByUpgrade;
-  if (!votesWhileWaiting) return impairment;
-  // An outdated member still serves clients while it waits. An upgraded member refuses them.
+    symptoms.link === null && leader !== null && (replica.node === leader || replica.leader === leader);
+  const isOffline = symptoms.status?.cause === 'offline';
+  const stillVotes = followsLeader && !isOffline && !isStartBlockedByUpgrade;
+  if (!stillVotes) return impairment;
+  // An outdated member whose daemon has not stopped still serves clients. An upgraded member refuses them.
   return { ...impairment, effect: isOutdatedWithSymptom ? 'none' : 'clients' };
 }
 
@@ -145,8 +172,8 @@ function detectLostData(
 }
 
 /**
- * Returns the impairment of a member during a rolling upgrade, or null if the upgrade does not affect it. An upgraded
- * member is affected too, because it waits for the others and serves no requests.
+ * Returns the impairment of a member that waits for a rolling upgrade to finish: an outdated member with a symptom, or
+ * an upgraded member, which serves no requests until all others are upgraded too. Returns null for any other member.
  */
 function detectUpgradeWait(
   { labName, upgrade }: ImpairmentFacts,
@@ -233,62 +260,77 @@ export function parseSecondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * Marks the impaired replicas in the database view, so that their votes do not count. If no member serves requests,
- * every fault takes the vote away. Otherwise the `effect` of the fault decides:
+ * Marks the replicas whose votes do not count as `impaired`. If no member serves requests, every fault takes the vote
+ * away. Otherwise the `effect` of the fault decides:
  * - `now`: the vote does not count.
- * - `clients`: the vote counts, but the member refuses clients.
- * - `none`: the vote counts, and the replica is not marked.
- * - `later`, or `effect` is missing: the voter is only suspected.
+ * - `clients`, `none`: the vote counts.
+ * - `later`, or missing: the voter is a *suspect*, which may or may not still vote.
  *
- * A member that serves requests proves that there is a majority, so as many suspected voters keep their votes as that
- * majority needs. A leader whose fault only takes effect `later` keeps its vote too. If the faults with the effect
- * `now` already leave the quorum lost or unknown, no suspected voter keeps its vote.
+ * Suspects lose their votes too, but a member that serves requests proves that there is a majority. So as many suspects
+ * keep their votes as that majority needs, provided that the faults with the effect `now` leave one at all.
  */
 export function applyMemberFaults(
   database: DatabaseView,
   faults: ReadonlyMap<string, MemberFault>,
   isAnyMemberServing: boolean,
 ): DatabaseView {
-  // Returns the view with the faults that `shouldImpair` selects marked. While a member serves requests, faults with
-  // the effect `none` or `clients` are never selected.
-  const withImpairments = (
-    shouldImpair: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
-  ): DatabaseView => ({
+  const withImpairments = (losesVote: LosesVote): DatabaseView => ({
     ...database,
-    replicas: database.replicas.map((replica) => {
-      const fault = faults.get(replica.node);
-      if (fault === undefined) return replica;
-      const { effect, ...impaired } = fault;
-      if (isAnyMemberServing && effect === 'none') return replica;
-      if (isAnyMemberServing && effect === 'clients') return { ...replica, refusesClients: impaired.message };
-      return shouldImpair(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
-    }),
+    replicas: database.replicas.map((replica) =>
+      applyFault(replica, faults.get(replica.node), isAnyMemberServing, losesVote),
+    ),
   });
-  const withCertainFaults = withImpairments((_node, _cause, effect) => effect === 'now');
-  const {
-    answering: workingVoterCount,
-    needed: quorumSize,
-    voting: workingVoters,
-    leader,
-    state,
-  } = getQuorum(withCertainFaults);
+  // Count the votes as if all suspects still voted.
+  const bestCaseQuorum = getQuorum(withImpairments((_node, _cause, effect) => effect === 'now'));
+  const { leader, state } = bestCaseQuorum;
+  // In the state `no-leader`, a majority works but has not elected a leader yet.
   const hasMajority = state === 'quorum' || state === 'no-leader';
   if (!isAnyMemberServing || !hasMajority) return withImpairments(() => true);
-  const suspectedVoters = workingVoters.filter((node) => faults.has(node) && !isHarmlessToVote(faults.get(node)));
-  const suspectsWithLeaderLast = [
-    ...suspectedVoters.filter((node) => node !== leader),
-    ...suspectedVoters.filter((node) => node === leader),
-  ];
-  // Suspected voters lose their votes in this order, but only as many as the majority can spare. The rest keep theirs.
-  const spareVoteCount = workingVoterCount - quorumSize;
-  const votersNeededForMajority = new Set(suspectsWithLeaderLast.slice(spareVoteCount));
+  const neededSuspects = findSuspectsNeededForMajority(bestCaseQuorum, faults);
   return withImpairments((node, cause, effect) => {
-    // Without a leader, a suspected voter can only keep its vote if its fault is that it cannot write to disk. Such a
-    // voter can still take part in an election, which needs new connections, but no new file.
+    // Without a leader, a vote is only of use in an election, which needs new connections, but no new file. So only a
+    // suspect that cannot write to disk can keep its vote.
     if (leader === null && cause !== 'cannot-write') return true;
     const isStillLeading = node === leader && effect === 'later';
-    return !votersNeededForMajority.has(node) && !isStillLeading;
+    return !neededSuspects.has(node) && !isStillLeading;
   });
+}
+
+/** Decides whether a fault takes away the vote of the member on `node`. */
+type LosesVote = (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean;
+
+/**
+ * Marks a replica as impaired if its fault takes away its vote. While a member serves requests, the effects `none` and
+ * `clients` never do.
+ */
+function applyFault(
+  replica: Replica,
+  fault: MemberFault | undefined,
+  isAnyMemberServing: boolean,
+  losesVote: LosesVote,
+): Replica {
+  if (fault === undefined) return replica;
+  const { effect, ...impaired } = fault;
+  if (isAnyMemberServing && effect === 'none') return replica;
+  if (isAnyMemberServing && effect === 'clients') return { ...replica, refusesClients: impaired.message };
+  return losesVote(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
+}
+
+/**
+ * Returns the suspects without whose votes there would be no majority, preferring the leader. With three working voters
+ * and two suspects, the majority can spare one vote, so one suspect is needed.
+ */
+function findSuspectsNeededForMajority(
+  { voting: workingVoters, answering: workingVoterCount, needed: quorumSize, leader }: ReturnType<typeof getQuorum>,
+  faults: ReadonlyMap<string, MemberFault>,
+): ReadonlySet<string> {
+  const suspects = workingVoters.filter((node) => faults.has(node) && !isHarmlessToVote(faults.get(node)));
+  const suspectsWithLeaderLast = [
+    ...suspects.filter((node) => node !== leader),
+    ...suspects.filter((node) => node === leader),
+  ];
+  const spareVoteCount = workingVoterCount - quorumSize;
+  return new Set(suspectsWithLeaderLast.slice(spareVoteCount));
 }
 
 const isHarmlessToVote = (fault?: MemberFault): boolean => fault?.effect === 'clients' || fault?.effect === 'none';

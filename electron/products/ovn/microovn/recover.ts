@@ -15,21 +15,25 @@ const getDatabaseFile = (id: string) =>
     ? `${microovnCommonFolder}/state/database/microovn.db`
     : `${microovnCommonFolder}/data/central/db/ovn${id}_db.db`;
 
+/** The runit services of the database servers: MicroOVN's own, the Northbound and the Southbound. */
 const serverServices = ['cluster', ...microovnOvnDatabases.map(({ id }) => `ovn-ovsdb-server-${id}`)];
 
 /**
  * The action that recovers a MicroOVN lab from a lost quorum. On one surviving node, it stops the servers, turns each
  * database into a new single-server cluster, and starts the servers again. It then removes the lost members, restarts
- * the clients on all survivors, and removes the lost chassis.
+ * northd and ovn-controller on all survivors, and removes the lost chassis.
  */
 export const microovnRecoverAction = recoverQuorumAction({
+  // This lists the databases that can be compared even on stopped nodes. MicroOVN has none.
   databasesComparedByFiles: [],
-  // Lost writes do not matter in MicroOVN's own database, whose list of members the recovery rewrites anyway.
+  // Only databases without elections have to be listed here. MicroOVN's use Raft, so `createComparer` compares them
+  // anyway.
   disposableDatabaseIds: ['cluster'],
   createComparer: () => createOvsdbFileComparer(getDatabaseFile),
   planSteps: ({ node, view, resources, request, abandonedNodes }, lostNodes) => {
     const databaseWithoutVote = view?.databases.find((database) => findReplica(database, node)?.votes === false);
-    // An interrupted earlier attempt has already passed its checks, and this run only continues it.
+    // `abandonedNodes` is only set if this run continues an interrupted attempt, which has already passed the check
+    // below.
     const isResumed = abandonedNodes !== undefined;
     if (databaseWithoutVote !== undefined && !isResumed)
       throw new LabError(
@@ -43,7 +47,7 @@ export const microovnRecoverAction = recoverQuorumAction({
     const survivors = resources.nodes.filter(
       (candidate) => candidate.state === 'running' && !lostNodes.includes(candidate.node),
     );
-    const buildCtlCommand = (program: string, ...args: readonly string[]) =>
+    const buildDeleteIfExistsCommand = (program: string, ...args: readonly string[]) =>
       nodeCommand(node, `microovn.ovn-${program}`, '--timeout=20', '--if-exists', ...args);
     return [
       commandsStep(
@@ -93,6 +97,7 @@ export const microovnRecoverAction = recoverQuorumAction({
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
+        // runit restarts the killed services. The service `chassis` runs ovn-controller.
         survivors.map(({ node: name }) => [nodeCommand(name, 'sv', 'kill', 'ovn-northd', 'chassis')]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },
       ),
@@ -101,9 +106,10 @@ export const microovnRecoverAction = recoverQuorumAction({
         'Remove the lost chassis',
         [
           lostNodes.flatMap((lostNode) => [
-            buildCtlCommand('sbctl', 'chassis-del', lostNode),
+            buildDeleteIfExistsCommand('sbctl', 'chassis-del', lostNode),
+            // With the setting `demo`, each node has a workload, whose port goes with its chassis.
             ...(readMicroovnSettings(request).demo
-              ? [buildCtlCommand('nbctl', 'lsp-del', getDemoPortName(lostNode))]
+              ? [buildDeleteIfExistsCommand('nbctl', 'lsp-del', getDemoPortName(lostNode))]
               : []),
           ]),
         ],

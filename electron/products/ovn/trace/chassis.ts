@@ -5,21 +5,19 @@ import type { HopDraft } from './draft.ts';
 import type { MatchedFlow, DatapathTraversal } from './trace-output.ts';
 
 /**
- * Finds the node on which a router handles a traced packet. A distributed router works on every node, but a gateway
- * works on one chassis only. The gateway is either the whole router (`pinnedTo`), or a gateway port that the packet
- * uses.
+ * Finds the node on which a router handles a traced packet. A router normally works on every node. It is tied to one
+ * chassis in two cases: the whole router is pinned to that chassis (`pinnedTo`), or the packet uses a gateway port.
  * @param ingress the port by which the packet enters, with the switch or router that owns it
  * @param traversal the flows that the packet has matched in that switch or router, according to ovn-trace
- * @returns the node of the gateway's chassis, and why that chassis cannot handle the packet, if so. Both are null if
- *   the packet uses no gateway
+ * @returns the node of that chassis, and the fault that keeps it from handling the packet, if any. Both are null if the
+ *   packet is tied to no chassis
  */
 export function locateGatewayChassis(
   ingress: OwnedPort,
   traversal: DatapathTraversal,
 ): { readonly node: string | null; readonly fault: string | null } {
   if (ingress.kind === 'switch') return { node: null, fault: null };
-  // `traversal.gateway` is the gateway port by which the packet leaves OVN. A packet from outside enters by one
-  // instead.
+  // ovn-trace names the gateway port of a packet that leaves OVN. For one that enters OVN, the flows show the port.
   const gatewayPortName = traversal.gatewayPort ?? findIngressGateway(traversal);
   const gatewayPort = ingress.owner.ports.find(({ name }) => name === gatewayPortName);
   const gatewayChassis = ingress.owner.pinnedTo ?? (gatewayPort === undefined ? null : findActiveChassis(gatewayPort));
@@ -59,7 +57,9 @@ export function explainRemoteLoadBalancer(
   { flows, inPort }: DatapathTraversal,
   routingNode: string | null,
 ): string | null {
+  // The flow of a load balancer has `backends=` in its actions, and names a gateway port if it only applies there.
   const gatewayName = parseResidentGateway(flows.find(({ actions }) => actions.includes('backends=')));
+  // The flow of a load balancer has `backends=` in its actions, and names a gateway port if it only applies there.
   const gateway = ingress.kind === 'router' ? ingress.owner.ports.find((port) => port.name === gatewayName) : undefined;
   if (gateway === undefined) return null;
   const entersByGateway = gatewayName === inPort;
@@ -71,20 +71,21 @@ export function explainRemoteLoadBalancer(
 
 /**
  * Returns the chassis that carries the traffic of a gateway port. Normally this is the one that the Southbound records.
- * If that one has failed, the first healthy one is returned: the nodes fail over at once, using BFD, but the Southbound
- * may have to elect a leader before it can record that.
+ * It has failed if its node does not run, or if BFD (the heartbeat between chassis) reports it as down. The first
+ * healthy candidate is then returned: the nodes fail over at once, but the Southbound may have to elect a leader before
+ * it can record that.
  */
 function findActiveChassis({ activeOn: recordedChassis, gateways: candidates }: RouterPort): ChassisLocation | null {
   const hasFailed =
     recordedChassis?.runs === false ||
     candidates.some(({ chassis, bfd }) => chassis === recordedChassis?.chassis && bfd === 'down');
   if (!hasFailed) return recordedChassis;
-  return candidates.find(({ runs: isRunning, bfd }) => isRunning && bfd === 'up') ?? recordedChassis;
+  return candidates.find(({ runs, bfd }) => runs && bfd === 'up') ?? recordedChassis;
 }
 
 /**
- * Stops the packet at a hop that it would reach through a broken tunnel: one that is down, or is set up on only one of
- * the two nodes. A switch with a localnet port uses no tunnels.
+ * Marks each hop that the packet would reach through a broken tunnel as stopping it. A tunnel is needed wherever the
+ * packet moves to another node, except across a switch with a localnet port, which uses the physical network.
  */
 export function stopAtBrokenTunnels(
   network: LogicalNetwork,
@@ -102,24 +103,29 @@ export function stopAtBrokenTunnels(
     const needsNoTunnel = from === null || to === null || from === to;
     const mayStopAlready = hop.stopsPacket === true || hop.stopsPacket === 'maybe';
     if (needsNoTunnel || mayStopAlready) return hop;
-    const tunnelEnds = [from, to];
-    const state = tunnels.find((one) => tunnelEnds.includes(one.from) && tunnelEnds.includes(one.to))?.state;
-    if (state !== 'down' && state !== 'half') return hop;
-    const tunnelFault = state === 'down' ? 'is down' : 'is only set up on one of them';
-    return { ...hop, text: `The tunnel between ${from} and ${to} ${tunnelFault}`, stopsPacket: true };
+    const tunnelFault = describeTunnelFault(tunnels, from, to);
+    return tunnelFault === null ? hop : { ...hop, text: tunnelFault, stopsPacket: true };
   });
+}
+
+/** Describes what is wrong with the tunnel between two nodes, or returns null if it is not known to be broken. */
+function describeTunnelFault(tunnels: readonly TunnelView[], from: string, to: string): string | null {
+  const tunnelEnds = [from, to];
+  const state = tunnels.find((one) => tunnelEnds.includes(one.from) && tunnelEnds.includes(one.to))?.state;
+  if (state !== 'down' && state !== 'half') return null;
+  return `The tunnel between ${from} and ${to} ${state === 'down' ? 'is down' : 'is only set up on one of them'}`;
 }
 
 /**
  * Stops the packet at a localnet port if the node that uses this port has no bridge for its physical network. A
- * localnet port is on no node itself. If it is the first hop, the first node on the path uses it. Otherwise the last
- * node does.
+ * localnet port is on no node itself. A packet that enters OVN by it needs the bridge on the first node of its path,
+ * and a packet that leaves by it needs the bridge on the last node.
  */
 export function stopAtMissingMappings(network: LogicalNetwork, hops: readonly HopDraft[]): readonly HopDraft[] {
   // Only localnet ports have `mappedOn`: the nodes that have a bridge for the port's physical network.
   const localnetPorts = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
-  // A hop can stop the packet on no node, e.g. a gateway without a chassis. If such a hop comes first or last, the node
-  // at that end of the path is null, and is not checked.
+  // Hops without a node, such as switches, are skipped. But one that stops the packet, such as a gateway without a
+  // chassis, stays as null: the node at that end of the path is then unknown, and is not checked.
   const nodesOnPath = hops
     .filter(({ node, stopsPacket }) => node !== null || stopsPacket === true)
     .map(({ node }) => node);

@@ -4,14 +4,13 @@ import { emptyHopFields, type HopDraft } from './draft.ts';
 import type { PortsByName } from './endpoints.ts';
 import type { TraceProbe } from './probe.ts';
 
-/** Builds the first hop of a traced packet: the port or router that sends it. */
-export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRulesOnly: boolean): HopDraft {
-  const {
-    sender: { port: senderPort },
-    protocol,
-    source,
-    destination,
-  } = packet;
+/**
+ * Builds the first hop of a traced packet: the port or router that sends it.
+ * @param ignoresLabState judges by OVN's configuration alone, as if every port were bound to a running node
+ */
+export function buildSenderHop(ports: PortsByName, packet: TraceProbe, ignoresLabState: boolean): HopDraft {
+  const { protocol, source, destination } = packet;
+  const senderPort = packet.sender.port;
   const destinationWithPort = isIpv6(destination) ? `[${destination}]:${packet.port}` : `${destination}:${packet.port}`;
   const textByProtocol = {
     icmp: `Pings ${destination}`,
@@ -19,7 +18,8 @@ export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRul
     udp: `Sends UDP to ${destinationWithPort}`,
   };
   const text = packet.isReply ? `Answers to ${destination}` : textByProtocol[protocol];
-  // If the sending switch port is connected to a router, the packet is that router's own.
+  // A router sends packets of its own, such as the reply to a ping. The sender is then the switch port that leads to
+  // the router (its `peer`), but the hop shows the router.
   const peerRouterPort = ports.get(senderPort.peer ?? '');
   if (peerRouterPort !== undefined)
     return {
@@ -30,31 +30,35 @@ export function buildSenderHop(ports: PortsByName, packet: TraceProbe, checksRul
       text,
       stopsPacket: false,
     };
-  // The source address is mentioned if the packet comes from outside OVN, or if it is not the port's own.
+  // The source address is mentioned if it is not the port's own, or if the packet comes from outside OVN, through a
+  // localnet port.
   let sourceSuffix = '';
   if (senderPort.type === 'localnet') sourceSuffix = ` from ${source}, outside`;
   else if (!senderPort.ips.includes(source)) sourceSuffix = ` from ${source}`;
-  return buildPortHop(senderPort, `${text}${sourceSuffix}`, checksRulesOnly);
+  return buildPortHop(senderPort, `${text}${sourceSuffix}`, ignoresLabState);
 }
 
-/** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
-export function buildReceiverHop(port: SwitchPort, { isReply }: TraceProbe, checksRulesOnly: boolean): HopDraft {
+/**
+ * Builds the last hop of a traced packet, as if it got that far: the port that receives it.
+ * @param ignoresLabState see {@link buildSenderHop}
+ */
+export function buildReceiverHop(port: SwitchPort, { isReply }: TraceProbe, ignoresLabState: boolean): HopDraft {
   const physicalNetwork = port.options['network_name'] ?? '';
   const text =
     port.type === 'localnet'
       ? `Leaves OVN to the network ${physicalNetwork}`
       : `Receives the ${isReply ? 'answer' : 'packet'}`;
-  return buildPortHop(port, text, checksRulesOnly);
+  return buildPortHop(port, text, ignoresLabState);
 }
 
 /**
  * Builds the hop of a switch port. If the port does not work, the hop stops the packet, and the reason replaces `text`.
  */
-function buildPortHop(port: SwitchPort, text: string, checksRulesOnly: boolean): HopDraft {
+function buildPortHop(port: SwitchPort, text: string, ignoresLabState: boolean): HopDraft {
   const { id, state, boundTo } = port;
   const name = getRowTitle(port);
-  // A `localport` exists on every chassis, and is never bound to one, so it has no state.
-  if (port.type === 'localport' && state === null && !checksRulesOnly) {
+  // A `localport` exists on every chassis and is bound to none, so OVN has no state for it. It may or may not work.
+  if (port.type === 'localport' && state === null && !ignoresLabState) {
     const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
     return { ...emptyHopFields, kind: 'port', id, name, text: unknownText, stopsPacket: 'maybe' };
   }
@@ -65,8 +69,8 @@ function buildPortHop(port: SwitchPort, text: string, checksRulesOnly: boolean):
     'node-down': `${name} is on ${boundTo?.node}, which does not run`,
     unknown: `It is unknown whether ${name} is up, because the Southbound does not respond`,
   };
-  // A port is disabled by the configured rules. The other states arise at run time.
-  const isStateIgnored = checksRulesOnly && state !== 'disabled';
+  // `disabled` always counts, because it is part of the configuration. The other states depend on the running lab.
+  const isStateIgnored = ignoresLabState && state !== 'disabled';
   const fault = state === null || state === 'up' || isStateIgnored ? null : faultByState[state];
   let stops: HopDraft['stopsPacket'] = false;
   if (fault !== null) stops = state === 'unknown' ? 'maybe' : true;

@@ -21,6 +21,9 @@ export interface SendingPort {
   readonly port: SwitchPort;
 }
 
+/** Whether two IP addresses are equal, however they are written. An address counts as a subnet of one. */
+const isSameAddress = (a: string, b: string): boolean => subnetContains(a, b);
+
 /** Lists the IP addresses of a port, without prefix lengths. */
 export const listPortIps = (ownedPort: OwnedPort): readonly string[] =>
   ownedPort.kind === 'switch' ? ownedPort.port.ips : ownedPort.port.networks.map(stripPrefixLength);
@@ -53,9 +56,10 @@ export function findTracePort(ports: PortsByName, field: 'from' | 'to', name: st
 }
 
 /**
- * Resolves the port at which a packet starts, from a name or an address. An address that no port has is outside OVN.
- * Its packet starts at a localnet port, which connects a switch to a physical network.
- * @throws LabError 'input/*'
+ * Resolves the port at which a packet starts. `from` is tried as a port's name, then as a port's address, and then as
+ * an address outside OVN. A packet from outside starts at a localnet port, which connects a switch to a physical
+ * network.
+ * @throws LabError 'input/*' unless exactly one port matches, or if that port leads to a router or switch
  */
 export function resolveSender(
   network: LogicalNetwork,
@@ -63,13 +67,13 @@ export function resolveSender(
   { from, to }: Pick<TraceInput, 'from' | 'to'>,
 ): SendingPort {
   const listPortsWithAddress = () =>
-    [...ports.values()].filter((ownedPort) => listPortIps(ownedPort).some((ip) => subnetContains(ip, from)));
+    [...ports.values()].filter((ownedPort) => listPortIps(ownedPort).some((ip) => isSameAddress(ip, from)));
   const sender =
     findTracePort(ports, 'from', from) ??
     getOnlyCandidate(listPortsWithAddress(), 'from', from) ??
     getOnlyCandidate(listIngressPorts(network, ports, from, to), 'from', `a way from ${from}`);
   if (sender === undefined) throw unknownPortError('from', from);
-  // A switch port has a `peer` if it leads to a router or another switch.
+  // Only the ports of workloads and localnet ports can send. A switch port with a `peer` leads to a router or switch.
   if (sender.kind === 'router' || sender.port.peer !== null)
     throw invalidTraceInput(
       'from',
@@ -90,16 +94,16 @@ function listIngressPorts(network: LogicalNetwork, ports: PortsByName, from: str
   // none, the list is empty, because the address is then more likely a typo than a host outside.
   if (network.switches.some((logicalSwitch) => isInSwitchSubnet(logicalSwitch, from)))
     return localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, from));
-  const hasRouterForDestination = (logicalSwitch: LogicalSwitch) =>
+  const hasRouterThatTranslatesDestination = (logicalSwitch: LogicalSwitch) =>
     listConnectedRouterPorts(ports, logicalSwitch).some(({ owner }) =>
-      listVirtualAddresses(network, owner).some((virtualAddress) => subnetContains(virtualAddress, to)),
+      listVirtualAddresses(network, owner).some((virtualAddress) => isSameAddress(virtualAddress, to)),
     );
   // Otherwise try, in this order: the switches with the destination's subnet, the only localnet port, and the switches
   // whose router translates the destination.
   const onDestinationSubnet = localnetPorts.filter(({ owner }) => isInSwitchSubnet(owner, to));
   if (onDestinationSubnet.length > 0) return onDestinationSubnet;
   if (localnetPorts.length === 1) return localnetPorts;
-  return localnetPorts.filter(({ owner }) => hasRouterForDestination(owner));
+  return localnetPorts.filter(({ owner }) => hasRouterThatTranslatesDestination(owner));
 }
 
 /**

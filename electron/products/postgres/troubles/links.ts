@@ -41,10 +41,17 @@ const proposesUpToDateStandbyClaim: TroubleClaim = {
 /**
  * The troubles with partitions and slow links in a PostgreSQL lab. Nodes are called by their roles before the fault:
  * `leader` is the primary, and `follower` and `other` are the two standbys (together `followers`). In each trouble:
- * - `stage` causes the fault.
- * - `headline` is a part of the expected headline, and `claims` are further checks of the view.
- * - `sequel` lists the steps that follow. A step with `do` runs an action. If the step has `refused`, the action must
- *   fail with that text.
+ * - `stage` causes the fault, which slows writes down by the factor `slowdown`.
+ * - `headline` is a part of the expected headline, and `expect` is its meaning. `warnings` are the codes of the
+ *   expected warnings, by default `link/cut`, and `claims` are further checks of the view. All must hold for
+ *   `stableMs`.
+ * - `sequel` lists the steps that then test whether the headline was true.
+ *
+ * The kinds of step are:
+ * - `run`: a script that must succeed. `save` names a variable for its output.
+ * - `do`: an action, `with` these settings. It must fail with the text `refused`, or report the text `reports`.
+ * - `writeOn`, `failOn`: the nodes whose clients must be able, and unable, to write.
+ * - `kill`: kills a node. With `survives`, writes must continue.
  */
 export const postgresLinkTroubles: readonly Trouble[] = [
   exactTrouble({

@@ -28,13 +28,15 @@ interface RiskyChange {
   readonly description: string;
   /** Makes the change. @throws LabError if it is refused or fails */
   run(): Promise<unknown>;
+  /** Set if the recipe declares that the change loses data. Lost writes are then a warning instead of a failure. */
   readonly mayLoseWrites?: boolean;
 }
 
 /**
  * Returns the recipe-test cases for data safety. Each *stalls* a follower: it delays the follower's replication, so
  * that the follower is missing acknowledged writes. It then runs an action, a removal or a failover, and checks that
- * none of those writes is lost.
+ * none of those writes is lost. The failover is only tested if the recipe claims that its failover manager promotes the
+ * most up-to-date replica (`choosesNewest`). A further case tests the scripts that block a primary's writes.
  */
 export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.nodes.default === 1) return [];
@@ -70,6 +72,7 @@ async function tryAction(context: FolderCaseContext, action: FileAction): Promis
   const { recipe, labFixture } = context;
   const labShape = getLabSizeAndSettings(recipe);
   const effectOnReplicas = getActionEffect(recipe, action);
+  // The remaining effects promote a node or replace replicas. `unknown` means that the recipe does not say.
   const promotesOrReplaces = effectOnReplicas !== 'none' && effectOnReplicas !== 'unknown';
   const declaresDataLoss = action.loses !== null;
   const buildChange = ({ lab }: CanaryClient, node: string): RiskyChange => {
@@ -142,13 +145,14 @@ async function tryFailover(context: FolderCaseContext): Promise<void> {
   await labFixture.destroyLab();
 }
 
-interface FollowerStall {
+/** A lab that is ready for a risky change, normally with one stalled follower. */
+interface PreparedLab {
   readonly client: CanaryClient;
-  /** The follower. */
+  /** The follower that is stalled, or that would be in a repetition without a stall. */
   readonly node: string;
-  /** The numbers of the writes that were acknowledged since the stall began. */
+  /** The numbers of the writes that were acknowledged since the stall began. Empty without a stall. */
   readonly acknowledgedWrites: readonly number[];
-  /** False if a change is repeated on a healthy lab, for comparison. */
+  /** False if a refused change is repeated on a healthy lab. */
   readonly isStalled: boolean;
 }
 
@@ -158,7 +162,7 @@ interface FollowerStall {
  * @returns null if the engine does not support link faults
  * @throws LabError 'command/failed' if no write is acknowledged
  */
-async function stallFollower(context: FolderCaseContext, labShape: LabShape): Promise<FollowerStall | null> {
+async function stallFollower(context: FolderCaseContext, labShape: LabShape): Promise<PreparedLab | null> {
   const client = await prepareLabWithWrite(context, labShape);
   const { lab, roles } = client;
   const node = roles.pickNode('follower');
@@ -189,41 +193,20 @@ async function stallFollower(context: FolderCaseContext, labShape: LabShape): Pr
 }
 
 /**
- * Makes a change while the other nodes write, ends the stall, and checks that all acknowledged writes still exist.
+ * Makes a change while the other nodes write, and reports whether all acknowledged writes still exist.
  * @returns whether Quorate refused the change
  */
 async function tryChange(
   context: FolderCaseContext,
-  { client, node, acknowledgedWrites, isStalled }: FollowerStall,
+  { client, node, acknowledgedWrites, isStalled }: PreparedLab,
   riskyChange: RiskyChange,
 ): Promise<boolean> {
   const { lab } = client;
   const what = `${riskyChange.description}${isStalled ? ` while ${node} is stalled` : ''}`;
   context.reportProgress(what);
-  const changeState: { failure?: LabError; isOver?: true } = {};
-  const makeChange = async () => {
-    try {
-      await riskyChange.run();
-    } catch (error) {
-      // The action may fail, because the node was chosen without knowing whether the action applies to it.
-      if (!(error instanceof LabError) || !/^(?:input|command|step|source)\//.test(error.code)) throw error;
-      changeState.failure = error;
-    } finally {
-      changeState.isOver = true;
-    }
-  };
-  // The stall ends when the change is over, or after `maxStallMs` if the change waits for the follower.
-  const endStall = async () => {
-    await lab.waitUntil(
-      maxStallMs[getMainDatabase(context.recipe).kind] * lab.timeoutFactor,
-      () => changeState.isOver === true,
-    );
-    await lab.repair();
-  };
-  const concurrentWrites = await writeDuringChange(
-    client,
-    node,
-    async () => void (await waitForAll([makeChange(), endStall()])),
+  const changeState: ChangeState = {};
+  const concurrentWrites = await writeDuringChange(client, node, () =>
+    makeChangeAndEndStall(context, client, riskyChange, changeState),
   );
   await lab.waitUntil(client.timeoutMs, () => lab.isHeadlineStable);
   const lossDescription = await describeLostWrites(client, [
@@ -240,6 +223,43 @@ async function tryChange(
   if (lossDescription === null) context.reportCheck({ ...check, happened: `${outcome}; all writes are kept` });
   else context.reportCheck(riskyChange.mayLoseWrites === true ? { ...check, result: 'warning' } : check);
   return wasRefused;
+}
+
+/** The progress of a risky change. `failure` is set if it was refused or has failed. */
+interface ChangeState {
+  failure?: LabError;
+  isOver?: true;
+}
+
+/**
+ * Makes a change, and records its result in `changeState`. The stall ends when the change is over, or after
+ * `maxStallMs` if the change waits for the follower.
+ */
+async function makeChangeAndEndStall(
+  { recipe }: FolderCaseContext,
+  { lab }: CanaryClient,
+  riskyChange: RiskyChange,
+  changeState: ChangeState,
+): Promise<void> {
+  const makeChange = async () => {
+    try {
+      await riskyChange.run();
+    } catch (error) {
+      // A refusal or a failed step does not fail the test, because an action may not apply to the chosen node.
+      if (!(error instanceof LabError) || !/^(?:input|command|step|source)\//.test(error.code)) throw error;
+      changeState.failure = error;
+    } finally {
+      changeState.isOver = true;
+    }
+  };
+  const endStall = async () => {
+    await lab.waitUntil(
+      maxStallMs[getMainDatabase(recipe).kind] * lab.timeoutFactor,
+      () => changeState.isOver === true,
+    );
+    await lab.repair();
+  };
+  await waitForAll([makeChange(), endStall()]);
 }
 
 /**
