@@ -59,7 +59,6 @@ export function explainRemoteLoadBalancer(
 ): string | null {
   // The flow of a load balancer has `backends=` in its actions, and names a gateway port if it only applies there.
   const gatewayName = parseResidentGateway(flows.find(({ actions }) => actions.includes('backends=')));
-  // The flow of a load balancer has `backends=` in its actions, and names a gateway port if it only applies there.
   const gateway = ingress.kind === 'router' ? ingress.owner.ports.find((port) => port.name === gatewayName) : undefined;
   if (gateway === undefined) return null;
   const entersByGateway = gatewayName === inPort;
