@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
-  import type { RunKind, RunView } from '../../shared/model/run.ts';
+  import type { RunView } from '../../shared/model/run.ts';
   import { rememberDeploy } from '../lab/first/first-lab.ts';
   import Lab from '../lab/lab.svelte';
   import { getShell } from '../lib/shell.svelte.ts';
@@ -12,10 +12,12 @@
 
   /**
    * The page for a lab's route. What it shows depends on the lab's current run:
-   * - A run such as a deploy takes over the screen, with the run page.
-   * - A smaller run, such as an action, appears as a panel beside the canvas of the lab screen.
-   * - The user can set the run page aside, to use a terminal in the lab. The lab screen then has a bar that leads back
-   *   to the run.
+   * - Without a run, it shows the lab screen.
+   * - An action, a load of data, a proof, an experiment or the restore of a snapshot appears as a panel of steps beside
+   *   the canvas of the lab screen. A drill has a panel of its own there. Taking a snapshot only gets a panel if it
+   *   fails.
+   * - Any other run, such as a deploy, replaces the lab screen with the run page. The user can set that page aside, to
+   *   use a terminal in the lab. The lab screen then has a bar that leads back to the run.
    */
   interface Props {
     lab: string;
@@ -28,6 +30,7 @@
 
   /** The id of a run whose page the user has left to use a terminal in the lab, or null. */
   let setAsideRunId = $state<string | null>(null);
+  /** The last update of the run that has the run page, for the bar that leads back to it. */
   let latestRun = $state.raw<RunView | null>(null);
   // These are primitive values, so that a new list with the same run does not trigger the effects below.
   const runId = $derived(shell.findRun(lab)?.id ?? null);
@@ -36,20 +39,19 @@
     currentRunKind === 'action' ||
       currentRunKind === 'load-data' ||
       currentRunKind === 'prove' ||
-      currentRunKind === 'experiment',
+      currentRunKind === 'experiment' ||
+      currentRunKind === 'restore-snapshot',
   );
+  const isDrill = $derived(currentRunKind === 'drill');
+  const isTakingSnapshot = $derived(currentRunKind === 'take-snapshot');
   /** Whether the lab screen stays, instead of being replaced by the run page. */
-  const keepsLabScreen = $derived(alwaysShowsPanel || currentRunKind === 'drill' || isAboutSnapshot(currentRunKind));
+  const keepsLabScreen = $derived(alwaysShowsPanel || isDrill || isTakingSnapshot);
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
-  /**
-   * Whether the run's steps are shown in a panel beside the canvas. Taking a snapshot only shows them after a failure.
-   */
-  const showsPanel = $derived(
-    alwaysShowsPanel || currentRunKind === 'restore-snapshot' || (currentRunKind === 'take-snapshot' && hasFailed),
-  );
+  /** Whether the run's steps are shown in a panel beside the canvas. */
+  const showsPanel = $derived(alwaysShowsPanel || (isTakingSnapshot && hasFailed));
   const panelRunId = $derived(showsPanel ? runId : null);
   const isSetAside = $derived(runId !== null && setAsideRunId === runId);
-  const drillRunId = $derived(currentRunKind === 'drill' ? runId : null);
+  const drillRunId = $derived(isDrill ? runId : null);
 
   // A run leaves the list of runs when it ends. The shell remembers the runs that it follows, so that their end is
   // still shown. Taking a snapshot is exempt, because a toast reports its end.
@@ -63,19 +65,18 @@
       return shell.client.subscribe('run', { runId: setAsideRunId }, handleRunUpdate, () => (setAsideRunId = null));
   });
 
-  function isAboutSnapshot(runKind: RunKind | null): boolean {
-    return runKind === 'take-snapshot' || runKind === 'restore-snapshot';
-  }
-
-  /**
-   * Handles each update of a run that has the run page. It returns to the lab screen if the run is `done`, or `kept`:
-   * the run has failed, and the user keeps the lab as it is.
-   */
+  /** Handles each update of a run that has the run page, whether that page is shown or set aside. */
   function handleRunUpdate(run: RunView): void {
     latestRun = run;
+    // A run that was rolled back (`undone`) or cancelled brings its page back, so that the user sees how it ended.
     if (run.state === 'undone' || run.state === 'cancelled') setAsideRunId = null;
-    if (run.state !== 'done' && run.state !== 'kept') return;
+    // `kept` means that the run has failed, and the user keeps the lab as it is.
+    if (run.state === 'done' || run.state === 'kept') returnToLabScreen(run);
+  }
+
+  function returnToLabScreen(run: RunView): void {
     if (run.state === 'done' && run.kind === 'deploy') {
+      // The screen of a new user's first lab suggests first steps.
       const isOnlyLab = shell.stores.labs?.every(({ name }) => name === lab) === true;
       rememberDeploy(localStorage, lab, isOnlyLab);
     }
@@ -87,6 +88,7 @@
   /** Sets the run page aside, and opens a terminal on a node. */
   function openTerminal(_lab: string, node: string): void {
     setAsideRunId = runId;
+    // The lab screen provides the command that opens a terminal, and that screen may not be mounted yet.
     shell.actions.runWhenRegistered(`shell:${node}`);
   }
 </script>

@@ -44,8 +44,14 @@ interface TalliedDatabase {
 
 /**
  * Lists all requirements that writes currently depend on: those on the entry nodes, and for each database those on its
- * replicas, its present state, its failover manager, its cut links and its other components. A requirement says that
- * `minSurvivors` of its `nodes` must survive. Spreading `unsatisfiable` into it makes it always fail.
+ * replicas, its present state, its failover manager, its cut links and its other components.
+ * A requirement says that `minSurvivors` of its `nodes` must survive. With `appliesOnlyIfLost`, it only counts once
+ * those nodes are lost. Spreading `unsatisfiable` into it makes it always fail.
+ * The membership of a failover manager also counts as a database. For example, a Pacemaker lab has a database whose
+ * replicas are the members of Corosync. Its `withoutQuorum` says what the manager does when it has no quorum:
+ * - missing: it stops the servers, so writes stop, as in any other database with a quorum;
+ * - `freezes`: the servers keep running, but no standby is promoted;
+ * - `continues`: everything goes on as before.
  */
 export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirement[] {
   const talliedDatabases = lab.databases.map((database) => ({ database, tally: getTally(database) }));
@@ -69,14 +75,16 @@ export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirem
   ];
 }
 
-/** Returns a database's requirements on its own replicas, relaxed if it keeps running without a quorum. */
+/**
+ * Returns a database's requirements on its own replicas. Their quorum is not required if the database does without it,
+ * or if its state is unknown, which `listStateRequirements` reports instead.
+ */
 function listReplicaRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
   const requirements = listDatabaseRequirements(database, tally);
-  // `withoutQuorum` says what happens when the quorum is lost. By default, writes stop. With `freezes`, they continue,
-  // and only a failover needs the quorum (see `listManagerRequirements`). With `continues`, one member is enough.
   const requirementsExceptQuorum = requirements.filter(({ cause }) => cause !== 'no-quorum');
   if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return requirementsExceptQuorum;
   if (database.withoutQuorum === undefined) return requirements;
+  // With `continues`, one member takes the place of the quorum.
   return [
     { cause: 'no-quorum', why: `${database.short} needs one member`, nodes: tally.voting, minSurvivors: 1 },
     ...requirementsExceptQuorum,
@@ -120,7 +128,7 @@ function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
 
 /**
  * Lists the databases whose quorum the failover manager (e.g. Patroni, Pacemaker) needs to promote a replica of the
- * given database. If the database names none in `promotionNeeds`, all databases count.
+ * given database, such as etcd or the manager's own membership. Without `promotionNeeds`, all databases count.
  */
 const listManagerDatabases = (
   { promotionNeeds }: DatabaseView,
@@ -129,8 +137,9 @@ const listManagerDatabases = (
   talliedDatabases.filter(({ database }) => promotionNeeds?.includes(database.id) !== false);
 
 /**
- * Requires the failover manager's quorum if the leader is lost. A manager that freezes without its quorum keeps the
- * active replica running, but cannot replace it.
+ * Requires the quorum of a failover manager that `freezes`, but only if the leader is lost and has to be replaced.
+ * Other managers need nothing here: the quorum of one that stops the servers is always required, and one that
+ * `continues` needs none.
  */
 function listManagerRequirements(
   { database, tally: { leader } }: TalliedDatabase,
@@ -152,42 +161,52 @@ function listManagerRequirements(
 }
 
 /**
- * Returns the requirements that cut links add. A failover manager only runs servers on the side that has its quorum. So
- * the primary must be on that side, and if the primary is lost, so must a standby that can take over.
+ * Returns the requirements that cut links among the members of the failover manager add. The manager only promotes on
+ * the side that has its quorum, so if the primary is lost, a standby must survive on that side. A manager that stops
+ * servers without a quorum also stops a primary on any other side.
  */
 function listPartitionRequirements(
   { database, tally: { leader } }: TalliedDatabase,
   talliedDatabases: readonly TalliedDatabase[],
 ): readonly WriteRequirement[] {
-  const managerCluster = listManagerDatabases(database, talliedDatabases).find(
+  // Only a database that stands for the membership of a manager has `traits.manager`, the name of that manager.
+  const membership = listManagerDatabases(database, talliedDatabases).find(
     (one) => one.database.traits.manager !== undefined,
   );
   const hasFailoverManager = database.promotedBy !== undefined;
-  if (!hasFailoverManager || leader === null || managerCluster === undefined) return [];
-  const { replicas: managerMembers, withoutQuorum, short: managerName, traits } = managerCluster.database;
-  const { state, voting: workingVoters } = managerCluster.tally;
+  if (!hasFailoverManager || leader === null || membership === undefined) return [];
+  const { replicas: managerMembers, withoutQuorum, short: managerName } = membership.database;
   const hasCutLinks = managerMembers.some(({ cutFrom }) => cutFrom !== undefined);
-  if (state === 'unknown' || withoutQuorum === 'continues' || !hasCutLinks) return [];
+  if (membership.tally.state === 'unknown' || withoutQuorum === 'continues' || !hasCutLinks) return [];
 
-  const findUnreachablePeers = (node: string) => managerMembers.find((one) => one.node === node)?.cutFrom;
-  // The manager's voters can be its own daemons, which need all links among them. Or they form an external store such
-  // as etcd, and then it is enough that the node reaches one of them.
-  const isOnQuorumSide = (node: string) =>
-    workingVoters.includes(node) ||
-    (traits.needsAllLinks !== true &&
-      workingVoters.some((voter) => findUnreachablePeers(node)?.includes(voter) !== true));
-  const isLeaderCutOff = !isOnQuorumSide(leader) && findUnreachablePeers(leader) !== undefined;
+  const isLeaderCutOff =
+    !isOnQuorumSide(leader, membership) && findUnreachablePeers(leader, membership.database) !== undefined;
   const stopsWithoutQuorum = withoutQuorum === undefined;
   if (isLeaderCutOff && stopsWithoutQuorum)
     return [{ cause: 'outage', why: `${leader} is cut off from the quorum of ${managerName}`, ...unsatisfiable }];
   const why = `No ${getRolePhrases(database).backupNoun} of ${database.short} is in the quorum of ${managerName}`;
-  const successorsOnQuorumSide = listFailoverReadyNodes(database).filter(isOnQuorumSide);
+  const successorsOnQuorumSide = listFailoverReadyNodes(database).filter((node) => isOnQuorumSide(node, membership));
   return [{ cause: 'no-successor', why, nodes: successorsOnQuorumSide, minSurvivors: 1, appliesOnlyIfLost: [leader] }];
 }
 
 /**
- * Requires one working instance of each further component that writes depend on, such as a daemon beside the database
- * (see `NeededPart`).
+ * Whether a node is on the side of a partition that has the quorum of this database. A working voter always is. Another
+ * node is if it reaches such a voter, unless each member must reach all others (`needsAllLinks`), as in Corosync.
+ */
+function isOnQuorumSide(node: string, { database, tally: { voting: workingVoters } }: TalliedDatabase): boolean {
+  if (workingVoters.includes(node)) return true;
+  if (database.traits.needsAllLinks === true) return false;
+  return workingVoters.some((voter) => findUnreachablePeers(node, database)?.includes(voter) !== true);
+}
+
+/** Returns the members of a database to which a node's link is cut, or undefined if there are none. */
+function findUnreachablePeers(node: string, { replicas }: DatabaseView): readonly string[] | undefined {
+  return replicas.find((replica) => replica.node === node)?.cutFrom;
+}
+
+/**
+ * Requires one working instance of each further component that writes depend on, such as OVN's northd. The model calls
+ * these components `parts`.
  */
 function listComponentRequirements({
   database: { parts: components = [], replicas },
@@ -195,13 +214,13 @@ function listComponentRequirements({
 }: TalliedDatabase): readonly WriteRequirement[] {
   const { reachedBy: nodesReachingLeader } = replicas.find(({ node }) => node === leader) ?? {};
   return components.map(({ name, nodes: componentNodes, why, asking }): WriteRequirement => {
-    // Only the instances that can reach the leader count. If those are not listed, all count.
+    // Only the instances that can reach the leader count. `reachedBy` is missing if no link to a client is cut, and
+    // then all count.
     const nodes = componentNodes.filter((node) => node === leader || nodesReachingLeader?.includes(node) !== false);
     if (asking === true) return { cause: 'unknown', why: `The state of ${name} is not known`, ...unsatisfiable };
-    const only = plural(nodes.length, 'only ', '');
-    const whereItWorks =
-      nodes.length === 0 ? `${name} works on no node` : `${name} works ${only}on ${formatList(nodes)}`;
-    return { cause: 'part', why: nodes.length === 0 ? (why ?? whereItWorks) : whereItWorks, nodes, minSurvivors: 1 };
+    if (nodes.length === 0) return { cause: 'part', why: why ?? `${name} works on no node`, nodes, minSurvivors: 1 };
+    const whereItWorks = `${name} works ${plural(nodes.length, 'only ', '')}on ${formatList(nodes)}`;
+    return { cause: 'part', why: whereItWorks, nodes, minSurvivors: 1 };
   });
 }
 

@@ -31,7 +31,8 @@ export function listRequestedLabs(
 export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
 
 /**
- * Determines which privileges the labs of a walkthrough are actually granted.
+ * Determines which privileges the labs of a walkthrough are actually granted. A requested lab lists all that its recipe
+ * can grant. Virtual machines get none of them, and some are only granted if a boolean setting is on.
  * @param existingLab is used instead of the walkthrough's first lab. It can have more privileges than the walkthrough
  *   asks for, and containers instead of virtual machines
  */
@@ -44,28 +45,36 @@ export function getWalkthroughRights(
     const reusedLab = index === 0 ? existingLab : null;
     const isVirtual = reusedLab === null ? needs.on === 'vm' : usesVirtualMachines(reusedLab);
     const isSettingOn = (key: string) => [needs, reusedLab].some((lab) => lab?.settings?.[key] === true);
-    // Virtual machines need no privileges.
     const granted = privileges.filter(
       ({ with: requiredSetting }) => !isVirtual && (requiredSetting === undefined || isSettingOn(requiredSetting)),
     );
+    // Privileges over the host are listed once for the whole walkthrough, and all others with their lab.
     for (const privilege of granted) if (privilege.overHost === true) hostPrivileges.add(privilege.text);
-    // A follow-up is described as `then ACTION NODE KEY=VALUE`.
-    const descriptionParts = [
-      title,
-      `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
-      ...(isVirtual ? ['virtual machines'] : []),
-      ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
-      ...formatSettings(needs.settings),
-      ...(needs.then ?? []).map((followUp) =>
-        ['then', followUp.do, followUp.on ?? [], formatSettings(followUp.with)].flat().join(' '),
-      ),
-    ];
     return {
-      text: descriptionParts.join(', '),
+      text: describeLab(title, needs, isVirtual),
       privileges: granted.filter((privilege) => !privilege.overHost).map(({ text }) => text),
     };
   });
   return { labs, overHost: [...hostPrivileges] };
+}
+
+/**
+ * Describes a lab for the user, e.g. `LXD, 3 nodes, virtual machines, instances=true`.
+ * @param needs what the walkthrough asks for: the size, the settings, and the follow-ups under `then`
+ */
+function describeLab(title: string, needs: LabNeeds, isVirtual: boolean): string {
+  // A follow-up is described as `then ACTION NODE KEY=VALUE`.
+  const followUps = (needs.then ?? []).map((followUp) =>
+    ['then', followUp.do, followUp.on ?? [], formatSettings(followUp.with)].flat().join(' '),
+  );
+  return [
+    title,
+    `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
+    ...(isVirtual ? ['virtual machines'] : []),
+    ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
+    ...formatSettings(needs.settings),
+    ...followUps,
+  ].join(', ');
 }
 
 const formatSettings = (settings: LabNeeds['settings'] = {}) =>

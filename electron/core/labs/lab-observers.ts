@@ -15,14 +15,18 @@ import { StartRoles } from './start-roles.ts';
 import { UsagePoll } from './usage-poll.ts';
 
 /**
- * Reads what this process and others have recorded about a lab. Each function is optional, and views omit its data if
- * it is missing.
+ * Reads what this process and others have recorded about a lab. Each function is optional. Without it, the source that
+ * needs it is not created.
  */
 export interface LabRecords {
-  /** Returns the warning about an *open run*: a trial or another change of the lab that has not ended. */
+  /**
+   * Returns the warning about an *open run*: an unfinished trial or other change of the lab, which belongs to another
+   * process or was interrupted. Null if there is none.
+   */
   readonly findUnfinishedRunWarning?: (lab: string) => Promise<Warning | null>;
   /** Returns the snapshot that is being taken of the lab. */
   readonly findSnapshotInProgress?: (lab: string) => Promise<SnapshotInProgress | null>;
+  /** Watches the lab's command history, which shows the repairs that have failed. Returns a function that stops. */
   readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
 }
 
@@ -40,7 +44,7 @@ export interface LabObserverDependencies {
  */
 export class LabObservers {
   readonly productObserver: Observer;
-  /** Reads in which roles stopped servers would start. Null if the recipe cannot tell. */
+  /** Finds out which stopped servers would start as a primary. Null if the recipe cannot tell. */
   readonly startRoles: StartRoles | null;
   /** Hides the outage that taking a snapshot causes. */
   readonly snapshotMask: SnapshotMask | null;
@@ -73,14 +77,14 @@ export class LabObservers {
       recipe.listDatabasesStartingAsPrimary === undefined
         ? null
         : new StartRoles((id) => readDatabasesActiveOnStart(engine, recipe, id), onChange);
-    const recordSnapshot = this.#recordSnapshot.bind(this);
+
     this.snapshotMask =
       findSnapshotInProgress === undefined
         ? null
         : new SnapshotMask({
             findSnapshot: () => findSnapshotInProgress(lab),
             onChange,
-            onStartOrEnd: recordSnapshot,
+            onStartOrEnd: this.#recordSnapshot.bind(this),
             now,
           });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
@@ -92,7 +96,7 @@ export class LabObservers {
     return this.productObserver.isSettled() && sources.every((source) => source?.settled !== false);
   }
 
-  /** Passes the lab's current nodes on to each source. */
+  /** Passes the lab's current nodes on to each source. With `needsUsage`, it also starts the poll of their usage. */
   followNodes({ needsUsage }: { readonly needsUsage: boolean }): void {
     const { listing, nodes, links } = this.resources;
     const { engine, now } = this.dependencies;
@@ -103,9 +107,10 @@ export class LabObservers {
   }
 
   /**
-   * Restarts the poll for open runs of other processes, or stops it while this backend has a run of its own.
-   * @param initialWarning pass null if the lab is known to have no open run. If it is omitted, views wait for the
-   *   initial poll
+   * Restarts the poll for open runs, or stops it while this backend has a run of its own.
+   * @param ownRunId the run of this backend that is changing the lab, or null
+   * @param initialWarning what to assume until the first poll has finished. Null means that there is no open run. If it
+   *   is omitted, that is unknown, and the lab is not `settled` until then
    */
   followOpenRuns(ownRunId: string | null, initialWarning?: null): void {
     const { lab, records } = this.dependencies;
@@ -128,8 +133,12 @@ export class LabObservers {
     this.dependencies.recorder.setObserving(this.dependencies.lab, false);
   }
 
-  /** Adds a snapshot to the flight recorder, unless it is a run of this backend, which records itself. */
+  /**
+   * Adds the start or end of taking a snapshot to the flight recorder, as the event of a run. That is only needed for
+   * the snapshots of other processes, because a run of this backend records its own events.
+   */
   #recordSnapshot(action: 'start' | 'end', { name, since, isOwnRun }: SnapshotInProgress): void {
+    if (isOwnRun) return;
     const { lab, recorder, now } = this.dependencies;
     const attributes = { kind: 'take-snapshot', snapshot: name, ...(action === 'end' ? { state: 'done' } : {}) };
     const event = {
@@ -139,6 +148,6 @@ export class LabObservers {
       actor_name: formatTakeSnapshotTitle(lab, name),
       attributes,
     } as const;
-    if (!isOwnRun) recorder.add(lab, event, action === 'start' ? since : now());
+    recorder.add(lab, event, action === 'start' ? since : now());
   }
 }

@@ -14,9 +14,9 @@ export interface CopyTarget {
 
 /**
  * How a large file is split into parts for upload through the engine. Docker responds to no other request about a node
- * while it writes a file into it, so each part is sized to take about `targetMs`.
- * Each part after the first costs an extra copy in the node, which has to append it. To avoid that cost, the first part
- * is larger on Linux, where the engine runs without a virtual machine.
+ * while it writes a file into it, so each part is sized to take about `targetMs`, within `minBytes` and `maxBytes`.
+ * The first part has a fixed size, which can exceed that maximum, because every further part costs an extra copy in the
+ * node. It is larger on Linux, where the engine runs without a virtual machine.
  */
 const partSizing = {
   targetMs: 1000,
@@ -30,7 +30,7 @@ const frameTypes = {
   uploadLocation: 'W',
   appendPart: 'A',
   end: 'E',
-  /** Sent by the node. */
+  /** Sent by the program when it has failed. It then only waits for the end of its input, and exits. */
   noMoreInput: 'X',
 } as const;
 
@@ -43,7 +43,10 @@ const frameTypes = {
 export class InboundCopy {
   /** `starting` until the node's first frame; `over` once the program refuses input, exits or is cancelled. */
   #state: 'starting' | 'reading' | 'over' = 'starting';
-  /** Resolves whichever wait for the node is pending. */
+  /**
+   * Ends the pending wait, of which there is at most one. It is called for each frame from the node, and when the copy
+   * is over.
+   */
   #resolvePendingWait = () => {};
   #program!: CopyProgram;
 
@@ -73,15 +76,17 @@ export class InboundCopy {
    * @throws LabError
    */
   async send(frames: Uint8Array): Promise<void> {
-    await this.#waitForReceiver();
+    await this.#requireReceiver();
     await this.#write(frames);
-    await this.#waitForReceiver();
+    // The write also resolves if the program fails meanwhile, so check again.
+    await this.#requireReceiver();
   }
 
   /**
    * Uploads as much as possible of the current file through the engine's own file API, which is faster than frames.
+   * Uploads nothing if the file is small, or if the program names no location for the parts.
    * @param read returns the bytes of a range
-   * @returns how many bytes were transferred. The caller must send the rest as frames
+   * @returns how many bytes from the start of the file were transferred. The caller must send the rest as frames
    * @throws LabError
    */
   async uploadStartIfLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
@@ -107,10 +112,9 @@ export class InboundCopy {
       // Errors are ignored here: if the disk is full or the node is gone, sending frames will fail too, with a better
       // message.
       const wasUploaded = await engine.copyLargeInto(node.id, part, this.#uploadAbort.signal).catch(() => false);
-      const bytesInTargetTime = Math.floor((length * partSizing.targetMs) / (Date.now() - startedAt + 1));
-      partBytes = Math.min(partSizing.maxBytes, Math.max(partSizing.minBytes, bytesInTargetTime));
-      // The node appends one part while the next is uploaded. This round trip waits until it has appended the previous
-      // one.
+      partBytes = chooseNextPartSize(length, Date.now() - startedAt);
+      // The node appends one part while the next is uploaded. It handles frames in order, so its response to any
+      // request proves that it has appended the previous part. The location itself is not needed here.
       await this.#requestUploadLocation();
       // After a failed upload, length 0 tells the node to remove the remains instead of appending them.
       await this.send(encodeCopyFrame(frameTypes.appendPart, wasUploaded ? length : 0, Buffer.from(path)));
@@ -122,7 +126,7 @@ export class InboundCopy {
 
   /** Completes the copy, and resolves when the files are at their destination. @throws LabError */
   async end(): Promise<void> {
-    await this.#waitForReceiver();
+    await this.#requireReceiver();
     await this.#write(encodeCopyFrame(frameTypes.end));
     await this.#program.completion;
   }
@@ -133,8 +137,11 @@ export class InboundCopy {
     return this.#program.stop();
   }
 
-  /** Waits until the receiving program has started. @throws LabError if it has exited */
-  async #waitForReceiver(): Promise<void> {
+  /**
+   * Waits until the receiving program has started, and checks that it still reads.
+   * @throws LabError if the copy is over: the program's own error if it has failed
+   */
+  async #requireReceiver(): Promise<void> {
     if (this.#state === 'starting') await new Promise<void>((resolve) => (this.#resolvePendingWait = resolve));
     if (this.#state !== 'over') return;
     await this.#program.completion;
@@ -147,7 +154,7 @@ export class InboundCopy {
     await this.send(encodeCopyFrame(frameTypes.uploadLocation));
     while (this.#uploadLocation === null) {
       if (this.#state !== 'over') await new Promise<void>((resolve) => (this.#resolvePendingWait = resolve));
-      await this.#waitForReceiver();
+      await this.#requireReceiver();
     }
     return this.#uploadLocation;
   }
@@ -166,4 +173,10 @@ export class InboundCopy {
     if (state === 'over') this.#uploadAbort.abort();
     this.#resolvePendingWait();
   }
+}
+
+/** Returns the size of a part whose upload takes about `targetMs` at the speed of the last one. */
+function chooseNextPartSize(lastBytes: number, lastDurationMs: number): number {
+  const bytesInTargetTime = Math.floor((lastBytes * partSizing.targetMs) / (lastDurationMs + 1));
+  return Math.min(partSizing.maxBytes, Math.max(partSizing.minBytes, bytesInTargetTime));
 }

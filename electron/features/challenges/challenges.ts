@@ -28,14 +28,19 @@ import { ChallengeStore, createChallengeNotReadyError } from './store.ts';
 import { findChallengeRecipe, type ChallengeRecipe } from './challenge-recipe.ts';
 import { needsConcealment, isChallengeStarting, buildChallengeResult, buildChallengeView } from './view.ts';
 
-/** The RPC `client` must show labs as they are, with nothing concealed. */
+/**
+ * What the challenge service needs. Users get concealed views of a lab with a running challenge, but the RPC `client`
+ * here must show labs as they are, so that the service can judge them.
+ */
 export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' | 'openTrials'> {
   readonly engine: Engines;
   readonly recipes: RecipeStore;
   readonly records: ResultLines<ChallengeRecord>;
   readonly results: Results;
   readonly history: Pick<CommandHistory, 'read'>;
-  /** Calls {@link Challenges.waitForWarning} in a process that outlives this one. */
+  /**
+   * Calls {@link Challenges.waitForWarning} in a background process, so that the wait continues if this process exits.
+   */
   readonly startNoticeJob: (lab: string) => Promise<void>;
 }
 
@@ -45,7 +50,11 @@ type StartedChallenge = { readonly lab: string; readonly runId: string };
  * The service for challenges: labs with a hidden trouble that a learner has to find and repair. A challenge's record is
  * in a file, so any process can continue it. Its state goes from `deploying` through `staging` to `running`, and ends
  * as `solved`, `given-up` or `failed`.
- * A *task* is the list of one or two troubles that make up a challenge.
+ * A *task* is the list of one or two troubles that make up a challenge. The record's `setUp` describes the task that
+ * was staged, with its hints.
+ * Most hints come from Quorate's warning about the trouble, which the learner does not see, and which can take half a
+ * minute to appear. So a challenge can be `running` while its warning is still pending. `setUp.noticeBy` is then the
+ * deadline for the warning, and the methods that need the warning first call {@link waitForWarning}.
  */
 export class Challenges {
   readonly #closing = new AbortController();
@@ -177,18 +186,19 @@ export class Challenges {
   }
 
   /**
-   * Waits until the lab shows the warning of the staged trouble, and stores the hints from that warning. Without this
-   * wait, a check of the goals could pass only because the warning is not due yet. Returns at once if an earlier call
-   * has finished the wait.
+   * Waits for the pending warning of the staged trouble, stores the hints from it, and clears its deadline. Without
+   * this wait, a check of the goals could pass only because the warning is not due yet. Returns at once if no warning
+   * is pending.
    * @throws LabError as {@link checkChallengeGoals}
    */
   async waitForWarning(lab: string, signal: AbortSignal): Promise<void> {
     const record = this.#store.requireSetUp(lab);
-    // `setUp` describes what was staged. Its `noticeBy` is the deadline for the warning, and is cleared after the wait.
     const { setUp } = record;
-    if (setUp.noticeBy === undefined) return;
-    // False once another process has ended this wait, or the challenge has been replaced.
-    const isStillWaiting = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === setUp.noticeBy;
+    const warningDeadline = setUp.noticeBy;
+    if (warningDeadline === undefined) return;
+    // Whether a stored record still has the same deadline. It has not if another process has ended this wait, or the
+    // challenge has been replaced.
+    const isStillWaiting = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === warningDeadline;
     const setUpWithHints = await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
       awaitWarningHints(challengeRecipe, testedLab, setUp, isStillWaiting),
     );
@@ -196,9 +206,10 @@ export class Challenges {
     if (isWarningMissing) await this.storeTypedCommands(lab);
     await this.#store.update(record, (stored) => {
       if (!isStillWaiting(stored)) return stored;
-      // If no warning appeared although the learner has typed nothing, the trouble had no effect. A learner who has
-      // typed something may have repaired it before the warning was due.
-      if (isWarningMissing && stored.typed.length === 0) return { ...stored, ...toFailedState(createNoEffectError()) };
+      // Without a warning, the challenge fails only if the learner has typed nothing. Otherwise the learner may have
+      // repaired the trouble before its warning was due.
+      const hadNoEffect = isWarningMissing && stored.typed.length === 0;
+      if (hadNoEffect) return { ...stored, ...toFailedState(createNoEffectError()) };
       return { ...stored, setUp: { ...(setUpWithHints ?? setUp), noticeBy: undefined } };
     });
   }
@@ -233,7 +244,9 @@ export class Challenges {
     if (isFirstHintRevealed) await this.waitForWarning(lab, signal);
     const record = this.#store.requireSetUp(lab);
     const revealedHintCount = Math.min(record.hints + 1, hintKinds.length);
-    const needsFreshRepairHints = revealedHintCount === hintKinds.length && record.state === 'running';
+    const isLastHint = revealedHintCount === hintKinds.length;
+    // The learner may have changed the lab, e.g. its leader, so the repairs are computed again.
+    const needsFreshRepairHints = isLastHint && record.state === 'running';
     const refreshedSetUp = needsFreshRepairHints
       ? await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
           refreshRepairHints(challengeRecipe, testedLab, record.setUp),
@@ -250,14 +263,15 @@ export class Challenges {
   /** Ends the challenge unsolved. @throws LabError as {@link checkChallengeGoals} */
   async giveUp(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.waitForWarning(lab, signal);
+    // Throws if the challenge is not set up, e.g. because the wait has made it fail.
     this.#store.requireSetUp(lab);
     await this.#end(lab, 'given-up');
     return buildChallengeView(this.#store.require(lab));
   }
 
   /**
-   * Forgets a lab's challenge, if it has one. A challenge that is still running gets a result that does not reveal its
-   * cause.
+   * Forgets a lab's challenge, if it has one. If the challenge is still running, a result with the outcome `left` is
+   * stored first, which does not reveal the trouble.
    */
   async leave(lab: string): Promise<void> {
     const { records, results } = this.dependencies;

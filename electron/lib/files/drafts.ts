@@ -67,16 +67,8 @@ export class FileDrafts {
 
   /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
   commit(): void {
-    for (const { draft, path, isSymlink } of this.#drafts.toSorted(
-      (a, b) => Number(a.isSymlink) - Number(b.isSymlink),
-    )) {
-      const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
-      const maySymlinkReplace = isSymlink && oldStats !== undefined && (oldStats.isFile() || oldStats.isSymbolicLink());
-      if (oldStats === undefined || maySymlinkReplace) fs.renameSync(draft, path);
-      else if (!oldStats.isFile() || !fs.lstatSync(draft).isFile())
-        throw createFsError(path, 'It has appeared during the copy');
-      else if (!tryRenameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
-    }
+    const symlinksLast = this.#drafts.toSorted((a, b) => Number(a.isSymlink) - Number(b.isSymlink));
+    for (const draft of symlinksLast) this.#moveIntoPlace(draft);
   }
 
   /** Removes the remaining drafts. Must always be called. */
@@ -86,6 +78,18 @@ export class FileDrafts {
     } finally {
       this.#startedWatchdog?.dismiss();
     }
+  }
+
+  /** Moves one draft to its target: by a rename if possible, and otherwise by copying its content. */
+  #moveIntoPlace({ draft, path, isSymlink }: Draft): void {
+    const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
+    if (oldStats === undefined) return fs.renameSync(draft, path);
+    // A symbolic link simply replaces a file or another symbolic link.
+    if (isSymlink && (oldStats.isFile() || oldStats.isSymbolicLink())) return fs.renameSync(draft, path);
+    // Any other draft of an existing target was made for a regular file, so something else must have appeared since.
+    const areBothRegularFiles = oldStats.isFile() && fs.lstatSync(draft).isFile();
+    if (!areBothRegularFiles) throw createFsError(path, 'It has appeared during the copy');
+    if (!tryRenameOver(draft, path, oldStats)) this.#writeInPlace(draft, path);
   }
 
   get #watchdog(): DraftGuard {
@@ -110,31 +114,21 @@ export class FileDrafts {
     return workFolder;
   }
 
-  /** Copies a draft's content into the existing file, and deletes the draft. */
+  /**
+   * Copies a draft's content into the existing file, and deletes the draft. On a full disk, this must fail before any
+   * old content is overwritten. Node.js cannot preallocate space, so this checks the space for the holes of a sparse
+   * file, and writes the part beyond the old end first.
+   */
   #writeInPlace(draft: Buffer, path: Buffer): void {
     fs.chmodSync(draft, 0o600);
     withFile(draft, fs.constants.O_RDONLY, (sourceFd) =>
       withFile(path, fs.constants.O_WRONLY, (targetFd) => {
         const { size: newSize } = fs.fstatSync(sourceFd);
         const oldStats = fs.fstatSync(targetFd);
-        // Node.js cannot preallocate space, but on a full disk the copy must fail before any old content is
-        // overwritten. So check that there is enough space to fill the holes of a sparse file, and write the part
-        // beyond the old end first.
-        const { bavail: freeBlocks, bsize: blockSize } = fs.statfsSync(path);
-        const allocatedBytes = oldStats.blocks * 512;
-        const isSparse = allocatedBytes < oldStats.size;
-        if (isSparse && freeBlocks * blockSize < newSize - allocatedBytes)
-          throw createFsError(path, 'No space left on device', 'ENOSPC');
-        this.#watchdog.withCopyOnExit(draft, path, () => {
-          try {
-            copyRange(sourceFd, targetFd, oldStats.size, newSize);
-          } catch (error) {
-            fs.ftruncateSync(targetFd, oldStats.size);
-            throw error;
-          }
-          copyRange(sourceFd, targetFd, 0, Math.min(oldStats.size, newSize));
-          fs.ftruncateSync(targetFd, newSize);
-        });
+        requireSpaceToFillHoles(path, oldStats, newSize);
+        this.#watchdog.withCopyOnExit(draft, path, () =>
+          overwriteTailFirst(sourceFd, targetFd, oldStats.size, newSize),
+        );
       }),
     );
     fs.unlinkSync(draft);
@@ -156,6 +150,7 @@ export async function replaceFile(
   const oldStats = fs.statSync(target, { throwIfNoEntry: false });
   const isDanglingLink = oldStats === undefined && fs.lstatSync(target, { throwIfNoEntry: false }) !== undefined;
   const hasTrailingSlash = /[/\\]$/.test(path);
+  // Only a regular file, new or existing, can have a draft. `writeFile` handles any other path, or rejects it.
   if (isDanglingLink || oldStats?.isFile() === false || hasTrailingSlash)
     return fs.promises.writeFile(path, content, { mode });
   const drafts = new FileDrafts();
@@ -203,6 +198,30 @@ function tryRenameOver(draft: Buffer, path: Buffer, oldStats: fs.Stats): boolean
     if (hasFsErrorCode(error, 'EPERM', 'EACCES', 'EINVAL', 'EBUSY', 'EXDEV', 'EROFS', 'ENOTSUP')) return false;
     throw error;
   }
+}
+
+/** Throws if a file is sparse, and the disk lacks the space that overwriting its holes would take. */
+function requireSpaceToFillHoles(path: Buffer, oldStats: fs.Stats, newSize: number): void {
+  const { bavail: freeBlocks, bsize: blockSize } = fs.statfsSync(path);
+  const allocatedBytes = oldStats.blocks * 512;
+  const isSparse = allocatedBytes < oldStats.size;
+  if (isSparse && freeBlocks * blockSize < newSize - allocatedBytes)
+    throw createFsError(path, 'No space left on device', 'ENOSPC');
+}
+
+/**
+ * Overwrites a file, beginning with the part beyond its old end, which needs new space. If that fails, the file is cut
+ * back to its old size, and so is unchanged.
+ */
+function overwriteTailFirst(sourceFd: number, targetFd: number, oldSize: number, newSize: number): void {
+  try {
+    copyRange(sourceFd, targetFd, oldSize, newSize);
+  } catch (error) {
+    fs.ftruncateSync(targetFd, oldSize);
+    throw error;
+  }
+  copyRange(sourceFd, targetFd, 0, Math.min(oldSize, newSize));
+  fs.ftruncateSync(targetFd, newSize);
 }
 
 function withFile(path: Buffer, flags: number, use: (fd: number) => void): void {

@@ -19,9 +19,9 @@ const defaultRoleCounts = { voters: 3, standbys: 2 } as const;
 /**
  * Returns the step that waits until an LXD cluster is healthy: exactly these nodes are members, all are Online, there
  * is a leader, and all database roles are assigned.
- * @param isNewCluster whether the cluster has just been formed. Only then must it have exactly the default numbers of
- *   voters and stand-bys. Later, users can change those numbers, and a cluster that shrinks to two members has a spare
- *   instead of a stand-by
+ * @param isNewCluster whether the cluster has just been formed. It must then have exactly the default numbers of voters
+ *   and stand-bys. An older cluster only needs at least that many voters, because users can change the numbers, and
+ *   shrinking can leave a member as a spare
  */
 export function lxdHealthStep(dialect: LxdDialect, nodes: readonly string[], isNewCluster: boolean): StepOf<'wait'> {
   return {
@@ -105,15 +105,18 @@ function describeUnmetRoles(view: LabView, memberCount: number, isNewCluster: bo
   // later.
   const countWithRole = (...roles: readonly string[]) => view.members.filter(({ role }) => roles.includes(role)).length;
   const actual = { voters: countWithRole('leader', 'voter'), standbys: countWithRole('stand-by') };
-  // LXD keeps a single voter until there are three members, so the second of two members is a stand-by.
-  const membersBeyondVoters = Math.max(memberCount - defaultRoleCounts.voters, 0);
-  const expected = {
-    voters: memberCount >= defaultRoleCounts.voters ? defaultRoleCounts.voters : 1,
-    standbys: memberCount === 2 ? 1 : Math.min(membersBeyondVoters, defaultRoleCounts.standbys),
-  };
+  const expected = getDefaultRoleCounts(memberCount);
   const hasWrongVoterCount = isNewCluster ? actual.voters !== expected.voters : actual.voters < expected.voters;
   if (hasWrongVoterCount) return `${actual.voters} of ${expected.voters} voters`;
   if (isNewCluster && actual.standbys !== expected.standbys)
     return `${actual.standbys} of ${expected.standbys} stand-bys`;
   return null;
+}
+
+/** Returns how many voters and stand-bys a new cluster of this size has, e.g. 3 and 1 for four members. */
+function getDefaultRoleCounts(memberCount: number): { readonly voters: number; readonly standbys: number } {
+  const { voters, standbys: maxStandbys } = defaultRoleCounts;
+  // LXD keeps a single voter until there are three members, so the second of two members is a stand-by.
+  if (memberCount < voters) return { voters: 1, standbys: memberCount === 2 ? 1 : 0 };
+  return { voters, standbys: Math.min(memberCount - voters, maxStandbys) };
 }

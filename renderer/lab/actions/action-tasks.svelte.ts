@@ -28,6 +28,10 @@ export interface RequestedAction {
 /**
  * Offers the recipe's actions in the lab's menu, the nodes' menus and the command palette, and holds the state of the
  * action dialog.
+ * An action is *applicable* if it suits the lab's settings, and *possible* if the lab's present state also allows it.
+ * The menus list the possible actions, and the palette all applicable ones.
+ * An action is either `on` the whole lab, or on one node. A node action with `forAll` can also run on all nodes at
+ * once, and is then in the lab's menu too. Wherever `node` is null, it stands for the whole lab.
  */
 export class ActionTasks {
   #requestedAction = $state.raw<RequestedAction | null>(null);
@@ -89,7 +93,7 @@ export class ActionTasks {
       ...(node === null ? {} : { node }),
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
-    // An action on all nodes at once runs as an experiment.
+    // A node action that runs on all nodes at once is carried out as an experiment, so its run has that kind.
     const isForAllNodes = node === null && action.forAll !== undefined;
     this.shell.followRun(name, runId, isForAllNodes ? 'experiment' : 'action');
     this.#requestedAction = null;
@@ -117,25 +121,25 @@ export class ActionTasks {
   }
 
   /**
-   * Lists the actions that can start on a node. With null, lists the lab's actions, including node actions that can run
-   * on all nodes at once (`forAll`). Empty while a run is changing the lab.
+   * Lists the possible actions for the menu of a node, or with null for that of the lab. Empty while a run is changing
+   * the lab.
    */
   #listPossibleActions(node: string | null): readonly ActionInfo[] {
     if (!this.#isLabIdle) return [];
-    const scope = node === null ? 'lab' : 'node';
-    const canRunOnAllNodes = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
+    const belongsInMenu = ({ on, forAll }: ActionInfo) =>
+      node === null ? on === 'lab' || forAll !== undefined : on === 'node';
     return this.#applicableActions.filter(
-      (action) =>
-        (action.on === scope || canRunOnAllNodes(action)) && this.#possibleActions.isPossible(action.id, node),
+      (action) => belongsInMenu(action) && this.#possibleActions.isPossible(action.id, node),
     );
   }
 
   /** Builds the menu of a node, or with null that of the lab. */
   #buildMenuEntries(node: string | null): readonly MenuEntry[] {
+    const runsOnAllNodes = (action: ActionInfo) => node === null && action.on === 'node';
     const toMenuItem = (action: ActionInfo): MenuItem => ({
       id: `action ${action.id}`,
       title: words.withEllipsis(
-        node === null && action.on === 'node'
+        runsOnAllNodes(action)
           ? formatActionTitleWithNode(action, words.allNodes)
           : formatActionMenuTitle(action, node),
       ),

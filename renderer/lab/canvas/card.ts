@@ -14,11 +14,12 @@ import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, ty
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
 
 /**
- * The state that a node's card (its box on the canvas) shows.
- * `waiting`: running, but not a member.
- * `silent`: running, but unresponsive.
- * `dead`: killed, or exited by itself.
- * `stopped`: stopped by a user, or never started.
+ * The state that a node's card (its box on the canvas) shows. The less obvious ones:
+ * - `waiting`: running, but not a member.
+ * - `silent`: running, but unresponsive.
+ * - `dead`: killed, removed, or exited by itself.
+ * - `stopped`: stopped by a user, or never started.
+ * - `unknown`: the engine cannot reach the node.
  */
 export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'silent' | 'waiting' | 'unknown';
 
@@ -106,6 +107,7 @@ export function buildNodeCards(
   view: LabView,
   previousCards: ReadonlyMap<string, NodeCardModel> = noCards,
 ): ReadonlyMap<string, NodeCardModel> {
+  // Both are keyed by `DATABASE NODE`. A replica disagrees if it names another leader than the others.
   const disagreeingReplicas = new Set<string>();
   const replicas = new Map<string, Replica>();
   for (const database of view.databases) {
@@ -129,7 +131,12 @@ export function buildNodeCards(
   );
 }
 
-/** Returns the state that the engine reports or, for a running node, whether it responds and has joined the cluster. */
+/**
+ * Returns the state that the engine reports or, for a running node, whether it responds and has joined the cluster.
+ * `node.ended` is why the node has exited, e.g. `killed`, `stopped` or `out of memory`, or null if that is unknown.
+ * `node.answers` is the observation of the product on the node: whether it responds (`answers`), and when it last did
+ * (`observedAt`).
+ */
 function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[]): CardState {
   if (node.state === 'unreachable') return 'unknown';
   if (node.state === 'paused') return 'paused';
@@ -141,16 +148,20 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
   if (view.concealed === true) return 'running';
   const responds = node.answers.answers;
   if (!responds) {
+    // The product need not respond on a node that the cluster does not list as a member yet.
     const isAwaitingJoin = node.auxiliary === undefined && isUnlistedNode(view, node);
     return isAwaitingJoin ? 'waiting' : 'silent';
   }
-  const hasNotJoined = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
-  const isClientOnly = node.client === true;
-  return hasNotJoined && !isClientOnly ? 'waiting' : 'running';
+  const lacksReplica = roles.length > 0 && roles.every((role) => role.kind === 'none' || role.kind === 'joining');
+  // A client node, such as an OVN chassis, is a member even without a replica.
+  const needsReplica = node.client !== true;
+  return lacksReplica && needsReplica ? 'waiting' : 'running';
 }
 
-/** Describes what happened to a node in this state. For a running node, only a disk fault is reported. */
-function describeIncident(node: NodeView, state: CardState): NodeCardModel['condition'] {
+/**
+ * Returns the card's note on what happened to a node in this state. For a running node, only a disk fault is reported.
+ */
+function describeCondition(node: NodeView, state: CardState): NodeCardModel['condition'] {
   switch (state) {
     case 'running':
       return node.disk === undefined
@@ -161,6 +172,7 @@ function describeIncident(node: NodeView, state: CardState): NodeCardModel['cond
         label: node.state === 'gone' ? 'removed' : (node.ended ?? 'ended'),
         since: node.since,
         timePhrasing: 'ago',
+        // True for `removed`, `ended` and `killed`, but not for a reason such as `exit code 1`.
         canFollowWas: node.state === 'gone' || node.ended === null || node.ended === 'killed',
       };
     case 'stopped':
@@ -210,16 +222,17 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
   if (databases.length !== 1 || database === undefined || hasElections(database)) return null;
   if (replica?.answers !== true || replica.term === null) return null;
   const { bytesBehindBestStandby: formatBytesBehind, comparisonLabel } = labWords.replication;
-  const counterName = database.traits.words.term;
+  const termName = database.traits.words.term;
   const term = String(replica.term);
   // How many bytes of log this replica lacks compared with the others. It is only set while no replica is primary.
   const bytesBehind = replica.sync?.lacks;
   const comparison = bytesBehind === undefined ? null : formatBytesBehind(bytesBehind);
-  const positionText = `${counterName} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
+  const positionText = `${termName} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
+  // The replica that lacks nothing is highlighted, and those that are behind it get a warning tone.
   let tone: FieldTone = 'plain';
   if (bytesBehind !== undefined) tone = bytesBehind === 0 ? 'lead' : 'warn';
   return {
-    termName: counterName,
+    termName,
     term,
     logPosition: replica.log,
     comparison,
@@ -233,14 +246,15 @@ function findReplicationPosition({ databases }: LabView, node: NodeView): CardRe
  * warning tone.
  */
 function listBalancerRoutes({ entities: inventory }: LabView): readonly CardRoute[] {
+  // The balancer has one backend for each database. It is an entity that is placed `on` the nodes that get the clients.
   const backends = (inventory?.entities ?? []).filter(({ kind }) => kind === 'backend');
   return backends.map(({ name, state, on: placements, facts }): CardRoute => {
-    const short = facts.find(({ id }) => id === 'database')?.value ?? name;
+    const databaseName = facts.find(({ id }) => id === 'database')?.value ?? name;
     const isUnknown = inventory?.answers !== true || state === 'unknown';
-    if (isUnknown) return { databaseName: short, targetText: replicaKindLabels.unknown, tone: 'off' };
+    if (isUnknown) return { databaseName, targetText: replicaKindLabels.unknown, tone: 'off' };
     const nodes = placements.map(({ node }) => node);
-    if (nodes.length === 0) return { databaseName: short, targetText: labWords.node.noServer, tone: 'warn' };
-    return { databaseName: short, targetText: formatList(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
+    if (nodes.length === 0) return { databaseName, targetText: labWords.node.noServer, tone: 'warn' };
+    return { databaseName, targetText: formatList(nodes), tone: nodes.length === 1 ? 'lead' : 'warn' };
   });
 }
 
@@ -250,7 +264,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
   const address =
     (node.addresses.find((entry) => entry.network === managementNetwork) ?? node.addresses[0])?.address ?? '';
   const state = getCardState(view, node, roles);
-  const incident = describeIncident(node, state);
+  const condition = describeCondition(node, state);
   const hasExited = state === 'dead' || state === 'stopped';
   const isDown = hasExited || state === 'silent' || state === 'paused';
   const lastSeenAt = node.answers.observedAt;
@@ -263,7 +277,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     address,
     virtualAddresses: listVirtualIpAddresses(view).filter(({ nodes }) => nodes.includes(node.name)),
     state,
-    condition: incident,
+    condition,
     roles,
     routes,
     mostUrgentRole: findMostUrgentRole(roles),
@@ -275,7 +289,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     label: [
       node.name,
       ...(node.host === undefined ? [] : [`on ${node.host}`]),
-      incident === null ? 'running' : incident.label,
+      condition === null ? 'running' : condition.label,
       ...roles.map((role) => `${role.databaseShortTitle} ${role.roleName}`),
       ...routes.map(({ databaseName, targetText }) => labWords.node.route(databaseName, targetText)),
       ...(entitySummary === null ? [] : [entitySummary.label]),

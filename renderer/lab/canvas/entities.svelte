@@ -17,13 +17,16 @@
   const words = labWords.entities;
 
   /**
-   * The product's objects, with the time and source of their observation. A placeholder until there is a cluster to
-   * query.
+   * The product's objects, with the time of their observation and the name of their source. Until there is a cluster to
+   * query, this is a placeholder whose `source` is empty.
    */
   const observed = $derived(lab.view?.entities ?? { source: '', observedAt: null, answers: false, entities: [] });
   const isStale = $derived(!observed.answers);
   const hasSource = $derived(observed.source !== '');
-  /** The product's command that creates a cluster. */
+  /**
+   * The product's command that creates a cluster, e.g. `lxd init`, from among the commands that the recipe suggests for
+   * a terminal.
+   */
   const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
   const isUnformed = $derived(lab.view !== null && isClusterUnformed(lab.view));
   const caption = $derived(
@@ -35,6 +38,7 @@
   const chipKeys = $derived(
     [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.trayChips ?? [])].map(({ key }) => key),
   );
+  /** The one chip that the Tab key stops at. */
   const tabStopKey = $derived(getTabStopKey(chipKeys, lab.selectedEntityKey));
 </script>
 
@@ -45,13 +49,17 @@
 {/snippet}
 
 {#if canvas.board !== null && chipKeys.length > 0}
-  {@const { stacks, trayChips: shared, left, width, bottom } = canvas.board}
+  {@const { stacks, trayChips, left, width, bottom } = canvas.board}
   {@const { contentScale, layout } = canvas}
-  <!-- The board starts 8 px below the nodes, which can be drawn taller than the layout assumes. -->
-  {@const top =
-    canvas.lowerLayerTop +
-    (canvas.nodeScreenSize.height * contentScale - layout.nodeSize.height) / 2 +
-    8 * contentScale}
+  <!--
+    The canvas gives positions in world units, which the zoom scales. The board's content keeps its size on the screen,
+    so its lengths are in CSS pixels. `contentScale` is the number of world units per pixel.
+    Nodes can be drawn taller than the layout assumes, and then overhang. The board starts 8 px below them.
+  -->
+  {@const nodeOverhang = (canvas.nodeScreenSize.height * contentScale - layout.nodeSize.height) / 2}
+  {@const top = canvas.lowerLayerTop + nodeOverhang + 8 * contentScale}
+  <!-- `pitch` is the distance between the centres of two nodes. With the same gap, each stack is under its node. -->
+  {@const gapBetweenNodesPx = (layout.pitch.width - layout.nodeSize.width) / contentScale}
   <div
     class="board nopan nowheel"
     role="group"
@@ -59,10 +67,10 @@
     style="left:{left}px;top:{top}px;width:{width / contentScale}px;height:{Math.max(0, bottom - top) / contentScale}px"
     style:--gap="{boardSizes.gap}px"
   >
-    <div class="own part" style:column-gap="{(layout.pitch.width - layout.nodeSize.width) / contentScale}px">
+    <div class="own part" style:column-gap="{gapBetweenNodesPx}px">
       {#each stacks as chips, index (index)}{@render chipGrid(chips, boardSizes.minWidthInStack)}{/each}
     </div>
-    <div class="tray part">{@render chipGrid(shared, boardSizes.minWidthInTray)}</div>
+    <div class="tray part">{@render chipGrid(trayChips, boardSizes.minWidthInTray)}</div>
     <span class="caption cut" title={caption}>{caption}</span>
   </div>
 {:else if canvas.positions.size > 0}

@@ -6,8 +6,12 @@
   import { dockWords } from './words.ts';
 
   /**
-   * The scrolling list of log lines in the dock's Logs tab. It follows new lines until the user scrolls up. If a line
-   * is marked, it starts there instead. It draws the lines a page at a time.
+   * The scrolling list of log lines in the dock's Logs tab. It is in one of two modes:
+   * - *Following*: it scrolls to each new line.
+   * - *Frozen*: it ignores new lines, so that the text does not move while it is read. It freezes when the user scrolls
+   *   up, and starts frozen if a line is marked.
+   * Only a window of the lines is drawn: the last `maxShownLines` before the `hiddenLaterCount` newest ones. The
+   * buttons Earlier and Later widen that window.
    */
   interface Props {
     /** The lines, oldest first. */
@@ -17,6 +21,7 @@
     completeFromMs: number | null;
     /** The line to highlight and scroll to, instead of following the newest. */
     markedLine: LogLine | null;
+    /** Called when the user clicks the button that goes to the newest line, so that the parent clears the mark. */
     onFollow: () => void;
   }
   let { lines, ariaLabel, completeFromMs, markedLine, onFollow }: Props = $props();
@@ -26,22 +31,23 @@
   const words = dockWords.log;
   let list = $state<HTMLElement | null>(null);
   let maxShownLines = $state(pageSize);
+  // The marked line only decides where the list starts, so later changes of the props are not tracked.
   const markedIndex = untrack(() => (markedLine === null ? -1 : lines.indexOf(markedLine)));
-  const hasMarkedLine = markedIndex !== -1;
+  const startsAtMarkedLine = markedIndex !== -1;
+  /** The lines as they were when the list froze. Null while following. */
+  let frozenLines = $state.raw<readonly LogLine[] | null>(startsAtMarkedLine ? untrack(() => lines) : null);
   /**
-   * The lines as they were when the user scrolled up, so that the text does not move while it is read. Null while
-   * following.
+   * The number of newest lines that are not drawn. It is 0 unless a line is marked: the window then ends half a page
+   * after that line.
    */
-  let frozenLines = $state.raw<readonly LogLine[] | null>(hasMarkedLine ? untrack(() => lines) : null);
-  /** The number of lines at the end that are not drawn, because the marked line is far before them. */
   let hiddenLaterCount = $state(
-    hasMarkedLine ? Math.max(0, untrack(() => lines.length) - markedIndex - pageSize / 2) : 0,
+    startsAtMarkedLine ? Math.max(0, untrack(() => lines.length) - markedIndex - pageSize / 2) : 0,
   );
 
-  const availableLines = $derived(
+  const linesUpToWindowEnd = $derived(
     frozenLines === null ? lines : frozenLines.slice(0, frozenLines.length - hiddenLaterCount),
   );
-  const shownLines = $derived(availableLines.slice(-maxShownLines));
+  const shownLines = $derived(linesUpToWindowEnd.slice(-maxShownLines));
   const nodeColumnChars = $derived(Math.max(...shownLines.map(({ node }) => node.length)));
   const fileColumnChars = $derived(Math.max(...shownLines.map(({ file }) => file.length)));
 
@@ -72,10 +78,11 @@
     currentTarget: HTMLElement;
   }): void {
     // While a line is marked, only the button resumes following, and scrolling to the end does not.
-    if (hasMarkedLine) return;
+    if (startsAtMarkedLine) return;
     const isAtEnd = scrollHeight - scrollTop - clientHeight < 8;
+    const hasScrolledUp = scrollTop < lastScrollTop;
     if (isAtEnd) frozenLines = null;
-    else if (scrollTop < lastScrollTop) frozenLines ??= lines;
+    else if (hasScrolledUp) frozenLines ??= lines;
     lastScrollTop = scrollTop;
   }
 
@@ -119,9 +126,9 @@
   tabindex="0"
   onscroll={onScroll}
 >
-  {#if availableLines.length > maxShownLines}
+  {#if linesUpToWindowEnd.length > maxShownLines}
     <Button small onclick={() => void showEarlier()}>
-      {words.showEarlierLines(availableLines.length - maxShownLines)}
+      {words.showEarlierLines(linesUpToWindowEnd.length - maxShownLines)}
     </Button>
   {:else if completeFromMs !== null}<p class="sub">{words.linesOmitted(formatTimeOfDay(completeFromMs))}</p>{/if}
   {#each shownLines as line (line)}

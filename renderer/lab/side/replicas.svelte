@@ -19,9 +19,15 @@
 
   const lab = getLab();
   const genericHeadings = labWords.node.columns;
-  /** Only if no replica has a term, that column shows server ids instead. A column without any value is omitted. */
+  /** Whether any replica has a term. A column without any value is omitted. */
   const hasTermColumn = $derived(rows.some(({ replica }) => replica.term !== null));
+  /**
+   * Without terms, a column of server ids takes the place of the term column. This is the first row that has an id,
+   * and its database provides the heading.
+   */
   const rowWithServerId = $derived(hasTermColumn ? undefined : rows.find(({ replica }) => replica.serverId !== null));
+  const hasServerIdColumn = $derived(rowWithServerId !== undefined);
+  const hasIndexColumn = $derived(rows.some(({ replica }) => replica.index !== null));
   /** Returns a column's heading: the product's own word if all databases use the same one, otherwise a generic word. */
   function getHeading(column: 'leader' | 'term'): string {
     const [productWord, ...differingWords] = new Set(rows.map(({ database }) => database.traits.words[column]));
@@ -29,8 +35,6 @@
       ? genericHeadings[column]
       : capitaliseFirstLetter(productWord);
   }
-  const hasServerIdColumn = $derived(rowWithServerId !== undefined);
-  const hasIndexColumn = $derived(rows.some(({ replica }) => replica.index !== null));
 </script>
 
 <table>
@@ -51,6 +55,7 @@
   <tbody>
     {#each rows as row (row.database.id)}
       {@const replica = row.replica}
+      {@const isLeaderOrPrimary = replica.kind === 'leader' || replica.kind === 'active'}
       <tr class:on={row.database.id === selectedDatabaseId} class:warn={row.disagreesAboutLeader}>
         <td>
           <button
@@ -60,7 +65,7 @@
             {row.database.short}
           </button>
         </td>
-        <td class="role" class:lead={replica.kind === 'leader' || replica.kind === 'active'}>
+        <td class="role" class:lead={isLeaderOrPrimary}>
           <span class="with">
             <Glyph
               kind={getRoleGlyph({ kind: replica.kind, votes: replica.votes !== false })}

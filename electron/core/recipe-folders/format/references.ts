@@ -20,8 +20,8 @@ import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 /** The ids of the actions that Quorate adds to every recipe. */
 const reservedActionIds = [memberActions.add.id, memberActions.remove.id, startServicesId];
 /**
- * The kinds of script whose variables are not reserved, because released recipes may have settings with these names.
- * `move` is the kind for fault steps.
+ * The kinds of script whose own variables are not reserved, such as `follower` in fault steps (the kind `move`).
+ * Released recipes may have settings with these names.
  */
 const kindsWithUnreservedVariables = ['move', 'file', 'data', 'discard'];
 /** The variables that Quorate sets for scripts. A setting must not have one of these names. */
@@ -65,9 +65,8 @@ export function createReferenceChecker(
 /**
  * Checks that the parts of a parsed `recipe.yaml` are consistent: every name refers to something that exists, and no
  * keys contradict each other. `findings.refuse` reports an error, as a message and a fix under a path of YAML keys.
- *
- * Where a value could not be parsed, `recipe` has a placeholder. Checks that depend on that value are skipped, so that
- * one error does not cause others.
+ * Where a value could not be parsed, `recipe` has a placeholder, and `findings.isValueValid` is false for its path.
+ * Rules that depend on such a value are skipped, so that one error does not cause others.
  */
 export function checkReferences(recipe: RecipeFile, findings: ValidationFindings): void {
   const { nodes, settings, databases, actions } = recipe;
@@ -86,7 +85,9 @@ export function checkReferences(recipe: RecipeFile, findings: ValidationFindings
   for (const phase of lifecyclePhases) checkSteps(recipe[phase], [phase], settings, recipe, findings);
   for (const action of actions) checkAction(action, recipe, findings);
   for (const { path, steps } of listOperationSteps(recipe)) checkSteps(steps, path, settings, recipe, findings);
-  checkKeysThatGenerate(recipe, findings);
+  checkGeneratedNames(recipe, findings);
+  checkWrittenBy(recipe, findings);
+  checkRecoverQuorum(recipe, findings);
   checkKeysThatNeedJoin(recipe, findings);
   checkCanary(recipe, findings);
   checkUsers(recipe, findings);
@@ -124,12 +125,11 @@ const keysOnlyForKind = {
 } as const;
 
 /**
- * Checks one database: it only has the keys of its kind, its references exist, and it does not have both a failover
- * manager (`promotedBy`) and an action for manual promotion (`promote`).
+ * Checks that a database's service exists, and that the database only has the keys of its kind. The kind `majority`
+ * elects its leader, and the kind `primary` has a primary that somebody must promote.
  */
 function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: ValidationFindings): void {
-  const { databases, actions } = recipe;
-  const { id, kind, service, promotedBy, promote } = database;
+  const { id, kind, service } = database;
   const pathOf = (...keys: YamlPath) => ['databases', id, ...keys];
   const checkReference = createReferenceChecker(recipe, findings);
   checkReference(pathOf('service'), service, 'service');
@@ -142,7 +142,23 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
       'Remove it, or change `kind`.',
     ]);
   if (kind === 'majority') return;
+  checkPromotion(database, recipe, findings);
+  checkWriteHold(database, findings);
+}
 
+/**
+ * Checks how a standby is promoted, which can be in one of two ways:
+ * - `promotedBy`: by a failover manager. Its `needs` names the database whose quorum the manager depends on.
+ * - `promote`: by a person. It names the action that does so, which must apply to a node.
+ */
+function checkPromotion(
+  { id, promotedBy, promote }: FileDatabase,
+  recipe: RecipeFile,
+  findings: ValidationFindings,
+): void {
+  const { databases, actions } = recipe;
+  const pathOf = (...keys: YamlPath) => ['databases', id, ...keys];
+  const checkReference = createReferenceChecker(recipe, findings);
   const neededDatabaseId = promotedBy?.needs ?? null;
   checkReference(pathOf('promotedBy', 'needs'), neededDatabaseId, 'database');
   if (databases.some((other) => other.id === neededDatabaseId && other.kind === 'primary'))
@@ -164,10 +180,12 @@ function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Val
       `The action "${promote}" has no node that it could promote.`,
       'Give it `on: node`.',
     ]);
-  checkWriteHold(database, findings);
 }
 
-/** Checks that `holdWrites` and `releaseWrites` are only used together, and only with `promote`. */
+/**
+ * Checks that `holdWrites` and `releaseWrites`, the scripts that suspend and resume writes on an old primary, are only
+ * used together, and only with `promote`.
+ */
 function checkWriteHold(database: FileDatabase, findings: ValidationFindings): void {
   const keys = ['holdWrites', 'releaseWrites', 'promote'] as const;
   const givenKey = (['holdWrites', 'releaseWrites'] as const).find((key) => database[key] !== null);
@@ -179,7 +197,11 @@ function checkWriteHold(database: FileDatabase, findings: ValidationFindings): v
   );
 }
 
-/** For the lists of steps that restrict where a step can run: the allowed values of `on`, and the reason. */
+/**
+ * For the lists of steps that restrict where a step can run: the allowed values of `on`, and the reason. `prepare` runs
+ * before a node is a member, `bootstrap` on the nodes that create the cluster (its founders), and `forget` after a node
+ * is lost.
+ */
 const allowedOnByStepList: Readonly<
   Record<string, readonly [allowedValues: readonly FileStep['on'][], reason: string]>
 > = {
@@ -189,7 +211,8 @@ const allowedOnByStepList: Readonly<
 };
 
 /**
- * Checks the keys `on`, `check` and `save` of each step in a list.
+ * Checks these keys of each step in a list: `on` (the nodes that it runs on), `check` (whether it is a precondition)
+ * and `save` (the variable that gets its output).
  * @param settings the settings that the steps get as variables, whose names `save` must not reuse
  */
 function checkSteps(
@@ -210,8 +233,8 @@ function checkSteps(
       ]);
     else if (on === 'leader' && mainDatabase?.leaderless === true)
       findings.refuse(pathOf('on'), [`The database "${mainDatabase.id}" has no leader.`, 'Use `on: peer`.']);
-    const checkError = findCheckStepError(steps, index, path);
-    if (checkError !== null) findings.refuse(pathOf('check'), checkError);
+    const preconditionError = findPreconditionError(steps, index, path);
+    if (preconditionError !== null) findings.refuse(pathOf('check'), preconditionError);
     if (save === null) continue;
     checkVariableName(save, pathOf('save'), settings, findings);
     if (on === 'others' || on === 'all')
@@ -223,10 +246,10 @@ function checkSteps(
 }
 
 /**
- * Returns why a step that has `check: true` must not be a check, or null if the step is valid. Checks run separately
- * from the other steps of their list, and before them.
+ * Returns why a step cannot be a precondition, or null if it can be or is none. A precondition is a step with
+ * `check: true`, which the messages call a check. It changes nothing, and runs before any node is created or changed.
  */
-function findCheckStepError(steps: readonly FileStep[], index: number, [listKey]: YamlPath): FindingText | null {
+function findPreconditionError(steps: readonly FileStep[], index: number, [listKey]: YamlPath): FindingText | null {
   const step = steps[index];
   if (step?.check !== true) return null;
   if (listKey !== 'join' && listKey !== 'recoverQuorum' && listKey !== 'upgrade')
@@ -239,12 +262,9 @@ function findCheckStepError(steps: readonly FileStep[], index: number, [listKey]
   return null;
 }
 
-/**
- * Checks one action: its id, settings and steps, and that `on`, `effect`, `repairs`, `loses` and `onlyReads` fit
- * together.
- */
+/** Checks one action: its id, settings and steps, and that its other keys fit together. */
 function checkAction(action: FileAction, recipe: RecipeFile, findings: ValidationFindings): void {
-  const { id, on, repairs, settings } = action;
+  const { id, settings } = action;
   const pathOf = (...keys: YamlPath) => ['actions', id, ...keys];
   if (reservedActionIds.includes(id))
     findings.refuse(pathOf(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
@@ -252,25 +272,47 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
   checkSteps(action.steps, pathOf('steps'), [...recipe.settings, ...settings], recipe, findings);
   const checkReference = createReferenceChecker(recipe, findings);
   checkReference(pathOf('needs'), action.needs, 'database');
+  const isLabAction = action.on === 'lab' && findings.isValueValid(pathOf('on'));
+  if (isLabAction) refuseNodeOnlyKeys(action, findings);
+  checkRepairs(action, recipe, findings);
+  checkOnlyReads(action, findings);
+}
+
+/** Reports the keys that make no sense for an action on the whole lab, because they are about the action's node. */
+function refuseNodeOnlyKeys(action: FileAction, findings: ValidationFindings): void {
+  const pathOf = (key: string) => ['actions', action.id, key];
   for (const key of ['whichNode', 'repairs'] as const)
-    if (action[key] !== null && on === 'lab' && findings.isValueValid(pathOf('on')))
+    if (action[key] !== null)
       findings.refuse(pathOf(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
   // These effects are `promotes node` and `replaces node`.
   const isEffectOnNode = action.effect?.endsWith(' node') === true;
-  if (isEffectOnNode && on === 'lab' && findings.isValueValid(pathOf('on')))
+  if (isEffectOnNode)
     findings.refuse(pathOf('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
-  if (
-    repairs === 'quorum' &&
-    recipe.databases.every(({ kind }) => kind === 'primary') &&
-    findings.isValueValid(['databases'])
-  )
-    findings.refuse(pathOf('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
+}
+
+/**
+ * Checks `repairs`, the problem for which Quorate offers the action as a remedy, e.g. `quorum` for a lost quorum. The
+ * recipe must be able to have that problem, and must have only one action for it.
+ */
+function checkRepairs(action: FileAction, recipe: RecipeFile, findings: ValidationFindings): void {
+  const { id, repairs } = action;
+  const path = ['actions', id, 'repairs'];
+  if (repairs === 'quorum' && lacksQuorumDatabase(recipe, findings))
+    findings.refuse(path, ['The recipe has no database with a quorum.', 'Remove it.']);
   const firstWithSameRepair = recipe.actions.find((other) => other.repairs === repairs);
   if (repairs !== null && firstWithSameRepair !== action)
-    findings.refuse(pathOf('repairs'), [
+    findings.refuse(path, [
       `The action "${sanitiseInput(firstWithSameRepair?.id ?? '')}" is this repair already.`,
       'Remove one of them.',
     ]);
+}
+
+const lacksQuorumDatabase = ({ databases }: RecipeFile, findings: ValidationFindings): boolean =>
+  databases.every(({ kind }) => kind === 'primary') && findings.isValueValid(['databases']);
+
+/** Checks that an action with `onlyReads` neither changes replicas (`effect`) nor erases data (`loses`). */
+function checkOnlyReads(action: FileAction, findings: ValidationFindings): void {
+  const pathOf = (key: string) => ['actions', action.id, key];
   if (action.onlyReads && (action.effect ?? 'none') !== 'none')
     findings.refuse(pathOf('onlyReads'), [
       'An action with this `effect` does not only read.',
@@ -284,12 +326,11 @@ function checkAction(action: FileAction, recipe: RecipeFile, findings: Validatio
 }
 
 /**
- * Checks the keys `upgrade`, `recoverQuorum` and `writtenBy`. For each, Quorate adds an action, a setting or both,
- * which the recipe must not define itself. Also, `writtenBy` needs `data`, and `recoverQuorum` needs `join` and a
- * database with a quorum.
+ * Checks the keys for which Quorate generates an action or a setting, which the recipe then must not define itself.
+ * They are `upgrade`, `recoverQuorum`, and a database's `writtenBy`, which names the program that disk faults apply to.
  */
-function checkKeysThatGenerate(
-  { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
+function checkGeneratedNames(
+  { upgrade, recoverQuorum, databases, actions, settings }: RecipeFile,
   findings: ValidationFindings,
 ): void {
   const generatedByKey = [
@@ -311,19 +352,32 @@ function checkKeysThatGenerate(
         [`\`${key}\` adds the setting "${setting}" itself.`, 'Choose another name.'],
       );
   }
+}
+
+function checkWrittenBy({ databases }: RecipeFile, findings: ValidationFindings): void {
   for (const { id } of databases.filter(({ data, writtenBy }) => data === null && writtenBy !== null))
     findings.refuse(
       ['databases', id, 'writtenBy'],
       ['`writtenBy` needs the folder that the program writes.', 'Add `data`.'],
     );
+}
+
+/**
+ * Checks what `recoverQuorum` needs. It rebuilds the cluster from one node, so the others must be able to join again.
+ */
+function checkRecoverQuorum(recipe: RecipeFile, findings: ValidationFindings): void {
+  const { recoverQuorum, join } = recipe;
   if (recoverQuorum === null) return;
-  if (databases.every(({ kind }) => kind === 'primary') && findings.isValueValid(['databases']))
+  if (lacksQuorumDatabase(recipe, findings))
     findings.refuse(['recoverQuorum'], ['The recipe has no database with a quorum.', 'Remove it.']);
   if (join.length === 0 && findings.isValueValid(['join']))
     findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
-/** If the recipe has no `join`, reports the keys that need it: `founders: first`, `leave` and `forget`. */
+/**
+ * If the recipe has no `join`, reports the keys that need it: `founders: first`, with which only the first node creates
+ * the cluster, and `leave` and `forget`, which remove members.
+ */
 function checkKeysThatNeedJoin(recipe: RecipeFile, findings: ValidationFindings): void {
   if (recipe.join.length > 0 || !findings.isValueValid(['join'])) return;
   if (recipe.founders === 'first')

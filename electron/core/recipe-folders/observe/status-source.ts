@@ -12,7 +12,7 @@ const pollIntervalsMs = { quick: 200, usual: 1000, calm: 2000 } as const;
 
 /** How long polling stays quick after a change. */
 const quickPeriodMs = 3000;
-/** The same for a server that neither leads nor follows. */
+/** The same for a server that does not work. This period also begins when the source is created. */
 const quickPeriodIfNotWorkingMs = 20_000;
 /** How long after a change the polling of a working server becomes calm. */
 const calmAfterMs = 15_000;
@@ -35,14 +35,18 @@ export interface StatusSourceOptions {
   readonly onResponse: (change: 'roles' | 'details' | null) => void;
 }
 
+/** A server *works* if it leads, or if it follows and does not report that it has lost its connection. */
 const isWorking = (status: StatusLine | null): boolean =>
   status?.role === 'leader' || (status?.role === 'follower' && status.connected !== false);
 
-/** Polls the status script of one database in one node, more often after a change, and holds the latest result. */
+/**
+ * Polls the status script of one database in one node, more often after a change, and holds the latest result. The base
+ * class runs the loop: `pollOnce`, then `afterPoll`, and then a pause of `getPollIntervalMs`.
+ */
 export class StatusSource extends PolledSource {
   /** The last valid status. It is current only while `answers` is true. */
   status: StatusLine | null = null;
-  /** Why the script fails, or null while it does not. */
+  /** Why the script has failed in the last poll. Null if it has succeeded, or could not be run at all. */
   failure: StatusFailure | null = null;
   /** Whether the node has the marker file that shows that it was set up as a member. Null while that is unknown. */
   hasMemberMarker: boolean | null = null;
@@ -50,7 +54,9 @@ export class StatusSource extends PolledSource {
   hasWorked = false;
   /** When the server was last seen working without a warning or outage. */
   lastHealthyAt: Millis | null = null;
+  /** The parts of the last result that describe roles, as JSON. Null before the first poll. */
   #rolesJson: string | null = null;
+  /** When the roles last changed or `wake` was called. Until `#hasSeenChange`, it is when the source was created. */
   #changedAt: Millis;
   #hasSeenChange = false;
   #hasPolledOnceMore = false;
@@ -63,8 +69,9 @@ export class StatusSource extends PolledSource {
   }
 
   /**
-   * Whether the source has responded or timed out. An early timeout does not count: on a busy machine, the next
-   * response may arrive in time.
+   * Whether a caller who wants a complete view need not wait for this source any longer. That is so after the first
+   * poll, unless the script has timed out and has only been unresponsive for a few seconds (`mayBeSlow`): on a busy
+   * machine, the next response may arrive in time.
    */
   override get settled(): boolean {
     if (this.asking) return false;
@@ -107,15 +114,11 @@ export class StatusSource extends PolledSource {
       if (!this.isActive) return;
       this.hasMemberMarker = response.hasMemberMarker ?? this.hasMemberMarker;
       this.failure = 'failure' in response ? response.failure : null;
-      if ('status' in response) {
-        this.status = response.status;
-        this.hasWorked ||= isWorking(response.status);
-        const { warning, outage } = response.status;
-        if (isWorking(response.status) && warning === undefined && outage === undefined) this.lastHealthyAt = startedAt;
-        this.recordResponse();
-      } else this.recordNoResponse();
+      if ('status' in response) this.#recordStatus(response.status, startedAt);
+      else this.recordNoResponse();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
+      // The node cannot be reached, which is not a failure of the script.
       this.failure = null;
       this.recordNoResponse();
     } finally {
@@ -148,17 +151,26 @@ export class StatusSource extends PolledSource {
     const { now, getRoundOffset } = this.options;
     const sinceChangeMs = now() - this.#changedAt;
     const isNotWorking = !this.answers || !isWorking(this.status);
-    const isQuick =
-      (this.#hasSeenChange && sinceChangeMs < quickPeriodMs) ||
-      (isNotWorking && sinceChangeMs < quickPeriodIfNotWorkingMs);
+    const hasJustChanged = this.#hasSeenChange && sinceChangeMs < quickPeriodMs;
+    const mayWorkSoon = isNotWorking && sinceChangeMs < quickPeriodIfNotWorkingMs;
+    const isQuick = hasJustChanged || mayWorkSoon;
     // Scale with the script's duration: on a busy machine, quick polls would slow down the server that they observe.
     if (isQuick) return Math.min(pollIntervalsMs.usual, Math.max(pollIntervalsMs.quick, 4 * this.#lastDurationMs));
     const hasChangedRecently = this.#hasSeenChange && sinceChangeMs < calmAfterMs;
     if (isNotWorking || hasChangedRecently) return pollIntervalsMs.usual;
-    // Stagger the nodes within the calm interval. The first node that reports a new leader wakes the others.
+    // Poll when this node's turn in the calm round comes, but no sooner than usual. As the nodes take turns, one of
+    // them soon sees a new leader, and wakes the others.
     const offsetMs = Math.round(getRoundOffset() * pollIntervalsMs.calm);
     const untilNextTurnMs = pollIntervalsMs.calm - ((now() + offsetMs) % pollIntervalsMs.calm);
     return Math.max(pollIntervalsMs.usual, untilNextTurnMs);
+  }
+
+  #recordStatus(status: StatusLine, polledAt: Millis): void {
+    this.status = status;
+    this.hasWorked ||= isWorking(status);
+    const isHealthy = isWorking(status) && status.warning === undefined && status.outage === undefined;
+    if (isHealthy) this.lastHealthyAt = polledAt;
+    this.recordResponse();
   }
 
   #recordChange(): void {

@@ -15,9 +15,15 @@ export const toWriteSamples = ({ writes }: WriteHistory, faultAt: Millis): reado
     ok: result === null ? null : result === 'acknowledged',
   }));
 
-/** Counts the acknowledged, failed and lost writes of a drill's clients, for the drill's result. */
+/**
+ * Counts the acknowledged, failed and lost writes of a drill's clients, for the drill's result. The clients are the
+ * canary, whose writes the drill measures, and any further clients on single nodes (`nodeClients`). Each write inserts
+ * a row with its number `n`, so an acknowledged write without a row is lost.
+ */
 export class DrillWrites {
+  /** The numbers of the rows that the last check has found in the database, by the client's series. */
   #rows: RowsBySeries | null = null;
+  /** The lost writes of all clients, oldest first. Those of the canary have no `node`. */
   #lostWrites: readonly LostWrite[] | null = null;
   #checkedAt: Millis | null = null;
 
@@ -51,14 +57,16 @@ export class DrillWrites {
   }
 
   /**
-   * Returns the counts for the canary and for each node's client. The counts that need the rows are null until
-   * `recordLostWrites` has run.
+   * Returns the counts for the canary (`writes`) and for each node's client (`clients`). The canary's `lost` is the
+   * list of all clients' lost writes. The counts that need the rows are null until `recordLostWrites` has run.
    * @param faultAt null before the fault
    */
   getCounts(faultAt: Millis | null): Required<Pick<DrillView, 'writes' | 'clients'>> {
     const { history, series } = this.canary;
     const canaryRows = this.#rows === null ? null : (this.#rows.get(series) ?? new Set<number>());
     const counts = countWrites(history.writes, canaryRows);
+    // A write fails if it is `refused`, or if its result is `unknown` for lack of a response. Its row can be present
+    // all the same, and the drill's result then calls it `unacknowledged`.
     const storedDespiteFailure = (counts.unknownPresent ?? 0) + (counts.refusedPresent ?? 0);
     return {
       writes: {

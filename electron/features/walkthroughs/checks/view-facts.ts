@@ -30,8 +30,11 @@ interface ViewFacts extends Omit<LabViewWithVerdict, 'entities'> {
 }
 
 /**
- * The public keys of the facts, with the type of each. A list is written as an array whose one element describes the
- * items.
+ * The schema of the public facts. It selects the fields that {@link getLabFacts} copies, and is the source of
+ * {@link conditionFields}. Each key is described in one of three ways:
+ * - a plain value by the name of its type, e.g. `'text'`;
+ * - an object by the schemas of its fields;
+ * - a list by an array whose one element describes the items, e.g. `['text']`.
  */
 const factKeys: JsonKeys<ViewFacts, LabFacts> = {
   ...labJsonKeys,
@@ -59,7 +62,10 @@ const factKeys: JsonKeys<ViewFacts, LabFacts> = {
 /** Caches the facts by view, because all checks of a step evaluate the same view. */
 const factsCache = new WeakMap<LabView, LabFacts>();
 
-/** Returns the facts of a lab in their public form. */
+/**
+ * Returns the facts of a lab in their public form. They have the headline twice: `verdict` is the part that does not
+ * depend on the time, and `headline` is the wording at the moment of the view.
+ */
 export function getLabFacts(view: LabView): LabFacts {
   const facts =
     factsCache.get(view) ??
@@ -75,33 +81,40 @@ export function getLabFacts(view: LabView): LabFacts {
   return facts;
 }
 
-/** The schema of a field in a condition: a plain value, a list, or an object. */
+/**
+ * The schema of a field in a condition: the type of a plain value, the fields of a list's items, or those of an object.
+ */
 export type ConditionField = JsonLeafType | { readonly items: ConditionFields } | { readonly fields: ConditionFields };
 
 /** The schemas of fields by their names. */
 export type ConditionFields = Readonly<Record<string, ConditionField | undefined>>;
 
-/** Converts the entry of one key in `factKeys`, which describes a plain value, a list or an object. */
+/**
+ * Converts a part of `factKeys` to the form that conditions use, e.g. `{ term: 'number' }` to
+ * `{ fields: { term: 'number' } }`.
+ */
 function toConditionField(keys: AnyJsonKeys): ConditionField {
   if (typeof keys === 'string') return keys;
   return isListKeys(keys) ? { items: toChildFields(keys[0]) } : { fields: toChildFields(keys) };
 }
 
-/**
- * Returns the fields of an object, or of a list's items. A plain item has no fields, so it gets the field `name` for
- * its own value. A condition can then test whether a list contains a string.
- */
-const toChildFields = (keys: AnyJsonKeys): ConditionFields =>
-  typeof keys === 'string' || isListKeys(keys)
-    ? { name: 'text' }
-    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toConditionField(getEntryKeys(entry))]));
+/** Returns the fields of an object, or of a list's items. */
+function toChildFields(keys: AnyJsonKeys): ConditionFields {
+  const isObject = typeof keys !== 'string' && !isListKeys(keys);
+  // A condition selects the item of a list by its name. An item that is not an object, such as `node-1` in `leaders`,
+  // is its own name.
+  if (!isObject) return { name: 'text' };
+  // The entry of a renamed or computed key wraps its schema, and `getEntryKeys` unwraps it.
+  return Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toConditionField(getEntryKeys(entry))]));
+}
 
 /** The schema of all fields that conditions can use. */
 export const conditionFields: ConditionFields = toChildFields(factKeys as AnyJsonKeys);
 
 /**
  * Whether a field is a list.
- * @param path the field's path without the names of items, e.g. `databases.replicas.cutFrom`
+ * @param path the field's path without the names of items, e.g. `databases.replicas.cutFrom` for the `cutFrom` of any
+ *   replica of any database
  */
 export function isListField(path: string): boolean {
   const getChildField = (field: ConditionField | undefined, key: string): ConditionField | undefined => {

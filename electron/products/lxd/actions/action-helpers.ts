@@ -35,8 +35,9 @@ export function confirmedClusterCommand(dialect: LxdDialect, node: string, ...ar
 }
 
 /**
- * Returns the lab's dqlite database, or undefined if it has not been observed. Members that wait for an upgrade count
- * as working voters in the result.
+ * Returns the lab's dqlite database, or undefined if it has not been observed.
+ * A member that waits for the upgrade of the others is *blocked*: clients cannot use it, but it still votes. So it
+ * counts as a working voter here, although {@link listUnavailableMembers} lists it.
  */
 export function findDqliteDatabase(view: LabView | null): DatabaseView | undefined {
   const database = view?.databases.find(({ id }) => id === 'dqlite');
@@ -50,9 +51,10 @@ export function findDqliteQuorum(view: LabView | null): Quorum | null {
 }
 
 /**
- * Returns the running nodes whose API responds, the best connected first. If none responds, returns all running nodes.
+ * Lists the nodes that could run an action's commands: the running nodes whose API responds or, if none responds, all
+ * running nodes. Nodes without cut links come first.
  */
-function listResponsiveNodes(action: ActionRequest): readonly string[] {
+function listCommandNodeCandidates(action: ActionRequest): readonly string[] {
   const runningNodes = action.resources.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
   const servingNodes = runningNodes.filter((node) => listNodesServingApi(action.view).includes(node));
   return sortByConnectivity(action.view, (servingNodes.length > 0 ? servingNodes : runningNodes).toSorted());
@@ -64,7 +66,7 @@ function listResponsiveNodes(action: ActionRequest): readonly string[] {
  * @throws LabError 'node/not-running' if there is none
  */
 export function chooseCommandNode(action: ActionRequest, ...excluded: readonly string[]): string {
-  const commandNode = listResponsiveNodes(action).find((node) => !excluded.includes(node));
+  const commandNode = listCommandNodeCandidates(action).find((node) => !excluded.includes(node));
   if (commandNode !== undefined) return commandNode;
   const exceptClause = excluded.length === 0 ? '' : ` except ${excluded.join(' and ')}`;
   throw new LabError('node/not-running', `No node${exceptClause} is running.`, { field: 'node' });
@@ -120,8 +122,10 @@ export function listUnavailableMembers(action: ActionRequest): readonly string[]
  * @throws LabError 'input/invalid' if a member is cut off or unavailable
  */
 export function requireReachableMembers(action: ActionRequest, members: readonly string[], reason: string): void {
+  // Whether a cut link keeps a node from using the database's quorum, so that cluster commands would hang there.
+  const isCutOff = (node: string) => findUnreachableQuorum(action.view, node) !== undefined;
   const cutOffMember = (action.view?.members ?? []).find(
-    ({ name, node = name }) => members.includes(name) && findUnreachableQuorum(action.view, node) !== undefined,
+    ({ name, node = name }) => members.includes(name) && isCutOff(node),
   );
   if (cutOffMember !== undefined)
     throw createCutLinkError(action.request.name, `${reason}, but ${cutOffMember.name} is cut off`);
@@ -167,10 +171,11 @@ export function findLxdEntity(action: ActionRequest, kind: string, name: string)
 }
 
 /**
- * Checks that no entity (such as an instance or a pool) of this kind has this name. An action's rollback may delete the
- * entity only if its name is known to have been free.
- * @returns true if the name is free, null if the entities have not been observed yet
- * @throws LabError 'input/taken' with field `settings.name`
+ * Checks that no entity (such as an instance or a pool) of this kind has this name.
+ * @returns true if the name is free, or null if that is unknown because the entities have not been observed yet. The
+ *   action can go on in both cases. But after null its rollback must not delete the entity, which may have existed
+ *   before
+ * @throws LabError 'input/taken' with field `settings.name` if the name is in use
  */
 export function checkNameIsFree(action: ActionRequest, kind: string, name: string): true | null {
   const { view } = action;

@@ -11,12 +11,15 @@ import { buildLxdFaultScripts } from './fault-scripts.ts';
 
 /**
  * Returns the troubles that test the headline of an LXD or Incus cluster, in states where a running member may or may
- * not still vote. Each one gives the steps that cause the fault (`stage`), and which nodes the cluster can then still
- * lose (`margin`). Nodes are called by their roles before the fault: `leader`, `follower`, and `other` for the second
- * follower.
+ * not still vote. The three voters are called by their roles before the fault: `leader`, `follower`, and `other` for
+ * the second follower. In a script, `$follower` is that node's name. Each trouble gives:
+ * - `stage`: the steps that cause the fault;
+ * - `margin`: which nodes the cluster can then still lose;
+ * - `warning`: the code of the warning that must appear. Those in `allowedWarnings` may appear too.
  */
 export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
   const scripts = buildLxdFaultScripts(dialect);
+  // The daemon is started again automatically after the kill.
   const killDaemonScript = `pkill -KILL -x ${dialect.daemonProcessName}`;
   // Makes the members that match the SQL condition look as if they ran an older version. When any other member
   // restarts, it waits for their upgrade.
@@ -24,6 +27,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
     on: 'leader',
     run: scripts.lowerSchemaVersion(sqlCondition),
   });
+  // The margin when the follower has lost its vote, so that the quorum needs both remaining voters.
   const needsLeaderAndOther = dependsOnNodes('leader', 'other');
   return [
     marginTrouble({
@@ -37,6 +41,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
       name: 'upgrade-waits',
       title: 'An upgraded member waits for the others',
       stage: [markOutdatedStep("name != '$follower'"), { on: 'follower', run: killDaemonScript }],
+      // The restarted follower waits and serves no clients, but it still votes.
       margin: survivesAnyNode,
       warning: 'replica/blocked',
     }),
@@ -49,6 +54,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
         { on: 'leader', run: killDaemonScript },
         { on: 'other', run: killDaemonScript },
       ],
+      // Both running members wait for the upgrade of the killed one, so none serves clients.
       margin: expectsOutage,
       warning: 'replica/blocked',
     }),
@@ -77,6 +83,7 @@ export function lxdMarginTroubles(dialect: LxdDialect): readonly Trouble[] {
       name: 'leader-port-blocked',
       title: "The leader's port for clients is blocked",
       stage: [{ on: 'leader', run: scripts.blockClientPort }],
+      // The members reach each other on another port, so all three still vote.
       margin: survivesAnyNode,
       warning: 'client/unreachable',
     }),

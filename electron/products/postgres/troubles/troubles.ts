@@ -40,8 +40,13 @@ export function buildPsqlClientScripts(databaseName: string, loginScript: string
 
 /**
  * Returns a builder of troubles that run one script on the primary (`leader`) or on a standby (`follower`), and expect
- * a warning about that node.
- * @param expectedHeadline whether clients can still write, and which nodes the lab can lose
+ * a warning about that node. The lists below spread its result, and add these fields where needed:
+ * - `mend`: the steps of a repair by hand, for a warning that only gives advice in words.
+ * - `leavesNoTrace`: the repair restores the lab completely, so the next test case can reuse it.
+ * - `challenge`: offers the trouble as an exercise. `report` is the symptom that the learner is told, and `look` is the
+ *   first hint, in which `$leader` stands for the primary's name.
+ * @param expectedHeadline `no-writes` if clients cannot write, or `followers` if they can, and the lab can lose a
+ *   standby but not the primary
  */
 const createTroubleBuilder =
   (targetNode: 'leader' | 'follower', expectedHeadline: ExpectedVerdict) =>
@@ -53,12 +58,14 @@ const createTroubleBuilder =
     expect: expectedHeadline,
   });
 
-/**
- * Declares a trouble on the primary that blocks writes. Following the warning's advice reverts it fully, so the next
- * test case can reuse the lab.
- */
-const blockingTroubleOnPrimary = (...args: Parameters<typeof troubleOnStandby>): Trouble => ({
-  ...createTroubleBuilder('leader', 'no-writes')(...args),
+/** Declares a trouble on the primary that blocks writes, and after whose repair the lab can be reused. */
+const blockingTroubleOnPrimary = (
+  name: string,
+  title: string,
+  script: string,
+  expectedWarning: ExpectedWarning,
+): Trouble => ({
+  ...createTroubleBuilder('leader', 'no-writes')(name, title, script, expectedWarning),
   leavesNoTrace: true,
 });
 /** Declares a trouble on a standby, after which clients can still write, and the lab can only lose a standby. */
@@ -150,7 +157,6 @@ export const postgresPrimaryTroubles = (clientRole: string): readonly Trouble[] 
       `systemctl stop postgresql && echo 'wal_level = high' >${postgresConfigFolder}/conf.d/typo.conf && ! systemctl start postgresql`,
       { texts: ['Correct'], quote: 'wal_level' },
     ),
-    // `mend` is the repair by hand.
     mend: [{ on: 'leader', run: `rm ${postgresConfigFolder}/conf.d/typo.conf && systemctl start postgresql` }],
   },
 ];
@@ -171,7 +177,7 @@ const standbyTroubles: readonly Trouble[] = [
   }),
   {
     ...troubleOnStandby('disk-full', 'The disk of a standby is full', fillWalDiskScript, { texts: ['Make room'] }),
-    // Replace the single step, so that the primary also sends new WAL to the full disk.
+    // Unlike the builder's `stage`, this one has a second step, in which the primary sends new WAL to the full disk.
     stage: [
       { on: 'follower', run: fillWalDiskScript },
       { on: 'leader', run: sqlScript('SELECT txid_current()', 'SELECT pg_switch_wal()') },
@@ -262,6 +268,7 @@ const standbyTroubles: readonly Trouble[] = [
         code: 'database/split',
       },
     ),
+    // Replaces the builder's `followers`: the headline must report a split brain.
     expect: 'split',
     // The repair discards writes.
     loses: true,
@@ -280,17 +287,12 @@ export const buildPostgresTroubles = (clientRole: string): RecipeTroubles => ({
   troubles: [
     ...nodeTroubles({ leader: 'primary' }),
     ...postgresPrimaryTroubles(clientRole),
-    {
-      ...blockingTroubleOnPrimary(
-        'listens-locally',
-        'The primary only listens on localhost',
-        `${alterSystemScript("listen_addresses = 'localhost'")} && ${restartServerScript}`,
-        {
-          code: 'client/unreachable',
-          texts: ['listen_addresses'],
-        },
-      ),
-    },
+    blockingTroubleOnPrimary(
+      'listens-locally',
+      'The primary only listens on localhost',
+      `${alterSystemScript("listen_addresses = 'localhost'")} && ${restartServerScript}`,
+      { code: 'client/unreachable', texts: ['listen_addresses'] },
+    ),
     ...standbyTroubles,
     ...postgresMarginTroubles,
     ...postgresLinkTroubles,

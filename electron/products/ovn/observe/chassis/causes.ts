@@ -45,7 +45,10 @@ export interface ChassisContext {
   readonly southboundRemotes?: string | null;
 }
 
-/** A problem of a chassis. A `ChassisFault` is a fault of its daemons. */
+/**
+ * A problem of a chassis. A `ChassisFault` is a fault of its daemons: ovn-controller is `paused` or `disconnected`,
+ * Open vSwitch has `no-bridge`, or a daemon is `stopped`, `failing`, `frozen` or `silent`.
+ */
 export type ChassisProblem =
   | ChassisFault
   // The Southbound does not list the chassis.
@@ -69,8 +72,11 @@ const effectsByDaemon = {
 };
 
 /**
- * Returns the warning message for a problem of a chassis, with a quote from its log and a repair if the cause is
+ * Returns the warning for a problem of a chassis: its message, a quote from a log, and a repair if the cause is
  * recognised.
+ * Most cases spread two parts. The first is the quote, with a default `fix` which says that the cause is not known. The
+ * second is a repair, whose `fix` replaces that default. A `suggest…Repair` function returns null if it finds no wrong
+ * setting, and the default then stays.
  */
 export function explainChassis(
   context: ChassisContext,
@@ -79,15 +85,14 @@ export function explainChassis(
 ): Advice & { readonly message: string } {
   const { labName, daemons, findQuote } = context;
   const { node } = chassis;
-  // Quotes a matching line of ovn-controller's log. Its `fix` says that the cause is not known, unless a repair is
-  // spread after it.
-  const quoteControllerLog = (patterns: readonly RegExp[]) =>
-    explainError(findQuote(node, daemons.controller.log, patterns), /* known causes */ []);
+  const quoteLog = (daemon: ChassisDaemon, patterns: readonly RegExp[]) =>
+    explainError(findQuote(node, daemons[daemon].log, patterns), /* known causes */ []);
+  const quoteControllerLog = (patterns: readonly RegExp[]) => quoteLog('controller', patterns);
   switch (problem.kind) {
     case 'paused':
       return {
         message: `ovn-controller on ${node} is paused. ${staleFlowsEffect}`,
-        ...advise(labName, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-controller debug/resume' }),
+        ...adviseCommand(labName, 'Resume it', node, 'ovn-appctl -t ovn-controller debug/resume'),
       };
     case 'disconnected':
       return {
@@ -124,14 +129,11 @@ export function explainChassis(
         quote: problem.quote,
         ...(isOlderThanNorthd(context, chassis)
           ? upgradeAdvice(labName, 'Upgrade it', node, 'chassis')
-          : advise(
+          : adviseCommand(
               labName,
               'Finish the upgrade. A chassis that is newer than northd can also go on without this check',
-              {
-                do: 'type',
-                node,
-                command: 'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
-              },
+              node,
+              'ovs-vsctl remove open_vswitch . external_ids ovn-match-northd-version',
             )),
       };
     case 'older':
@@ -143,7 +145,7 @@ export function explainChassis(
     case 'no-bridge':
       return {
         message: `Open vSwitch on ${node} does not serve the bridge br-int. ${effectsByDaemon.vswitchd}`,
-        ...explainError(findQuote(node, daemons.vswitchd.log, commitLogPatterns), /* known causes */ []),
+        ...quoteLog('vswitchd', commitLogPatterns),
       };
     case 'stopped':
     case 'failing':
@@ -174,11 +176,17 @@ function suggestSetting(
   reason: string,
 ): Advice {
   const command = formatSetExternalIdCommand(key, correctValue);
-  return advise(labName, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${reason}. Set it`, {
-    do: 'type',
+  return adviseCommand(
+    labName,
+    `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${reason}. Set it`,
     node,
     command,
-  });
+  );
+}
+
+/** Returns advice whose remedy is to type a shell command on a node. */
+function adviseCommand(labName: string, instruction: string, node: string, command: string): Advice {
+  return advise(labName, instruction, { do: 'type', node, command });
 }
 
 /**
@@ -186,21 +194,22 @@ function suggestSetting(
  * `ovn-encap-type` geneve. Returns null if they are correct or unknown.
  */
 export function suggestEncapRepair({ labName, allChassis }: ChassisContext, node: string): Advice | null {
-  const facts = allChassis.find((each) => each.node === node);
-  if (facts?.settings == null || facts.underlayAddress === null) return null;
-  const hasUnderlayAddress = facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlayAddress) === true;
+  const chassis = allChassis.find((each) => each.node === node);
+  if (chassis?.settings == null || chassis.underlayAddress === null) return null;
+  const hasUnderlayAddress =
+    chassis.settings.get('ovn-encap-ip')?.split(',').includes(chassis.underlayAddress) === true;
   if (!hasUnderlayAddress)
     return suggestSetting(
       labName,
-      facts,
+      chassis,
       'ovn-encap-ip',
-      facts.underlayAddress,
-      `its address on ${labName}-underlay is ${facts.underlayAddress}`,
+      chassis.underlayAddress,
+      `its address on ${labName}-underlay is ${chassis.underlayAddress}`,
     );
-  const usesGeneve = facts.settings.get('ovn-encap-type')?.includes('geneve') === true;
+  const usesGeneve = chassis.settings.get('ovn-encap-type')?.includes('geneve') === true;
   return usesGeneve
     ? null
-    : suggestSetting(labName, facts, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
+    : suggestSetting(labName, chassis, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
 }
 
 /** Whether the chassis runs an older release than northd, e.g. 23.03 against 25.03. False unless both are known. */
@@ -229,15 +238,15 @@ export function findVersionMismatchLine(
  * Suggests setting `system-id` back to the name under which the Southbound lists the node. The old row keeps the
  * tunnel's address, so the chassis cannot register under a new name.
  */
-function suggestSystemIdRepair(labName: string, facts: ChassisFacts): Advice | null {
-  return facts.nameInSouthbound === null
+function suggestSystemIdRepair(labName: string, chassis: ChassisFacts): Advice | null {
+  return chassis.nameInSouthbound === null
     ? null
     : suggestSetting(
         labName,
-        facts,
+        chassis,
         'system-id',
-        facts.nameInSouthbound,
-        `OVN SB lists it as ${facts.nameInSouthbound}`,
+        chassis.nameInSouthbound,
+        `OVN SB lists it as ${chassis.nameInSouthbound}`,
       );
 }
 
@@ -247,19 +256,19 @@ function suggestSystemIdRepair(labName: string, facts: ChassisFacts): Advice | n
  */
 function suggestRemoteRepair(
   { labName, allChassis, southboundRemotes }: ChassisContext,
-  facts: ChassisFacts,
+  chassis: ChassisFacts,
 ): Advice | null {
   const isWorking = ({ fault, isRegistered, laggingCfg }: ChassisFacts) =>
     fault === null && isRegistered && laggingCfg === null;
   const remotesOfWorkingChassis = allChassis.find(isWorking)?.settings?.get('ovn-remote');
   const correctValue = remotesOfWorkingChassis ?? southboundRemotes ?? undefined;
-  const currentRemotes = facts.settings?.get('ovn-remote')?.split(',') ?? [];
-  if (correctValue === undefined || facts.settings === null) return null;
+  const currentRemotes = chassis.settings?.get('ovn-remote')?.split(',') ?? [];
+  if (correctValue === undefined || chassis.settings === null) return null;
   const hasAllRemotes = correctValue.split(',').every((remote) => currentRemotes.includes(remote));
   if (hasAllRemotes) return null;
   return suggestSetting(
     labName,
-    facts,
+    chassis,
     'ovn-remote',
     `"${correctValue}"`,
     remotesOfWorkingChassis === undefined

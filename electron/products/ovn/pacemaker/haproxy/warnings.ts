@@ -7,10 +7,10 @@ import { describeBalancerProblem, type HaproxyBackend, type BalancerFacts } from
 
 /**
  * How long each problem must persist before it is reported.
- *
- * HAProxy marks a server as DOWN after two failed checks, and as UP after one good check. A check without a response
- * takes 2 s. So during a failover, the old and the new server can both be UP for 5 s. When HAProxy starts, all servers
- * are UP.
+ * HAProxy has one *backend* for each database, and sends clients to those of its servers that are UP. Normally only the
+ * promoted server passes the check, so exactly one is UP. A server is marked as DOWN after two failed checks, and as UP
+ * after one good check. A check without a response takes 2 s. So during a failover, the old and the new server can both
+ * be UP for 5 s. When HAProxy starts, all servers are UP.
  */
 const debounceMs = { noServerUp: 500, wrongServerUp: 4000, severalServersUp: 6000 };
 
@@ -21,7 +21,10 @@ export interface BalancerWarningFacts {
   readonly promotedNodes: readonly string[] | null;
 }
 
-/** Returns the warnings about a load balancer, and about differences between its view and Pacemaker's. */
+/**
+ * Returns the warnings about a load balancer, and about differences between its view and Pacemaker's.
+ * @param hasPersisted records that the problem with this key exists now, and returns whether it has lasted this long
+ */
 export function listBalancerWarnings(facts: BalancerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const problem = describeBalancerProblem(facts.balancer);
   return problem === null ? listBackendWarnings(facts, hasPersisted) : [unavailableWarning(facts.balancer, problem)];
@@ -37,45 +40,77 @@ function listBackendWarnings(
 ): readonly Warning[] {
   const { node, answers, lastKnownBackends } = balancer;
   if (!answers) return [];
-  return backends.flatMap(({ name, database, databaseShortName: databaseName }): readonly Warning[] => {
-    const servers = lastKnownBackends.find((one) => one.name === name)?.servers;
+  return backends.flatMap((backend): readonly Warning[] => {
+    const servers = lastKnownBackends.find(({ name }) => name === backend.name)?.servers;
     if (servers === undefined) return [];
     const upServers = servers.filter((server) => server.isUp);
-    const upNames = upServers.map((server) => server.name);
-    if (upNames.length === 0) {
-      if (!hasPersisted(`${name} none`, debounceMs.noServerUp)) return [];
-      // `MAINT` means that a server was disabled by hand, in which case its last check is irrelevant.
-      const describeCheck = ({ status, lastCheckResult }: WatchedServer) =>
-        status === 'MAINT' ? status : (lastCheckResult ?? status);
-      const checks = servers.map((server) => `${server.name} ${describeCheck(server)}`).join(', ');
-      const message = `${node} has no server for ${databaseName} (${checks}), so clients cannot connect.`;
-      const disabledPromotedServer = servers.find(
-        (server) => server.status === 'MAINT' && promotedNodes?.includes(server.name) === true,
-      );
-      const advice =
-        disabledPromotedServer === undefined
-          ? { fix: 'Check in `pcs status` why no server is promoted.' }
-          : adviseCommandOnNode(
-              node,
-              `${disabledPromotedServer.name} is promoted, but disabled in HAProxy. Enable it`,
-              formatSocketCommand(`enable server ${name}/${disabledPromotedServer.name}`),
-            );
-      return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
-    }
-    if (upServers.length > 1) {
-      const explanation = explainSeveralServers(name, upServers, promotedNodes, hasPersisted);
-      if (explanation === null) return [];
-      const message = `${node} considers ${formatList(upNames)} active in ${databaseName}, and sends clients to each in turn. ${explanation.text}`;
-      return [{ code: 'balancer/several-servers', message, ...explanation.advice, node, database }];
-    }
-    const isAnotherPromoted = promotedNodes !== null && promotedNodes.length === 1 && promotedNodes[0] !== upNames[0];
-    if (!isAnotherPromoted) return [];
-    if (!hasPersisted(`${name} differs`, debounceMs.wrongServerUp)) return [];
-    const message = `${node} sends clients of ${databaseName} to ${formatList(upNames)}, but Pacemaker promoted ${formatList(promotedNodes)}.`;
-    return [
-      { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
-    ];
+    const facts: BackendFacts = { balancerNode: node, backend, servers, upServers, promotedNodes };
+    if (upServers.length === 0) return warnOfNoServer(facts, hasPersisted);
+    if (upServers.length > 1) return warnOfSeveralServers(facts, hasPersisted);
+    return warnIfWrongServer(facts, hasPersisted);
   });
+}
+
+/** The state of one backend. Its servers are named after their nodes. */
+interface BackendFacts {
+  readonly balancerNode: string;
+  readonly backend: HaproxyBackend;
+  readonly servers: readonly WatchedServer[];
+  readonly upServers: readonly WatchedServer[];
+  readonly promotedNodes: readonly string[] | null;
+}
+
+function warnOfNoServer(
+  { balancerNode: node, backend, servers, promotedNodes }: BackendFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  const { name, database, databaseShortName } = backend;
+  if (!hasPersisted(`${name} none`, debounceMs.noServerUp)) return [];
+  // `MAINT` means that a server was disabled by hand, in which case its last check is irrelevant.
+  const describeCheck = ({ status, lastCheckResult }: WatchedServer) =>
+    status === 'MAINT' ? status : (lastCheckResult ?? status);
+  const checks = servers.map((server) => `${server.name} ${describeCheck(server)}`).join(', ');
+  const message = `${node} has no server for ${databaseShortName} (${checks}), so clients cannot connect.`;
+  const disabledPromotedServer = servers.find(
+    (server) => server.status === 'MAINT' && promotedNodes?.includes(server.name) === true,
+  );
+  const advice =
+    disabledPromotedServer === undefined
+      ? { fix: 'Check in `pcs status` why no server is promoted.' }
+      : adviseCommandOnNode(
+          node,
+          `${disabledPromotedServer.name} is promoted, but disabled in HAProxy. Enable it`,
+          formatSocketCommand(`enable server ${name}/${disabledPromotedServer.name}`),
+        );
+  return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
+}
+
+/** Warns if the only server that is UP is not the one that Pacemaker has promoted. */
+function warnIfWrongServer(
+  { balancerNode: node, backend, upServers, promotedNodes }: BackendFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  const { name, database, databaseShortName } = backend;
+  const upNames = upServers.map((server) => server.name);
+  const isAnotherPromoted = promotedNodes !== null && promotedNodes.length === 1 && promotedNodes[0] !== upNames[0];
+  if (!isAnotherPromoted) return [];
+  if (!hasPersisted(`${name} differs`, debounceMs.wrongServerUp)) return [];
+  const message = `${node} sends clients of ${databaseShortName} to ${formatList(upNames)}, but Pacemaker promoted ${formatList(promotedNodes)}.`;
+  return [
+    { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
+  ];
+}
+
+function warnOfSeveralServers(
+  { balancerNode: node, backend, upServers, promotedNodes }: BackendFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  const { name, database, databaseShortName } = backend;
+  const explanation = explainSeveralServers(name, upServers, promotedNodes, hasPersisted);
+  if (explanation === null) return [];
+  const upNames = upServers.map((server) => server.name);
+  const message = `${node} considers ${formatList(upNames)} active in ${databaseShortName}, and sends clients to each in turn. ${explanation.text}`;
+  return [{ code: 'balancer/several-servers', message, ...explanation.advice, node, database }];
 }
 
 /**
@@ -110,19 +145,25 @@ function explainSeveralServers(
     return { text, advice: { fix: 'Demote one of them.' } };
   }
   if (!hasPersisted(`${backend} several`, debounceMs.severalServersUp)) return null;
-  const unpromotedServers = upServers.filter(({ name }) => promotedNodes?.includes(name) !== true);
-  const statuses = (unpromotedServers.length > 0 ? unpromotedServers : upServers).map(
-    ({ name, status, lastCheckResult }) => `${name} ${formatStatus(status, lastCheckResult)}`,
-  );
-  let promotionText: string;
-  if (promotedNodes === null) promotionText = 'It is unknown which of them Pacemaker promoted';
-  else if (promotedNodes.length === 0) promotionText = 'Pacemaker promoted none of them';
-  else promotionText = `Pacemaker promoted ${formatList(promotedNodes)}`;
-  const delayNote = promotedNodes?.length === 1 ? ': HAProxy has not noticed yet' : '';
   return {
-    text: `${promotionText}${delayNote} (${statuses.join(', ')}).`,
+    text: compareWithPacemaker(upServers, promotedNodes),
     advice: { fix: 'Compare `pcs status` with `show stat` of HAProxy.' },
   };
+}
+
+/**
+ * Says which servers Pacemaker has promoted, and lists HAProxy's status of the others that are UP, or of all if there
+ * are no others. E.g. `Pacemaker promoted node-2: HAProxy has not noticed yet (node-1 UP L7OK).`
+ */
+function compareWithPacemaker(upServers: readonly WatchedServer[], promotedNodes: readonly string[] | null): string {
+  const unpromotedServers = upServers.filter(({ name }) => promotedNodes?.includes(name) !== true);
+  const statuses = (unpromotedServers.length > 0 ? unpromotedServers : upServers)
+    .map(({ name, status, lastCheckResult }) => `${name} ${formatStatus(status, lastCheckResult)}`)
+    .join(', ');
+  if (promotedNodes === null) return `It is unknown which of them Pacemaker promoted (${statuses}).`;
+  if (promotedNodes.length === 0) return `Pacemaker promoted none of them (${statuses}).`;
+  const delayNote = promotedNodes.length === 1 ? ': HAProxy has not noticed yet' : '';
+  return `Pacemaker promoted ${formatList(promotedNodes)}${delayNote} (${statuses}).`;
 }
 
 const formatStatus = (status: string, check: string | null): string => (check === null ? status : `${status} ${check}`);
