@@ -69,23 +69,9 @@
   const lab = untrack(() => new LabState(client, labName, localStorage, (kind) => shell.stores.recipe(kind)));
   setLab(lab);
   const services = new LabScreenServices(shell, lab);
-  const {
-    dock,
-    actions,
-    drills,
-    tests,
-    nodeTasks,
-    breaks: breakState,
-    origin: labOrigin,
-    menus,
-    keys,
-    firstSteps: firstStepsState,
-    walkthrough,
-    recording,
-  } = services;
-  const { challenge } = services;
+  const { dock, actions, drills, tests, nodeTasks, menus, keys, walkthrough, recording, challenge } = services;
   const walkthroughTasks = new WalkthroughTasks(shell);
-  labOrigin.createEffects();
+  services.origin.createEffects();
   setNetwork(services.network);
   setLinks(services.links);
   setLogs(services.logs);
@@ -95,6 +81,7 @@
 
   const route = $derived(shell.router.route);
   const contextMenu = $derived(menus.currentMenu);
+  /** Whether the route asks for the lab's results. That is the only `view` that a route can name. */
   const isResultsRoute = $derived('view' in route);
   /** The run in the right column. A run that the walkthrough started is not shown there. */
   const runId = $derived(shownRunId === null || walkthrough.ownsRun(shownRunId) ? null : shownRunId);
@@ -102,8 +89,15 @@
   const showsRunOrDrill = $derived(runId !== null || drills.drill !== null);
   /** Whether the lab has a view, and no run is changing it. */
   const isLabIdle = $derived(lab.liveView?.runId === null);
-  /** Whether the lab was destroyed, or does not exist. */
+  /**
+   * Whether the lab was destroyed, or does not exist. A lab that is destroyed while it is shown keeps its last view.
+   */
   const isLabGone = $derived(lab.subscriptionEnd !== null);
+  /** A walkthrough can replace its lab with a new one. Its pane reports that, so no notice is needed meanwhile. */
+  const mayWalkthroughReplaceLab = $derived(walkthrough.isChangingLab && lab.liveView !== null);
+  const showsLabGoneNotice = $derived(isLabGone && !isResultsRoute && !mayWalkthroughReplaceLab);
+  /** Whether a challenge hides everything that the product reports. Keep writing is not offered then. */
+  const isConcealedByChallenge = $derived(lab.liveView?.concealed === true);
   /** The incident to show. It is hidden while a shown run changes the lab, because that run explains what happens. */
   const incident = $derived(showsRunOrDrill && !isLabIdle ? null : services.incident.incident);
   const hasRightColumn = $derived(
@@ -119,7 +113,7 @@
       !hasPane &&
       (isClusterUnformed(lab.liveView) ||
         lab.liveView.state === 'incomplete' ||
-        labOrigin.hasPendingFollowUps ||
+        services.origin.hasPendingFollowUps ||
         lab.recipeNotes.problem !== undefined),
   );
   /** The entries of the menu under the lab's name. */
@@ -157,7 +151,7 @@
   $effect(recording.watch);
   $effect(challenge.watch);
   $effect(challenge.openTerminalOnce);
-  $effect(firstStepsState.openShell);
+  $effect(services.firstSteps.openShell);
   $effect(() => (shownDrillId === null ? undefined : drills.follow(shownDrillId)));
   // While the setup is unfinished, the lab's side panel is open, because only that panel says how to continue.
   $effect(() => {
@@ -204,7 +198,8 @@
   {#if walkthrough.view !== null}<Pane view={walkthrough.view} {walkthrough} />
   {:else if challenge.view !== null}<ChallengePane view={challenge.view} {challenge} />{/if}
 {/snippet}
-{#snippet firstSteps()}<FirstSteps steps={firstStepsState} tasks={nodeTasks} />{/snippet}
+<!-- The three steps that the user's first lab suggests: inspect the cluster, break a node, and repair it. -->
+{#snippet firstSteps()}<FirstSteps steps={services.firstSteps} tasks={nodeTasks} />{/snippet}
 {#snippet canvas()}
   <Stage
     onAddNode={() => void nodeTasks.addMember()}
@@ -226,8 +221,8 @@
     <Side
       tasks={nodeTasks}
       {actions}
-      origin={labOrigin}
-      breakMenu={breakState}
+      origin={services.origin}
+      breakMenu={services.breaks}
       onOpenShell={services.openShell}
       onRunCommand={services.typeInto}
       onFinishDeploy={(from) => void services.labTasks.finish(labName, from)}
@@ -237,11 +232,7 @@
 {/snippet}
 
 <div class="lab">
-  <!--
-    A walkthrough can replace its lab with a new one. Its pane reports that, so the notice for a destroyed lab is
-    suppressed meanwhile.
-  -->
-  {#if isLabGone && !isResultsRoute && !(walkthrough.isChangingLab && lab.liveView !== null)}<Ended />{/if}
+  {#if showsLabGoneNotice}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
     <Results
       lab={labName}
@@ -250,11 +241,11 @@
     />
   {:else if !isLabGone || lab.liveView !== null}
     <Strip>
-      {#if lab.liveView?.concealed !== true}<WritingSwitch />{/if}
+      {#if !isConcealedByChallenge}<WritingSwitch />{/if}
     </Strip>
     <LabLayout
       pane={hasPane ? pane : null}
-      topRow={firstStepsState.isShown && !hasPane ? firstSteps : null}
+      topRow={services.firstSteps.isShown && !hasPane ? firstSteps : null}
       {canvas}
       rightColumn={hasRightColumn ? rightColumn : null}
       dock={dockArea}

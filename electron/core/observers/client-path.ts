@@ -3,7 +3,10 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
 
-/** The intervals and delays of a {@link ClientPath}. */
+/**
+ * The intervals and delays of a {@link ClientPath}, which checks the *path* from clients to one server: whether they
+ * can connect to it.
+ */
 export const pathTimesMs = {
   /** The interval between checks of an important server, e.g. the one that accepts writes. */
   often: 5000,
@@ -33,7 +36,10 @@ export interface PathOptions {
    * that the network works, so this can be the server's own node.
    */
   readonly fallbackClient?: string | undefined;
-  /** Tries to connect from a node. @throws LabError if that fails */
+  /**
+   * Tries to connect from a node.
+   * @throws LabError 'source/unreadable' if the server refuses the client, and another LabError if it is not reached
+   */
   readonly connectFrom: (clientNode: string) => Promise<void>;
   readonly now: () => Millis;
   readonly onChange: () => void;
@@ -63,12 +69,12 @@ export class ClientPath {
 
   /** Whether a failure may be reported soon: there is no result yet, or a failure is not confirmed yet. */
   get isPending(): boolean {
-    return this.result === null || (this.#failingSince !== null && this.result.error === null);
+    return this.result === null || (this.#isFailing() && this.result.error === null);
   }
 
   /** Checks a working path at once instead of waiting for the interval. */
   checkNow(): void {
-    if (this.#isClosed || this.#isChecking || this.#failingSince !== null) return;
+    if (this.#isClosed || this.#isChecking || this.#isFailing()) return;
     this.#stopTimer();
     void this.#check();
   }
@@ -80,24 +86,43 @@ export class ClientPath {
 
   /** Runs one check, updates `result`, schedules the next check, and calls the callbacks. */
   async #check(): Promise<void> {
-    const { now, frequency, onChange, onFirstFailure } = this.options;
+    const { now, onChange, onFirstFailure } = this.options;
     const startedAt = now();
     this.#isChecking = true;
     const latestResult = await this.#tryClients();
     this.#isChecking = false;
     if (this.#isClosed) return;
     const stateBefore = this.#serialiseState();
-    const wasWorking = this.#failingSince === null;
-    const hasFailed = latestResult !== null && latestResult.error !== null;
-    this.#failingSince = hasFailed ? (this.#failingSince ?? startedAt) : null;
-    const isConfirmed = this.#failingSince === null || now() - this.#failingSince >= pathTimesMs.failureConfirmation;
-    if (isConfirmed) this.result = latestResult;
-    const regularIntervalMs = this.#failingSince === null ? pathTimesMs[frequency] : pathTimesMs.whileFailing;
-    // While the result is pending, check again soon. The head start is reused because it is the shortest delay.
-    const delayMs = this.isPending ? pathTimesMs.firstClientHeadStart : regularIntervalMs;
-    this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
-    if (wasWorking && this.#failingSince !== null) onFirstFailure?.();
+    const wasFailing = this.#isFailing();
+    this.#recordResult(latestResult, startedAt);
+    this.#stopTimer = nodeTimers.after(this.#getNextDelayMs(), () => void this.#check());
+    if (!wasFailing && this.#isFailing()) onFirstFailure?.();
     if (this.#serialiseState() !== stateBefore) onChange();
+  }
+
+  /** Whether the last check has failed, even if the failure is not confirmed yet. */
+  #isFailing(): boolean {
+    return this.#failingSince !== null;
+  }
+
+  /** Makes the outcome of a check the `result`, unless it is a failure that has not lasted long enough. */
+  #recordResult(latestResult: PathResult | null, startedAt: Millis): void {
+    const hasFailed = latestResult !== null && latestResult.error !== null;
+    if (!hasFailed) {
+      this.#failingSince = null;
+      this.result = latestResult;
+      return;
+    }
+    const { now } = this.options;
+    this.#failingSince ??= startedAt;
+    const isConfirmed = now() - this.#failingSince >= pathTimesMs.failureConfirmation;
+    if (isConfirmed) this.result = latestResult;
+  }
+
+  #getNextDelayMs(): number {
+    // While the result is pending, check again soon. The head start is reused because it is the shortest delay.
+    if (this.isPending) return pathTimesMs.firstClientHeadStart;
+    return this.#isFailing() ? pathTimesMs.whileFailing : pathTimesMs[this.options.frequency];
   }
 
   /** Serialises the state that callers can see, to detect changes. */

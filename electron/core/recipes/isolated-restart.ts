@@ -13,7 +13,7 @@ export interface IsolatedRestart {
   /** Steps that disconnect the node, and then start or resume it. */
   readonly wake: readonly Step[];
   readonly reconnectStep: Step;
-  /** True if `wake` start the node's servers, which then do not respond at once. */
+  /** Whether the steps in `wake` start the node's servers, which then do not respond at once. */
   readonly startsServers: boolean;
 }
 
@@ -32,7 +32,7 @@ export function planIsolatedRestart(
 ): IsolatedRestart | null {
   const { node } = request;
   const nodeView = requireView(request).nodes.find(({ name }) => name === node);
-  // A replica whose role after the return is unknown counts as a primary.
+  // `willReturnAsPrimary` returns null if the role is unknown. To be safe, that counts as a primary.
   const mayReturnAsPrimary = databases
     .flatMap((database) => findReplica(database, node) ?? [])
     .some((replica) => willReturnAsPrimary(replica) !== false);
@@ -54,24 +54,29 @@ export function planIsolatedRestart(
     addresses,
     ...overrides,
   });
-  const startsServers = state === 'stopped' || (state === 'paused' && startFile !== undefined);
+
   // Without the start file the woken node still accepts writes, so the steps that wake it are undone if the run fails.
   const undoOnFailure = (undo: NonNullable<StepOf<'node'>['undo']>) => (startFile === undefined ? { undo } : {});
   const isConnected = addresses.some(({ connected }) => connected);
-  const startOptions = startFile === undefined ? undoOnFailure('stop') : { file: startFile };
+  const cutSteps = isConnected
+    ? [buildNodeStep('cut', `Keep clients away from ${node}`, undoOnFailure('reconnect'))]
+    : [];
+  const buildStartOrResumeSteps = (): readonly Step[] => {
+    if (state === 'running') return [];
+    const startOptions = startFile === undefined ? undoOnFailure('stop') : { file: startFile };
+    const startStep = buildNodeStep('start', `Start ${node}`, startOptions);
+    if (state === 'stopped') return [startStep];
+    // The node is paused.
+    if (startFile === undefined) return [buildNodeStep('resume', `Resume ${node}`, undoOnFailure('pause'))];
+    return [buildNodeStep('kill', `Kill ${node}, which is paused`), startStep];
+  };
+  const startsServers = state === 'stopped' || (state === 'paused' && startFile !== undefined);
   return {
-    wake: [
-      ...(isConnected ? [buildNodeStep('cut', `Keep clients away from ${node}`, undoOnFailure('reconnect'))] : []),
-      ...(state === 'paused' && startsServers ? [buildNodeStep('kill', `Kill ${node}, which is paused`)] : []),
-      ...(state === 'paused' && !startsServers
-        ? [buildNodeStep('resume', `Resume ${node}`, undoOnFailure('pause'))]
-        : []),
-      ...(startsServers ? [buildNodeStep('start', `Start ${node}`, startOptions)] : []),
-    ],
+    wake: [...cutSteps, ...buildStartOrResumeSteps()],
     reconnectStep: buildNodeStep('reconnect', `Reconnect ${node}`, {
       // The id differs from the action's name for compatibility with released versions.
       id: 'restore-node',
-      // By the time this step runs, `wake` have disconnected every address.
+      // By the time this step runs, the steps in `wake` have disconnected every address.
       addresses: addresses.map((address) => ({ ...address, connected: false })),
     }),
     startsServers,

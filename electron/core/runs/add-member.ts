@@ -19,18 +19,19 @@ import { refuseAnyCut } from './refuse-cuts.ts';
 const formsCluster = ({ recipe, request }: LabWithRecipe) => recipe.formsCluster?.(request) ?? true;
 
 /**
- * Reads the lab that a new node is about to join. If an election blocks the join, first waits for the election to end.
- * @param hasMemberJustLeft if true, waits until nothing at all blocks the join
+ * Reads the lab that a new node is about to join. If something blocks the join that should pass by itself, first waits
+ * for that. This is so during an election, and just after a member has left.
  */
 export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJustLeft = false): Promise<LabWithRecipe> {
   const lab = await readLab(deps, name);
-  const isElecting = ({ databases }: LabView) =>
-    databases.map(getTally).some(({ state, votes: electsLeader }) => electsLeader && state === 'no-leader');
-  const findObstacle = (view: LabView) => (hasMemberJustLeft || isElecting(view) ? explainJoinRefusal(view) : null);
-  const mustWait = lab.view !== null && formsCluster(lab) && findObstacle(lab.view) !== null;
+  const findTemporaryObstacle = (view: LabView) => {
+    const isWorthWaiting = hasMemberJustLeft || isElecting(view);
+    return isWorthWaiting ? explainJoinRefusal(view) : null;
+  };
+  const mustWait = lab.view !== null && formsCluster(lab) && findTemporaryObstacle(lab.view) !== null;
   if (!mustWait) return lab;
   try {
-    await deps.labs.waitFor(name, findObstacle, {
+    await deps.labs.waitFor(name, findTemporaryObstacle, {
       timeoutMs: planInspectTimeoutMs,
       signal: new AbortController().signal,
     });
@@ -39,6 +40,11 @@ export async function readLabForJoin(deps: RunsDeps, name: string, hasMemberJust
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
   }
   return readLab(deps, name);
+}
+
+/** Whether a database whose members vote has no leader at the moment. */
+function isElecting({ databases }: LabView): boolean {
+  return databases.map(getTally).some(({ state, votes }) => votes && state === 'no-leader');
 }
 
 /**
@@ -63,11 +69,14 @@ export async function buildJoinSteps(deps: RunsDeps, lab: LabWithRecipe, node: s
   ];
 }
 
-/** Adds a guard to a join step, so that its undo is refused while the cluster still depends on the new node. */
+/**
+ * Adds a guard to the two kinds of step whose undo could break the cluster, so that the undo is refused while the
+ * cluster depends on the new node: the step that creates the node, and commands whose undo makes it leave.
+ */
 function withUndoGuard(step: Step, node: string): Step {
-  if (step.kind === 'nodes') return { ...step, undoGuard: (view) => explainWhyNodeIsNeeded(view, node) };
-  // An immediate undo only restarts what its step stopped. The node stays in the cluster, so such an undo needs no
-  // guard.
+  const createsNode = step.kind === 'nodes';
+  if (createsNode) return { ...step, undoGuard: (view) => explainWhyNodeIsNeeded(view, node) };
+  // An undo that runs without asking the user only restarts what its step has stopped, so the node stays a member.
   const undoLeavesCluster = step.kind === 'commands' && step.undo !== undefined && step.undoesWithoutAsking !== true;
   return undoLeavesCluster ? { ...step, undoGuard: (view) => explainLeaveRefusal(view, node) } : step;
 }
@@ -80,7 +89,9 @@ async function chooseImage(
   const imageInUse = await findImageInUse(deps.engine, lab.recipe, lab);
   if (imageInUse !== null) return { image: imageInUse, buildSteps: [] };
   const image = chooseNewNodeImage(lab.resources.nodes, await getLabImages(deps, lab.recipe, lab));
-  // The image may be missing if another version of Quorate, which has different images, deployed the lab.
+  // The image may be missing if another version of Quorate, which has different images, deployed the lab. Only
+  // container images are looked up here. For virtual machines the step is always added; it builds nothing if the image
+  // exists.
   const { vm } = lab.request;
   const isKnownToExist = !vm && (await deps.engine.images.exists(image.tag));
   return { image: image.tag, buildSteps: isKnownToExist ? [] : [imageStep(image, vm)] };

@@ -12,9 +12,10 @@ import { listStepNodes, type Step } from '../steps/step.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
 
 /**
- * Returns `steps` unchanged if they can be carried out despite the lab's cut links. All nodes involved must be on one
- * side of the partition, and that side must have the quorum of each database.
- * @param subjectNode the node that the plan is about, if any
+ * Returns `steps` unchanged if they can be carried out despite the lab's cut links. Every node involved must reach the
+ * quorum of each database, and all of them must be on one side of the partition.
+ * @param view null if the lab has not been observed; nothing is checked then
+ * @param subjectNode a node that counts as involved even if no step runs on it, or null
  * @param alternativeFix a sentence that offers an alternative to healing the links
  * @throws LabError 'input/invalid' otherwise
  */
@@ -57,30 +58,33 @@ export function checkRemovalAgainstCuts(
   { node, force }: RemovalRequest,
 ): readonly Step[] {
   if (view === null) return steps;
+  refuseQuorumLossAfterRemoval(view, node);
+  const isLeavingNodeContacted = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
+  if (!isLeavingNodeContacted) return checkStepsAgainstCuts(view, steps, /* subjectNode */ null);
+  const forceAdvice = `Or remove it without its help: ${quoteRemedy(view.name, { do: 'remove-member', node, force: true })}`;
+  // Force only helps if the leaving node is the one that is cut off from a quorum.
+  const wouldForceHelp = findUnreachableQuorum(view, node) !== undefined;
+  return checkStepsAgainstCuts(view, steps, node, wouldForceHelp ? forceAdvice : undefined);
+}
+
+/**
+ * Refuses to remove a voter if the others could not form a quorum because of cut links. For example, node-1 must stay
+ * while node-2 and node-3, the only other voters, are cut from each other.
+ */
+function refuseQuorumLossAfterRemoval(view: LabView, leavingNode: string): void {
   for (const database of view.databases.filter(hasElections)) {
+    // `cutFrom` lists the nodes to which a replica's link is cut, and is missing if there are none.
     const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
     if (!hasCuts) continue;
     const tally = getTally(database);
-    if (!tally.members.includes(node)) continue;
-    const remainingVoters = listRemainingVoters(database, tally, [node]);
-    const { needed: neededVotes } = getQuorumAfterLeave(tally, node);
-    const wouldLoseQuorum = remainingVoters.length < neededVotes;
-    if (wouldLoseQuorum)
+    if (!tally.members.includes(leavingNode)) continue;
+    const largestConnectedGroup = listRemainingVoters(database, tally, [leavingNode]);
+    if (largestConnectedGroup.length < getQuorumAfterLeave(tally, leavingNode).needed)
       throw createCutLinkError(
         view.name,
-        `Without ${node}, too few voters of ${database.short} would reach each other`,
+        `Without ${leavingNode}, too few voters of ${database.short} would reach each other`,
       );
   }
-  const isLeavingNodeContacted = !force && view.nodes.some(({ name, state }) => name === node && state === 'running');
-  const forceAdvice = `Or remove it without its help: ${quoteRemedy(view.name, { do: 'remove-member', node, force: true })}`;
-  // Force only helps if the leaving node is the one that is cut off from a quorum.
-  const wouldForceHelp = isLeavingNodeContacted && findUnreachableQuorum(view, node) !== undefined;
-  return checkStepsAgainstCuts(
-    view,
-    steps,
-    isLeavingNodeContacted ? node : null,
-    wouldForceHelp ? forceAdvice : undefined,
-  );
 }
 
 /**

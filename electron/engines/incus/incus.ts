@@ -59,6 +59,8 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
   const usage = new ClusterUsage(api);
   const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.inspectNode(id));
   const agents = new NodeAgents(sessions);
+  // `sessions` has to know each node's host, to drop the streams of a host that fails. So `inspectNode` goes through
+  // `sessions`, which notes the host, and `listResources` passes on the hosts too.
   const inspectNode = (id: string) => sessions.inspectNode(id);
   const hostWatch = new HostWatch(api, (host) => sessions.dropHostStreams(host));
   const listResources = async (lab?: string) => {
@@ -77,7 +79,8 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
     exec: (id, command, options) => execInNode({ sessions, agents }, id, command, options),
     attach: (id, command, options) => attachToCommand({ sessions, agents }, id, command, options),
   };
-  // Incus has no sidecar containers, so their programs run inside the nodes.
+  // Incus has no sidecar containers. `NodeTools` provides the engine's `sidecars` all the same, by running their
+  // programs inside the nodes. That is why `hasSidecars` is true below.
   const tools = new NodeTools(commandAccess, containerImages);
   const links = new ClusterLinks({
     api,
@@ -119,6 +122,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
     sidecars: tools,
     nodes: {
       create: (spec, signal) => nodeCreator.create(spec, signal),
+      // `wakeNode` runs the callback that starts or resumes a node, and then reapplies the node's link faults.
       start: (id, onCommand) =>
         links.wakeNode(id, () => nodes.start(id).then(() => sessions.waitForBoot(id)), onCommand),
       stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
@@ -142,7 +146,7 @@ export function createIncusEngine(remote: IncusRemote, containerImages: EngineIm
 
     ...commandAccess,
     copyInto: (id, newFiles) => files.write(id, newFiles),
-    // False tells the caller to use another method.
+    // Incus has no special way to copy large files. Returning false tells the caller to use another method.
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
     copyTailFrom: (id, path, maxBytes) => files.readEnd(id, path, maxBytes),

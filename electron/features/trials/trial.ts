@@ -22,9 +22,12 @@ export interface RollbackFailure {
 }
 
 /**
- * The state of one trial (a drill, experiment or proof) in a user's lab: its test clients, their rows, its faults, and
- * the record from which the lab can be rolled back. Constructing it does not change the lab. `runTrial` drives it
- * through `begin`, `stopClients`, `removeRows`, `finishRollbackRecord` and `close`.
+ * The state of one trial (a drill, experiment or proof) in a user's lab: its test clients, the rows that they write,
+ * and its faults. Constructing it does not change the lab.
+ *
+ * The trial's *record* is a file that says what it has changed, so that `quorate finish` can roll the lab back if this
+ * process is killed. `runTrial` calls `storeRollbackRecord` before the trial, and `stopClients`, `removeRows`,
+ * `finishRollbackRecord` and `close` after it.
  */
 export class Trial {
   readonly name: string;
@@ -113,39 +116,43 @@ export class Trial {
   }
 
   /**
-   * Whether a node has a client that always connects to the server on that node. Other clients discover their server,
-   * so they can reach either side of a split brain.
+   * Whether the test client on `node` always connects to the server on that same node. False if the node has no client,
+   * or if its client discovers a server, and so can reach either side of a split brain.
    */
   hasClientOfOwnServer(node: string): boolean {
-    const { clients: clientNodes } = this.record;
-    if (!clientNodes.includes(node)) return false;
-    // An endpoint names the node of its server, unless that server is not fixed.
+    if (!this.record.clients.includes(node)) return false;
+    // The endpoint's `node` is null if the client has no fixed server.
     const endpoint = this.clients.dependencies.createClient(node).localEndpoint;
     const discoversServer = endpoint?.node === null;
     return !discoversServer;
   }
 
-  /** Returns the nodes that lead: more than one only in a split brain, and none in a leaderless database. */
+  /**
+   * Returns the nodes that lead the database that the clients write to. With elections, that is at most the one elected
+   * leader. Without elections, it is every primary, so there are several in a split brain.
+   */
   listLeaders(view: LabView): readonly string[] {
     const database = findWrittenDatabase(this.lab, view);
     if (database === undefined) return [];
-    const { leader, leaders } = getQuorum(database);
-    if (!hasElections(database)) return leaders;
-    // In a database with elections, only the elected leader counts.
-    return leader === null ? [] : [leader];
+    const quorum = getQuorum(database);
+    if (!hasElections(database)) return quorum.leaders;
+    return quorum.leader === null ? [] : [quorum.leader];
   }
 
   /**
    * Returns the leader whose data is authoritative, or null. In a split brain, that is the node that was promoted last.
    */
   findLeader(view: LabView): string | null {
-    const leaders = this.listLeaders(view);
-    const { leaders: leaderHistory } = this.record;
-    const latestLeader = leaderHistory.findLast((node) => leaders.includes(node));
-    return (leaders.length === 1 ? leaders[0] : latestLeader) ?? null;
+    const currentLeaders = this.listLeaders(view);
+    if (currentLeaders.length === 1) return currentLeaders[0] ?? null;
+    // The record lists the leader at the start, followed by each node that the trial may have promoted.
+    return this.record.leaders.findLast((node) => currentLeaders.includes(node)) ?? null;
   }
 
-  /** Whether the lab was destroyed or restored from a snapshot during the trial. */
+  /**
+   * Whether the lab was destroyed or restored from a snapshot during the trial, so that none of the containers that the
+   * trial knows is left.
+   */
   async #isLabGone(): Promise<boolean> {
     const containerIds = [
       ...this.lab.resources.nodes.map(({ id }) => id),

@@ -10,12 +10,15 @@
   import Lines from './lines.svelte';
   import { listBusNetworks, buildNetworkBus, maxDrawnTunnels, buildTunnelWires, type TunnelWire } from './wires.ts';
 
-  // The network lines of the Cluster view, with their labels. Each network is a bus: a horizontal line above the nodes,
-  // with a drop (a vertical line) to each node. Each tunnel is a wire between two nodes.
+  // The network lines of the Cluster view, with their labels.
+  // - Each network is a *bus*: a horizontal line above the nodes, with a *drop* (a vertical line) to each node.
+  // - Each tunnel is a *wire* between two nodes: a straight line across the gap between them, or an arc below the row.
+  //   Where wires would be unreadable, the tunnels are *summarised*: a count is shown, and only a few wires are drawn.
   const lab = getLab();
   const canvas = getCanvas();
 
   const showsBuses = $derived(lab.layers.management && canvas.positions.size > 0);
+  /** The buses from the bottom up. The lowest one also carries the counts of nodes and tunnels. */
   const buses = $derived(
     !showsBuses
       ? []
@@ -29,16 +32,17 @@
     lab.view === null ? [] : listVirtualIpAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
+  /** Whether nodes are drawn as full-size or small cards, rather than as tiles or cells. */
   const areNodesCards = $derived(canvas.nodeStyle === 'card' || canvas.nodeStyle === 'small');
-  // Show a count instead of all wires if there are too many tunnels, if nodes are smaller than cards, or if there are
-  // several rows, where wires would cross each other and the buses.
+  // Summarise if there are too many tunnels, if nodes are smaller than cards, or if there are several rows, where wires
+  // would cross each other and the buses.
   const areTunnelsSummarised = $derived(
     tunnels.length > maxDrawnTunnels ||
       (tunnels.length > 0 && (!areNodesCards || canvas.layout.rowCentresY.length > 1)),
   );
   const focusedNode = $derived(canvas.hoveredNode ?? lab.selectedNode);
-  // Beside the count, draw only the tunnels of the hovered or selected node and, between cards, those that are down.
-  // Filter before routing, because a full mesh has very many tunnels.
+  // While the tunnels are summarised, draw only those of the hovered or selected node and, between cards, those that
+  // are down. Filter before the wires are built, because a full mesh has very many tunnels.
   const drawnTunnels = $derived.by((): readonly TunnelView[] => {
     if (!areTunnelsSummarised) return tunnels;
     // Cells are too small for wires.
@@ -61,14 +65,23 @@
   const hasFullWidthGaps = $derived(
     canvas.nodeStyle === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= pitchByForm.card.width,
   );
-  /** Whether the network's label and the count of tunnels fit at the two ends of a bus. */
+  /**
+   * Whether a bus is long enough for the count of tunnels to go at its right end. Otherwise the count follows the
+   * network's label at the left end.
+   */
   const hasRoomAtBusEnd = $derived(canvas.layout.bounds.width * canvas.zoom >= (areNodesCards ? 440 : 560));
+  /** Whether link faults split the nodes into sides. */
   const isPartitioned = $derived(lab.faults.sides !== null);
-  const hasRoomForAllLabels = $derived(hasFullWidthGaps && !isPartitioned && canvas.layout.rowCentresY.length === 1);
-  /** Whether there is room for a label next to this wire. */
-  const hasRoomForLabel = (wire: TunnelWire): boolean =>
-    // "unknown" is wider than the gap between two cards.
-    isArc(wire) ? canvas.zoom > 0.85 : hasFullWidthGaps && wire.state !== 'unknown';
+  const areHealthyWiresLabelled = $derived(
+    hasFullWidthGaps && !isPartitioned && canvas.layout.rowCentresY.length === 1,
+  );
+  /** Healthy wires are labelled either all or not at all. Any other wire is labelled wherever its label fits. */
+  function isLabelled(wire: TunnelWire): boolean {
+    if (wire.state === 'up') return areHealthyWiresLabelled;
+    if (isArc(wire)) return canvas.zoom > 0.85;
+    // The label "unknown" is wider than the gap between two cards.
+    return hasFullWidthGaps && wire.state !== 'unknown';
+  }
   /**
    * Whether a wire is an arc below the row, rather than a straight line. Only an arc has a curve (`C`) in its SVG path.
    */
@@ -77,6 +90,7 @@
     canvas.hoveredNode !== null && wire.from !== canvas.hoveredNode && wire.to !== canvas.hoveredNode;
   const getNodeState = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
   const tunnelType = $derived(capitaliseFirstLetter(tunnels[0]?.type ?? ''));
+  /** Returns the tunnel's type if it is up, e.g. `Geneve`, and otherwise its state. */
   const getTunnelLabel = (wire: TunnelWire): string =>
     ({ up: tunnelType, half: 'one end', down: 'down', unknown: 'unknown' })[wire.state];
 </script>
@@ -128,7 +142,7 @@
 </Lines>
 
 {#each buses as bus, index (bus.network.name)}
-  <!-- The label of a lower bus lies between two buses, where there is less space. -->
+  <!-- The label of a bus that is not the top one lies between two buses, where there is less space. -->
   {@const isLowerBus = index < buses.length - 1}
   {@const labelPosition = isLowerBus ? bus.lowerBusLabelPosition : bus.topBusLabelPosition}
   <span class="label start" style="left:{labelPosition.x}px;top:{labelPosition.y}px">
@@ -158,9 +172,7 @@
 {/if}
 {#if areNodesCards}
   {#each wires as wire (wire.key)}
-    <!-- A faulty tunnel is labelled wherever its label fits, but healthy tunnels only if all labels fit. -->
-    {@const doesLabelFit = wire.state === 'up' ? hasRoomForAllLabels : hasRoomForLabel(wire)}
-    {#if doesLabelFit && !areTunnelsSummarised}
+    {#if isLabelled(wire) && !areTunnelsSummarised}
       <span
         class="wire {wire.state}"
         class:faded={isFaded(wire)}

@@ -34,6 +34,12 @@ export interface RecipePermissions {
 
 const listNeeds = ({ file }: CompiledVersion) => file.needs.map(({ need }) => need);
 
+const listIsolationWeakeningNeeds = (version: CompiledVersion): readonly string[] =>
+  listNeeds(version).filter(weakensHostIsolation);
+
+const createInputError = (field: string, message: string, fix: string) =>
+  new LabError('input/invalid', message, { field, fix });
+
 /**
  * Decides which versions of recipe folders may run. A version is the content of a folder at one time, identified by its
  * hash. It contains untrusted code, so it must be one of:
@@ -41,7 +47,9 @@ const listNeeds = ({ file }: CompiledVersion) => file.needs.map(({ need }) => ne
  * - approved by the user;
  * - in a folder that the user trusts, with the same name as before and no new needs.
  *
- * An approval is *partial* if the user has not seen the files, but only the copy of recipe.yaml in a lab's labels.
+ * A version can also be known without its files, from the copy of recipe.yaml in a lab's labels. The user can then only
+ * review that copy, and gives a *partial* approval. Once this process has seen the version's folder or upload
+ * (`hasSeenFiles`), a partial approval is not enough: the user has to review all files.
  */
 export class RecipeApprovals {
   constructor(private readonly versions: RecipeFolderVersions) {}
@@ -64,13 +72,13 @@ export class RecipeApprovals {
     if (approval !== undefined && approval.partial !== true)
       return { extent: 'all', allowedNeeds, needsApprovalRecord: isMoved };
     if (trust !== undefined) return { extent: 'all', allowedNeeds, needsApprovalRecord: true };
-    // A partial approval covers only recipe.yaml. Once all files are available, the user has to review them.
     const isPartialApprovalEnough = approval !== undefined && !this.versions.hasSeenFiles(version);
     return { extent: isPartialApprovalEnough ? 'nodes' : 'nothing', allowedNeeds };
   }
 
   /**
-   * Stores the user's approval of a version, and a copy of its files.
+   * Stores the user's approval of a version, and a copy of its files. If the files are not available, the approval is
+   * partial.
    * @param addsToCatalogue also list the version in the catalogue under the recipe's name
    * @param trustFolder also approve later versions in the same folder
    * @param needsToAllow the needs that weaken host isolation and that the user allows
@@ -81,26 +89,8 @@ export class RecipeApprovals {
     { add: addsToCatalogue, trustFolder, allow: needsToAllow = [] }: Omit<RecipeApproval, 'hash'>,
   ): Promise<void> {
     const { hash, manifest, file } = version;
-    const createInputError = (field: string, message: string, fix: string) =>
-      new LabError('input/invalid', message, { field, fix });
-    const isolationWeakeningNeeds: readonly string[] = listNeeds(version).filter(weakensHostIsolation);
-    const unknownNeed = needsToAllow.find((need) => !isolationWeakeningNeeds.includes(need));
-    if (unknownNeed !== undefined)
-      throw createInputError(
-        'allow',
-        `${file.name} has no need "${unknownNeed}" that has to be allowed.`,
-        isolationWeakeningNeeds.length === 0 ? 'Leave it out.' : `It has ${formatList(isolationWeakeningNeeds)}.`,
-      );
-    const wouldHideShippedRecipe =
-      addsToCatalogue === true &&
-      this.versions.listShippedNames().includes(file.name) &&
-      this.versions.findByName(file.name) === this.versions.findShipped(file.name);
-    if (wouldHideShippedRecipe)
-      throw createInputError(
-        'name',
-        `Quorate has a recipe "${file.name}" itself.`,
-        'Change `name` in recipe.yaml, or deploy the folder without adding it.',
-      );
+    refuseUnknownNeeds(version, needsToAllow);
+    if (addsToCatalogue === true) this.#refuseHidingShippedRecipe(file.name);
     const folder = this.versions.findFolder(version);
     if (trustFolder === true && folder === undefined)
       throw createInputError(
@@ -110,8 +100,7 @@ export class RecipeApprovals {
       );
     const files = this.versions.findFiles(version);
     const isPartial = files === null;
-    // Without the files, only a partial approval is possible. That is not enough to add a recipe. Nor is it enough if
-    // this process has seen the files, since the user then has to review them.
+    // Files that were seen earlier are missing if their folder has changed or was removed since.
     if (isPartial && (addsToCatalogue === true || this.versions.hasSeenFiles(version)))
       throw createInputError(
         'hash',
@@ -119,7 +108,7 @@ export class RecipeApprovals {
         'Open its folder again.',
       );
     const allowedNeeds = [...new Set([...this.getPermissions(version).allowedNeeds, ...needsToAllow])].filter((need) =>
-      isolationWeakeningNeeds.includes(need),
+      listIsolationWeakeningNeeds(version).includes(need),
     );
     const approval = {
       hash,
@@ -140,6 +129,19 @@ export class RecipeApprovals {
       (records) => addApprovalRecord(records, approval, trust),
       isPartial ? undefined : { hash, files },
     );
+  }
+
+  /** Refuses to add a recipe under a name that currently stands for a shipped recipe. */
+  #refuseHidingShippedRecipe(name: string): void {
+    const wouldHideShippedRecipe =
+      this.versions.listShippedNames().includes(name) &&
+      this.versions.findByName(name) === this.versions.findShipped(name);
+    if (wouldHideShippedRecipe)
+      throw createInputError(
+        'name',
+        `Quorate has a recipe "${name}" itself.`,
+        'Change `name` in recipe.yaml, or deploy the folder without adding it.',
+      );
   }
 
   /** Revokes all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
@@ -207,6 +209,7 @@ export class RecipeApprovals {
     const matchingApprovals = approvalStore
       .readRecords()
       .approvals.filter((one) => one.build === buildDigest && one.partial !== true);
+    // All versions with this digest build the same image, so take the first whose files are still available.
     let files = shipped?.manifest.build === buildDigest ? this.versions.findFiles(shipped) : null;
     for (const { hash } of matchingApprovals) {
       const version = this.versions.findByHash(hash);
@@ -221,6 +224,18 @@ export class RecipeApprovals {
       },
     );
   }
+}
+
+/** Refuses to allow a need that the version does not have, or that requires no permission. */
+function refuseUnknownNeeds(version: CompiledVersion, needsToAllow: readonly string[]): void {
+  const isolationWeakeningNeeds = listIsolationWeakeningNeeds(version);
+  const unknownNeed = needsToAllow.find((need) => !isolationWeakeningNeeds.includes(need));
+  if (unknownNeed !== undefined)
+    throw createInputError(
+      'allow',
+      `${version.file.name} has no need "${unknownNeed}" that has to be allowed.`,
+      isolationWeakeningNeeds.length === 0 ? 'Leave it out.' : `It has ${formatList(isolationWeakeningNeeds)}.`,
+    );
 }
 
 const createUnapprovedError = ({ hash, file }: CompiledVersion) =>

@@ -35,28 +35,7 @@ const settleTimeoutMs = 300_000;
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/subnet-taken', before anything is changed
  */
 export async function planRestore(deps: RunsDeps, lab: string, name: string): Promise<RunPlan> {
-  const { engine } = deps;
-  const planSteps = async (): Promise<readonly Step[]> => {
-    const steps = await planRestoreSteps(deps, { lab, name });
-    const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
-    // A snapshot that `member replace` has made holds only one node's disk, and is restored differently.
-    const { replaced: replacedNode, settled: healthAtSnapshot } = record;
-    if (replacedNode !== undefined) return buildRestoreDiskSteps(deps, { lab, name }, record);
-    // Remove the snapshots of unfinished proofs, or a later `quorate finish` would roll the lab back to one of them.
-    const proofSnapshots = (await engine.snapshots.list(lab)).filter(isProofSnapshot);
-    return [
-      ...steps,
-      ...proofSnapshots.map((snapshot) => buildRemoveProofSnapshotStep(engine, snapshot)),
-      {
-        kind: 'wait',
-        id: 'settled',
-        title: 'Wait until everything works as before',
-        timeout: settleTimeoutMs,
-        unmet: (view) => describeUnsettledState(healthAtSnapshot, view),
-        exportedCommands: [],
-      },
-    ];
-  };
+  const planSteps = () => planWholeRestore(deps, { lab, name });
   return {
     kind: 'restore-snapshot',
     lab,
@@ -64,9 +43,35 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
     snapshot: name,
     steps: await planSteps(),
     replan: planSteps,
-    // No terminal is closed: each stays open, and gets a shell in the new node.
+    // This returns the number of terminals that it closes. A restore closes none: each gets a shell in the new node.
     closeTerminals: () => 0,
   };
+}
+
+/** Builds all steps of a restore, including the clean-up and the final wait. */
+async function planWholeRestore(deps: RunsDeps, { lab, name }: SnapshotId): Promise<readonly Step[]> {
+  const { engine } = deps;
+  // This comes first even if its steps are not used, because its checks apply to every snapshot.
+  const stepsUntilNodesRun = await planRestoreSteps(deps, { lab, name });
+  const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
+  // A snapshot that `member replace` has made holds only the disk of the replaced node, and has steps of its own.
+  const holdsOnlyOneDisk = record.replaced !== undefined;
+  if (holdsOnlyOneDisk) return buildRestoreDiskSteps(deps, { lab, name }, record);
+  // Remove the snapshots of unfinished proofs, or a later `quorate finish` would roll the lab back to one of them.
+  const proofSnapshots = (await engine.snapshots.list(lab)).filter(isProofSnapshot);
+  return [
+    ...stepsUntilNodesRun,
+    ...proofSnapshots.map((snapshot) => buildRemoveProofSnapshotStep(engine, snapshot)),
+    {
+      kind: 'wait',
+      id: 'settled',
+      title: 'Wait until everything works as before',
+      timeout: settleTimeoutMs,
+      // `settled` records what worked when the snapshot was taken.
+      unmet: (view) => describeUnsettledState(record.settled, view),
+      exportedCommands: [],
+    },
+  ];
 }
 
 /**
@@ -93,7 +98,7 @@ export async function planRestoreSteps(
     );
   const inventory = await takeInventory(engine, lab);
   await refuseTakenSubnets(engine, record.networks, inventory);
-  return buildRestoreSteps({ engine, images }, snapshot, record, inventory);
+  return buildReplacementSteps({ engine, images }, snapshot, record, inventory);
 }
 
 /** Builds the step that removes the snapshot of a proof, even if taking it was interrupted. */
@@ -115,7 +120,7 @@ export function buildRemoveProofSnapshotStep(engine: Engine, { lab, name }: Snap
  * Builds the steps that replace the nodes and networks, and reapply the saved faults. A marker records that they are in
  * progress.
  */
-function buildRestoreSteps(
+function buildReplacementSteps(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
   record: SnapshotRecord,

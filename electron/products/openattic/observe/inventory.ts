@@ -3,7 +3,10 @@ import type { MemberView } from '../../../../shared/model/member-view.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { AgentStatus } from './agent-source.ts';
 
-/** The last status that the management agent of one openATTIC host reported, and whether it still responds. */
+/**
+ * The last status that one host's *agent* reported, and whether it still responds. In this file, that is openATTIC's
+ * management agent. Each agent reports on its own host, and on the database that all hosts share if it reaches it.
+ */
 export interface AgentFacts {
   readonly node: string;
   readonly answers: boolean;
@@ -28,31 +31,39 @@ const buildObservedFields = (inventoryAgent: AgentFacts | undefined) => ({
 
 /**
  * Builds the lab's members from the list of hosts in the shared database. If no agent has read that list, the members
- * are the hosts whose agents report that they were set up.
+ * are the hosts whose agents report that they were set up. A member is named after its lab node, and shows its host
+ * name, e.g. `openattic01.yourdomain.com`, as its address.
  */
 export function buildHostMembers(
   agents: readonly AgentFacts[],
   findNodeByAddress: (address: string) => string | null,
 ): readonly MemberView[] {
   const inventoryAgent = chooseInventoryAgent(agents);
-  if (inventoryAgent === undefined)
-    return agents.flatMap(({ node, answers, lastAnswerAt, status }) => {
-      if (status?.isSetUp !== true) return [];
-      const observed = { source: `openATTIC on ${node}`, observedAt: lastAnswerAt, answers };
-      return [{ ...observed, name: node, address: status.name, role: 'host', status: answers ? 'no database' : null }];
-    });
+  if (inventoryAgent === undefined) return listMembersWithoutInventory(agents);
   return (inventoryAgent.status?.inventory?.hosts ?? []).flatMap(({ name: hostName, address, version }) => {
     const node = findNodeByAddress(address);
     if (node === null) return [];
-    // The list comes from one agent, but the status of each host comes from the host's own agent.
-    const agentStatus = agents.find((agent) => agent.node === node && agent.answers)?.status;
-    const reachesDatabase = agentStatus?.error === null;
-    const databaseStatus = reachesDatabase ? 'online' : 'no database';
-    const status = agentStatus == null ? 'no response' : databaseStatus;
+    const status = describeHostStatus(agents, node);
     const facts = [{ label: 'Version', value: version }];
-    // A member is named after its lab node, and shows the host name as its address.
     return [{ ...buildObservedFields(inventoryAgent), name: node, address: hostName, role: 'host', status, facts }];
   });
+}
+
+/** Lists the hosts whose own agents report that they were set up. None of them has read the shared database. */
+function listMembersWithoutInventory(agents: readonly AgentFacts[]): readonly MemberView[] {
+  return agents.flatMap(({ node, answers, lastAnswerAt, status }) => {
+    if (status?.isSetUp !== true) return [];
+    const observed = { source: `openATTIC on ${node}`, observedAt: lastAnswerAt, answers };
+    return [{ ...observed, name: node, address: status.name, role: 'host', status: answers ? 'no database' : null }];
+  });
+}
+
+/** Returns the status of a host according to its own agent, which need not be the one that provides the inventory. */
+function describeHostStatus(agents: readonly AgentFacts[], node: string): string {
+  const agentStatus = agents.find((agent) => agent.node === node && agent.answers)?.status;
+  if (agentStatus == null) return 'no response';
+  // `error` says why the host cannot reach the shared database.
+  return agentStatus.error === null ? 'online' : 'no database';
 }
 
 /** Returns the nodes that may be hosts without being listed as members: those whose agent has never responded. */

@@ -10,15 +10,19 @@ import type { DatapathTraversal } from './trace-output.ts';
 /*
  * The return path of a traced packet. ovn-trace has no connection tracker: it has to be told that a packet belongs to a
  * connection, and does not undo NAT. So this module derives what the tracker would know from the forward path.
+ *
+ * Here, a *probe* is a packet to trace, with its sending port and next hop. A *traversal* is its way through one switch
+ * or router, with the logical flows that it matches. An `OwnedPort` is a logical `port` together with its `owner`, the
+ * switch or router that has it. A port's `peer` names the port of the switch or router that it is connected to, and is
+ * null for the port of a workload.
  */
 
-/**
- * The forward path of a packet that was delivered. Its passages through switches and routers come from ovn-trace's
- * output, and its hops are what the user sees of them.
- */
+/** The forward path of a packet that was delivered. */
 export interface ForwardPath {
   readonly probe: TraceProbe;
+  /** The traversals, from ovn-trace's output. */
   readonly passages: readonly DatapathTraversal[];
+  /** The same path as the user sees it. */
   readonly hops: readonly TraceHop[];
 }
 
@@ -26,26 +30,31 @@ export interface ForwardPath {
  * Builds the packet with which the receiver replies. Returns null if there is no reply to the sender alone, e.g. for a
  * broadcast.
  */
-export function buildReplyProbe(network: LogicalNetwork, { probe, passages, hops }: ForwardPath): TraceProbe | null {
+export function buildReplyProbe(network: LogicalNetwork, forwardPath: ForwardPath): TraceProbe | null {
+  const { probe, hops } = forwardPath;
   const ports = indexPortsByName(network);
-  const lastHop = hops.at(-1);
-  // The reply starts at the port by which the packet left the last switch. This also holds if a router replies.
-  const replyPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
-  const replyingRouterPort = lastHop?.kind === 'router' ? ports.get(lastHop.inPort ?? '') : undefined;
+  // The receiver is a workload or a router. Either way, its reply enters the last switch where the packet has left it.
+  const lastSwitchHop = hops.findLast(({ kind }) => kind === 'switch');
+  const replyPort = ports.get(lastSwitchHop?.outPort ?? '');
   if (replyPort?.kind !== 'switch' || replyPort.port === probe.sender.port) return null;
   const isMulticast = getMulticastMac(probe.sender.owner, probe.destination) !== null;
-  const leadsToSwitchOrRouter = replyPort.port.peer !== null;
-  const hasNoReceiver = leadsToSwitchOrRouter && replyingRouterPort === undefined;
-  if (isMulticast || hasNoReceiver) return null;
-  const arrivedPacket = passages.reduce<PacketHeaders>(
-    (packet, passage) => applyTranslations(packet, passage, replyPort),
+  const lastHop = hops.at(-1);
+  const isReceiverRouter = lastHop?.kind === 'router' && ports.get(lastHop.inPort ?? '') !== undefined;
+  const isReceiverWorkload = replyPort.port.peer === null;
+  if (isMulticast || !(isReceiverWorkload || isReceiverRouter)) return null;
+  const arrivedPacket = forwardPath.passages.reduce<PacketHeaders>(
+    (packet, traversal) => applyTranslations(packet, traversal, replyPort),
     probe,
   );
   // A router addresses its reply to the previous router on the path, if the last switch was entered from one.
-  const lastSwitchInPort = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '');
-  const previousRouterPort = ports.get(lastSwitchInPort?.port.peer ?? '');
-  const routerNextHopMac = replyingRouterPort === undefined ? null : (previousRouterPort?.port.mac ?? null);
+  const routerNextHopMac = isReceiverRouter ? findPeerMac(ports, lastSwitchHop?.inPort ?? '') : null;
   return buildReplyFrom(network, replyPort, { probe, arrivedPacket }, routerNextHopMac);
+}
+
+/** Returns the MAC address of the port that the port with this name is connected to, or null. */
+function findPeerMac(ports: PortsByName, portName: string): string | null {
+  const peerName = ports.get(portName)?.port.peer ?? '';
+  return ports.get(peerName)?.port.mac ?? null;
 }
 
 /**
@@ -102,7 +111,9 @@ function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, 
       ?.split(',')
       .map(parseEndpoint) ?? [];
   const receiverIps = receiver.kind === 'switch' ? receiver.port.ips : [];
-  const backend = backends.find(({ address }) => receiverIps.some((ip) => subnetContains(ip, address))) ?? backends[0];
+  // Each of these IPs counts as a subnet of one address, so this tests equality, however the addresses are written.
+  const isReceiverAddress = (address: string) => receiverIps.some((ip) => subnetContains(ip, address));
+  const backend = backends.find(({ address }) => isReceiverAddress(address)) ?? backends[0];
   const dnatAddress = captureAll(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
   return {
     ...packet,
@@ -120,21 +131,15 @@ function applyTranslations(packet: PacketHeaders, { flows }: DatapathTraversal, 
  */
 export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardPath) {
   const ports = indexPortsByName(network);
-  const pendingNats: { readonly routerId: string; readonly sourceBefore: string; readonly sourceAfter: string }[] = [];
-  for (const { inPort, flows } of forwardPath.passages) {
-    const sourceAfter = findSnatAddress(flows);
-    const sourceBefore = pendingNats.at(-1)?.sourceAfter ?? forwardPath.probe.source;
-    if (sourceAfter !== undefined)
-      pendingNats.push({ routerId: ports.get(inPort)?.owner.id ?? '', sourceBefore, sourceAfter });
-  }
-  return (packet: PacketHeaders, passages: readonly DatapathTraversal[]): MissingTranslation | null => {
+  const pendingNats = listSourceNats(ports, forwardPath);
+  return (packet: PacketHeaders, replyTraversals: readonly DatapathTraversal[]): MissingTranslation | null => {
     // The reply meets the routers in reverse order, so each call undoes the last NAT that is left.
     const nat = pendingNats.pop();
-    const passageIndex = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.routerId);
-    const mac = ports.get(passages[passageIndex]?.inPort ?? '')?.port.mac;
+    const routerIndex = replyTraversals.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.routerId);
+    const mac = ports.get(replyTraversals[routerIndex]?.inPort ?? '')?.port.mac;
     if (nat === undefined || mac === undefined || mac === null) return null;
     return {
-      passageIndex,
+      passageIndex: routerIndex,
       flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.sourceBefore});` }],
       packet: { ...packet, destination: nat.sourceBefore },
       mac,
@@ -143,29 +148,49 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
   };
 }
 
+/** A router's change of a packet's source address. */
+interface SourceNat {
+  readonly routerId: string;
+  readonly sourceBefore: string;
+  readonly sourceAfter: string;
+}
+
+/** Lists the source NATs of the forward path, in the order in which the packet has met them. */
+function listSourceNats(ports: PortsByName, forwardPath: ForwardPath): SourceNat[] {
+  const nats: SourceNat[] = [];
+  for (const { inPort, flows } of forwardPath.passages) {
+    const sourceAfter = findSnatAddress(flows);
+    const sourceBefore = nats.at(-1)?.sourceAfter ?? forwardPath.probe.source;
+    if (sourceAfter !== undefined)
+      nats.push({ routerId: ports.get(inPort)?.owner.id ?? '', sourceBefore, sourceAfter });
+  }
+  return nats;
+}
+
 /**
- * Returns a check for each passage of the reply through a switch. The check explains why ovn-trace may be wrong about
- * that passage, and returns null if there is no such doubt. There are two cases:
+ * Returns a check for each traversal of a switch by the reply. The check explains why ovn-trace may be wrong about that
+ * traversal, and returns null if there is no such doubt. There are two cases:
  * 1. The switch tracks the reply, although a stateless ACL has let the original packet pass untracked.
  * 2. An earlier router restores the reply's source address, and the switch's ACLs would see that address.
  */
 export function createReplyUncertaintyCheck(
   network: LogicalNetwork,
   forwardPath: ForwardPath,
-  replyPassages: readonly DatapathTraversal[],
+  replyTraversals: readonly DatapathTraversal[],
 ) {
   const ports = indexPortsByName(network);
   const matchedRowIds = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
   const statelessAcls = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matchedRowIds.has(id));
   const dnatIngressPorts = listDnatIngressPorts(ports, forwardPath.passages);
-  return (passage: DatapathTraversal): string | null => {
-    const ingress = ports.get(passage.inPort);
+  return (traversal: DatapathTraversal): string | null => {
+    const ingress = ports.get(traversal.inPort);
     if (ingress?.kind !== 'switch') return null;
-    const isTracked = passage.flows.some(({ match }) => / ct\.rpl|^ct\.rpl/.test(match));
+    // `ct.rpl` matches a packet that the connection tracker knows as a reply.
+    const isTracked = traversal.flows.some(({ match }) => / ct\.rpl|^ct\.rpl/.test(match));
     if (isTracked && statelessAcls.some(({ id }) => ingress.owner.acls.includes(id)))
       return 'An ACL has let the packet pass without connection tracking, so its answer may count as new or invalid here';
-    const earlierOwners = replyPassages
-      .slice(0, replyPassages.indexOf(passage))
+    const earlierOwners = replyTraversals
+      .slice(0, replyTraversals.indexOf(traversal))
       .map(({ inPort }) => ports.get(inPort)?.owner);
     const earlierDnatRouterPort = dnatIngressPorts.find(
       (one) => one.kind === 'router' && earlierOwners.includes(one.owner),
@@ -179,8 +204,8 @@ export function createReplyUncertaintyCheck(
 /**
  * Returns the ingress port of each switch or router that has changed the destination through the connection tracker.
  */
-const listDnatIngressPorts = (ports: PortsByName, passages: readonly DatapathTraversal[]): readonly OwnedPort[] =>
-  passages
+const listDnatIngressPorts = (ports: PortsByName, traversals: readonly DatapathTraversal[]): readonly OwnedPort[] =>
+  traversals
     .filter(({ flows }) => flows.some(({ actions }) => /^ct_(dnat\w*\([\da-f]|lb\w*\(backends)/m.test(actions)))
     .flatMap(({ inPort }) => ports.get(inPort) ?? []);
 

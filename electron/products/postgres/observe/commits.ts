@@ -1,4 +1,4 @@
-import type { DatabaseView, DatabaseOutage } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { AddressBook, PostgresServerFacts } from './database-view.ts';
 import { describeLowDisk } from './low-disk.ts';
 import { getCommitMode, countRequiredStandbys, waitsForStandbys, type ServerReport } from './report.ts';
@@ -32,81 +32,113 @@ export function listWaitingPrimaries(
 export function assessCommits(servers: readonly PostgresServerFacts[], addressBook: AddressBook): CommitStatus {
   const primaries = listPrimaries(servers);
   const [primary] = primaries;
-  // The role of a stalled server is taken from its files (`startsAsPrimary`), or else from its last report.
-  const stalledPrimary = servers.find(
-    ({ isStalled, startsAsPrimary, report }) => isStalled === true && (startsAsPrimary ?? report?.recovery === false),
-  );
-  if (primary === undefined && stalledPrimary !== undefined)
-    return {
-      outage: {
-        why: `${stalledPrimary.node.name} is the primary, but ${stalledPrimary.sessionRefusal === null ? 'does not respond' : 'accepts no sessions'}`,
-      },
-    };
+  const stalledPrimary = servers.find(isStalledPrimary);
+  if (primary === undefined && stalledPrimary !== undefined) {
+    const symptom = stalledPrimary.sessionRefusal === null ? 'does not respond' : 'accepts no sessions';
+    return { outage: { why: `${stalledPrimary.node.name} is the primary, but ${symptom}` } };
+  }
+  // Commits are not assessed without a primary, or in a split brain.
   if (primaries.length !== 1 || primary?.report == null) return {};
-  const { node, report, lowDisk } = primary;
-  // A full data disk is only a partial outage, because rows still fit into pages that have free space.
-  const isDataDiskFull = lowDisk?.content === 'data';
-  const diskOutage: CommitStatus = isDataDiskFull
-    ? { outage: { why: `Tables on ${node.name} cannot grow: ${describeLowDisk(lowDisk)}`, partly: true } }
-    : {};
-  return {
-    ...diskOutage,
-    ...(waitsForStandbys(report) ? assessSynchronousCommits(servers, node.name, report, addressBook) : {}),
-  };
+  const { node, report } = primary;
+  const diskStatus = assessDataDisk(primary);
+  if (!waitsForStandbys(report)) return diskStatus;
+  // If commits also wait for standbys, that complete outage replaces the partial one of a full disk.
+  return { ...diskStatus, ...assessSynchronousCommits(servers, node.name, report, addressBook) };
 }
 
 /**
- * Compares the number of standbys that `synchronous_standby_names` requires with those that can confirm a commit now.
- * Returns an `outage` if commits wait. Otherwise it returns how many of which nodes must confirm (`needsFollowers`). If
- * all of them must, they are also in `commitsNeed`.
+ * Whether a server is a primary that has stopped responding. It cannot be asked for its role, so the role is taken from
+ * its files (`startsAsPrimary`), or else from its last report.
+ */
+function isStalledPrimary({ isStalled, startsAsPrimary, report }: PostgresServerFacts): boolean {
+  return isStalled === true && (startsAsPrimary ?? report?.recovery === false);
+}
+
+/**
+ * Returns an outage if the data disk is full. It is partial, because rows still fit into pages that have free space.
+ */
+function assessDataDisk({ node, lowDisk }: PostgresServerFacts): CommitStatus {
+  if (lowDisk?.content !== 'data') return {};
+  return { outage: { why: `Tables on ${node.name} cannot grow: ${describeLowDisk(lowDisk)}`, partly: true } };
+}
+
+/**
+ * Determines whether enough standbys can confirm a commit for `synchronous_standby_names`. If not, returns an `outage`.
+ * Otherwise it returns how many of which nodes must confirm (`needsFollowers`). If none of them can be spared, they are
+ * also in `commitsNeed`.
  */
 function assessSynchronousCommits(
   servers: readonly PostgresServerFacts[],
   primary: string,
   report: ServerReport,
-  { findNodeByHost, isCut }: AddressBook,
+  addressBook: AddressBook,
 ): CommitStatus {
   const requiredCount = countRequiredStandbys(report.synchronous);
   if (requiredCount === 0) return {};
-  // `node` is null for a standby outside the lab.
-  const syncStandbys = report.standbys.flatMap(({ state, sync: syncState, address }) => {
-    const node = address === null ? null : findNodeByHost(address);
-    if (state !== 'streaming' || syncState === null || syncState === 'async') return [];
-    const mustApplyCommits = getCommitMode(report) === 'remote_apply';
-    const applyBlocker = mustApplyCommits ? findApplyBlocker(servers, node) : null;
-    const isCutOff = node !== null && isCut?.(primary, node) === true;
-    return [{ node, syncState, applyBlocker, isAvailable: !isCutOff && isReachable(servers, node) }];
-  });
-  const confirmingStandbys = syncStandbys.filter(
-    ({ applyBlocker, isAvailable }) => isAvailable && applyBlocker === null,
-  );
+  const standbys = listSynchronousStandbys(servers, primary, report, addressBook);
+  const why = explainWaitingCommits(standbys, requiredCount);
+  if (why !== null) return { outage: { why } };
+  const confirmingStandbys = standbys.filter(canConfirm);
   const confirmingNodes = confirmingStandbys.flatMap(({ node }) => node ?? []);
-  const externalStandbyCount = confirmingStandbys.length - confirmingNodes.length;
   // A standby outside the lab survives the loss of any node, so fewer standbys are needed within the lab.
+  const externalStandbyCount = confirmingStandbys.length - confirmingNodes.length;
   const needsFollowers = { count: Math.max(0, requiredCount - externalStandbyCount), among: confirmingNodes };
-  const outageBecause = (why: DatabaseOutage['why']): CommitStatus => ({ outage: { why } });
-  // A standby that does not apply commits blocks them if too few others confirm. If its `syncState` is `sync`, it
-  // always blocks them, because PostgreSQL only replaces it when it loses its connection.
-  const blockingStandby = syncStandbys.find(
-    ({ syncState, applyBlocker, isAvailable }) =>
-      isAvailable && applyBlocker !== null && (syncState === 'sync' || confirmingStandbys.length < requiredCount),
-  );
-  if (blockingStandby !== undefined)
-    return outageBecause(
-      `Commits wait until ${blockingStandby.node} has applied them (remote_apply), but ${blockingStandby.applyBlocker}`,
-    );
-  if (confirmingStandbys.length < requiredCount)
-    return outageBecause(
-      `Commits wait for ${requiredCount === 1 ? 'a synchronous standby' : `${requiredCount} synchronous standbys`}: ${confirmingStandbys.length} connected`,
-    );
-  const unreachableStandby = syncStandbys.find(({ syncState, isAvailable }) => syncState === 'sync' && !isAvailable);
-  if (unreachableStandby !== undefined)
-    return outageBecause(
-      `Commits wait for ${unreachableStandby.node} until the primary gives up on it (wal_sender_timeout)`,
-    );
   return confirmingStandbys.length === requiredCount
     ? { needsFollowers, commitsNeed: confirmingNodes }
     : { needsFollowers };
+}
+
+/** A standby that the primary lists as streaming, and that commits may wait for. */
+interface SynchronousStandby {
+  /** Null for a standby outside the lab. */
+  readonly node: string | null;
+  /**
+   * Whether every commit waits for this very standby (its `sync_state` is `sync`). PostgreSQL only replaces it when it
+   * loses its connection. Other standbys are substitutes (`potential`) or interchangeable (`quorum`).
+   */
+  readonly isChosen: boolean;
+  /** Why it does not apply commits promptly. Only set with `remote_apply`, where commits wait until it has. */
+  readonly applyBlocker: string | null;
+  /** Whether it is reachable, and not cut from the primary. */
+  readonly isAvailable: boolean;
+}
+
+const canConfirm = ({ isAvailable, applyBlocker }: SynchronousStandby): boolean => isAvailable && applyBlocker === null;
+
+function listSynchronousStandbys(
+  servers: readonly PostgresServerFacts[],
+  primary: string,
+  report: ServerReport,
+  { findNodeByHost, isCut }: AddressBook,
+): readonly SynchronousStandby[] {
+  return report.standbys.flatMap(({ state, sync, address }) => {
+    const node = address === null ? null : findNodeByHost(address);
+    if (state !== 'streaming' || sync === null || sync === 'async') return [];
+    const mustApplyCommits = getCommitMode(report) === 'remote_apply';
+    const applyBlocker = mustApplyCommits ? findApplyBlocker(servers, node) : null;
+    const isCutOff = node !== null && isCut?.(primary, node) === true;
+    return [{ node, isChosen: sync === 'sync', applyBlocker, isAvailable: !isCutOff && isReachable(servers, node) }];
+  });
+}
+
+/**
+ * Describes why commits wait, or returns null if they do not. They wait if too few standbys can confirm them, or if a
+ * chosen standby cannot.
+ */
+function explainWaitingCommits(standbys: readonly SynchronousStandby[], requiredCount: number): string | null {
+  const confirmingCount = standbys.filter(canConfirm).length;
+  const areTooFew = confirmingCount < requiredCount;
+  const blockingStandby = standbys.find(
+    ({ isChosen, applyBlocker, isAvailable }) => isAvailable && applyBlocker !== null && (isChosen || areTooFew),
+  );
+  if (blockingStandby !== undefined)
+    return `Commits wait until ${blockingStandby.node} has applied them (remote_apply), but ${blockingStandby.applyBlocker}`;
+  if (areTooFew)
+    return `Commits wait for ${requiredCount === 1 ? 'a synchronous standby' : `${requiredCount} synchronous standbys`}: ${confirmingCount} connected`;
+  const unreachableStandby = standbys.find(({ isChosen, isAvailable }) => isChosen && !isAvailable);
+  if (unreachableStandby !== undefined)
+    return `Commits wait for ${unreachableStandby.node} until the primary gives up on it (wal_sender_timeout)`;
+  return null;
 }
 
 /** An apply delay of this length or more counts as blocking commits. */
@@ -121,8 +153,9 @@ function findApplyBlocker(servers: readonly PostgresServerFacts[], nodeName: str
 }
 
 /**
- * Whether a standby's node is running, connected and not stalled. A standby outside the lab counts as reachable. The
- * engine's state is used because the primary notices only after a minute that a standby is gone.
+ * Whether a standby's node is running and connected, and its server is not stalled, i.e. still confirms new writes. A
+ * standby outside the lab counts as reachable. The engine's state is used because the primary notices only after a
+ * minute that a standby is gone.
  */
 function isReachable(servers: readonly PostgresServerFacts[], nodeName: string | null): boolean {
   const facts = servers.find(({ node }) => node.name === nodeName);

@@ -25,9 +25,9 @@ export interface WalState {
 }
 
 /**
- * Parses the history file of the timeline `current`. It has a line for each earlier timeline, with the position at
- * which that one ended, e.g. `1  0/3000060  no recovery target specified` (PostgreSQL 17, timeline.c). Timeline 1 has
- * no file: pass an empty text.
+ * Parses the history file of `currentTimeline`. It has a line for each earlier timeline, with the position at which
+ * that one ended, e.g. `1  0/3000060  no recovery target specified` (PostgreSQL 17, timeline.c). Timeline 1 has no
+ * file: pass an empty text.
  * @throws LabError 'source/unreadable'
  */
 export function parseTimelineHistory(text: string, currentTimeline: number): readonly WalTimeline[] {
@@ -76,31 +76,43 @@ const maxShutdownCheckpointBytes = 256n;
  */
 export function computeFork(replica: WalState, other: WalState & { readonly endPosition: bigint }): WalFork | null {
   if (replica.systemId !== other.systemId) return null;
-  const firstDifference = replica.history.findIndex(
-    ({ number, startPosition }, timelineIndex) =>
-      other.history[timelineIndex]?.number !== number || other.history[timelineIndex].startPosition !== startPosition,
-  );
-  const sharedTimelineCount = firstDifference === -1 ? replica.history.length : firstDifference;
-  const index = sharedTimelineCount - 1;
-  const lastSharedTimeline = replica.history[index];
+  const historyIndex = countSharedTimelines(replica, other) - 1;
+  const lastSharedTimeline = replica.history[historyIndex];
   if (lastSharedTimeline === undefined) return null;
-  // Where each replica has left the shared timeline. Undefined for a replica that is still on it.
-  const timelineEnd = replica.history[index + 1]?.startPosition;
-  const otherTimelineEnd = other.history[index + 1]?.startPosition;
-  // A timeline has only one primary, which has all of its records. So if `replica` is its primary, and `other` is too
-  // or has more of it, the two timelines must be twins.
-  const isPrimaryOfTimeline = timelineEnd === undefined && replica.isPrimary;
-  const otherHasMoreOfTimeline =
-    otherTimelineEnd !== undefined &&
-    replica.endPosition !== null &&
-    otherTimelineEnd > replica.endPosition + maxShutdownCheckpointBytes;
-  const isOtherPrimaryOfTimeline = otherTimelineEnd === undefined && other.isPrimary;
-  if (isPrimaryOfTimeline && (otherHasMoreOfTimeline || isOtherPrimaryOfTimeline))
-    return { historyIndex: index, position: lastSharedTimeline.startPosition, areTimelinesTwins: true };
+  if (mustBeTwins(replica, other, historyIndex))
+    return { historyIndex, position: lastSharedTimeline.startPosition, areTimelinesTwins: true };
   // The fork is where the first of the two leaves the shared timeline, or where the WAL of `other` ends.
-  const otherEnd = otherTimelineEnd ?? other.endPosition;
-  const replicaLeavesFirst = timelineEnd !== undefined && timelineEnd < otherEnd;
-  return { historyIndex: index, position: replicaLeavesFirst ? timelineEnd : otherEnd };
+  const replicaEnd = findTimelineEnd(replica, historyIndex);
+  const otherEnd = findTimelineEnd(other, historyIndex) ?? other.endPosition;
+  const replicaLeavesFirst = replicaEnd !== undefined && replicaEnd < otherEnd;
+  return { historyIndex, position: replicaLeavesFirst ? replicaEnd : otherEnd };
+}
+
+/** Counts the timelines at the start of both histories that have the same number and the same start. */
+function countSharedTimelines(replica: WalState, other: WalState): number {
+  const firstDifference = replica.history.findIndex(
+    ({ number, startPosition }, index) =>
+      other.history[index]?.number !== number || other.history[index].startPosition !== startPosition,
+  );
+  return firstDifference === -1 ? replica.history.length : firstDifference;
+}
+
+/** Returns where a replica has left one of its timelines for the next, or undefined if it is still on it. */
+function findTimelineEnd({ history }: WalState, historyIndex: number): bigint | undefined {
+  return history[historyIndex + 1]?.startPosition;
+}
+
+/**
+ * Whether a timeline that looks shared must really be two twins. A timeline has only one primary, which has all of its
+ * records. So if `replica` is that primary, `other` can neither be its primary too, nor have more of it.
+ */
+function mustBeTwins(replica: WalState, other: WalState, historyIndex: number): boolean {
+  const isPrimaryOfTimeline = findTimelineEnd(replica, historyIndex) === undefined && replica.isPrimary;
+  if (!isPrimaryOfTimeline) return false;
+  const otherEnd = findTimelineEnd(other, historyIndex);
+  const isOtherStillOnTimeline = otherEnd === undefined;
+  if (isOtherStillOnTimeline) return other.isPrimary;
+  return replica.endPosition !== null && otherEnd > replica.endPosition + maxShutdownCheckpointBytes;
 }
 
 /** Whether it is certain, without reading its WAL, that a replica has nothing after the fork. */

@@ -11,12 +11,14 @@
   import { getPortPillPitch, buildPortPills, getLogicalSummaryY, summariseLogicalNetwork } from './logical.ts';
   import { logicalWords } from './words.ts';
 
-  // The layer below the nodes in the Cluster view of an OVN lab: each node's workload ports, and a summary of the
-  // logical switches and routers.
+  // The layer below the nodes in the Cluster view of an OVN lab. Each node's workload ports are *pills*: rounded labels
+  // with a dotted line to the node. Below them is a one-line summary of the logical switches and routers, or if the
+  // summary is empty, a note that says why.
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.entities;
 
+  /** Undefined while no node has a position, and in a lab without a logical network. */
   const logicalNetwork = $derived(canvas.positions.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
     const { layout, positions, lowerLayerTop } = canvas;
@@ -25,6 +27,7 @@
       ? []
       : buildPortPills({ layout, positions, arcsBottomY: lowerLayerTop, isRunning }, logicalNetwork);
   });
+  /** Whether the Northbound (`nb`) does not respond, so that only its last known content can be shown. */
   const isStale = $derived(logicalNetwork?.nb.answers === false);
   /** The width beside the summary that the button needs, and with stale data also the note that says so. */
   const reservedWidthPx = $derived(isStale ? 320 : 220);
@@ -39,10 +42,10 @@
 <!-- The switches and routers are only summarised here. The Network view draws their topology. -->
 {#if logicalNetwork !== undefined}
   <Lines dotted>
-    {#each pills as { key, isDown: isOff, connectorPath: path } (key)}<path class:off={isOff} d={path} />{/each}
+    {#each pills as { key, isDown, connectorPath } (key)}<path class:off={isDown} d={connectorPath} />{/each}
   </Lines>
-  {#each pills as { key, name, detail, centre: place, isDown: isOff } (key)}
-    <PortPill {name} {detail} centre={place} maxWidth={getPortPillPitch(canvas.layout) - 6} isDown={isOff} {isStale} />
+  {#each pills as { key, name, detail, centre, isDown } (key)}
+    <PortPill {name} {detail} {centre} maxWidth={getPortPillPitch(canvas.layout) - 6} {isDown} {isStale} />
   {/each}
   {#if summary !== ''}
     <BeneathNote x={canvas.centreX} y={getLogicalSummaryY(canvas.lowerLayerTop, canvas.contentScale)} plain>

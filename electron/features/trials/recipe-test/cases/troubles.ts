@@ -40,29 +40,13 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
   const context = { ...baseContext, reportCheck: report };
   const labShape = getLabSizeAndSettings(recipe, trouble.nodes, trouble.settings);
   const client = await prepareLabWithWrite(context, labShape);
-  // The trial runs `schedule`, then passes its result to `undo` and `check`, and returns it. `undo` returns whether it
-  // has repaired the lab.
+  // `undo` and `check` get the result of `schedule`, which the trial also returns. `check` only runs after a repair.
   const repairedTrouble = await runScriptedTrial(client, {
     schedule: () => stageForRepair(context, client, trouble),
-    undo: async (staged) => {
-      if (staged === null) return false;
-      const { mend: manualRepairSteps } = trouble;
-      const isRepairedByHand = manualRepairSteps !== undefined;
-      if (isRepairedByHand) await staged.faultStepRunner.run(manualRepairSteps);
-      const check = await followAdvice(context, staged.user, client, isRepairedByHand);
-      report(check);
-      client.lab.forgetFaults();
-      return check.result !== 'failed';
-    },
-    check: async (staged) => {
-      const lossFailure = await client.describeLostWrites([
-        ...client.expectedWrites,
-        // A forced repair may give up the writes that were acknowledged during the trouble.
-        ...(staged?.user.hasForced === false ? staged.acknowledged : []),
-      ]);
-      report(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailureOutput));
-    },
+    undo: (staged) => repairTrouble(context, client, staged),
+    check: (staged) => checkNoWriteIsLost(context, client, staged),
   });
+  // The recipe test itself destroys or keeps the lab of a failed case.
   if (hasFailed) return;
   const isLabReusable = repairedTrouble !== null && trouble.leavesNoTrace === true;
   if (!isLabReusable) await labFixture.destroyLab();
@@ -76,10 +60,41 @@ async function tryTrouble(baseContext: CaseContext, trouble: Trouble): Promise<v
   if (!hasFailed) await labFixture.destroyLab();
 }
 
+/** A staged trouble that awaits its repair, or null if there is nothing to repair. */
+type TroubleToRepair = Awaited<ReturnType<typeof stageForRepair>>;
+
 /**
- * Stages a trouble, and returns it for the repair.
- * @returns null if there is nothing to repair: a check has failed, the trouble does no harm, or it has further checks
- *   (`sequel`) instead of a repair
+ * Runs the trouble's steps for a manual repair (`mend`), if it has any, and then the remedies that the warnings advise.
+ * @returns whether the lab was repaired
+ */
+async function repairTrouble(context: CaseContext, client: CanaryClient, staged: TroubleToRepair): Promise<boolean> {
+  if (staged === null) return false;
+  const { mend } = staged.trouble;
+  const isRepairedByHand = mend !== undefined;
+  if (isRepairedByHand) await staged.faultStepRunner.run(mend);
+  const check = await followAdvice(context, staged.user, client, isRepairedByHand);
+  context.reportCheck(check);
+  client.lab.forgetFaults();
+  return check.result !== 'failed';
+}
+
+/**
+ * Checks that the writes from before the trouble have survived the repair. So must those that were acknowledged during
+ * the trouble, unless the repair used force, which consents to losing them.
+ */
+async function checkNoWriteIsLost(context: CaseContext, client: CanaryClient, staged: TroubleToRepair): Promise<void> {
+  const writesDuringTrouble = staged === null || staged.user.hasForced ? [] : staged.acknowledged;
+  const lossFailure = await client.describeLostWrites([...client.expectedWrites, ...writesDuringTrouble]);
+  context.reportCheck(
+    buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailureOutput),
+  );
+}
+
+/**
+ * Stages a trouble, and returns it for the repair. Returns null if there is nothing to repair:
+ * - It cannot be staged, or a check has failed.
+ * - It has a `sequel`: kills and writes that test the headline instead of a repair. They run here.
+ * - It does no harm. That is tested here.
  */
 async function stageForRepair(context: CaseContext, client: CanaryClient, trouble: Trouble) {
   const staged = await stageTrouble(context, client, trouble);
@@ -111,7 +126,8 @@ async function stageForRepair(context: CaseContext, client: CanaryClient, troubl
 /**
  * Stages a trouble in a healthy lab, and judges the headline and the warnings.
  * @param isSecondStaging if true, only failures are reported
- * @returns null if the trouble cannot be staged, or a check has failed
+ * @returns the trouble, with the numbers of the writes that were `acknowledged` during it and the simulated `user` who
+ *   is to repair it. Null if the trouble cannot be staged, or a check has failed
  */
 async function stageTrouble(
   context: CaseContext,
@@ -123,8 +139,8 @@ async function stageTrouble(
   const { leader, followers } = client.roles;
   const roleAssignment = new RoleAssignment(client.lab.view, { leader, followers });
   context.onJudgedMoment({ kind: 'healthy', view: client.lab.view, leader, followers });
-  const { loses: repairLosesWrites } = trouble;
-  const user = await SimulatedUser.create(client.lab, repairLosesWrites);
+  // The user may use force if the trouble declares that its repair loses writes.
+  const user = await SimulatedUser.create(client.lab, /* mayForce */ trouble.loses);
   const faultStepRunner = new FaultStepRunner(user, roleAssignment, reportProgress);
   const isStaged = await faultStepRunner.run(trouble.stage);
   if (!isStaged) {

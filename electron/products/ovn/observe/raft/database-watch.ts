@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { listForeignReplicas, markForeignReplicas } from '../../../../../shared/verdict/foreign.ts';
@@ -13,7 +13,7 @@ import { DatabaseSource, type SourceChange } from './database-source.ts';
 import { predictBrokenRaftLinks, predictFullLeaderDisk } from './predictions.ts';
 import { diagnoseRaftImpairment, adviseCompaction } from './impairment.ts';
 import { LeaderView, type FollowerProblem } from './leader-view.ts';
-import { buildRaftReplica } from './replica.ts';
+import { buildRaftReplica, type RaftReplicaFacts } from './replica.ts';
 
 /** The facts that the observer of a Raft database needs from other sources. */
 export interface RaftWatchContext {
@@ -38,9 +38,12 @@ const pollIntervalMs = { stable: 3000, electing: 150, stalled: 1000 };
 const fastPollingDurationMs = 30_000;
 
 /**
- * Observes one clustered (Raft) OVSDB database across all nodes, and builds its `DatabaseView`. Each node's server has
- * a `DatabaseSource`. After each change of a source, this class determines the leader, records in `LeaderView` what the
- * leader reports about the followers, adapts the polling if there is an election, and discards the cached view.
+ * Observes one clustered (Raft) OVSDB database across all nodes, and builds its `DatabaseView`.
+ *
+ * Each node's server has a `DatabaseSource` with three parts: the `row` about its role that the server pushes, the
+ * `status` that is polled with `cluster/status`, and its `files`, i.e. what its database file and log show. After each
+ * change of a source, this class determines the leader, records in `LeaderView` what the leader reports about the
+ * followers, adapts the polling if there is an election, and discards the cached view.
  */
 export class RaftDatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
@@ -158,14 +161,28 @@ export class RaftDatabaseWatch {
   }
 
   /**
-   * Determines the leader and records what it reports about the other servers. Also reads the files of servers that
-   * have a problem.
+   * Determines the leader, and records what it reports about the other servers. Then investigates the servers that have
+   * a problem.
    */
   #updateLeader(): void {
+    const leader = this.#findWorkingLeader();
+    if (leader?.status == null || leader.statusAt === null) this.#leaderView.reset();
+    else this.#leaderView.record(leader.status, leader.statusAt, this.options.context.getLinkDelayMs?.());
+    if (this.#leader !== leader) {
+      this.#leader?.setPollInterval(pollIntervalMs.stable);
+      this.#leader = leader;
+    }
+    if (this.#electingSince === null) leader?.setPollInterval(this.#leaderView.nextPollDelayMs);
+    for (const source of this.sources) this.#investigateProblems(source);
+  }
+
+  /** Of the servers that describe themselves as the leader, returns the working one with the newest term. */
+  #findWorkingLeader(): DatabaseSource | null {
     const selfDeclaredLeaders = this.sources.filter(
       ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
     );
-    // Servers of a foreign cluster are excluded, because the terms of two clusters cannot be compared.
+    // A server can belong to a *foreign* cluster, e.g. after a start with empty data. It is excluded, because the terms
+    // of two clusters cannot be compared.
     const foreignNodes =
       selfDeclaredLeaders.length < 2 ? [] : listForeignReplicas(this.#buildView()).map(({ node }) => node);
     const leadersOfOwnCluster = selfDeclaredLeaders.filter(({ node }) => !foreignNodes.includes(node));
@@ -174,21 +191,16 @@ export class RaftDatabaseWatch {
     const workingLeaders = leadersOfOwnCluster.filter(
       (source) => source.status?.status !== 'failed' && !this.#isCut(source),
     );
-    const leader = workingLeaders.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
-    if (leader?.status == null || leader.statusAt === null) this.#leaderView.reset();
-    else this.#leaderView.record(leader.status, leader.statusAt, this.options.context.getLinkDelayMs?.());
-    if (this.#leader !== leader) {
-      this.#leader?.setPollInterval(pollIntervalMs.stable);
-      this.#leader = leader;
-    }
-    if (this.#electingSince === null) leader?.setPollInterval(this.#leaderView.nextPollDelayMs);
-    for (const source of this.sources) {
-      // Poll a suspect at once. If it responds, it does not hang, but only cannot reach the leader.
-      if (this.#isSuspectedHung(source)) void source.poll();
-      // Only the log shows that a file has been rewritten after a failed write.
-      const hasFailedWrite = source.status?.status === 'failed' || source.files.error?.operation === 'write';
-      if (hasFailedWrite || this.#getProblem(source) !== null) source.files.refresh();
-    }
+    return workingLeaders.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
+  }
+
+  /** Polls a server that may hang, and reads the files of one that has a problem, to find the cause. */
+  #investigateProblems(source: DatabaseSource): void {
+    // If a suspect responds, it does not hang, but only cannot reach the leader.
+    if (this.#isSuspectedHung(source)) void source.poll();
+    // Keep reading after a failed write, because only the log shows when the file has been rewritten.
+    const hasFailedWrite = source.status?.status === 'failed' || source.files.error?.operation === 'write';
+    if (hasFailedWrite || this.#getProblem(source) !== null) source.files.refresh();
   }
 
   /** Whether the engine has disconnected the server's node from the network that has its Raft address. */
@@ -197,6 +209,7 @@ export class RaftDatabaseWatch {
     return status?.address != null && detached.includes(parseRaftHost(status.address));
   }
 
+  /** Returns the problem that the leader sees with this server, or null. */
   #getProblem({ serverId }: DatabaseSource): FollowerProblem | null {
     return serverId === null ? null : this.#leaderView.getProblem(serverId);
   }
@@ -253,51 +266,8 @@ export class RaftDatabaseWatch {
    * clusters, and adds the failures that broken links or a full disk on the leader will cause.
    */
   #buildView(): DatabaseView {
-    const { context } = this.options;
     const { id, title, short, protocol, traits, ports } = this.database;
-    const isProductsOwnDatabase = id === 'cluster';
-    const replicas = this.#sources.nodes.map((node) => {
-      const isUnjoined = node.state === 'running' && context.isUnjoined?.(node.name) === true;
-      // For a node that is in no cluster, the source is ignored, because its values belong to a cluster that the node
-      // has left.
-      const source = isUnjoined ? undefined : this.#sources.get(node.name);
-      const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
-      const answers = node.state === 'running' && source?.answers === true && !isHung;
-      // The service `central` only covers the Northbound and the Southbound.
-      const isListedAsCentral = !isProductsOwnDatabase && context.isCentral?.(node.name) === true;
-      const expectedOrUnknown = isListedAsCentral ? true : null;
-      return buildRaftReplica({
-        node: node.name,
-        nodeState: node.state,
-        disconnectedAddresses: node.disconnectedAddresses,
-        answers: answers || isUnjoined,
-        asking: !isUnjoined && this.asking(node.name),
-        isSocketClosed: source?.absent ?? false,
-        nodeAnswers: context.isNodeResponding(node.name),
-        lastAnswerAt: source?.lastAnswerAt ?? null,
-        serverRow: source?.row ?? null,
-        clusterStatus: source?.status ?? null,
-        // Whether the node should have a server. Its database file decides, once that has been read.
-        isServerExpected: source?.files.hasDatabase ?? expectedOrUnknown,
-        impaired:
-          source?.files.settled === true && node.state === 'running'
-            ? diagnoseRaftImpairment({
-                node: node.name,
-                database: this.database,
-                answers,
-                leader: this.#leader?.node ?? null,
-                status: source.status?.status ?? null,
-                problemSeenByLeader: this.#getProblem(source),
-                loggedError: source.files.error,
-                isDiskFull: source.row?.model === 'clustered' && context.isDiskFull(node.name, this.database),
-              })
-            : null,
-        hasLeftCluster: source?.hasLeftCluster ?? false,
-        // The roles in the product's list of members do not apply to OVN's databases.
-        memberRole: isProductsOwnDatabase ? context.getMemberRole(node.name) : null,
-        findNodeByAddress: (address) => context.findNodeByAddress(address),
-      });
-    });
+    const replicas = this.#sources.nodes.map((node) => this.#buildReplica(node));
     const electionTimers = this.sources.flatMap((source) => source.status?.electionTimerMs ?? []);
     const view = {
       id,
@@ -315,6 +285,54 @@ export class RaftDatabaseWatch {
     return leaderWithFullDisk === null
       ? viewWithLinkPredictions
       : predictFullLeaderDisk(viewWithLinkPredictions, leaderWithFullDisk);
+  }
+
+  #buildReplica(node: WatchedNode): Replica {
+    const { context } = this.options;
+    // MicroOVN keeps its list of members in a third database, `cluster`. A member's role, e.g. `spare`, only applies to
+    // that one, and the service `central` only to the Northbound and the Southbound.
+    const isMemberDatabase = this.database.id === 'cluster';
+    // A node that reports being in no cluster has thereby answered that it has no replica. Its source is ignored,
+    // because those values belong to a cluster that the node has left.
+    const isUnjoined = node.state === 'running' && context.isUnjoined?.(node.name) === true;
+    const source = isUnjoined ? undefined : this.#sources.get(node.name);
+    const isHung = source !== undefined && this.#isSuspectedHung(source) && this.#getProblem(source) !== null;
+    const serverAnswers = node.state === 'running' && source?.answers === true && !isHung;
+    const isListedAsCentral = !isMemberDatabase && context.isCentral?.(node.name) === true;
+    return buildRaftReplica({
+      node: node.name,
+      nodeState: node.state,
+      disconnectedAddresses: node.disconnectedAddresses,
+      answers: serverAnswers || isUnjoined,
+      asking: !isUnjoined && this.asking(node.name),
+      isSocketClosed: source?.absent ?? false,
+      nodeAnswers: context.isNodeResponding(node.name),
+      lastAnswerAt: source?.lastAnswerAt ?? null,
+      serverRow: source?.row ?? null,
+      clusterStatus: source?.status ?? null,
+      // A node should have a server if it has a database file. Until that is known, `central` suffices; null is
+      // unknown.
+      isServerExpected: source?.files.hasDatabase ?? (isListedAsCentral ? true : null),
+      impaired: source === undefined ? null : this.#diagnoseImpairment(node, source, serverAnswers),
+      hasLeftCluster: source?.hasLeftCluster ?? false,
+      memberRole: isMemberDatabase ? context.getMemberRole(node.name) : null,
+      findNodeByAddress: (address) => context.findNodeByAddress(address),
+    });
+  }
+
+  /** Diagnoses a running node's server. Returns null if nothing is wrong, or its files have not been read yet. */
+  #diagnoseImpairment(node: WatchedNode, source: DatabaseSource, answers: boolean): RaftReplicaFacts['impaired'] {
+    if (!source.files.settled || node.state !== 'running') return null;
+    return diagnoseRaftImpairment({
+      node: node.name,
+      database: this.database,
+      answers,
+      leader: this.#leader?.node ?? null,
+      status: source.status?.status ?? null,
+      problemSeenByLeader: this.#getProblem(source),
+      loggedError: source.files.error,
+      isDiskFull: source.row?.model === 'clustered' && this.options.context.isDiskFull(node.name, this.database),
+    });
   }
 
   #findLeaderWithFullDisk(): string | null {

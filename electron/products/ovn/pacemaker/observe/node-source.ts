@@ -64,11 +64,14 @@ const socket = '/run/cluster-state.sock';
 export class PacemakerNodeSource extends PolledSource {
   #clusterView: NodeClusterView | null = null;
   #placementInputs: PlacementInputs | null = null;
-  /** The last response, without its timestamps. */
+  /**
+   * The text of the last response to `state`, without its timestamps. Equal texts mean an unchanged cluster, so this
+   * text also identifies the state that placement inputs explain.
+   */
   #lastResponse = '';
-  /** The response to which `#placementInputs` belong. */
+  /** The response that `#placementInputs` explain. They are out of date while it differs from `#lastResponse`. */
   #responseWithInputs = '';
-  /** The response for which the placement inputs did not arrive in time. */
+  /** The response whose placement inputs did not arrive in time, so that nobody goes on waiting for them. */
   #responseWhoseInputsFailed = '';
   #requestsPlacementInputs = false;
   /** Whether something may have changed since the last poll. */
@@ -108,7 +111,7 @@ export class PacemakerNodeSource extends PolledSource {
     return (
       this.answers &&
       this.#requestsPlacementInputs &&
-      this.#clusterView?.pacemaker != null &&
+      hasPacemakerStatus(this.#clusterView) &&
       !this.#hasInputsRequestEnded()
     );
   }
@@ -128,8 +131,7 @@ export class PacemakerNodeSource extends PolledSource {
   /** Sets whether the placement inputs are requested after each change. */
   setRequestsPlacementInputs(isEnabled: boolean): void {
     this.#requestsPlacementInputs = isEnabled;
-    if (isEnabled && this.#clusterView?.pacemaker != null && this.#responseWithInputs !== this.#lastResponse)
-      this.notifyChange();
+    if (isEnabled && this.#lacksPlacementInputs(this.#lastResponse, this.#clusterView)) this.notifyChange();
   }
 
   /** Notes that something may have changed, and polls as soon as that does not put too much load on the node. */
@@ -157,19 +159,12 @@ export class PacemakerNodeSource extends PolledSource {
       const clusterView = response === this.#lastResponse ? this.#clusterView : parseNodeClusterView(rawResponse);
       // The first poll always requests them, because the observer has not selected a node yet.
       const needsPlacementInputs = this.#requestsPlacementInputs || this.#clusterView === null;
-      if (needsPlacementInputs && clusterView?.pacemaker != null && this.#responseWithInputs !== response) {
-        // The response is held back until its placement inputs arrive, so that both are shown together. If they take
-        // long, this timer shows the response without them.
-        const cancelTimer = nodeTimers.after(timingMs.placementInputsWait, () => {
-          this.#acceptResponse(response, clusterView);
-          this.recordResponse();
-          if (this.isActive) this.options.onChange();
-        });
-        await this.#readPlacementInputs(response).finally(cancelTimer);
-      }
+      if (needsPlacementInputs && this.#lacksPlacementInputs(response, clusterView))
+        await this.#holdBackForPlacementInputs(response, clusterView);
       this.#acceptResponse(response, clusterView);
       this.recordResponse();
-      this.#recordLateness(clusterView !== null && clusterView.unresponsiveDaemons.length > 0);
+      const isIncomplete = clusterView !== null && clusterView.unresponsiveDaemons.length > 0;
+      this.#recordLateness(isIncomplete);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // A watch that failed on an unresponsive node does not prove that its image lacks `cluster-watch`, so try it
@@ -227,6 +222,24 @@ export class PacemakerNodeSource extends PolledSource {
     return this.#lastResponse === this.#responseWithInputs || this.#lastResponse === this.#responseWhoseInputsFailed;
   }
 
+  /** Whether there are placement inputs for this response that have not been read yet. */
+  #lacksPlacementInputs(response: string, clusterView: NodeClusterView | null): boolean {
+    return hasPacemakerStatus(clusterView) && this.#responseWithInputs !== response;
+  }
+
+  /**
+   * Reads the placement inputs of a response that is not shown yet, so that both can be shown together. If they take
+   * long, it shows the response without them, and goes on waiting.
+   */
+  #holdBackForPlacementInputs(response: string, clusterView: NodeClusterView | null): Promise<void> {
+    const cancelTimer = nodeTimers.after(timingMs.placementInputsWait, () => {
+      this.#acceptResponse(response, clusterView);
+      this.recordResponse();
+      if (this.isActive) this.options.onChange();
+    });
+    return this.#readPlacementInputs(response).finally(cancelTimer);
+  }
+
   /** Requests the placement inputs. They stay unknown if they do not arrive in time. */
   async #readPlacementInputs(response: string): Promise<void> {
     try {
@@ -277,4 +290,9 @@ function removeTimestamps(rawResponse: string): string {
 /** Returns a fingerprint of the membership, as this node sees it. */
 function getMembershipKey({ corosync, corosyncLinks, pacemaker }: NodeClusterView): string {
   return JSON.stringify([corosync, corosyncLinks, pacemaker?.dc, pacemaker?.nodes]);
+}
+
+/** Whether Pacemaker itself has responded on the node. Only then are there placement inputs to request. */
+function hasPacemakerStatus(clusterView: NodeClusterView | null): boolean {
+  return clusterView?.pacemaker != null;
 }
