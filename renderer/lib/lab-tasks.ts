@@ -59,6 +59,7 @@ export class LabTasks {
   async destroy(lab: string): Promise<void> {
     const answer = await this.shell.questions.prompt(await buildDestroyQuestion(this.shell, lab));
     if (answer === 'no') return;
+    // The answer `with-option` is a yes with the dialog's checkbox checked.
     const isKeepSnapshotsChecked = answer === 'with-option';
     const request = { lab, ...(isKeepSnapshotsChecked ? { keepSnapshots: true } : {}) };
     const startedRun = await this.shell.awaitOrShowError(this.shell.client.call('lab.destroy', request));
@@ -81,8 +82,8 @@ function buildStopQuestion(lab: string, summary: LabSummary | undefined): Confir
 }
 
 /**
- * Builds the confirmation that lists what a destroy removes. If the lab may have snapshots, the dialog has a checkbox
- * (`option`) that keeps them. While it is checked, `option.affectedObjects` and `option.note` replace the dialog's.
+ * Builds the confirmation that lists what a destroy removes. If the lab may have snapshots, the dialog has a `checkbox`
+ * that keeps them. While it is checked, its own `affectedObjects` and `note` replace the dialog's.
  */
 async function buildDestroyQuestion(shell: Shell, lab: string): Promise<ConfirmationQuestion> {
   const [view, terminals, snapshotsText] = await Promise.all([

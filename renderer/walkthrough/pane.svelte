@@ -33,21 +33,28 @@
   let body = $state<HTMLElement | null>(null);
   const stepIndex = $derived(view.at);
   const showsSummary = $derived(view.end !== null);
+  /** Whether earlier steps were skipped without their commands, so that the lab may not be ready for this one. */
   const hasSkippedSteps = $derived(view.missedStepIndices.length > 0);
   /** True while the step cannot be shown, because a node that it names by role is not known yet. */
   const isResolvingNodes = $derived(view.isResolvingNodes);
   const isLastStep = $derived(stepIndex === view.steps.length - 1);
+  /** Whether the learner has met all checks of the step, and answered its questions. */
+  const isStepComplete = $derived(view.complete);
+  /** Whether Quorate is working for the learner: it deploys the lab, does the step, or resets the lab to a step. */
   const isBusy = $derived(view.work !== null);
+  const isDoingStep = $derived(view.work?.kind === 'solve');
+  const isResettingLab = $derived(view.work?.kind === 'jump');
   /**
-   * Whether there is anything left for "Do it for me" to run. A step with checks is finished when they are met, and any
-   * other step when all its commands are done.
+   * Whether there is anything left for "Do it for me" to run. A step with checks is finished when it is complete, and
+   * any other step when all its commands are done.
    */
   const canSolve = $derived.by(() => {
     const commands = Object.values(view.commands);
     const hasChecks = Object.keys(view.checks).length > 0;
-    return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
+    return hasChecks ? commands.length > 0 && !isStepComplete : commands.some(({ state }) => state !== 'done');
   });
   const skippedStepsText = $derived(text.skippedSteps(view.missedStepIndices.map((index) => index + 1)));
+  /** Identifies what the pane shows: a step, or the summary. */
   const pageKey = $derived(showsSummary ? '' : view.step.id);
   const title = $derived(showsSummary ? text.summaryTitle : view.step.title);
   const positionText = $derived(
@@ -56,7 +63,7 @@
   const nextButton = $derived.by(() => {
     if (showsSummary) return { title: text.closeSummary, run: () => void walkthrough.leave() };
     if (isLastStep) return { title: text.finish, run: () => walkthrough.finish() };
-    return { title: view.complete ? text.next : text.skip, run: () => walkthrough.showStep(stepIndex + 1) };
+    return { title: isStepComplete ? text.next : text.skip, run: () => walkthrough.showStep(stepIndex + 1) };
   });
   const menuEntries = $derived.by((): readonly MenuEntry[] => [
     ...(showsSummary
@@ -84,7 +91,7 @@
       id: 'leave',
       title: text.endWalkthrough,
       hasSeparatorAbove: true,
-      disabled: view.work?.kind === 'jump',
+      disabled: isResettingLab,
       run: () => void walkthrough.leave(),
     },
   ]);
@@ -144,7 +151,7 @@
   {#if view.problems.length > 0}
     <Problems title={text.fileHasErrors} problems={view.problems} />
   {/if}
-  {#if !showsSummary && hasSkippedSteps && !view.complete && !isBusy}
+  {#if !showsSummary && hasSkippedSteps && !isStepComplete && !isBusy}
     <div class="missed" role="note">
       <p class="t12">{skippedStepsText}</p>
       <Button small onclick={() => void walkthrough.resetLabToStep(stepIndex)}>{text.prepareLab}</Button>
@@ -155,7 +162,7 @@
   {:else if view.error === null}<p class="dim">{text.waitingForNodes}</p>{/if}
 
   {#snippet busyButtons()}
-    {#if view.work?.kind === 'solve'}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
+    {#if isDoingStep}<Button small onclick={() => walkthrough.stop()}>{text.stop}</Button>{/if}
   {/snippet}
   {#snippet footer()}
     {#if showsSummary}
@@ -171,7 +178,7 @@
       {/if}
     {/if}
     <span class="right">
-      <Button kind={view.complete && !showsSummary ? 'primary' : 'plain'} disabled={isBusy} onclick={nextButton.run}>
+      <Button kind={isStepComplete && !showsSummary ? 'primary' : 'plain'} disabled={isBusy} onclick={nextButton.run}>
         {nextButton.title}
       </Button>
     </span>

@@ -1,12 +1,15 @@
 import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
-/** Whether a standby (in OVN, a backup) is in sync with its *source*, the server that it replicates from. */
+/**
+ * Whether a standby is in sync with its *source*, the server that it replicates from. This file judges databases
+ * without elections. It calls a primary *active*, as OVN does.
+ */
 export interface ReplicationStatus {
   /**
    * - `follows`: the source responds, is active, and is connected.
    * - `behind`: the same, but rows are missing.
-   * - `outOfSync`: not in sync, even if the backup claims to be.
+   * - `outOfSync`: not in sync, even if the standby claims to be.
    * - `unknown`: there is not enough information.
    */
   readonly state: 'follows' | 'behind' | 'outOfSync' | 'unknown';
@@ -16,8 +19,9 @@ export interface ReplicationStatus {
 
 /**
  * Determines whether a standby is in sync with its source. Returns null for a replica that is not a standby or does not
- * respond. The standby's own status (`sync`) is not enough, because ovsdb-server still reports `replicating` long after
- * the source has died.
+ * respond. The standby's own report (`sync`) is not enough, because ovsdb-server still reports `replicating` long after
+ * the source has died. So this checks, in order: the standby itself, its link to the source, the source, the
+ * connection, and the lag.
  */
 export function getReplicationStatus(
   replica: Replica,
@@ -27,14 +31,15 @@ export function getReplicationStatus(
   const { sync } = replica;
   if (sync === undefined) return { state: 'unknown', reason: '' };
   const activeReplicas = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
+  // `sync.node` is the node whose address the standby replicates from. There is none for a virtual IP address.
   const source = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
   if (replica.cut === true) return outOfSync('it is disconnected');
   if (sync.unset === true) return outOfSync('it has no source');
-  // The server that really sends the data: the named source, or else the only active server.
-  const sender = source ?? (activeReplicas.length === 1 ? activeReplicas[0] : undefined);
-  if (sender !== undefined && isCutFrom(replica, sender.node)) return outOfSync(`its link to ${sender.node} is cut`);
-  // A source that is not a node is a virtual IP address.
+  // A virtual IP address leads to the active server, if there is exactly one.
+  const effectiveSource = source ?? (activeReplicas.length === 1 ? activeReplicas[0] : undefined);
+  if (effectiveSource !== undefined && isCutFrom(replica, effectiveSource.node))
+    return outOfSync(`its link to ${effectiveSource.node} is cut`);
   const sourceProblem =
     source === undefined
       ? findVirtualSourceProblem(activeReplicas, replicas)
@@ -131,12 +136,11 @@ export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replica
     passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
   // With only two replicas, a cut isolates both, so either side may promote its own.
   const doesIsolationRuleOut = replicas.length > 2;
+  // The replica has data and its server may be running, but it is not active already.
+  const mayBeStandby = ({ kind, leads }: Replica) =>
+    ['standby', 'joining', 'candidate', 'unknown'].includes(kind) && leads !== true;
   return replicas.filter(
-    (replica) =>
-      ['standby', 'joining', 'candidate', 'unknown'].includes(replica.kind) &&
-      replica.leads !== true &&
-      !isRuledOut(replica) &&
-      !(isIsolated(replica) && doesIsolationRuleOut),
+    (replica) => mayBeStandby(replica) && !isRuledOut(replica) && !(isIsolated(replica) && doesIsolationRuleOut),
   );
 }
 
@@ -165,6 +169,8 @@ export function explainUnfitCandidate(replica: Replica, database: DatabaseView):
  * Computes the tally of a database without elections. Its state is `quorum` if exactly one replica is active. A
  * disconnected replica that claims to be active counts towards a split brain, because it still accepts writes from its
  * own node.
+ * The tally has the same fields as one with elections: `leaders` are the active replicas, `voting` the responding ones,
+ * and `members` all that have data.
  */
 export function tallyActiveReplicas(database: DatabaseView): Tally {
   // Replicas of the kinds `none` and `spare` have no data.
@@ -182,6 +188,7 @@ export function tallyActiveReplicas(database: DatabaseView): Tally {
   const isKnown = responsiveReplicas.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
   const mayHaveUnseenActive = asking || !isKnown || dataReplicas.some(mayBeActive);
   const state = deriveState(responsiveReplicas, activeReplicas, mayHaveUnseenActive);
+  // In a split brain, an active server whose commits wait for a standby acknowledges no write.
   const nodesWithWaitingCommits = activeReplicas
     .filter(({ commitsWait }) => commitsWait === true)
     .map(({ node }) => node);

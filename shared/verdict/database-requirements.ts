@@ -13,8 +13,12 @@ import { plural } from '../text/sentences.ts';
 
 /**
  * Lists the requirements on a database's own replicas under which it stays writable, given that it has a leader or can
- * elect one. `can-write.ts` adds the requirements on the rest of the lab.
- * A requirement says that `count` of its `nodes` must survive. One with `...unsatisfiable` fails whenever it applies.
+ * elect one. `can-write.ts` adds the requirements on the rest of the lab. To find out whether the lab can lose some
+ * nodes, the requirements are tested as if those nodes had failed:
+ * - A requirement is met if at least `minSurvivors` of its `nodes` survive. One with `...unsatisfiable` is never met.
+ * - It is only tested if all nodes in `appliesOnlyIfLost` have failed, and the node `appliesUnlessLost` has not.
+ * - With `isUncertain`, writes may stop if it is not met, but need not.
+ * For example, `{ ...unsatisfiable, appliesOnlyIfLost: ['node-1'] }` says that writes stop if node-1 fails.
  */
 export function listDatabaseRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
   // A leader that refuses clients is an outage, unless the other servers forward writes to it.
@@ -95,7 +99,10 @@ function refusingVoterRequirements(
   }));
 }
 
-/** Requires that a voter survives that can become the leader. Some replicas vote, but cannot be elected. */
+/**
+ * Requires that a voter survives that can become the leader. A replica that is `passedOver` votes, but would not be
+ * elected.
+ */
 function electableVoterRequirements(
   { replicas, traits, short: databaseName }: DatabaseView,
   { voting: workingVoters, leader }: Tally,
@@ -114,40 +121,30 @@ function electableVoterRequirements(
 }
 
 /**
- * Returns the requirements of a database without votes: enough standbys to confirm synchronous commits, and an
- * automatic failover if the primary is lost.
+ * Returns the requirements of a database without elections: a standby must take over automatically if the primary is
+ * lost, and enough standbys must be left to confirm synchronous commits.
  */
 function promotionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
   if (leader === null) return [];
-  const {
-    promotedBy: failoverManager,
-    short: databaseName,
-    needsFollowers: confirmations,
-    successorsNeeded = 1,
-  } = database;
-  const { count: confirmationsNeeded = 0, among: confirmingNodes } = confirmations ?? {};
+  const { promotedBy: failoverManager, short: databaseName, successorsNeeded = 1 } = database;
   const phrases = getRolePhrases(database);
-  const primaryNodes = [leader];
-  const primary = database.replicas.find(({ node }) => node === leader);
-  const confirmationRequirement = (count: number): WriteRequirement => ({
-    cause: 'unconfirmed',
-    why: `Commits wait for ${phrases.formatBackupCount(confirmationsNeeded)}`,
-    nodes:
-      confirmingNodes?.filter((node) => !isCutFrom(primary, node)) ??
-      listReplicatingStandbys(database).map(({ node }) => node),
-    minSurvivors: count,
-  });
-  const commitRequirements = confirmationsNeeded === 0 ? [] : [confirmationRequirement(confirmationsNeeded)];
+  const commitRequirements = confirmationRequirements(database, leader);
   if (failoverManager === undefined)
     return [
       {
         cause: 'by-hand',
-        why: `${phrases.formatActiveNodes(primaryNodes)} · promotion by hand`,
+        why: `${phrases.formatActiveNodes([leader])} · promotion by hand`,
         ...unsatisfiable,
-        appliesOnlyIfLost: primaryNodes,
+        appliesOnlyIfLost: [leader],
       },
       ...commitRequirements,
     ];
+  // After a failover, the promoted standby no longer confirms commits, so one more is needed.
+  const commitRequirementsAfterFailover = commitRequirements.map((requirement) => ({
+    ...requirement,
+    minSurvivors: requirement.minSurvivors + 1,
+    appliesOnlyIfLost: [leader],
+  }));
   return [
     {
       cause: 'no-successor',
@@ -157,23 +154,38 @@ function promotionRequirements(database: DatabaseView, { leader }: Tally): reado
           : `No ${phrases.backupNoun} of ${databaseName} can take over`,
       nodes: listFailoverReadyNodes(database),
       minSurvivors: successorsNeeded,
-      appliesOnlyIfLost: primaryNodes,
+      appliesOnlyIfLost: [leader],
     },
     ...unfitSuccessorRequirements(database, leader),
-    // After a failover, the promoted standby no longer confirms commits, so one more is needed.
-    ...(confirmationsNeeded === 0
-      ? []
-      : [
-          ...commitRequirements,
-          { ...confirmationRequirement(confirmationsNeeded + 1), appliesOnlyIfLost: primaryNodes },
-        ]),
+    ...commitRequirements,
+    ...commitRequirementsAfterFailover,
   ];
 }
 
 /**
- * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager predicts
- * a chain of successors: one for the loss of the leader, the next for the loss of both, and so on. Its choice is only
- * unknown once the leader and the whole chain are lost, so `appliesOnlyIfLost` lists all of them.
+ * With synchronous replication, requires that enough standbys survive to confirm each commit. If the database names the
+ * standbys that may confirm, those count that the primary can reach. Otherwise every replicating standby counts.
+ */
+function confirmationRequirements(database: DatabaseView, leader: string): readonly WriteRequirement[] {
+  const { count: confirmationsNeeded = 0, among: confirmingNodes } = database.needsFollowers ?? {};
+  if (confirmationsNeeded === 0) return [];
+  const primary = database.replicas.find(({ node }) => node === leader);
+  return [
+    {
+      cause: 'unconfirmed',
+      why: `Commits wait for ${getRolePhrases(database).formatBackupCount(confirmationsNeeded)}`,
+      nodes:
+        confirmingNodes?.filter((node) => !isCutFrom(primary, node)) ??
+        listReplicatingStandbys(database).map(({ node }) => node),
+      minSurvivors: confirmationsNeeded,
+    },
+  ];
+}
+
+/**
+ * Returns an uncertain requirement for each unfit replica that the failover manager could promote. The manager may
+ * predict its choices, e.g. node-2 if node-1 is lost, and node-3 if both are. An unfit node-4 is then only a risk once
+ * all three are lost, because only then is the manager's choice unknown.
  */
 function unfitSuccessorRequirements(database: DatabaseView, leader: string): readonly WriteRequirement[] {
   const leaderAndSuccessors = [leader];
@@ -213,8 +225,10 @@ function findPredictedSuccessor({ predictions = [] }: DatabaseView, lostNodes: r
 }
 
 /**
- * Turns the manager's own failover predictions into requirements. They can only lower the margin, never raise it,
- * because the manager does not know whether the replica that it chooses has all writes.
+ * Turns the manager's own failover predictions into requirements. A prediction says what happens without some nodes. It
+ * yields a requirement if the failover would fail, or if the successor is unfit or not known to be in sync. So
+ * predictions can only lower the margin, never raise it: the manager does not know whether the replica that it chooses
+ * has all writes.
  */
 function predictionRequirements(database: DatabaseView, { leader }: Tally): readonly WriteRequirement[] {
   return (database.predictions ?? []).flatMap((prediction): readonly WriteRequirement[] => {

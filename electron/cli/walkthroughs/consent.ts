@@ -4,9 +4,10 @@ import { printNote, requireConsent, type CliContext } from '../cli.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
- * Shows the commands and privileges of a walkthrough file that is not part of Quorate, and asks for consent. Privileges
- * over the host need a second confirmation. With `--yes` or without a terminal, they only cause a warning.
- * @param question the general prompt, or null to ask only about privileges over the host
+ * Shows the commands and privileges of a walkthrough file that is not part of Quorate, and asks for consent. There are
+ * up to two prompts: `question`, and one for privileges over the host, if the walkthrough needs any. With `--yes` or
+ * without a terminal, both count as answered with yes, but the warnings are still printed.
+ * @param question the first prompt, e.g. `Start it?`, or null to skip it
  * @param options `existing` is a lab that the walkthrough uses instead of deploying its first lab
  * @returns whether the walkthrough gets privileges over the host
  * @throws LabError 'cancelled'
@@ -17,15 +18,15 @@ export async function requireWalkthroughConsent(
   question: string | null,
   options: { readonly yes?: true; readonly existing?: ExistingLab | null },
 ): Promise<boolean> {
-  const rights = getWalkthroughRights(labs, options.existing);
-  const { overHost: hostPrivileges } = rights;
+  const { labs: labDescriptions, overHost: hostPrivileges } = getWalkthroughRights(labs, options.existing);
   const needsHostPrivileges = hostPrivileges.length > 0;
   printNote(cli, 'This walkthrough is not part of Quorate.');
-  if (question !== null || needsHostPrivileges) {
+  const hasPrompt = question !== null || needsHostPrivileges;
+  if (hasPrompt) {
     printNote(cli, 'It can run these commands in its lab:');
     for (const { on: runsOn, text } of commands) printNote(cli, `  ${runsOn}: ${text.replaceAll('\n', '\n    ')}`);
   }
-  for (const { text, privileges } of rights.labs) {
+  for (const { text, privileges } of labDescriptions) {
     printNote(cli, `Lab: ${text.replaceAll('\n', '\n    ')}`);
     if (privileges.length > 0) printNote(cli, '  Its nodes get:');
     for (const privilege of privileges) printNote(cli, `    ${privilege}`);

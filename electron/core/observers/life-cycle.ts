@@ -27,15 +27,17 @@ import type {
 const unchangedViewDelayMs = 1500;
 
 /**
- * Builds a recipe's `observe` function around a watch, which is the product-specific part of an observer. The observer
- * opens and closes the watch's sources as nodes start and stop, and adds disk faults to the watch's observations.
- * @param probesPeers also test the connections between followers; for products that elect a leader, on nodes that can
- *   have firewalls
+ * Builds a recipe's `observe` function around a *watch*, which is the product-specific part of an observer. The
+ * observer opens and closes the watch's sources as nodes start and stop. To the watch's observations, it adds the disk
+ * faults, if the lab supports them.
+ * @param probesPeers also test the connections between followers, and add the results; for products that elect a
+ *   leader, on nodes that can have firewalls
  */
 export function observeWith(openWatch: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
     const sockets = new LabSockets(context.engine);
     const lifeCycle = new LifeCycle(context, sockets, openWatch);
+    // Each of these starts its own polling, and returns a function that adds its results to the observations.
     const decorators = [
       ...(context.request.settings[diskFaultsKey] === true ? [watchDisks(lifeCycle)] : []),
       ...(probesPeers ? [probePeers(lifeCycle)] : []),
@@ -58,8 +60,13 @@ export function observeWith(openWatch: OpenWatch, { probesPeers = false } = {}):
 }
 
 /**
- * Runs one watch and the parts that it registers, such as sources and probes. Passes each new list of nodes to the
- * parts, reports their changes, and closes them.
+ * Runs one watch and the *parts* that the watch registers, such as sources and probes. The watch gets this object as
+ * its `ObservedLab`. Each member of a part is optional:
+ * - `follow` gets each new list of nodes.
+ * - `reactToChange` runs after any part has reported a change, before the new view is built.
+ * - `settled` is false until the part has its first results.
+ * - `waiting` is true while the part sees a problem that may soon become a warning.
+ * - `close` ends the part.
  */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
@@ -116,10 +123,7 @@ class LifeCycle implements ObservedLab {
     return part;
   }
 
-  /**
-   * Maintains one source on each node that passes the filter. A source is frozen (stops polling) while its node is
-   * paused.
-   */
+  /** Maintains one source on each node that passes the filter. A source stops polling while its node is paused. */
   openSources<S extends ObserverSource>(
     openSource: OpenSource<S>,
     nodeFilter: NodeFilter = () => true,
@@ -171,6 +175,7 @@ class LifeCycle implements ObservedLab {
     this.reportChange();
   }
 
+  /** Returns the watch's observations. `hasPersisted` lets the watch ignore a problem until it has lasted a while. */
   current(): Observations {
     return this.#debouncer.runRound(this.now(), (hasPersisted) => this.#watch.getObservations(hasPersisted));
   }

@@ -64,6 +64,7 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
     plan: (request) => {
       const lostMembers = listLostMembers(request);
       const lostWithContainer = lostMembers.filter((one) => request.resources.nodes.some(({ node }) => node === one));
+      // `abandonedNodes` is only set if an earlier attempt was interrupted after it had passed the checks.
       const isResumed = request.abandonedNodes !== undefined;
       if (!isResumed) assertRecoveryApplies(request);
       assertNoOtherPrimary(requireView(request), request.node);
@@ -84,7 +85,7 @@ export const recoverQuorumAction = (recovery: QuorumRecovery): RecipeAction =>
 
 /**
  * Lists the members that the recovery abandons: all other nodes that vote or have a replica. A resumed recovery reuses
- * the list of its first attempt.
+ * the list of its first attempt (`abandonedNodes`).
  */
 function listLostMembers(request: NodeActionRequest): readonly string[] {
   if (request.abandonedNodes !== undefined) return request.abandonedNodes;
@@ -143,40 +144,45 @@ function deleteSteps(nodes: readonly string[]): readonly Step[] {
 export function assertRecoveryApplies({ resources, view, node }: NodeActionRequest): void {
   if (resources.nodes.find((one) => one.node === node)?.state !== 'running')
     throw createRefusal(`${node} is not running.`, 'Choose a running node.');
-  const runningCount = resources.nodes.filter(({ state }) => state === 'running').length;
   const quorumDatabases = view?.databases.filter(hasElections) ?? [];
-  for (const database of quorumDatabases) {
-    // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts
-    // towards the majority here.
-    const databaseIfRepaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
-    const {
-      state,
-      answering: respondingCount,
-      voters: voterCount,
-      needed: neededCount,
-    } = getQuorum(databaseIfRepaired);
-    const hasMajority = state === 'quorum' || state === 'no-leader';
-    if (!hasMajority) continue;
-    const voterSummary = `${respondingCount} of ${voterCount} voters respond, ${neededCount} are needed`;
-    const practiceAdvice = 'To practise this, kill voters until there is none.';
-    // If the quorum is only lost because of an impairment, advise repairing that impairment.
-    const actualQuorum = getQuorum(database);
-    const [impairment] = actualQuorum.state === 'lost' ? actualQuorum.impaired : [];
-    throw createRefusal(
-      `There is still a majority (${voterSummary}).`,
-      impairment === undefined ? practiceAdvice : `Repair that first: ${impairment}.`,
-    );
-  }
+  for (const database of quorumDatabases) assertNoMajority(database);
+  // No database shows a majority, but its servers may just not have responded yet. The loss is only certain if a database
+  // reports it, or if at most half of the nodes run.
   const isAnyQuorumLost = quorumDatabases.some((database) => getQuorum(database).state === 'lost');
+  const runningCount = resources.nodes.filter(({ state }) => state === 'running').length;
   const areMostNodesRunning = runningCount * 2 > resources.nodes.length;
   if (!isAnyQuorumLost && areMostNodesRunning)
     throw createRefusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
-  for (const database of view?.databases ?? []) {
-    const replica = findReplica(database, node);
-    const isFromOtherCluster = replica?.foreign === true;
-    if (replica?.kind === 'spare' || replica?.kind === 'none' || isFromOtherCluster)
-      throw createRefusal(`${node} has no replica of the database.`, 'Choose a running voter or stand-by.');
-  }
+  for (const database of view?.databases ?? []) assertHasReplica(database, node);
+}
+
+/**
+ * Refuses if a database still has a majority. A voter that is blocked, lagging or out of disk space still has its data
+ * and can be repaired, so it counts towards the majority here.
+ */
+function assertNoMajority(database: DatabaseView): void {
+  const quorumIfRepaired = getQuorum(withoutImpairments(database, ['cannot-write', 'blocked', 'behind']));
+  const hasMajority = quorumIfRepaired.state === 'quorum' || quorumIfRepaired.state === 'no-leader';
+  if (!hasMajority) return;
+  const { answering: respondingCount, voters: voterCount, needed: quorumSize } = quorumIfRepaired;
+  // If the quorum is only lost because of an impairment, advise repairing that impairment.
+  const actualQuorum = getQuorum(database);
+  const [impairment] = actualQuorum.state === 'lost' ? actualQuorum.impaired : [];
+  throw createRefusal(
+    `There is still a majority (${respondingCount} of ${voterCount} voters respond, ${quorumSize} are needed).`,
+    impairment === undefined
+      ? 'To practise this, kill voters until there is none.'
+      : `Repair that first: ${impairment}.`,
+  );
+}
+
+/** Refuses if the node has no data of this database, or only that of another cluster. */
+function assertHasReplica(database: DatabaseView, node: string): void {
+  const replica = findReplica(database, node);
+  const hasNoData = replica?.kind === 'spare' || replica?.kind === 'none';
+  const isFromOtherCluster = replica?.foreign === true;
+  if (hasNoData || isFromOtherCluster)
+    throw createRefusal(`${node} has no replica of the database.`, 'Choose a running voter or stand-by.');
 }
 
 /**

@@ -1,10 +1,11 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { FoundResources } from '../../engines/found-resources.ts';
 import type { NodeSpec } from '../../engines/specs.ts';
 import { undoNodeStep } from './act-on-node.ts';
 import { resolveCommandInput } from './command-input.ts';
 import type { StepRecord } from './execution-record.ts';
 import { getNodeId, type ExecutionContext } from './execution.ts';
-import { resolveArguments, type NodeCommand } from './step.ts';
+import { resolveArguments, type NodeCommand, type StepOf } from './step.ts';
 
 /** The timeout of one undo command, before the engine's timeout factor is applied. */
 const commandTimeoutMs = 30_000;
@@ -38,26 +39,7 @@ export async function undoStep(stepRecord: StepRecord, execution: ExecutionConte
     return recreateNodes(step.recreateOnUndo, execution);
   if (stepRecord.createdResourceNames.length === 0) return false;
   const labResources = await execution.engine.list(execution.lab);
-  if (step.kind === 'nodes') {
-    // A container that reuses existing volumes stays: it may have upgraded their data, which the previous container
-    // could then not read.
-    const containersReusingVolumes = new Set(
-      step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])),
-    );
-    const nodesToRemove = labResources.nodes.filter(
-      ({ name }) => stepRecord.createdResourceNames.includes(name) && !containersReusingVolumes.has(name),
-    );
-    // A node that has been started may have joined the cluster, which may now depend on it.
-    const hasAnyStarted = nodesToRemove.some(({ state }) => state !== 'created');
-    if (hasAnyStarted) await waitForUndoGuard(stepRecord, execution);
-    await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
-    if (step.commandsAfterUndo !== undefined) {
-      stepRecord.createdResourceNames = []; // The containers are gone, even if the commands below throw.
-      // `commandsAfterUndo` tells the other nodes that these nodes are gone. None of its failures may be ignored.
-      const isHarmlessFailure = () => false;
-      await runUndoCommands(step.commandsAfterUndo, isHarmlessFailure, stepRecord, execution);
-    }
-  }
+  if (step.kind === 'nodes') await removeCreatedNodes(step, stepRecord, labResources, execution);
   if (step.kind === 'networks') {
     const networksToRemove = labResources.networks.filter((network) =>
       stepRecord.createdResourceNames.includes(network.name),
@@ -66,6 +48,31 @@ export async function undoStep(stepRecord: StepRecord, execution: ExecutionConte
   }
   stepRecord.createdResourceNames = [];
   return true;
+}
+
+/**
+ * Removes the containers that a step has created. Then runs its `commandsAfterUndo`, which tell the other nodes that
+ * these are gone.
+ */
+async function removeCreatedNodes(
+  step: StepOf<'nodes'>,
+  stepRecord: StepRecord,
+  labResources: FoundResources,
+  execution: ExecutionContext,
+): Promise<void> {
+  // A container that `takesOver` the volumes of the node's previous container stays. It may have upgraded their data,
+  // which the previous container could then not read.
+  const containersToKeep = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
+  const nodesToRemove = labResources.nodes.filter(
+    ({ name }) => stepRecord.createdResourceNames.includes(name) && !containersToKeep.has(name),
+  );
+  // A node that has been started may have joined the cluster, which may now depend on it.
+  const hasAnyStarted = nodesToRemove.some(({ state }) => state !== 'created');
+  if (hasAnyStarted) await waitForUndoGuard(stepRecord, execution);
+  await Promise.all(nodesToRemove.map(({ id }) => execution.engine.nodes.remove(id)));
+  if (step.commandsAfterUndo === undefined) return;
+  stepRecord.createdResourceNames = []; // The containers are gone, even if the commands below throw.
+  await runUndoCommands(step.commandsAfterUndo, /* isHarmlessFailure */ () => false, stepRecord, execution);
 }
 
 /**
@@ -124,9 +131,9 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: ExecutionCon
 
 /**
  * Runs all undo commands, even if some fail, and shows their errors as the note of the step. Commands for nodes that do
- * not exist are skipped. The first failure that is not harmless is thrown at the end.
- * @param isHarmlessFailure whether the output of a failed command only means that there was nothing to undo. Without
- *   this function, every failed command is harmless, unless its node is not running
+ * not exist are skipped. The first harmful failure is thrown at the end. A node that is not running is always harmful.
+ * @param isHarmlessFailure whether the output of a failed command only means that there was nothing to undo. If
+ *   undefined, any output is harmless
  * @returns always true, which tells the caller that there was something to undo
  */
 export async function runUndoCommands(

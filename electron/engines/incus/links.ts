@@ -50,6 +50,7 @@ export interface ClusterLinksDependencies {
 /** A node whose faults change. In this file, a `LabLink` is one fault on a link. */
 interface NodeChange {
   readonly node: FoundNode;
+  /** Null if the node has no record yet. */
   readonly previousFaults: RecordedFaults | null;
   readonly links: readonly LabLink[];
 }
@@ -59,7 +60,8 @@ const neverAborted = new AbortController().signal;
 /**
  * Implements link faults for an Incus cluster. Incus has no sidecar containers, so a node with faults runs the program
  * `quorate-links` itself. The program is one of the *tools*: the files of the sidecar image, which are copied into the
- * node. A node's faults are stored in its *record*, an Incus profile.
+ * node. A node's *record* (`RecordedFaults`) has its faults and the tag of that image, and is stored as an Incus
+ * profile.
  * The caller describes a change as `edit`, a function from the lab's current faults to the desired ones. `change` finds
  * the affected nodes, copies the tools into them, and sets their faults. If setting the faults fails, it rolls back.
  */
@@ -71,24 +73,21 @@ export class ClusterLinks implements EngineLinks {
       // Plan twice: once to find the nodes that need the tools, and again after the tools are copied. Copying takes
       // seconds, which must not be deducted from the duration of a timed fault.
       const preliminaryPlan = await this.#plan(lab, edit);
-      const hasNewlyFaultedNode = preliminaryPlan.changes.some(
-        ({ previousFaults, links }) => previousFaults === null && links.length > 0,
-      );
-      const imageForNewlyFaultedNodes =
-        (hasNewlyFaultedNode ? await options.ensureImage?.() : undefined) ?? preliminaryPlan.imageInUse;
+      const imageForNewlyFaultedNodes = await chooseImageForNewlyFaultedNodes(preliminaryPlan, options);
+      // A node that already has a record keeps the image that its tools came from.
       const getImage = ({ previousFaults }: NodeChange) => previousFaults?.netImageTag ?? imageForNewlyFaultedNodes;
       const changesOfRunningNodes = preliminaryPlan.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
         changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
       );
       const { resources, desiredLinks, changes } = await this.#plan(lab, edit);
-      const applyAll = (getLinks: (change: NodeChange) => readonly LabLink[]) =>
+      const applyAll = (getFaults: (change: NodeChange) => readonly LabLink[]) =>
         waitForAll(
           changes.map((change) =>
             this.#setFaults(
               resources,
               change.node,
-              { faults: getLinks(change), netImageTag: getImage(change) },
+              { faults: getFaults(change), netImageTag: getImage(change) },
               options,
             ),
           ),
@@ -125,41 +124,42 @@ export class ClusterLinks implements EngineLinks {
     const [node, records] = await Promise.all([inspectNode(id), listRecords(api)]);
     if (node === null || node.state === 'running' || readRecordedFaults(node, records) === null) return startOrResume();
     await withLinksLock(node.lab, /* signal */ null, async () => {
-      const faults = readRecordedFaults(node, await listRecords(api));
+      // Read the record again, since it may have changed before the lock was acquired.
+      const record = readRecordedFaults(node, await listRecords(api));
       await startOrResume();
       const resources = await listResources(node.lab);
       const wokenNode = resources.nodes.find((candidate) => candidate.id === id);
-      if (faults === null || wokenNode?.state !== 'running') return;
-      const links = filterUnexpiredLinks(faults.faults).filter((link) => hasBothEnds(resources, link));
-      await this.deps.tools.ensure(wokenNode, faults.netImageTag, neverAborted);
+      if (record === null || wokenNode?.state !== 'running') return;
+      const remainingFaults = filterUnexpiredLinks(record.faults).filter((link) => hasBothEnds(resources, link));
+      await this.deps.tools.ensure(wokenNode, record.netImageTag, neverAborted);
       await this.#setFaults(
         resources,
         wokenNode,
-        { ...faults, faults: links },
+        { ...record, faults: remainingFaults },
         onCommand === undefined ? {} : { onCommand },
       );
     });
   }
 
   /**
-   * Applies `edit` to the lab's current faults, and determines which nodes have to change. Each fault is applied by one
-   * of its two nodes, the "holder". Faults that involve a removed node are dropped.
+   * Applies `edit` to the lab's current faults, and determines which nodes have to change. Each fault is applied by
+   * only one of its two nodes. Faults that involve a removed node are dropped.
    * @throws LabError 'engine/unreachable'
    */
   async #plan(lab: string, edit: LinkEdit) {
     const [resources, records] = await Promise.all([this.deps.listResources(lab), listRecords(this.deps.api)]);
     const { listingErrors } = resources;
     if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join(' '));
-    const currentLinks = normaliseLinks(listLinkFaultsOfResources(resources));
-    const desiredLinks = normaliseLinks(edit(currentLinks)).filter((link) => hasBothEnds(resources, link));
+    const currentFaults = normaliseLinks(listLinkFaultsOfResources(resources));
+    const desiredLinks = normaliseLinks(edit(currentFaults)).filter((link) => hasBothEnds(resources, link));
     const faultsByNode: readonly NodeChange[] = resources.nodes.map((node) => ({
       node,
       previousFaults: readRecordedFaults(node, records),
       links: desiredLinks.filter((link) => getNodeApplyingFault(link) === node.node),
     }));
     const changes = faultsByNode.filter(({ previousFaults, links }) => {
-      const previousLinks = normaliseLinks(filterUnexpiredLinks(previousFaults?.faults ?? []));
-      return JSON.stringify(previousLinks) !== JSON.stringify(links);
+      const previousUnexpiredFaults = normaliseLinks(filterUnexpiredLinks(previousFaults?.faults ?? []));
+      return JSON.stringify(previousUnexpiredFaults) !== JSON.stringify(links);
     });
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
@@ -177,16 +177,16 @@ export class ClusterLinks implements EngineLinks {
   async #setFaults(
     resources: FoundResources,
     node: FoundNode,
-    faults: RecordedFaults,
+    record: RecordedFaults,
     { onCommand }: Pick<LinkChangeOptions, 'onCommand'>,
   ): Promise<void> {
     const { api } = this.deps;
-    if (node.state !== 'running') return storeRecordedFaults(api, node, faults);
-    const endsAllFaults = faults.faults.length === 0;
+    if (node.state !== 'running') return storeRecordedFaults(api, node, record);
+    const endsAllFaults = record.faults.length === 0;
     const done = endsAllFaults
-      ? this.#stopProgram(node, faults).then(() => storeRecordedFaults(api, node, faults))
-      : storeRecordedFaults(api, node, faults).then(() => this.#startProgram(resources, node, faults));
-    onCommand?.(formatCommand(resources, node, faults), done);
+      ? this.#stopProgram(node, record).then(() => storeRecordedFaults(api, node, record))
+      : storeRecordedFaults(api, node, record).then(() => this.#startProgram(resources, node, record));
+    onCommand?.(formatCommand(resources, node, record), done);
     await done;
   }
 
@@ -227,4 +227,16 @@ function formatCommand(resources: FoundResources, node: FoundNode, { faults, net
   const program = faults.length === 0 ? ['quorate-links', '--end'] : buildLinkProgram(faults, resources).command;
   const detachArgs = faults.length === 0 ? [] : ['setsid', '-f'];
   return formatShellLine(['incus', 'exec', node.name, '--', ...detachArgs, ...wrapWithNodeTools(netImageTag, program)]);
+}
+
+/**
+ * Returns the sidecar image for nodes that get their first fault. The caller's `ensureImage` provides it, and is only
+ * called if there is such a node. The fallback is the image that another node uses.
+ */
+async function chooseImageForNewlyFaultedNodes(
+  { changes, imageInUse }: { readonly changes: readonly NodeChange[]; readonly imageInUse: string },
+  options: LinkChangeOptions,
+): Promise<string> {
+  const hasNewlyFaultedNode = changes.some(({ previousFaults, links }) => previousFaults === null && links.length > 0);
+  return (hasNewlyFaultedNode ? await options.ensureImage?.() : undefined) ?? imageInUse;
 }

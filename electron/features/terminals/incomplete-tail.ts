@@ -7,23 +7,27 @@ const bellByte = 0x07;
  * A *control string* (ECMA-48, section 5.6) is an escape sequence that carries text. It ends with `ESC \` or BEL.
  */
 export function findIncompleteSequenceStart(bytes: Uint8Array): number {
-  // Check for a control string first, because the last ESC may be the start of its terminator.
   const lastEscapeIndex = bytes.lastIndexOf(escapeByte);
   if (lastEscapeIndex === -1) return findIncompleteCharacter(bytes);
+  // Check for a control string first, because the last ESC may be the start of its terminator.
   const controlStringStart = findUnterminatedControlString(bytes, lastEscapeIndex);
   if (controlStringStart !== null) return controlStringStart;
   if (!isEscapeSequenceComplete(bytes, lastEscapeIndex)) return lastEscapeIndex;
-  // The last escape sequence is complete, so only a character after its ESC can be incomplete.
+  // The last escape sequence is complete, so only a character after it can be incomplete. The result is never before
+  // that sequence's ESC.
   return Math.max(findIncompleteCharacter(bytes), lastEscapeIndex);
 }
 
-/** Returns the index at which an unterminated control string begins, or null if there is none. */
+/**
+ * Returns the index at which an unterminated control string begins, or null if there is none. There are two cases:
+ * - The last ESC begins the string, and no BEL follows: `ESC ] 0;title`.
+ * - The last ESC is the very last byte, and so may be the first half of the terminator: `ESC ] 0;title ESC`.
+ */
 function findUnterminatedControlString(bytes: Uint8Array, lastEscapeIndex: number): number | null {
   if (beginsControlString(bytes[lastEscapeIndex + 1]))
     return bytes.includes(bellByte, lastEscapeIndex) ? null : lastEscapeIndex;
   const hasBytesAfterEscape = lastEscapeIndex + 1 < bytes.length;
   if (hasBytesAfterEscape) return null;
-  // The ESC is the very last byte, so it may be the first half of the terminator of an earlier control string.
   const previousEscapeIndex = bytes.subarray(0, lastEscapeIndex).lastIndexOf(escapeByte);
   const isEarlierStringOpen =
     previousEscapeIndex !== -1 &&

@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { Replica } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step } from '../../core/steps/step.ts';
 import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';
@@ -10,21 +11,28 @@ import { killDaemon, startLxdDaemon } from './actions/daemon.ts';
 import { getMemberName, listNodesServingApi } from './members.ts';
 
 /**
- * Returns the nodes that are upgraded and wait for the upgrade of the other members. Returns none if the API responds
- * on any node other than `excludedNode`.
+ * Returns the nodes that are upgraded and wait for the upgrade of the other members. An upgraded daemon serves no
+ * requests until all members have its version. So if the API responds on any node other than `excludedNode`, there are
+ * none.
  */
 export function listNodesAwaitingUpgrade(view: LabView, excludedNode: string): readonly string[] {
   if (listNodesServingApi(view).some((node) => node !== excludedNode)) return [];
+  // The observer marks a server that waits for an upgrade as impaired, with the cause `blocked`.
+  const isWaiting = ({ answers, impaired }: Replica) => answers && impaired?.cause === 'blocked';
   return view.databases
     .flatMap(({ replicas }) => replicas)
-    .filter(({ node, answers, impaired }) => node !== excludedNode && answers && impaired?.cause === 'blocked')
+    .filter((replica) => replica.node !== excludedNode && isWaiting(replica))
     .map(({ node }) => node);
 }
 
 /**
  * Plans the removal of the last member with the older version. All other members wait for its upgrade, so they cannot
- * run `cluster remove`. The plan deletes the member's rows through the file `patch.global.sql` instead: a daemon runs
- * the queries in that file when it opens the database, before it compares versions (lxd/db/cluster/open.go).
+ * run `cluster remove`. The steps are instead:
+ * 1. Delete the member's rows through the file `patch.global.sql` on one upgraded node. A daemon runs the queries in
+ *    that file when it opens the database, before it compares versions (lxd/db/cluster/open.go).
+ * 2. Wait until the upgraded nodes have noticed that no outdated member is left.
+ * 3. Remove the member's Raft server. Only the leader can, and it is not known in advance. So all upgraded nodes try,
+ *    and the refusals of the others are ignored.
  * @throws LabError 'input/invalid' if the node is running, unless `force` is set
  */
 export function planLastOutdatedRemoval(

@@ -10,7 +10,7 @@ export interface BoxSize {
   readonly height: number;
 }
 
-/** Size of each form on the screen in CSS pixels. */
+/** The full size of each form on the screen, in CSS pixels. It does not change with the zoom. */
 export const sizeByForm: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 320, height: 112 },
   small: { width: 208, height: 84 },
@@ -18,7 +18,10 @@ export const sizeByForm: Readonly<Record<NodeForm, BoxSize>> = {
   cell: { width: 14, height: 14 },
 };
 
-/** The pitch of each form: the distance between the centres of neighbours, in world units. */
+/**
+ * The *pitch* of a layout that is spaced for each form: the distance between the centres of neighbours, in world units.
+ * Unlike the nodes, it shrinks on the screen as the user zooms out.
+ */
 export const pitchByForm: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 372, height: 208 },
   small: { width: 232, height: 148 },
@@ -30,10 +33,11 @@ export const pitchByForm: Readonly<Record<NodeForm, BoxSize>> = {
 export const sideMargin = 16;
 
 /**
- * The minimum size of each form in CSS pixels. With less room, the next smaller form is used. The widths are 75, 45 and
- * 25 % of a card's pitch, minus a gap.
+ * The least room that each form needs, in CSS pixels. With less, the next smaller form is used. A node can be squeezed
+ * to this `width`, which is 75, 45 or 25 % of a card's pitch, minus `minGap`. Its height never shrinks, so `height` is
+ * the node's full height plus a gap between rows.
  */
-const minSize: Readonly<Record<NodeForm, BoxSize>> = {
+const minRoom: Readonly<Record<NodeForm, BoxSize>> = {
   card: { width: 263, height: 130 },
   small: { width: 152, height: 92 },
   tile: { width: 85, height: 32 },
@@ -43,11 +47,11 @@ const minSize: Readonly<Record<NodeForm, BoxSize>> = {
 const minGap: Readonly<Record<NodeForm, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
 
 /** Returns the minimum width of a form, in CSS pixels. */
-export const getMinFormWidth = (form: NodeForm): number => minSize[form].width;
+export const getMinFormWidth = (form: NodeForm): number => minRoom[form].width;
 /** Returns the minimum gap between neighbours of a form, in CSS pixels. */
 export const getFormGap = (form: NodeForm): number => minGap[form];
 
-/** How much of the left and right margins together stays free at any zoom, in CSS pixels. */
+/** The least free space between a node and the two edges of the layout together, in CSS pixels. */
 const edgeGapPx = 24;
 const formsByDetail = ['card', 'small', 'tile', 'cell'] as const;
 
@@ -69,15 +73,16 @@ export function chooseNodeForm(pitch: BoxSize, zoom: number): NodeForm {
   const width = pitch.width * zoom;
   const height = pitch.height * zoom;
   for (const form of formsByDetail) {
-    if (width >= minSize[form].width + minGap[form] && height >= minSize[form].height) return form;
+    if (width >= minRoom[form].width + minGap[form] && height >= minRoom[form].height) return form;
   }
   return 'cell';
 }
 
 /**
- * Returns the size of a node on the screen in CSS pixels. It may be narrower than the form, to leave a gap to its
- * neighbours and to the edge of the layout.
- * @param layout the form that the layout was spaced for, and its pitch
+ * Returns the size of a node on the screen in CSS pixels. When zoomed out, a node gets narrower than its form's full
+ * size, down to the form's minimum width.
+ * @param layout `baseForm` is the form that the layout was spaced for, and `spacePerNode` is the part of its pitch that
+ *   a node may fill, in world units
  */
 export function getNodeScreenSize(
   form: NodeForm,
@@ -85,8 +90,11 @@ export function getNodeScreenSize(
   zoom: number,
 ): BoxSize {
   const fullSize = sizeByForm[form];
-  const maxWidthForGap = layout.spacePerNode.width * zoom - minGap[form];
-  const maxWidthForMargin = form === layout.baseForm ? (fullSize.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
-  const width = Math.max(minSize[form].width, Math.min(fullSize.width, maxWidthForGap, maxWidthForMargin));
+  const maxWidthBetweenNeighbours = layout.spacePerNode.width * zoom - minGap[form];
+  // The layout's edges lie `sideMargin` beyond its outermost nodes, and move inwards as the user zooms out. This limit
+  // only applies to the form that the layout was spaced for.
+  const widthWithMarginsPx = (fullSize.width + 2 * sideMargin) * zoom;
+  const maxWidthWithinEdges = form === layout.baseForm ? widthWithMarginsPx - edgeGapPx : Infinity;
+  const width = Math.max(minRoom[form].width, Math.min(fullSize.width, maxWidthBetweenNeighbours, maxWidthWithinEdges));
   return { width: Math.round(width), height: fullSize.height };
 }

@@ -5,7 +5,11 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
-  /** The side panel's table of the cluster's members, as the product reports them. */
+  /**
+   * The side panel's table of the cluster's members, as the product reports them. Two things can stop responding. If a
+   * member's node does, the column "responds" says so. If the source of the member list does, the rows show its last
+   * response, with the time.
+   */
   interface Props {
     members: readonly MemberView[];
     /** The lab's nodes. A member that is not among them has lost its container. */
@@ -18,11 +22,17 @@
   const lab = getLab();
   const words = labWords.lab.columns;
   /**
-   * Whether the product reports further facts about members. Each member's own facts get a second row, and facts common
-   * to all members are shown once below the table.
+   * Whether the product reports further facts about members. If so, the table has its rich form: a column says whether
+   * the node responds, in place of the address. Each member's own facts get a second row, and facts common to all
+   * members are shown once below the table.
    */
   const hasExtraFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
   const commonFacts = $derived(listCommonMemberFacts(members));
+  /**
+   * Whether a member's status is bad and current. It is `outdated` if the product has not checked the member again yet.
+   */
+  const hasBadStatus = ({ status, outdated }: MemberView): boolean =>
+    status !== null && !isOnline(status) && outdated !== true;
   const findNode = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);
 </script>
 
@@ -42,8 +52,7 @@
         {@const isNodeResponding = node?.answers.answers}
         {@const respondsText = isNodeResponding ? words.respondsYes : words.respondsNo}
         {@const distinctFacts = hasExtraFacts ? listDistinctMemberFacts(member, members) : []}
-        {@const hasUnusualStatus =
-          hasExtraFacts && member.status !== null && !isOnline(member.status) && member.outdated !== true}
+
         {@const isMemberListStale = !member.answers}
         <tr class:old={isMemberListStale}>
           <td class="name">
@@ -55,7 +64,7 @@
           </td>
           {#if !hasExtraFacts}<td class="address"><code>{member.address}</code></td>{/if}
           <td class="role">{member.role}</td>
-          <td class:odd={hasUnusualStatus}>
+          <td class:odd={hasExtraFacts && hasBadStatus(member)}>
             {member.status ?? ''}
             {#if isMemberListStale && member.observedAt !== null}<span>
                 {labWords.past.asOfTime(member.observedAt, null)}

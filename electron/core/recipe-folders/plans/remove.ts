@@ -19,8 +19,9 @@ import { listAwaitedMembers, clusterFormTimeoutMs, describeUnformedDatabase } fr
 import { needsForcedRemoval } from '../../recipes/removal.ts';
 
 /**
- * Plans the removal of a node from a lab of a recipe folder: the guard, the recipe's `leave` steps, the removal of the
- * container, and its `forget` steps.
+ * Plans the removal of a node from a lab of a recipe folder: the guard, the recipe's `leave` steps (by which the node
+ * leaves the cluster), the removal of the container, and the recipe's `forget` steps (by which the other nodes drop
+ * it).
  * @throws LabError 'input/invalid' if the cluster could not continue without the node
  */
 export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): readonly Step[] {
@@ -42,7 +43,8 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
   const hasMemberMarker =
     shouldFormCluster(request) && requireView(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
   return [
-    // Databases with voters get the same guard in every recipe (`recipes/guard/foreign-voter.ts`), so skip them.
+    // Only databases without elections are guarded here. The code that plans a member's removal for any recipe adds the
+    // guard for the others (`recipes/guard/foreign-voter.ts`).
     ...buildRemovalGuard(
       file,
       lab,
@@ -56,8 +58,9 @@ export function planFolderRemoveMember(file: RecipeFile, lab: MemberRemoval): re
 }
 
 /**
- * Plans taking half-joined nodes out of the cluster. Returns the steps to run before and after their containers are
- * replaced.
+ * Plans taking half-joined nodes out of the cluster, as part of a deploy. Returns the steps to run before and after
+ * their containers are replaced. This is not a member's removal, to which another guard would be added, so it guards
+ * all databases itself.
  * @throws LabError 'input/invalid' if the cluster could not continue without one of the nodes
  */
 export function planDiscardPartialMembers(
@@ -138,16 +141,17 @@ class LeavePlanner {
   }
 
   /**
-   * Whether to omit the steps that would run on this node, which is the case if it is down or disconnected. A removal
-   * by force omits them too, unless the node is a primary that must switch over first.
+   * Whether to omit the steps that would run on this node. They are omitted in two cases:
+   * - The node is down or disconnected.
+   * - The node is removed by force, and has no role of primary to hand over first.
    */
   skipsStepsOn(node: string): boolean {
     const nodeView = this.#view.nodes.find(({ name }) => name === node);
     if (nodeView?.state !== 'running' || nodeView.cut) return true;
-    // A primary with a cut link to another replica cannot switch over.
-    const needsSwitchover = (one: DatabaseView) =>
+    // `cutFrom` lists the replicas to which the node's link is cut. A primary with such a link cannot switch over.
+    const canSwitchOver = (one: DatabaseView) =>
       isOnlyPrimary(one, node) && findReplica(one, node)?.cutFrom === undefined;
-    return needsForcedRemoval({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
+    return needsForcedRemoval({ ...this.lab, node }) && !this.#view.databases.some(canSwitchOver);
   }
 
   planLeave(node: string): readonly Step[] {
@@ -182,8 +186,8 @@ class LeavePlanner {
   }
 
   /**
-   * Plans the recipe's `forget` steps. If they need a leader and a removed node was the leader, they first wait for a
-   * new one.
+   * Plans the recipe's `forget` steps. If they need a leader and none of the remaining nodes leads now, they first wait
+   * for a new leader.
    */
   #planForget(): readonly Step[] {
     const { file, nodes, lab } = this;
@@ -191,8 +195,8 @@ class LeavePlanner {
     const needsLeader = file.forget.some(
       ({ on, run }) => on === 'leader' || mentionsVariable(run, 'leader') || mentionsVariable(run, 'leaderAddress'),
     );
-    const isLeaderResolvedAtRunTime = needsLeader && members.leader === null;
-    // If there is no leader now, this wait captures the next one at run time, for the `forget` steps to use.
+    const waitsForNewLeader = needsLeader && members.leader === null;
+    // The new leader is only known at run time. This wait captures its name and address for the `forget` steps.
     const waitForLeader: Step = {
       ...waitStep('new-leader', 'Wait for a leader', (view) =>
         findMainLeader(file, view) === null ? 'there is none' : null,
@@ -207,15 +211,16 @@ class LeavePlanner {
     };
 
     return [
-      ...(isLeaderResolvedAtRunTime ? [waitForLeader] : []),
+      ...(waitsForNewLeader ? [waitForLeader] : []),
       ...nodes.flatMap((node) =>
         this.#stepPlanner.plan({
           steps: file.forget,
           members,
-          isLeaderCapturedAtRunTime: isLeaderResolvedAtRunTime,
+          isLeaderCapturedAtRunTime: waitsForNewLeader,
           idPrefix: `forget:${node}`,
           nodes: [node],
           titleSuffix: node,
+          // The node's container is gone by now, so steps that would run on it are omitted.
           isNodeDown: true,
         }),
       ),

@@ -8,9 +8,9 @@ import { withLoadLock, type DataServer, type RecipeData } from './data.ts';
 import { createProgressListener, parseDataDescription } from './description.ts';
 
 /**
- * The bash scripts with which a recipe saves and loads data. They run on the server that accepts writes, and share the
- * folder `$work`. They get the user's files as arguments, and a copy of the first one as `$file`. They print the lines
- * that {@link parseDataDescription} parses.
+ * The bash scripts with which a recipe saves and loads data. A save runs `save`. A load runs `check`, `prepare` and
+ * `load`, which get the user's files as arguments, and a copy of the first one as `$file`. The scripts run on the
+ * server that accepts writes, share the folder `$work`, and print the lines that {@link parseDataDescription} parses.
  */
 export interface DataScripts
   extends Pick<RecipeData, 'database' | 'accepts' | 'planSwitchToStagedData'>, WorkspaceSetup {
@@ -64,7 +64,8 @@ export function attemptScript(scripts: DataScripts, server: DataServer, call: Sc
   const variables = Object.entries(scripts.variables?.(lab) ?? {}).filter(([name]) => scriptText.includes(name));
   const isLoad = call.scriptName === 'load';
   const fullText = [...buildPreamble(scripts, server, call), scriptText].join('\n');
-  // In the mode `complete`, a load keeps running even if Quorate is killed.
+  // A load is not interrupted if Quorate is killed: the mode `complete` lets it run on. It holds a lock meanwhile, by
+  // which a later run can wait for its end.
   const command = {
     ...nodeCommand(workspace.node, ...workspace.scriptCommand(isLoad ? 'complete' : 'run', fullText)),
     environment: { ...Object.fromEntries(variables), ...call.environment },
@@ -87,8 +88,9 @@ export function requireSuccess(result: NodeCommandResult, failurePrefix: string,
 }
 
 /**
- * Returns the shell lines that set a script's arguments, and copy the first argument to `$file`, so that the script may
- * change it. The copy is skipped if it is not needed, since the files can be large.
+ * Returns the shell lines that come before a script's own text. `save` only gets the path `$file`, to write to. The
+ * other scripts get their arguments, and a copy of the first one as `$file`, which they may change. The files can be
+ * large, so the copy is only made if the script mentions `$file`, or if the recipe only ever gets one plain file.
  */
 function buildPreamble(
   scripts: DataScripts,
@@ -98,7 +100,7 @@ function buildPreamble(
   const setArguments = inputFile === undefined ? [] : [`set -- ${inputFile}`];
   const declareFile = `export file=${getScriptFilePath(server, scriptName)}; mkdir "\${file%/*}"`;
   if (scriptName === 'save') return [declareFile];
-  // `accepts` lists optional features, such as archives or several files.
+  // `accepts` lists the kinds of input beyond one plain file, such as archives or several files.
   const acceptsOnlyOneFile = scripts.accepts.length === 0;
   const needsFile = acceptsOnlyOneFile || readsVariable(scripts[scriptName] ?? '', 'file');
   return needsFile ? [...setArguments, `${declareFile}; cp -r "$1" "$file"`] : setArguments;

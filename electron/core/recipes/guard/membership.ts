@@ -38,7 +38,10 @@ export function explainJoinRefusal(view: Pick<LabView, 'databases'>): string | n
   return null;
 }
 
-/** Returns why a database cannot accept a new member, and how to repair that. Null if it can. */
+/**
+ * Returns why a database cannot accept a new member, and how to repair that. Null if it can, which is in the state
+ * `quorum`. A database without elections has that state too, while it has exactly one primary.
+ */
 function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: string] | null {
   const { state, answering: workingCount, voters: voterCount, needed: quorumSize } = getTally(database);
   if (state === 'quorum') return null;
@@ -58,36 +61,39 @@ function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: s
 }
 
 /**
- * Checks whether a new node may be erased when its join is retried or undone. The node can already have a vote although
- * the join has not finished. The node must stay in three cases:
+ * Returns why a new node must not be erased when its join is retried or undone, or null if it may be. The node can
+ * already have a vote although the join has not finished. Erasing it does not tell the cluster, so the quorum stays as
+ * large as it is. The node must stay in three cases:
  * - The state of a database is unknown.
  * - The node is the primary of a database without elections.
  * - A database would have no quorum without the node's vote.
- * @returns why the node must stay, or null
  */
 export function explainWhyNodeIsNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
   for (const database of listFormedDatabases(view)) {
     const hasNoReplica = findReplica(database, node)?.kind === 'none';
     if (hasNoReplica) continue;
-    const { state, members, voting: workingVoters, needed: quorumSize, leader } = getTally(database);
+    const { state, members: allVoters, voting: workingVoters, needed: quorumSize, leader } = getTally(database);
     if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
     if (!hasElections(database) && leader === node)
       return `${node} is kept, because it is ${getRolePhrases(database).thePrimary} of ${database.short}`;
     const otherVoters = workingVoters.filter((voter) => voter !== node);
-    if (hasElections(database) && members.includes(node) && otherVoters.length < quorumSize)
+    if (hasElections(database) && allVoters.includes(node) && otherVoters.length < quorumSize)
       return `${node} is kept, because ${database.short} has no quorum without its vote`;
   }
   return null;
 }
 
 /**
- * Checks whether a new node may leave the cluster again when its join is undone.
- * @returns why the remaining voters would have no quorum, or null
+ * Returns why a new node must not leave the cluster when its join is undone, or null if it may. Unlike a node that is
+ * erased ({@link explainWhyNodeIsNeeded}), one that leaves is taken off the list of voters. So the other voters only
+ * have to reach the quorum of the smaller cluster, e.g. 2 of 3 instead of 3 of 4.
  */
 export function explainLeaveRefusal({ databases }: Pick<LabView, 'databases'>, node: string): string | null {
-  const database = databases.filter(hasElections).find((votingDatabase) => {
-    const tally = getTally(votingDatabase);
+  const wouldLoseQuorum = (database: DatabaseView) => {
+    const tally = getTally(database);
     return tally.state !== 'unknown' && tally.members.includes(node) && !getQuorumAfterLeave(tally, node).hasQuorum;
-  });
-  return database === undefined ? null : `${node} is kept, because ${database.short} has no quorum without its vote`;
+  };
+  const endangeredDatabase = databases.filter(hasElections).find(wouldLoseQuorum);
+  if (endangeredDatabase === undefined) return null;
+  return `${node} is kept, because ${endangeredDatabase.short} has no quorum without its vote`;
 }

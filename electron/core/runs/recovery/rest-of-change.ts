@@ -1,4 +1,5 @@
 import { assertNever } from '../../../../shared/errors.ts';
+import type { Replica } from '../../../../shared/model/database.ts';
 import { planRestOfLoad } from '../data/plan-load.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { RunPlanner } from '../plans.ts';
@@ -7,9 +8,11 @@ import type { RunPlan } from '../run-plan.ts';
 import { inspectLab } from '../read-lab.ts';
 
 /**
- * Before a run starts, stores the plan's `resumeRecord`, which tells `quorate finish` how to complete the run if it is
- * interrupted. If the plan has none, an earlier record that no longer applies to the lab is removed, because this run
- * could by chance make that record apply again.
+ * Before a run starts, stores its *open change*: the record (`resumeRecord`) that tells `quorate finish` how to
+ * complete the run if it is interrupted. The record lists the containers that the lab has at the change's point of no
+ * return, and only *applies* while the lab has those.
+ * If the plan has no record, an earlier one that does not apply is removed, because this run could by chance make it
+ * apply.
  */
 export async function recordOpenChange(
   { openChanges, labs }: RunsDeps,
@@ -29,8 +32,8 @@ export async function recordOpenChange(
  * if there is no such change.
  */
 export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
-  const { rest: remainingWork, title = '' } =
-    (await deps.openChanges?.findApplicable(lab, () => deps.labs.requireResources(lab))) ?? {};
+  const openChange = await deps.openChanges?.findApplicable(lab, () => deps.labs.requireResources(lab));
+  const { rest: remainingWork, title = '' } = openChange ?? {};
   switch (remainingWork?.do) {
     // No record applies, but the replacement of a node may have been interrupted just before its point of no return.
     case undefined:
@@ -51,24 +54,25 @@ export async function planRestOfChange(deps: RunsDeps, plans: RunPlanner, lab: s
 }
 
 /**
- * Handles a replacement that was interrupted after the node had left its cluster, but before its container was removed.
- * Such a node cannot rejoin with its data, so the replacement is planned again, including its guard. Returns null if
- * the node is still a member.
+ * Handles a replacement that was interrupted before the node's old container was removed. If the node had already left
+ * its cluster, it cannot rejoin with its data, so the replacement is planned again, including its guard. Returns null
+ * if there is no such replacement, or if the node may still be a member.
  */
 async function planForHalfRemovedNode(deps: RunsDeps, plans: RunPlanner, lab: string): Promise<RunPlan | null> {
   const node = (await deps.openChanges?.findHalfRemovedNode(lab, () => deps.labs.requireResources(lab))) ?? null;
   if (node === null) return null;
   const { view } = await inspectLab(deps, lab);
-  // A leader's list of members proves that the node has left, unless it is empty or has unidentified members.
-  const hasLeft = view?.databases.some(({ replicas }) =>
-    replicas.some(({ answers, leads, servers: members }) => {
-      const isRespondingLeader = answers && leads === true;
-      return (
-        isRespondingLeader &&
-        members.length > 0 &&
-        members.every((member) => member.node !== null && member.node !== node)
-      );
-    }),
-  );
+  const hasLeft = view?.databases.some(({ replicas }) => replicas.some((replica) => provesNodeHasLeft(replica, node)));
   return hasLeft === true ? planReplace(deps, plans, lab, { node, force: false }) : null;
+}
+
+/**
+ * Whether a replica is a responding leader whose list of servers lacks the node. The list proves nothing if it is
+ * empty, or has a server whose node is unknown.
+ */
+function provesNodeHasLeft({ answers, leads, servers }: Replica, node: string): boolean {
+  const isRespondingLeader = answers && leads === true;
+  return (
+    isRespondingLeader && servers.length > 0 && servers.every((server) => server.node !== null && server.node !== node)
+  );
 }

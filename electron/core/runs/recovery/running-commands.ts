@@ -32,20 +32,29 @@ export async function planWhenIdle(
   runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot'>,
   makePlan: () => Promise<RunPlan>,
 ): Promise<RunPlan> {
-  const found = await labs.requireResources(runIdentity.lab);
+  const resources = await labs.requireResources(runIdentity.lab);
   const waitStep = await planWaitForCommands(
     engine,
-    findLabRecipe(recipes, readRequestOrGuess(runIdentity.lab, found), found),
-    found,
+    findLabRecipe(recipes, readRequestOrGuess(runIdentity.lab, resources), resources),
+    resources,
   );
-  const openChange = await openChanges?.findApplicable(runIdentity.lab, () => Promise.resolve(found));
+  // An open change is the record of an interrupted run. Its `rest` is the work that remains.
+  const openChange = await openChanges?.findApplicable(runIdentity.lab, () => Promise.resolve(resources));
   const wasLoadInterrupted = openChange?.rest.do === 'load-data';
   const steps = [
-    ...(wasLoadInterrupted ? [buildWaitForLoadStep(found)] : []),
+    ...(wasLoadInterrupted ? [buildWaitForLoadStep(resources)] : []),
     ...(waitStep === null ? [] : [waitStep]),
   ];
   if (steps.length === 0) return makePlan();
-  return { ...runIdentity, steps, replan: () => Promise.resolve(steps), planNext: makePlan, closeTerminals: () => 0 };
+  return {
+    ...runIdentity,
+    steps,
+    // A retry waits with the same steps.
+    replan: () => Promise.resolve(steps),
+    planNext: makePlan,
+    // Waiting makes no terminal unusable, so the number of closed terminals is 0.
+    closeTerminals: () => 0,
+  };
 }
 
 /**
@@ -63,8 +72,9 @@ function buildWaitForLoadStep({ nodes }: Pick<FoundResources, 'nodes'>): StepOf<
 }
 
 /**
- * Builds the step that waits for commands still running in the nodes, or returns null if there are none. Nodes that
- * cannot be queried are ignored: the actual plan deals with them.
+ * Builds the step that waits for commands still running in the nodes, or returns null if there are none. The recipe
+ * provides a command that blocks until a node is idle. It runs twice: now with a short timeout, to find the busy nodes,
+ * and then in the step, on those nodes. Nodes that cannot be queried are ignored: the actual plan deals with them.
  */
 async function planWaitForCommands(
   engine: Pick<Engine, 'exec'>,
@@ -74,8 +84,6 @@ async function planWaitForCommands(
   if (recipe?.buildIdleWaitCommand === undefined) return null;
   const { buildIdleWaitCommand } = recipe;
   const members = nodes.filter(({ state, labels }) => state === 'running' && getAuxiliaryRole(labels) === null);
-  // The recipe's `buildIdleWaitCommand` command exits at once in an idle node, so a timeout means that the node is
-  // busy.
   const busyNodeChecks = members.map(async ({ id, node }) => {
     try {
       const argv = resolveArguments(buildIdleWaitCommand(node).words, new Map());

@@ -23,6 +23,7 @@ const calmPeriodMs = 5000;
 /** The clients and monitors with which a drill measures. The `watch` functions return a function that unsubscribes. */
 export interface DrillInstruments {
   readonly clients: TrialClients;
+  /** Prepares and reads back the rows that the clients write to the database. */
   readonly rows: TrialRows;
   /** Subscribes to the lab's views, and reports if the lab is destroyed. */
   readonly watchViews: (onView: (view: LabView) => void, onGone: (error: LabError) => void) => () => void;
@@ -37,6 +38,8 @@ export interface DrillInstruments {
 /**
  * Measures a drill: what the test clients and the lab's observers see around one fault. `DrillRun` calls the methods in
  * this order: `establishBaseline`, `injectFault`, `measure`, `readBack`, `close`.
+ * Two kinds of client write. The canary follows the leader, and so measures the downtime. Each *node client* only uses
+ * the server on its own node, which exposes writes that an isolated server acknowledges and later loses.
  * The outcome is `recovered` if writes failed and work again, `uninterrupted` if none failed, and `limit` if the lab
  * did not settle in time.
  */
@@ -68,15 +71,17 @@ export class DrillMeasurement {
     return this.#faultAt !== null;
   }
 
-  /** Returns the drill as measured so far. */
+  /**
+   * Returns the drill as measured so far, in the form that `quorate drill --json` prints. There, `laps` are the events
+   * of the timeline, `path` has the results of the pings, and `left` reports rows that could not be removed.
+   */
   view(): DrillView {
-    const { lab, recipe, database, wasLeader, parameters, getRepairCommands } = this.subject;
-    const { clientRoute, target: targetNode, writerNode: canaryNode } = this.subject;
-    const { target: requestedTarget } = parameters;
+    const { lab, recipe, database, clientRoute, target, wasLeader, writerNode, parameters, getRepairCommands } =
+      this.subject;
     const { history, readStates } = this.#canary;
     const { eventRecorder } = this.#failover;
     const faultAt = this.#faultAt;
-    const { pace: writeIntervalMs } = history;
+
     const timelineOrigin = faultAt ?? history.writes[0]?.sentAt ?? 0;
     const leftoverRowsMessage =
       this.cleanupError && `The canary's rows are still in ${database.title}: ${this.cleanupError}`;
@@ -86,7 +91,7 @@ export class DrillMeasurement {
       recipe,
       ...(clientRoute === undefined ? {} : { way: clientRoute }),
       fault: parameters.fault,
-      target: { asked: requestedTarget, node: targetNode, led: wasLeader },
+      target: { asked: parameters.target, node: target, led: wasLeader },
       database: database.title,
       at: faultAt,
       outcome: this.#outcome,
@@ -94,7 +99,7 @@ export class DrillMeasurement {
       laps: eventRecorder === null ? [] : addWriteEvents(eventRecorder.sortedEvents, history, faultAt ?? 0),
       ...this.#writes.getCounts(faultAt),
       reads: readStates,
-      canary: { from: canaryNode, every: writeIntervalMs, ticks: toWriteSamples(history, timelineOrigin) },
+      canary: { from: writerNode, every: history.pace, ticks: toWriteSamples(history, timelineOrigin) },
       path: pingResults,
       left: leftoverRowsMessage,
       restored: this.repairedAt !== null,
@@ -132,6 +137,7 @@ export class DrillMeasurement {
       task.note(`${history.listAcknowledged().length} writes acknowledged`);
       return this.#failover.hasView && areWritesWorking(history, /* since */ 0, Date.now());
     });
+    // Another trial may have begun at the same time as this one. Its rows would give it away.
     await rows.assertNoOtherTrial(task);
   }
 
@@ -171,8 +177,11 @@ export class DrillMeasurement {
   }
 
   /**
-   * Waits until writes work again and the roles are stable, or until no write has failed for a while, and sets the
-   * outcome. A timeout is not an error, but the outcome `limit`.
+   * Waits until the lab has settled, and sets the outcome. A timeout is not an error, but the outcome `limit`. The lab
+   * has settled once all of these hold:
+   * - Writes work.
+   * - The failover is complete: the roles are stable, and traffic has left the broken node.
+   * - Writes were interrupted, or `calmPeriodMs` has passed without an interruption.
    */
   async measure(task: StepTaskContext): Promise<void> {
     const faultAt = this.#faultAt ?? 0;
@@ -185,12 +194,12 @@ export class DrillMeasurement {
       () => {
         const now = Date.now();
         const doWritesWork = areWritesWorking(history, faultAt, now);
-        const unsettledReason = describeUnsettled();
-        task.note(formatDrillProgress(now - faultAt, doWritesWork, unsettledReason));
+        const incompleteFailoverReason = describeUnsettled();
+        task.note(formatDrillProgress(now - faultAt, doWritesWork, incompleteFailoverReason));
         // A write that hangs can still fail, so it rules out the outcome `uninterrupted` for now.
         const isCalm =
           now - faultAt >= calmPeriodMs && history.pendingWrites.every(({ sentAt }) => now - sentAt < steadyWritesMs);
-        return doWritesWork && unsettledReason === null && (isCalm || wasInterrupted(history, faultAt));
+        return doWritesWork && incompleteFailoverReason === null && (isCalm || wasInterrupted(history, faultAt));
       },
     );
     if (hasSettledInTime) this.#outcome = wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted';

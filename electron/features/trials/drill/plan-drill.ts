@@ -47,7 +47,8 @@ export async function planDrill(
 
 /**
  * Builds the plan of a drill for a lab that has already been read, without checking for other trials. It chooses the
- * node to break and the node to write from, and plans the fault and any manual promotion.
+ * node to break (`target`) and the node to write from, and plans the fault and any manual promotion. The
+ * product-specific parts come from `canary`, the recipe's description of its test client and its failover.
  */
 export function buildDrillPlan(
   deps: RunsDeps,
@@ -62,8 +63,11 @@ export function buildDrillPlan(
   const leader = findDatabaseLeader(database);
   const drillRequest: DrillRequest = { ...lab, nodes: listReplicaNodes(lab), target, fault: options.fault };
   const fault = planDrillFault(options.fault, requireNodeContainer(lab, target), deps.engine, canary);
+  // A fault has no repair commands if it only kills a server that a supervisor restarts.
   const { remedy: repairCommands } = fault;
   const isRestartedBySupervisor = repairCommands === null;
+  // With automatic failover, this has no candidate and no commands. `DrillRun` adds each command to `executedCommands`
+  // as it goes.
   const promotion: ManualPromotion = {
     candidate: canary.chooseCandidate?.(drillRequest) ?? null,
     commands: canary.buildPromoteCommands?.(drillRequest) ?? [],
@@ -83,7 +87,8 @@ export function buildDrillPlan(
     getRepairCommands: isRestartedBySupervisor
       ? null
       : () => [...repairCommands, ...formatNodeCommands(promotion.listRejoinCommands())],
-    // If the server comes back by itself, nothing has to move off the node.
+    // The failover resources, such as a gateway, must move off the node before the drill ends. None has to if the
+    // server comes back by itself.
     failoverResources: isRestartedBySupervisor ? [] : (canary.workloads?.listFailoverResources(view, target) ?? []),
     parameters: options,
   };
@@ -96,13 +101,14 @@ export function buildDrillPlan(
   const guard = new DrillGuard(recipe, canary, drillRequest, options);
   const drillRun = new DrillRun(trial, { subject, measurement, fault, promotion, guard, results });
   const runInfo = { kind: 'drill', lab: request.name, title: `Drill: ${fault.title.toLowerCase()}` } as const;
+  // A drill has up to two runs, each named after the method of `DrillRun` that performs it. `conduct` is the drill
+  // itself. If that leaves the node broken, it offers `repair` as a second run.
   const buildPlan = (phase: 'conduct' | 'repair'): RunPlan => ({
     ...buildTrialRunPlan(deps, runInfo, {
       conduct: (stage) => drillRun[phase](stage),
       isRolledBack: () => drillRun.isRolledBack(),
     }),
     getDrillView: () => measurement.view(),
-    // While the node is broken, the finished run offers its repair as a second run.
     planRepair: () => (drillRun.isBroken ? buildPlan('repair') : null),
   });
   return buildPlan('conduct');

@@ -217,7 +217,8 @@ function stuckApiWarnings({ stuckApis, members, sources }: LxdWarningFacts): rea
     message: `${sources.productName}'s API hangs on ${quote.node}, although the database has a leader.`,
     fix: `It may still wait for ${formatList(stuckApis.hangingNodes)}. Use another member, or resume or kill ${formatList(stuckApis.hangingNodes)}.`,
     node: quote.node,
-    // A warning is left out while its node is cut from its `peers`. The empty list stands for the leader.
+    // A cut link between this node and the leader would explain the hang, so the warning is hidden during such a cut.
+    // An empty `peers` asks for that.
     peers: [],
     quote,
   }));
@@ -230,7 +231,10 @@ const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'rem
  * rolling upgrade have the same message.
  */
 function impairmentWarnings({ database, impairments }: LxdWarningFacts): readonly Warning[] {
-  const warnings = listImpairmentWarnings(applyMemberFaults(database, impairments, /* isAnyMemberServing */ false));
+  // While a member serves requests, some impairments are not counted against the quorum. Each of them still needs its
+  // warning, so mark the replicas as if no member served.
+  const databaseWithAllImpairments = applyMemberFaults(database, impairments, /* isAnyMemberServing */ false);
+  const warnings = listImpairmentWarnings(databaseWithAllImpairments);
   return warnings.filter(
     ({ message }, index) => warnings.findIndex((warning) => warning.message === message) === index,
   );
@@ -264,6 +268,7 @@ function lostQuorumWarnings({ lab, database, sources, impairments, evidence }: L
     {
       code: 'database/no-quorum',
       message: `${database.short} has no quorum. ${quorum.answering} of ${quorum.voters} voters ${verb}, ${quorum.needed} are needed. ${sources.productName}'s API hangs until then; instances keep running.`,
+      // The recovery provides the button (`remedies`). Its `fix` is replaced by one that starts with the repairs.
       ...recoveryAdvice,
       fix: [voterRepairs, recoveryText].filter((part) => part !== '').join('. '),
       ...(quote === null ? {} : { quote }),
@@ -273,22 +278,24 @@ function lostQuorumWarnings({ lab, database, sources, impairments, evidence }: L
 }
 
 /**
- * Describes how to bring back each missing voter. A restart of the node is not suggested: the causes that a restart
- * repairs have their own warnings.
+ * Describes how to bring back each missing voter, e.g. `Start node-2 · See the warning about node-3`. An impaired voter
+ * has its own warning, and a silent daemon on a running node has to be started. Any other voter gets the advice that
+ * all recipes share.
  */
 function describeVoterRepairs(
   database: DatabaseView,
   quorum: Quorum,
   impairments: LxdWarningFacts['impairments'],
 ): string {
-  const { members: voterNodes, voting: votingNodes } = quorum;
-  const isMissingVoter = (node: string) => voterNodes.includes(node) && !votingNodes.includes(node);
+  const { members: allVoters, voting: workingVoters } = quorum;
+  const isMissingVoter = (node: string) => allVoters.includes(node) && !workingVoters.includes(node);
   return database.replicas
     .filter(({ node }) => isMissingVoter(node))
     .map(({ node, kind, answers }) => {
       if (impairments.has(node)) return `See the warning about ${node}`;
       const isDaemonDown = kind === 'unknown' && !answers;
       if (isDaemonDown) return `Start the daemon of ${node}`;
+      // The shared function advises on all missing voters in `members`, so give it only this one.
       return describeMissingVoterRepairs(database, { ...quorum, members: [node] });
     })
     .filter((text) => text !== '')
@@ -302,10 +309,10 @@ function describeVoterRepairs(
  */
 function chooseSurvivor(
   { replicas }: DatabaseView,
-  { members: voterNodes, voting: votingNodes }: Quorum,
+  { members: allVoters, voting: workingVoters }: Quorum,
 ): string | null {
-  const respondingVoters = replicas.filter(({ node, answers }) => answers && voterNodes.includes(node));
-  const hasImpairedVoter = respondingVoters.some(({ node }) => !votingNodes.includes(node));
+  const respondingVoters = replicas.filter(({ node, answers }) => answers && allVoters.includes(node));
+  const hasImpairedVoter = respondingVoters.some(({ node }) => !workingVoters.includes(node));
   if (hasImpairedVoter) return null;
   const candidates =
     respondingVoters.length > 0

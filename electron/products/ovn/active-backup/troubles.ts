@@ -24,12 +24,18 @@ export const activeBackupLayout: OvnLayout = {
   startCommand: '. /etc/default/ovn-central && ovn-ctl $OVN_CTL_OPTS start_nb_ovsdb',
 };
 
+// The troubles below have the keys of `troubles` in a `recipe.yaml`:
+// - `stage` causes the fault, and `mend` repairs it by hand. Their scripts run `on` a role: `leader` is the active
+//   node, and `follower` is a backup. They get `$address` (their own node's) and `$followerAddress`.
+// - `says` is the expected warning: the node that it is `about`, its `code`, and `texts` that it must contain.
+// - `expect` is the expected headline. `followers` means that the lab can lose a backup, but not the active node.
+// - `leavesNoTrace` lets the next test case reuse the lab after the repair. `loses` says that the repair discards
+//   writes.
+// - `challenge` offers the trouble as an exercise, with a symptom (`report`) and a first hint (`look`).
+
 const northdCtl = 'ovn-ctl --ovn-manage-ovsdb=no --ovn-northd-priority=0';
 
-/**
- * Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. In a
- * trouble, the role `leader` is the active node, and `follower` is a backup.
- */
+/** Declares a trouble that runs one command on the active node, after which clients' changes do not take effect. */
 const activeNodeTrouble = (
   name: string,
   title: string,
@@ -38,13 +44,9 @@ const activeNodeTrouble = (
 ): Trouble => ({
   name,
   title,
-  // The steps that cause the fault.
   stage: [{ on: 'leader', run: command }],
-  // The warning that Quorate must show.
   says: { about: 'leader', ...expectedWarning },
-  // The state that the headline must show.
   expect: 'no-writes',
-  // The lab can be reused after the repair.
   leavesNoTrace: true,
 });
 
@@ -73,7 +75,6 @@ const activeTroubles: readonly Trouble[] = [
     challenge: {
       level: 'easy',
       report: 'Clients on other machines find no server that takes a write.',
-      // The hint for the learner.
       look: `Compare what the servers listen on: \`${appctlScript(activeBackupLayout)} ovsdb-server/list-remotes\``,
     },
   },
@@ -110,7 +111,6 @@ const diskFullTrouble = (role: 'leader' | 'follower'): Trouble => ({
   ],
   says: { about: role, code: 'replica/cannot-write', texts: ['disk full', 'Free'] },
   expect: role === 'leader' ? 'no-writes' : 'followers',
-  // The manual repair.
   mend: [{ on: role, run: freeSmallDiskScript }],
 });
 
@@ -146,7 +146,6 @@ ${appctlScript(activeBackupLayout)} ovsdb-server/set-sync-exclude-tables ''`,
     stage: [{ on: 'follower', run: `${appctlScript(activeBackupLayout)} ovsdb-server/disconnect-active-ovsdb-server` }],
     says: { about: 'follower', code: 'database/split' },
     expect: 'split',
-    // The repair discards writes.
     loses: true,
   },
 ];
@@ -155,6 +154,7 @@ ${appctlScript(activeBackupLayout)} ovsdb-server/set-sync-exclude-tables ''`,
 export const activeBackupTroubles: RecipeTroubles = {
   client: activeBackupClient(activeBackupLayout.runDir),
   troubles: [
+    // The troubles of whole nodes and of a backup's server, which recipes share.
     ...nodeTroubles({ leader: 'active server' }),
     ...serviceTroubles({
       name: 'backup',

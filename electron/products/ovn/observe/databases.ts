@@ -20,10 +20,14 @@ import { ServicePoller } from '../../../core/recipes/service-poller.ts';
 import { listStoppedServerWarnings } from './stopped-servers.ts';
 
 type ReplicationWatch = RaftDatabaseWatch | SyncWatch;
+/** The polled server of one database on one node. */
 type Server = ReplicationWatch['sources'][number];
 
-/** Whether any server of a database has a session, through which its contents could be loaded. */
-const hasAnySession = ({ sources }: ReplicationWatch) => !sources.every(({ monitors }) => monitors === null);
+/**
+ * Whether any server of a database is connected, so that its contents could be loaded. `monitors` is null without a
+ * connection.
+ */
+const hasConnectedServer = ({ sources }: ReplicationWatch) => !sources.every(({ monitors }) => monitors === null);
 
 const connectionWarningCodes = [
   'replica/unreachable',
@@ -33,9 +37,10 @@ const connectionWarningCodes = [
 ];
 
 /**
- * Observes the replicated OVSDB databases of a lab. Each database has a replication watch, which polls its servers on
- * every node: a Raft watch, or a sync watch in an active-backup lab. In addition, `monitorContents` follows the rows of
- * chosen tables, through the server on one node.
+ * Observes the replicated OVSDB databases of a lab, in two ways:
+ * - Each database has a *replication watch*, which polls its server on every node for its role and health. It is a Raft
+ *   watch, or a sync watch in an active-backup lab. A watch calls these servers its `sources`.
+ * - `monitorContents` adds a *tables watch*, which follows the rows of chosen tables through one of those servers.
  */
 export class OvnDatabases implements ObserverPart {
   readonly #raftWatches: readonly RaftDatabaseWatch[];
@@ -47,12 +52,12 @@ export class OvnDatabases implements ObserverPart {
   constructor(
     private readonly lab: ObservedLab,
     { databases, activeBackup, isChassisOnly }: OvnSources,
-    baseSurroundings: Omit<RaftWatchContext, 'isDiskFull'>,
+    baseRaftContext: Omit<RaftWatchContext, 'isDiskFull'>,
   ) {
     const getPathOnDatabaseDisk = ({ freeSpacePath, file }: ObservedOvnDatabase) => freeSpacePath ?? file;
-    const files = databases.flatMap((database) => getPathOnDatabaseDisk(database) ?? []);
+    const diskPaths = databases.flatMap((database) => getPathOnDatabaseDisk(database) ?? []);
     const disks = lab.openSources(
-      (source) => new DiskSource(source, files),
+      (source) => new DiskSource(source, diskPaths),
       ({ node }) => isChassisOnly?.(node) !== true,
     );
     const isDiskFull = (node: string, database: ObservedOvnDatabase) =>
@@ -63,16 +68,18 @@ export class OvnDatabases implements ObserverPart {
       onChange: lab.reportChange,
       onUnchanged: lab.reportUnchanged,
     };
-    const surroundings = { ...baseSurroundings, isDiskFull, getLinkDelayMs: () => lab.links.worstDelayMs };
+    const raftContext = { ...baseRaftContext, isDiskFull, getLinkDelayMs: () => lab.links.worstDelayMs };
     const findNodeByAddress = (address: string) => lab.nodes.findNameByAddress(address);
+    // Only an active-backup lab has the options `activeBackup`.
     const usesRaft = activeBackup === undefined;
     this.#raftWatches = usesRaft
-      ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, context: surroundings }))
+      ? databases.map((one) => new RaftDatabaseWatch(one, { ...options, context: raftContext }))
       : [];
     this.#syncWatches = usesRaft
       ? []
       : databases.map((one) => new SyncWatch(one, { ...options, ...activeBackup, findNodeByAddress, isDiskFull }));
-    this.#servicePoller = lab.addPart(new ServicePoller(lab, []));
+    // Reads the states of a node's services when a warning has to explain why its server is stopped.
+    this.#servicePoller = lab.addPart(new ServicePoller(lab, /* logs */ []));
     this.#replicationWatches = [...this.#raftWatches, ...this.#syncWatches];
   }
 
@@ -97,7 +104,7 @@ export class OvnDatabases implements ObserverPart {
       .filter((server) => server.node === node);
   }
 
-  /** Whether the Raft servers of this node were never started, and no other node has one that responds. */
+  /** Whether this node's Raft server of some database was never started, and no node runs a server of that database. */
   isUnformed(node: string): boolean {
     return this.#raftWatches.some(
       ({ sources }) =>
@@ -166,18 +173,23 @@ export class OvnDatabases implements ObserverPart {
   reactToChange(): void {
     for (const one of this.#replicationWatches) one.invalidateView();
     for (const { tablesWatch, replicationWatch } of this.#contentMonitors) {
+      // A backup that cannot write calls itself active, although its rows are stale. `readableSources` leaves it out.
       const servers =
         replicationWatch instanceof SyncWatch ? replicationWatch.readableSources : replicationWatch.sources;
       tablesWatch.selectSource(this.lab.nodes.preferConnected<Server>(servers));
     }
   }
 
-  /** True once all servers are settled, the contents are loaded, and each watch has made its first assessment. */
+  /**
+   * True once the first results are complete: every server on a running node has responded or timed out, the tables are
+   * loaded where possible, the backups have been compared with their active server, and each Raft watch has finished
+   * its diagnosis.
+   */
   get settled(): boolean {
     return (
       this.lab.nodes.runningNames.every((node) => this.listServers(node).every(({ settled }) => settled)) &&
       this.#contentMonitors.every(
-        ({ tablesWatch, replicationWatch }) => tablesWatch.isLoaded || !hasAnySession(replicationWatch),
+        ({ tablesWatch, replicationWatch }) => tablesWatch.isLoaded || !hasConnectedServer(replicationWatch),
       ) &&
       this.#syncWatches.every((sync) => sync.areAllBackupsCompared) &&
       this.#raftWatches.every((raft) => raft.isDiagnosisComplete)

@@ -52,29 +52,31 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
   const corosyncNodes = listCorosyncNodes(lab);
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   assertMembersReachable(lab, corosyncNodes, node);
-  const { demo } = settings;
   const membersAfterJoin = [...new Set([...corosyncNodes, node])].toSorted();
-  const isNewCluster = false;
+  const planJoin = (): readonly Step[] => [
+    ...pacemakerTlsSteps(settings, [labNode], /* isNewCluster */ false),
+    ...pcsAuthSteps(peer, [labNode]),
+    {
+      ...pacemakerJoinStep(peer, labNode),
+      undo: [
+        pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
+        ...listConnectedMembers(lab, corosyncNodes, node).map((executingNode) =>
+          buildForgetNodeCommand(executingNode, node),
+        ),
+      ],
+    },
+  ];
+  // After an interrupted join, the others already list the node. It only needs their configuration, and to start.
+  const planRestOfJoin = (): readonly Step[] => [
+    ...copyCorosyncConfSteps(peer, listNodesWithoutCorosyncConf(lab, corosyncNodes)),
+    startPacemakerStep([node]),
+  ];
   return [
     // A Pacemaker constraint outlives the removal of its node, so it could promote the new, empty node of the same
     // name. The guard checks for that, and cannot be overridden here, because adding a node has no `force`.
     ...staleTakeoverGuardSteps(lab.view, [node], noConsent),
     nodesStep(request, [labNode], pacemakerNode(request, image)),
-    ...(corosyncNodes.has(node)
-      ? [...copyCorosyncConfSteps(peer, listNodesWithoutCorosyncConf(lab, corosyncNodes)), startPacemakerStep([node])]
-      : [
-          ...pacemakerTlsSteps(settings, [labNode], isNewCluster),
-          ...pcsAuthSteps(peer, [labNode]),
-          {
-            ...pacemakerJoinStep(peer, labNode),
-            undo: [
-              pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
-              ...listConnectedMembers(lab, corosyncNodes, node).map((executingNode) =>
-                buildForgetNodeCommand(executingNode, node),
-              ),
-            ],
-          },
-        ]),
+    ...(corosyncNodes.has(node) ? planRestOfJoin() : planJoin()),
     ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep(`Add ${node} to HAProxy`, membersAfterJoin, subnets, settings, {
@@ -85,7 +87,7 @@ export function planPacemakerAddNode(lab: OvnLab & { readonly node: string }): r
       : []),
     startOvnClientsStep([labNode], getVirtualIp(subnets, settings), settings),
     chassisOptionsStep(lab, node),
-    pacemakerHealthStep(membersAfterJoin, demo),
+    pacemakerHealthStep(membersAfterJoin, settings.demo),
     planPacketStepAfterJoin(labNode, getNodeAddresses(peer, subnets)),
   ];
 }
@@ -135,16 +137,18 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
   const corosyncNodes = listCorosyncNodes(lab);
   const isRunning = lab.resources.nodes.some((one) => one.node === node && one.state === 'running');
   const forceArgs = force || !isRunning ? ['--force', '--skip-offline'] : [];
+  // A node is no member if it never joined, or if an interrupted removal has already taken it out.
+  const isMember = corosyncNodes.has(node);
   const isLastNode = excludeBalancer(lab.resources).nodes.length <= 1;
-  if (corosyncNodes.has(node) || isLastNode) refuseRemovalThatLosesQuorum(view, node, ['corosync']);
+  // The check also refuses to remove a lab's only node, whether or not that is a member.
+  if (isMember || isLastNode) refuseRemovalThatLosesQuorum(view, node, ['corosync']);
   const peer = choosePacemakerPeer(lab, corosyncNodes, node);
   const settings = getPacemakerSettings(request);
-  const { demo } = settings;
   assertNotCertificateAuthority(settings, node);
   const remainingMembers = [...corosyncNodes].filter((name) => name !== node);
   return [
     ...pacemakerSwitchoverGuardSteps(view, { from: node }, getRemovalConsent(lab)),
-    ...(corosyncNodes.has(node)
+    ...(isMember
       ? [
           commandsStep(
             `leave:${node}`,
@@ -181,7 +185,8 @@ export function planPacemakerRemoveNode(lab: OvnLab & RemovalRequest): readonly 
     commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
       [
         nodeCommand(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
-        ...(demo
+        // In a lab with the demo network, each node has a logical port.
+        ...(settings.demo
           ? [nodeCommand(peer, 'ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
           : []),
       ],

@@ -17,8 +17,14 @@ const operationTimeouts = 'op start timeout=90s op stop timeout=60s';
 const timeoutsNote =
   'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
 
-/** The value of `isDone` for a step that is always planned. */
-const neverDone = false;
+/** One change of the prepared CIB file. It becomes one step. */
+interface CibEdit {
+  readonly id: string;
+  readonly title: string;
+  /** The arguments of `pcs`. */
+  readonly pcsLine: string;
+  readonly note: string;
+}
 
 /**
  * Plans the creation of the Pacemaker resources that OVN's documentation describes. The documentation is for pcs 0.9,
@@ -35,41 +41,12 @@ export function planResourceSteps(
   isClusterRunning: boolean,
   view: LabView | null,
 ): readonly Step[] {
-  const resources = view?.entities?.entities ?? [];
-  const resourceExists = (name: string) => resources.some((resource) => resource.name === name);
-  const findFact = (name: string, id: FactId) =>
-    resources.find((resource) => resource.name === name)?.facts.find((fact) => fact.id === id);
-  const virtualIpConstraints = findFact(virtualIpResource, 'constraints')?.parts ?? {};
-  const hasOrderConstraint = virtualIpConstraints['afterPromotion'] === ovndbClone;
-  const hasColocationConstraint = virtualIpConstraints['colocated'] !== undefined;
-  const isDatabasePromotable = findFact(ovndbResource, 'clone')?.value === ovndbClone;
-  const { monitorIntervalSeconds } = settings;
-  // Returns a step that runs a `pcs` line against the prepared file, or no step if the cluster already has that change.
-  const stepUnlessDone = (isDone: boolean, id: string, title: string, pcsLine: string, note: string): readonly Step[] =>
-    isDone ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${pcsLine}`)]], { note })];
-  // Create the virtual IP address, and tie it to the promoted server. A lab with a load balancer needs neither.
-  const planVirtualIpSteps = () => [
-    ...stepUnlessDone(
-      resourceExists(virtualIpResource),
-      'address',
-      'Create the resource for the address',
-      `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${masterIp} ${operationTimeouts} op monitor interval=${monitorIntervalSeconds.address}s`,
-      `In the documentation: op monitor interval=30s. ${timeoutsNote}`,
-    ),
-    ...stepUnlessDone(
-      hasOrderConstraint,
-      'order',
-      'Promote first, then start the address',
-      `constraint order promote ${ovndbClone} then ${virtualIpResource}`,
-      'As in the documentation.',
-    ),
-    ...stepUnlessDone(
-      hasColocationConstraint,
-      'colocation',
-      'Keep the address with the promoted server',
-      `constraint colocation add ${virtualIpResource} with Promoted ${ovndbClone} score=INFINITY`,
-      `In the documentation: pcs constraint colocation add ${virtualIpResource} with master ${ovndbClone} score=INFINITY. The word "master" is deprecated.`,
-    ),
+  const edits = [
+    ...(findResource(view, ovndbResource) === undefined
+      ? [buildDatabaseResourceEdit(masterIp, settings)]
+      : listDatabaseRepairEdits(view)),
+    // A lab with a load balancer needs no virtual IP address.
+    ...(settings.hasLoadBalancer ? [] : listVirtualIpEdits(view, masterIp, settings)),
   ];
   return [
     commandsStep(
@@ -88,23 +65,9 @@ export function planResourceSteps(
       ],
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
-    ...(resourceExists(ovndbResource)
-      ? planResourceRepairSteps(stepUnlessDone, isDatabasePromotable)
-      : stepUnlessDone(
-          neverDone,
-          'resource',
-          'Create the promotable resource for the databases',
-          [
-            `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
-            ...listAgentParameters(masterIp, settings),
-            operationTimeouts,
-            `op monitor interval=${monitorIntervalSeconds.unpromoted}s`,
-            `op monitor role=Promoted interval=${monitorIntervalSeconds.promoted}s`,
-            `promotable ${ovndbClone} notify=true`,
-          ].join(' '),
-          `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.hasLoadBalancer ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${timeoutsNote}`,
-        )),
-    ...(settings.hasLoadBalancer ? [] : planVirtualIpSteps()),
+    ...edits.map(({ id, title, pcsLine, note }) =>
+      commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${pcsLine}`)]], { note }),
+    ),
   ];
 }
 
@@ -120,29 +83,91 @@ export const pushCibStep = (executingNode: string): Step =>
     { note: 'The documentation changes the cluster one command at a time.' },
   );
 
+/** Finds a Pacemaker resource of the lab. The view lists the resources as its entities. */
+const findResource = (view: LabView | null, name: string) =>
+  view?.entities?.entities.find((resource) => resource.name === name);
+
+/** Finds one observed property of a resource, such as the clone that it belongs to. */
+const findResourceFact = (view: LabView | null, name: string, id: FactId) =>
+  findResource(view, name)?.facts.find((fact) => fact.id === id);
+
+/** Returns the edit that creates the promotable resource for the databases. */
+function buildDatabaseResourceEdit(masterIp: string, settings: PacemakerSettings): CibEdit {
+  const { monitorIntervalSeconds } = settings;
+  return {
+    id: 'resource',
+    title: 'Create the promotable resource for the databases',
+    pcsLine: [
+      `resource create ${ovndbResource} ocf:ovn:ovndb-servers`,
+      ...listAgentParameters(masterIp, settings),
+      operationTimeouts,
+      `op monitor interval=${monitorIntervalSeconds.unpromoted}s`,
+      `op monitor role=Promoted interval=${monitorIntervalSeconds.promoted}s`,
+      `promotable ${ovndbClone} notify=true`,
+    ].join(' '),
+    note: `In the documentation: pcs resource create ${ovndbResource} ocf:ovn:ovndb-servers master_ip=x.x.x.x ${settings.hasLoadBalancer ? 'listen_on_master_ip_only="no" ' : ''}ovn_ctl=<path of the ovn-ctl script> op monitor interval="10s" op monitor role=Master interval="15s", then pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". Both words for the promoted role no longer exist, nor does the documented path of ovn_ctl in /usr/share/openvswitch. notify must not follow the word meta in a single command: it would be set on the resource instead of the clone and have no effect. ${timeoutsNote}`,
+  };
+}
+
 /**
- * Plans the repair of the existing database resource, which may be disabled and not promotable if an older Quorate left
- * the lab incomplete.
+ * Lists the edits that repair the existing database resource. It may be disabled and not promotable if an older Quorate
+ * left the lab incomplete.
  */
-const planResourceRepairSteps = (
-  stepUnlessDone: (isDone: boolean, id: string, title: string, pcsLine: string, note: string) => readonly Step[],
-  isPromotable: boolean,
-): readonly Step[] => [
-  ...stepUnlessDone(
-    isPromotable,
-    'promotable',
-    'Make it promotable',
-    `resource promotable ${ovndbResource} ${ovndbClone} meta notify=true`,
-    `In the documentation: pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
-  ),
-  ...stepUnlessDone(
-    neverDone,
-    'enable',
-    'Enable it',
-    `resource enable ${ovndbResource}`,
-    'It may have been created in a disabled state.',
-  ),
-];
+function listDatabaseRepairEdits(view: LabView | null): readonly CibEdit[] {
+  const isPromotable = findResourceFact(view, ovndbResource, 'clone')?.value === ovndbClone;
+  const makePromotable = {
+    id: 'promotable',
+    title: 'Make it promotable',
+    pcsLine: `resource promotable ${ovndbResource} ${ovndbClone} meta notify=true`,
+    note: `In the documentation: pcs resource master ${ovndbClone} ${ovndbResource} meta notify="true". The command no longer exists, and the order of the arguments has changed.`,
+  };
+  const enable = {
+    id: 'enable',
+    title: 'Enable it',
+    pcsLine: `resource enable ${ovndbResource}`,
+    note: 'It may have been created in a disabled state.',
+  };
+  return isPromotable ? [enable] : [makePromotable, enable];
+}
+
+/**
+ * Lists the edits that create the virtual IP address and tie it to the promoted server, except those that the cluster
+ * already has.
+ */
+function listVirtualIpEdits(
+  view: LabView | null,
+  masterIp: string,
+  { monitorIntervalSeconds }: PacemakerSettings,
+): readonly CibEdit[] {
+  const hasAddress = findResource(view, virtualIpResource) !== undefined;
+  // For each kind of constraint on the address, the resource that the address depends on.
+  const dependencyByKind = findResourceFact(view, virtualIpResource, 'constraints')?.parts ?? {};
+  const hasOrderConstraint = dependencyByKind['afterPromotion'] === ovndbClone;
+  const hasColocationConstraint = dependencyByKind['colocated'] !== undefined;
+  const createAddress = {
+    id: 'address',
+    title: 'Create the resource for the address',
+    pcsLine: `resource create ${virtualIpResource} ocf:heartbeat:IPaddr2 ip=${masterIp} ${operationTimeouts} op monitor interval=${monitorIntervalSeconds.address}s`,
+    note: `In the documentation: op monitor interval=30s. ${timeoutsNote}`,
+  };
+  const addOrder = {
+    id: 'order',
+    title: 'Promote first, then start the address',
+    pcsLine: `constraint order promote ${ovndbClone} then ${virtualIpResource}`,
+    note: 'As in the documentation.',
+  };
+  const addColocation = {
+    id: 'colocation',
+    title: 'Keep the address with the promoted server',
+    pcsLine: `constraint colocation add ${virtualIpResource} with Promoted ${ovndbClone} score=INFINITY`,
+    note: `In the documentation: pcs constraint colocation add ${virtualIpResource} with master ${ovndbClone} score=INFINITY. The word "master" is deprecated.`,
+  };
+  return [
+    ...(hasAddress ? [] : [createAddress]),
+    ...(hasOrderConstraint ? [] : [addOrder]),
+    ...(hasColocationConstraint ? [] : [addColocation]),
+  ];
+}
 
 /** Returns the required parameters of the resource agent, and those that differ from its defaults. */
 function listAgentParameters(masterIp: string, settings: PacemakerSettings): readonly string[] {

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
@@ -26,8 +26,9 @@ const defineServerShellFunction = (databaseId: string) =>
  * Plans the guard steps of an action that makes Pacemaker promote another node. Pacemaker only checks that a server
  * runs, and the former active server then replicates from the new one. So promoting a backup that lacks rows would
  * erase those rows everywhere.
- *
- * The steps compare the rows, start a *hold* that shuts clients out of the active server, and compare again.
+ * One comparison is not enough. Pacemaker first removes the virtual IP address, through which the backups replicate,
+ * while the active server still acknowledges writes. So the steps compare the rows, start a *hold* that shuts clients
+ * out of the active server, and compare again.
  * @param move `from` names a node that gives up its active roles. `to` names the node that gets all active roles
  */
 export function pacemakerSwitchoverGuardSteps(
@@ -35,12 +36,7 @@ export function pacemakerSwitchoverGuardSteps(
   move: { readonly from: string } | { readonly to: string },
   consent: LossConsent,
 ): readonly Step[] {
-  const movedDatabases = (view?.databases ?? []).flatMap((database) => {
-    const { leader: activeNode } = getQuorum(database);
-    const staysOnItsNode = 'from' in move && move.from !== activeNode;
-    const usesElections = hasElections(database);
-    return usesElections || activeNode === null || staysOnItsNode ? [] : [{ database, activeNode }];
-  });
+  const movedDatabases = listMovedDatabases(view, 'from' in move ? move.from : undefined);
   if (movedDatabases.length === 0) return [];
   const changes = movedDatabases.map(({ database }): GuardedChange => ({
     kind: 'promote',
@@ -62,7 +58,8 @@ export function pacemakerSwitchoverGuardSteps(
     } catch (error) {
       if (retriesLeft === 0 || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
     }
-    // The guard has refused, because a backup lacks writes. Release the hold so that it can catch up, and try again.
+    // The guard has refused, because a backup lacks writes. The hold has disconnected that backup too. So release the
+    // hold, wait until the backup has caught up (the guard throws if it does not), and try again.
     for (const command of releaseCommands) await operator.run(command);
     await runGuard(operator, { ...guardInput, comparer: comparerAfterRelease });
     for (const command of holdCommands) await operator.run(command);
@@ -80,9 +77,23 @@ export function pacemakerSwitchoverGuardSteps(
 }
 
 /**
- * How often the hold is released and started again if a backup lacks writes. The hold also disconnects the backups, so
- * they can miss the last write.
+ * Lists the databases whose active role may move, each with its current active node. \n
+ * @param leavingNode if given, only the databases that are active on this node
  */
+function listMovedDatabases(
+  view: LabView | null,
+  leavingNode: string | undefined,
+): readonly { readonly database: DatabaseView; readonly activeNode: string }[] {
+  return (view?.databases ?? []).flatMap((database) => {
+    const { leader: activeNode } = getQuorum(database);
+    // The view also lists Corosync's membership as a database. It has elections, and no rows to lose.
+    if (hasElections(database) || activeNode === null) return [];
+    const staysOnItsNode = leavingNode !== undefined && leavingNode !== activeNode;
+    return staysOnItsNode ? [] : [{ database, activeNode }];
+  });
+}
+
+/** How often the hold is released and started again if a backup has missed the last writes. */
 const maxRetries = 3;
 
 /**

@@ -6,9 +6,10 @@ import { parseRaftLog, parseOvsdbFile } from '../data/read-database.ts';
 import { isClusteredFile, parseOvsdbRecords, UnreadableFile } from '../data/records.ts';
 
 /**
- * Creates a comparer for recovery from a lost quorum. It reads the OVSDB files of two nodes, and finds the writes that
- * the source has and the survivor (the node whose data will be kept) lacks. The engine can read these files even on a
- * stopped node.
+ * Creates a comparer for recovery from a lost quorum. It reads the OVSDB files of two nodes: the *survivor*, whose data
+ * will be kept, and the *source*, whose data will be given up. The engine can read these files even on a stopped node.
+ * `findMissingWrites` returns null only if the survivor certainly has every write of the source. Otherwise it returns a
+ * sentence that says what the survivor lacks, or that the files cannot be compared.
  * @param getFilePath returns the path of a database's file
  */
 export const createOvsdbFileComparer = (getFilePath: (databaseId: string) => string): ReplicaComparer => ({
@@ -16,14 +17,14 @@ export const createOvsdbFileComparer = (getFilePath: (databaseId: string) => str
     const [sourceFile, survivorFile] = await Promise.all(
       [source, survivor].map((node) => tryReadNodeFile(operator, node, getFilePath(id))),
     );
-    // A file is null if it does not exist, and undefined if it could not be read.
-    const sourceHasNoFile = sourceFile === null;
-    if (sourceHasNoFile) return null;
-    const areBothRead = sourceFile !== undefined && survivorFile != null;
-    const missingWrites = areBothRead
-      ? describeMissingFileWrites(Buffer.from(survivorFile), Buffer.from(sourceFile))
-      : null;
-    if (missingWrites === null) return `The files of ${databaseName} on ${source} and ${survivor} cannot be compared`;
+    // A file is null if it does not exist, and undefined if it could not be read. A source without a file has nothing
+    // to lose.
+    if (sourceFile === null) return null;
+    const cannotCompareText = `The files of ${databaseName} on ${source} and ${survivor} cannot be compared`;
+    if (sourceFile === undefined || survivorFile == null) return cannotCompareText;
+    const missingWrites = describeMissingFileWrites(Buffer.from(survivorFile), Buffer.from(sourceFile));
+    const isAFileDamaged = missingWrites === null;
+    if (isAFileDamaged) return cannotCompareText;
     const isNothingMissing = missingWrites === '';
     return isNothingMissing ? null : `${source} has ${missingWrites} of ${databaseName} that ${survivor} lacks`;
   },
@@ -51,10 +52,12 @@ export function describeMissingFileWrites(survivorFile: Buffer, sourceFile: Buff
  */
 function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
   const [survivorLog, sourceLog] = [parseRaftLog(survivorFile), parseRaftLog(sourceFile)];
-  // The first element of a log stands for its snapshot.
+  // A log starts with one element for its snapshot, and has no gaps. So with a snapshot at index 40, entry 42 is at
+  // position 2.
   const survivorSnapshotIndex = survivorLog[0]?.index ?? 0;
   const sourceSnapshotIndex = sourceLog[0]?.index ?? 0;
   const lastSurvivorIndex = survivorLog.at(-1)?.index ?? 0;
+  // The entries that the source has already compacted into its snapshot, and that the survivor has never received.
   const missingInSnapshot = Math.max(0, sourceSnapshotIndex - lastSurvivorIndex);
   const missingEntries = sourceLog.slice(1).filter(({ index, term, data }) => {
     const isAfterSurvivorSnapshot = index > survivorSnapshotIndex;
@@ -67,8 +70,8 @@ function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
 }
 
 /**
- * Counts the rows that only the source's file has. A standalone file has no log positions, so a row that differs only
- * counts if the source's file was written later.
+ * Counts the rows that the survivor lacks, for a standalone file, which has no Raft log. A row that is absent always
+ * counts. A row with other values only counts if the source's file was written later.
  */
 function countMissingRows(survivorFile: Buffer, sourceFile: Buffer): number {
   const [survivorContents, sourceContents] = [parseOvsdbFile(survivorFile), parseOvsdbFile(sourceFile)];

@@ -19,7 +19,10 @@ export function findDisabledRouterBehind(ports: PortsByName, portName: string): 
 /**
  * Finds the name of the disabled port or router that stopped a traced packet in the last switch or router that it
  * traversed. The flows do not show this cause, because most flows of a disabled port are simply missing. So the stage
- * at which the packet stopped decides which port is the suspect.
+ * at which the packet stopped decides which port is the suspect:
+ * - On entry or exit: the port by which it enters or leaves.
+ * - At a router's ARP request: the port with the next hop's IP address.
+ * - At a switch's MAC lookup: the port with the destination MAC address.
  */
 export function findDisabledCause(
   ports: PortsByName,
@@ -38,28 +41,37 @@ export function findDisabledCause(
   if (isStoppedOnEntry) return findDisabledPort(lastTraversal.inPort);
   const isStoppedOnExit = /^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage);
   if (isStoppedOnExit) return findDisabledPort(...lastTraversal.egressPipelinePorts);
-  // The router does not know the MAC address of the next hop, perhaps because the port with that hop's IP address is
-  // disabled.
   if (needsMacResolution(lastTraversal)) {
     const nextHopPort = findNextHopPort(ports, lastTraversal, originalDestination.ip);
     return nextHopPort === undefined ? null : findDisabledPortOrRouter(nextHopPort);
   }
   const isStoppedAtMacLookup = ingress.kind === 'switch' && /_l2_(lkup|unknown)$/.test(stage);
   if (!isStoppedAtMacLookup) return null;
-  // A switch has found no port for the destination MAC address. That address was set by the last router on the path or,
-  // if there is none, by the sender.
-  const lastRouterTraversal = traversals.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
-  const destinationMac = (
-    lastRouterTraversal === undefined
-      ? originalDestination.mac
-      : captureLast(lastRouterTraversal, /^eth\.dst = ([\da-f:]+);$/im)
-  )?.toLowerCase();
+  const destinationMac = findDestinationMac(ports, traversals, originalDestination.mac);
   if (destinationMac === undefined) return null;
+  // A switch port that leads to a router stands for the MAC address of its peer, the router's port.
   const destinationPort = ingress.owner.ports.find((port) =>
     [port.mac, ports.get(port.peer ?? '')?.port.mac].some((mac) => mac?.toLowerCase() === destinationMac),
   );
   return destinationPort === undefined ? null : findDisabledPortOrRouter(destinationPort.name);
 }
+
+/**
+ * Returns the packet's destination MAC address after these traversals, in lower case. The last router has set it or, if
+ * there is none, the sender.
+ */
+function findDestinationMac(
+  ports: PortsByName,
+  traversals: readonly DatapathTraversal[],
+  macFromSender: string,
+): string | undefined {
+  const lastRouterTraversal = traversals.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
+  if (lastRouterTraversal === undefined) return macFromSender.toLowerCase();
+  return captureLast(lastRouterTraversal, /^eth\.dst = ([\da-f:]+);$/im)?.toLowerCase();
+}
+
+/** Whether two IP addresses are equal, however they are written. An address counts as a subnet of one. */
+const isSameAddress = (a: string, b: string): boolean => subnetContains(a, b);
 
 /** Returns what the first group of `actionPattern` captures in the last flow whose actions match. */
 const captureLast = ({ flows }: DatapathTraversal, actionPattern: RegExp) =>
@@ -67,7 +79,8 @@ const captureLast = ({ flows }: DatapathTraversal, actionPattern: RegExp) =>
 
 /**
  * Returns the port to which a router has routed a packet, and the address of the next hop there. The routing flow sets
- * them with `outport = "lrp0";` and `reg0 = 10.0.0.1;`, or with `reg0 = ip4.dst;` if the destination is the next hop.
+ * them with `outport = "lrp0";` and `reg0 = 10.0.0.1;` (`xxreg0` for IPv6), or with `reg0 = ip4.dst;` if the
+ * destination is the next hop. `cr-lrp0` stands for the gateway port `lrp0` on its chassis.
  */
 export function getRoutingDecision(
   traversal: DatapathTraversal,
@@ -89,7 +102,7 @@ function findNextHopPort(ports: PortsByName, traversal: DatapathTraversal, desti
   const { outPort, nextHopIp } = getRoutingDecision(traversal, destinationIp);
   const hasNextHopAddress = (name: string | null) => {
     const ownedPort = ports.get(name ?? '');
-    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => subnetContains(ip, nextHopIp));
+    return ownedPort !== undefined && listPortIps(ownedPort).some((ip) => isSameAddress(ip, nextHopIp));
   };
   if (outPort === undefined) return undefined;
   const isConnectedDirectly = hasNextHopAddress(ports.get(outPort)?.port.peer ?? null);

@@ -22,30 +22,45 @@ import type { DatapathTraversal, UnparsedFlow } from './trace-output.ts';
 interface TraceCaveats {
   /** The flows that ovn-trace could not parse, and has ignored. */
   readonly unparsed?: readonly UnparsedFlow[];
-  /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
-  readonly explainUncertainty?: (passage: DatapathTraversal) => string | null;
+  /** Explains why the flows of a traversal may not be those of the real packet, or returns null. */
+  readonly explainUncertainty?: (traversal: DatapathTraversal) => string | null;
 }
 
 /** Whether a port is a switch port without a peer. A port with a peer leads on to a router or switch. */
 const isWorkloadPort = (ownedPort: OwnedPort | null): boolean =>
   ownedPort?.kind === 'switch' && ownedPort.port.peer === null;
 
+/** What all hops of one trace are built from. */
+interface TraceContext extends Required<TraceCaveats> {
+  readonly network: LogicalNetwork;
+  readonly ports: PortsByName;
+  readonly probe: TraceProbe;
+  /** Whether to judge by the logical flows alone. */
+  readonly ignoresLabState: boolean;
+}
+
+/** A traversal with the ports by which the packet enters and leaves. `outPort` is null if it does not leave. */
+interface TraversalWithPorts {
+  readonly traversal: DatapathTraversal;
+  readonly ingress: OwnedPort;
+  readonly outPort: string | null;
+}
+
 /**
- * Converts ovn-trace's result into the hops that the user sees: the sender, one hop for each passage through a switch
- * or router, and the receiver.
- *
+ * Converts ovn-trace's result into the hops that the user sees: the sender, one hop for each *traversal* (the packet's
+ * way through one switch or router), and the receiver.
  * ovn-trace only knows the logical flows, so it delivers to unbound ports, and through dead gateways and tunnels. The
  * hops are therefore corrected with the lab's real state. Each hop starts as a draft, whose `stopsPacket` says whether
  * the packet ends there: true, false or `'maybe'`. At the end, the hops after the first stop are marked as not reached.
  * @param tunnels the state of the tunnels, or null to ignore the lab's state and judge by the logical flows alone
  * @param probe the packet
- * @param passages empty if the sender cannot resolve its next hop
+ * @param traversals empty if the sender cannot resolve its next hop
  */
 export function buildTraceHops(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
   probe: TraceProbe,
-  passages: readonly DatapathTraversal[],
+  traversals: readonly DatapathTraversal[],
   { unparsed = [], explainUncertainty = () => null }: TraceCaveats = {},
 ): readonly TraceHop[] {
   const ports = indexPortsByName(network);
@@ -55,11 +70,38 @@ export function buildTraceHops(
     finaliseHops(
       ignoresLabState ? allDrafts : stopAtMissingMappings(network, stopAtBrokenTunnels(network, tunnels, allDrafts)),
     );
-  let drafts = [buildSenderHop(ports, probe, ignoresLabState)];
-  // The sender finds no MAC address for its next hop, so the packet stops at the sender's switch.
-  if ('missingReason' in probe.nextHop) {
-    const { owner, port } = probe.sender;
-    drafts.push({
+  const context: TraceContext = { network, ports, probe, ignoresLabState, unparsed, explainUncertainty };
+  let drafts = buildFirstHops(context);
+  let lastExitPort: OwnedPort | null = null;
+  for (const [index, traversal] of traversals.entries()) {
+    const ingress = ports.get(traversal.inPort);
+    if (ingress === undefined) continue;
+    const outPort = chooseOutPort(traversal, probe, /* isLast */ index === traversals.length - 1);
+    const traversalsSoFar = traversals.slice(0, index + 1);
+    const { hop, followingHops } = buildCorrectedHop(context, { traversal, ingress, outPort }, traversalsSoFar, drafts);
+    // A broadcast ends at the switch that floods it.
+    if (isMulticast && outPort !== null) return finaliseHops([...drafts, toFloodHop(ports, probe, traversal, hop)]);
+    drafts.push(hop);
+    // ovn-trace has stopped at a router's ARP request, and the rest of the way was worked out without it.
+    if (followingHops.length > 0) return applyLabStateAndFinalise([...drafts, ...followingHops]);
+    if (isTtlExpired(traversal)) drafts = collapseLoop(drafts);
+    lastExitPort = ports.get(outPort ?? traversal.egressPipelinePorts.at(-1) ?? '') ?? null;
+    const hasReachedReceiver = findReceiverOutput(traversal, probe) !== undefined && isWorkloadPort(lastExitPort);
+    if (hasReachedReceiver) break;
+  }
+  return applyLabStateAndFinalise(endAtReceiver(context, drafts, lastExitPort));
+}
+
+/**
+ * Builds the sender's hop. If the sender finds no MAC address for its next hop, the packet then stops at its switch.
+ */
+function buildFirstHops({ ports, probe, ignoresLabState }: TraceContext): HopDraft[] {
+  const senderHop = buildSenderHop(ports, probe, ignoresLabState);
+  if (!('missingReason' in probe.nextHop)) return [senderHop];
+  const { owner, port } = probe.sender;
+  return [
+    senderHop,
+    {
       ...emptyHopFields,
       kind: 'switch',
       id: owner.id,
@@ -67,81 +109,110 @@ export function buildTraceHops(
       inPort: port.name,
       text: probe.nextHop.missingReason,
       stopsPacket: true,
-    });
-  }
-  let lastExitPort: OwnedPort | null = null;
-  for (const [index, passage] of passages.entries()) {
-    const ingress = ports.get(passage.inPort);
-    if (ingress === undefined) continue;
-    const nextPassage = passages[index + 1];
-    const destinationOutput = passage.outputPorts.find((name) => name === probe.receiver?.port.name);
-    // If the packet is flooded, follow the output to its destination. A packet for a NAT address of the router itself
-    // has no output: it enters the router again by the port of its last egress pipeline.
-    const reentryPort = nextPassage === undefined ? null : (passage.egressPipelinePorts.at(-1) ?? null);
-    const outPort = destinationOutput ?? passage.outputPorts.at(-1) ?? reentryPort;
-    const disabledCauseName =
-      outPort === null && 'mac' in probe.nextHop
-        ? findDisabledCause(ports, passages.slice(0, index + 1), { mac: probe.nextHop.mac, ip: probe.destination })
-        : null;
-    const unparsedRules = listUnparsedRules(network, ingress, unparsed);
-    const currentNode = ignoresLabState ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
-    const uncertainty = explainUncertainty(passage) ?? explainRemoteLoadBalancer(ingress, passage, currentNode);
-    const { node, fault } = locateGatewayChassis(ingress, passage);
-    const gatewayFault = ignoresLabState ? null : fault;
-    const isStoppedOnlyByArp = disabledCauseName === null && gatewayFault === null && needsMacResolution(passage);
-    const continuation = isStoppedOnlyByArp
-      ? continuePastRouter(network, ports, passage, probe, ignoresLabState)
-      : null;
-    // Of the corrections below, a later one overrides an earlier one.
-    drafts.push({
-      ...buildPassageHop(network, ports, passage, ingress, outPort),
-      node,
-      ...(gatewayFault === null ? {} : { text: gatewayFault, stopsPacket: true }),
-      ...(disabledCauseName === null ? {} : { text: `${getPortTitle(ports, disabledCauseName)} is disabled` }),
-      ...(uncertainty === null ? {} : { text: uncertainty, stopsPacket: 'maybe' }),
-      ...(unparsedRules.length === 0 ? {} : { unparsed: unparsedRules }),
-      ...continuation?.routerHopChanges,
-    });
-    // The trace ends early in two cases: a switch floods the packet, or the continuation already has the remaining
-    // hops.
-    if (isMulticast && outPort !== null)
-      return finaliseHops([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
-    if (continuation !== null && continuation.followingHops.length > 0)
-      return applyLabStateAndFinalise([...drafts, ...continuation.followingHops]);
-    if (isTtlExpired(passage)) drafts = collapseLoop(drafts);
-    lastExitPort = ports.get(outPort ?? passage.egressPipelinePorts.at(-1) ?? '') ?? null;
-    // The packet has reached the workload that it was sent to.
-    if (destinationOutput !== undefined && isWorkloadPort(lastExitPort)) break;
-  }
-  const destination = isWorkloadPort(lastExitPort) ? lastExitPort : probe.receiver;
-  const lastDraft = drafts.at(-1);
-  // The packet has left the last switch or router, but by a port that leads neither to a workload nor to another
-  // passage.
-  if (lastDraft?.stopsPacket === false && lastDraft.outPort !== null && lastExitPort !== destination) {
-    const router = findDisabledRouterBehind(ports, lastDraft.outPort);
-    const text = router === null ? `${lastDraft.outPort} is not connected to anything` : `${router} is disabled`;
-    drafts[drafts.length - 1] = { ...lastDraft, text, stopsPacket: true };
-  }
-  // No port has the destination address, so the trace has assumed a host that OVN does not know.
-  const isReceiverGuessed = 'mac' in probe.nextHop && probe.nextHop.isGuessed === true && !probe.isReply;
-  if (isReceiverGuessed && !ignoresLabState && lastDraft?.stopsPacket === false) {
-    const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
-    drafts[drafts.length - 1] = { ...lastDraft, text, stopsPacket: 'maybe' };
-  }
-  if (destination?.kind === 'switch') drafts.push(buildReceiverHop(destination.port, probe, ignoresLabState));
-  return applyLabStateAndFinalise(drafts);
+    },
+  ];
+}
+
+/** Returns the name of the receiver's port if the packet leaves by it, alone or among others. */
+const findReceiverOutput = ({ outputPorts }: DatapathTraversal, { receiver }: TraceProbe): string | undefined =>
+  outputPorts.find((name) => name === receiver?.port.name);
+
+/** Chooses the port by which the packet leaves a switch or router. Of a flood's ports, it prefers the receiver's. */
+function chooseOutPort(traversal: DatapathTraversal, probe: TraceProbe, isLast: boolean): string | null {
+  // A packet for a NAT address of the router itself has no output, although another traversal follows: it enters the
+  // router again by the port of its last egress pipeline.
+  const reentryPort = isLast ? null : (traversal.egressPipelinePorts.at(-1) ?? null);
+  return findReceiverOutput(traversal, probe) ?? traversal.outputPorts.at(-1) ?? reentryPort;
 }
 
 /**
- * Turns the last draft into the final hop of a broadcast: a switch that floods the packet to many ports, or replies to
- * it itself. Returns a list with that one hop.
+ * Builds the hop of a traversal, and corrects it with what the flows do not show. The first of these that applies gives
+ * the hop its text:
+ * 1. The router only waits for an ARP response. There may then be `followingHops`, see {@link continuePastRouter}.
+ * 2. The flows may not be those of the real packet.
+ * 3. A disabled port or router has stopped the packet.
+ * 4. The gateway's chassis cannot handle the packet.
+ * @param traversalsSoFar all traversals up to and including this one
  */
-function buildFloodHop(
+function buildCorrectedHop(
+  { network, ports, probe, ignoresLabState, unparsed, explainUncertainty }: TraceContext,
+  { traversal, ingress, outPort }: TraversalWithPorts,
+  traversalsSoFar: readonly DatapathTraversal[],
+  earlierHops: readonly HopDraft[],
+): { readonly hop: HopDraft; readonly followingHops: readonly HopDraft[] } {
+  const disabledCauseName =
+    outPort === null && 'mac' in probe.nextHop
+      ? findDisabledCause(ports, traversalsSoFar, { mac: probe.nextHop.mac, ip: probe.destination })
+      : null;
+  const unparsedRules = listUnparsedRules(network, ingress, unparsed);
+  const currentNode = ignoresLabState ? null : (earlierHops.findLast(({ node }) => node !== null)?.node ?? null);
+  const uncertainty = explainUncertainty(traversal) ?? explainRemoteLoadBalancer(ingress, traversal, currentNode);
+  const { node, fault } = locateGatewayChassis(ingress, traversal);
+  const gatewayFault = ignoresLabState ? null : fault;
+  const isStoppedOnlyByArp = disabledCauseName === null && gatewayFault === null && needsMacResolution(traversal);
+  const continuation = isStoppedOnlyByArp
+    ? continuePastRouter(network, ports, traversal, probe, ignoresLabState)
+    : null;
+  // The corrections are in reverse order of the list above, since a later one overrides an earlier one.
+  const hop: HopDraft = {
+    ...buildTraversalHop(network, ports, traversal, ingress, outPort),
+    node,
+    ...(gatewayFault === null ? {} : { text: gatewayFault, stopsPacket: true }),
+    ...(disabledCauseName === null ? {} : { text: `${getPortTitle(ports, disabledCauseName)} is disabled` }),
+    ...(uncertainty === null ? {} : { text: uncertainty, stopsPacket: 'maybe' }),
+    ...(unparsedRules.length === 0 ? {} : { unparsed: unparsedRules }),
+    ...continuation?.routerHopChanges,
+  };
+  return { hop, followingHops: continuation?.followingHops ?? [] };
+}
+
+/**
+ * Corrects the last hop, and appends the receiver: the workload that the packet has reached, or else the one that it
+ * was sent to.
+ */
+function endAtReceiver(
+  context: TraceContext,
+  drafts: readonly HopDraft[],
+  lastExitPort: OwnedPort | null,
+): readonly HopDraft[] {
+  const { probe, ignoresLabState } = context;
+  const receiver = isWorkloadPort(lastExitPort) ? lastExitPort : probe.receiver;
+  const leavesToReceiver = lastExitPort === receiver;
+  return [
+    ...drafts.slice(0, -1),
+    ...drafts.slice(-1).map((lastDraft) => correctLastHop(context, lastDraft, leavesToReceiver)),
+    ...(receiver?.kind === 'switch' ? [buildReceiverHop(receiver.port, probe, ignoresLabState)] : []),
+  ];
+}
+
+/** Corrects a last hop that lets the packet pass, if the receiver may not exist or the hop's exit is a dead end. */
+function correctLastHop(
+  { ports, probe, ignoresLabState }: TraceContext,
+  hop: HopDraft,
+  leavesToReceiver: boolean,
+): HopDraft {
+  if (hop.stopsPacket !== false) return hop;
+  // No port has the destination address, so the trace has assumed a host that OVN does not know.
+  const isReceiverGuessed = 'mac' in probe.nextHop && probe.nextHop.isGuessed === true && !probe.isReply;
+  if (isReceiverGuessed && !ignoresLabState) {
+    const text = `No port has ${probe.destination}. The packet only goes on if a host that OVN does not know has that address`;
+    return { ...hop, text, stopsPacket: 'maybe' };
+  }
+  if (hop.outPort === null || leavesToReceiver) return hop;
+  const router = findDisabledRouterBehind(ports, hop.outPort);
+  const text = router === null ? `${hop.outPort} is not connected to anything` : `${router} is disabled`;
+  return { ...hop, text, stopsPacket: true };
+}
+
+/**
+ * Turns a switch's hop into the final hop of a broadcast, which the switch floods to many ports, or replies to itself.
+ */
+function toFloodHop(
   ports: PortsByName,
   probe: TraceProbe,
   { outputPorts }: DatapathTraversal,
-  drafts: readonly HopDraft[],
-): readonly HopDraft[] {
+  hop: HopDraft,
+): HopDraft {
   const names = outputPorts.map((name) => getPortTitle(ports, name));
   const shownNames = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
   let finalFields: Partial<HopDraft>;
@@ -152,7 +223,7 @@ function buildFloodHop(
       stopsPacket: 'maybe',
     };
   else finalFields = { text: `Floods it to ${formatList(shownNames)}` };
-  return drafts.slice(-1).map((draft) => ({ ...draft, ...finalFields, outPort: null }));
+  return { ...hop, ...finalFields, outPort: null };
 }
 
 /**
@@ -167,11 +238,11 @@ function buildFloodHop(
 function continuePastRouter(
   network: LogicalNetwork,
   ports: PortsByName,
-  passage: DatapathTraversal,
+  traversal: DatapathTraversal,
   probe: TraceProbe,
   ignoresLabState: boolean,
 ) {
-  const { outPort: routerOutPort = '', nextHopIp: nextHopAddress } = getRoutingDecision(passage, probe.destination);
+  const { outPort: routerOutPort = '', nextHopIp: nextHopAddress } = getRoutingDecision(traversal, probe.destination);
   const switchSidePort = [...ports.values()].find(({ port }) => port.peer === routerOutPort);
   const nextSwitch = switchSidePort?.kind === 'switch' ? switchSidePort.owner : undefined;
   const isReplyToNextSwitch =
@@ -182,7 +253,7 @@ function continuePastRouter(
   );
   if (switchSidePort === undefined || nextSwitch === undefined || exitPort === undefined) return null;
   const arpText = `Routes it to ${getPortTitle(ports, routerOutPort)}, and asks for the MAC address of ${nextHopAddress}`;
-  const isNextHopARouter = findNextHopRouter(network, ports, passage, probe.destination) !== null;
+  const isNextHopARouter = findNextHopRouter(network, ports, traversal, probe.destination) !== null;
   // The original sender exists, so it will respond to ARP for its own address.
   const isArpResponseAssumed = ignoresLabState || (isReplyToNextSwitch && nextHopAddress === probe.destination);
   if (isNextHopARouter || nextSwitch.acls.length > 0 || !isArpResponseAssumed)
@@ -225,24 +296,24 @@ function collapseLoop(drafts: readonly HopDraft[]): HopDraft[] {
   return [...drafts.slice(0, visitIndexes[1]), { ...lastDraft, text: `Loop ${loopLocation}, until the TTL runs out` }];
 }
 
-/** Builds the hop for one passage through a switch or router, from its flows alone. */
-function buildPassageHop(
+/** Builds the hop for one traversal of a switch or router, from its flows alone. */
+function buildTraversalHop(
   network: LogicalNetwork,
   ports: PortsByName,
-  passage: DatapathTraversal,
+  traversal: DatapathTraversal,
   ingress: OwnedPort,
   outPort: string | null,
 ): HopDraft {
   const { kind, owner } = ingress;
   const hop = {
-    ...explainTraversal(network, ingress, passage, outPort, (name) => getPortTitle(ports, name)),
+    ...explainTraversal(network, ingress, traversal, outPort, (name) => getPortTitle(ports, name)),
     kind,
     id: owner.id,
     name: getRowTitle(owner),
-    inPort: passage.inPort,
+    inPort: traversal.inPort,
     outPort,
     node: null,
     stopsPacket: outPort === null,
   };
-  return kind === 'router' && isPingReply(passage) ? { ...hop, text: 'Answers the ping', stopsPacket: false } : hop;
+  return kind === 'router' && isPingReply(traversal) ? { ...hop, text: 'Answers the ping', stopsPacket: false } : hop;
 }

@@ -23,11 +23,17 @@ export interface DataReplacement {
 const timeoutMs = 180_000;
 const [newFolder, oldFolder] = [`${postgresDataFolder}.new`, `${postgresDataFolder}.old`];
 
-/** Plans the replacement with `pg_basebackup`. The old data is only deleted once a server runs on the new data. */
+/**
+ * Plans the replacement with `pg_basebackup`, in three steps:
+ * 1. Copy the primary's data to `newFolder`, while the node's server still runs.
+ * 2. Move the data folder to `oldFolder`, put the copy in its place, and start the server.
+ * 3. Delete `oldFolder`. This is the point of no return. A failure before it brings the old data back.
+ */
 export function planBaseBackupReplacement(node: string, primaryHost: string): DataReplacement {
   const removeFolders = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
   const shellCommand = (line: string) => asPostgres(node, 'sh', '-c', line);
   const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
+  // If the run fails, a step's `undo` runs without asking the user, and any failure of that undo is reported.
   const rollbackOptions = {
     undoesWithoutAsking: true,
     isUndoFailureHarmless: () => false,
@@ -70,8 +76,10 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
 }
 
 /**
- * Plans the replacement with `pg_rewind`.
- * @param copyCommand the command that copies everything instead, which is suggested if `pg_rewind` fails
+ * Plans the replacement with `pg_rewind`. A dry run comes first, so that after a refusal the action can still restart
+ * the server on its unchanged data.
+ * @param options `isStopped` says that the server was already stopped before the action. `copyCommand` copies
+ *   everything instead, and is suggested if `pg_rewind` fails
  */
 export function planRewindReplacement(
   node: string,
@@ -93,8 +101,8 @@ export function planRewindReplacement(
   return {
     stepsBeforeStop: [],
     stepsAfterStop: [
-      // Skip the dry run if the server was stopped before the action. The server may have crashed, in which case a dry
-      // run refuses it. A rollback would also have no server to restart.
+      // A server that was already stopped gets no dry run. It may have crashed, which a dry run refuses, and the action
+      // would not restart it after a refusal anyway.
       ...(isStopped ? [] : [dryRunStep]),
       // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
       commandsStep(
@@ -126,10 +134,12 @@ export async function findRewindObstacle(
   if (fork === null) return `it is not a copy of ${primary.node}`;
   const hasSameTimelineNumber = getCurrentTimeline(replicaState) === getCurrentTimeline(primary);
   const forksBeforeCurrentTimeline = fork.historyIndex < replicaState.history.length - 1;
-  // Detect twins: two different timelines with the same number. pg_rewind only compares the numbers, and would report
-  // that there is nothing to do.
+  // *Twins* are two different timelines with the same number, e.g. after two standbys were promoted and both call their
+  // new timeline 2. pg_rewind only compares the numbers, and would report that there is nothing to do. Twins show in
+  // the WAL records, or in histories that part before their equally numbered last timelines.
   if (fork.areTimelinesTwins === true || (hasSameTimelineNumber && forksBeforeCurrentTimeline))
     return `it has its own timeline ${getCurrentTimeline(replicaState)}, and ${primary.node} has another one with that number`;
+  // No WAL record is left that could rule out twins.
   if (fork.mayTimelinesBeTwins === true) return `it has no write-ahead log in common with ${primary.node} any more`;
   // The rewound server needs the primary's WAL from the fork on. If the server's own WAL ends before the fork, it needs
   // the primary's from that end on.

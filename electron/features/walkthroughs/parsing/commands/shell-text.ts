@@ -20,68 +20,113 @@ const hereDocumentPattern = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][
 
 /**
  * Scans a shell command by bash's rules for quoting and here-documents (Bash Reference Manual 5.2, sections 3.1.2 and
- * 3.6.6). It builds `maskedText` from left to right, so the length of `maskedText` is also the position in the text.
- * Each round of the loop handles one of five cases: an escape, a character in quotes, a comment, a line of a
- * here-document, or ordinary syntax.
+ * 3.6.6). For example, `echo "a;b" | wc` is masked as `echo "____ | wc`: an opening quote stays, and a closing quote is
+ * masked.
  */
 export function scanShell(text: string): ShellScan {
-  let maskedText = '';
-  /** The stack of open constructs: `'`, `"`, `$'`, and `(` for a `$(` within double quotes. */
-  const openConstructs: string[] = [];
-  /** The delimiters of the here-documents that have been announced, e.g. by `<<EOF`, but have not ended. */
-  const pendingDelimiters: string[] = [];
-  const expandedVariables = new Set<string>();
-  const maskUntil = (end: number, maskCharacter = '_') => {
-    maskedText += text.slice(maskedText.length, end).replaceAll(/[^\n]/g, maskCharacter);
-  };
-  const findLineEnd = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
-  while (maskedText.length < text.length) {
-    const position = maskedText.length;
-    const [character, innermost] = [text.charAt(position), openConstructs.at(-1)];
-    variablePattern.lastIndex = position;
-    const isInSingleQuotes = innermost?.endsWith("'") === true;
-    const variableMatch = character === '$' && !isInSingleQuotes ? variablePattern.exec(text) : null;
-    if (variableMatch !== null) expandedVariables.add(variableMatch[1] ?? variableMatch[2] ?? '');
-    const isEscape = character === '\\' && innermost !== "'";
-    const isInQuotes = innermost === "'" || innermost === "$'" || innermost === '"';
-    const beginsComment = character === '#' && /^[\s;]?$/.test(text.charAt(position - 1));
-    if (isEscape) maskUntil(position + 2);
-    else if (isInQuotes) {
-      if (character === innermost.at(-1)) openConstructs.pop();
-      else if (innermost === '"' && character === '(' && text[position - 1] === '$') openConstructs.push('(');
-      maskUntil(position + 1);
-    } else if (beginsComment) maskUntil(findLineEnd(position), ' ');
-    else if (character === '\n' && pendingDelimiters.length > 0) {
-      // The next line belongs to a here-document.
-      maskedText += character;
-      const nextLineEnd = findLineEnd(position + 1);
-      // Only a line that is exactly the delimiter, apart from leading tabs, ends the here-document.
-      if (text.slice(position + 1, nextLineEnd).replace(/^\t+/, '') === pendingDelimiters[0]) pendingDelimiters.shift();
-      maskUntil(nextLineEnd);
-    } else {
-      // Ordinary syntax, which can open a here-document or a quote, or nest within `$(`.
-      hereDocumentPattern.lastIndex = position;
-      const mayBeginHereDocument = character === '<' && text[position - 1] !== '<' && !isInArithmetic(maskedText);
-      const hereDocumentMatch = mayBeginHereDocument ? hereDocumentPattern.exec(text) : null;
-      if (hereDocumentMatch !== null)
-        pendingDelimiters.push(hereDocumentMatch[1] ?? hereDocumentMatch[2] ?? hereDocumentMatch[3] ?? '');
-      if (character === "'" || character === '"')
-        openConstructs.push(character === "'" && text[position - 1] === '$' ? "$'" : character);
-      else if (character === '(' && innermost === '(') openConstructs.push('(');
-      else if (character === ')') openConstructs.pop();
-      maskedText += character;
-    }
-  }
+  const scanner = new ShellScanner(text);
+  while (scanner.position < text.length) scanner.advance();
+  const { maskedText, expandedVariables, openConstructs, pendingDelimiters } = scanner;
   // The closing character of a quote is the last character of its opening, e.g. `'` for `$'`.
   const closingQuote = openConstructs.findLast((opening) => opening !== '(')?.at(-1);
   const missingDelimiter = pendingDelimiters[0] ?? closingQuote ?? null;
-  const missingEnd = missingDelimiter ?? findMissingKeyword(maskedText);
-  // The command ends in `|`, `&&` or a backslash.
-  const isContinued = /(?:\||&&)\s*$/.test(maskedText) || (/(?<!\\)\\$/.test(text) && maskedText.endsWith('_'));
-  let missingSyntax: string | null = null;
-  if (missingEnd !== null) missingSyntax = `its closing ${missingEnd}`;
-  else if (isContinued) missingSyntax = 'its next line';
+  const missingSyntax = describeMissingSyntax(text, maskedText, missingDelimiter);
   return { maskedText, missingDelimiter, missingSyntax, expandedVariables };
+}
+
+/** Reads a command from left to right, and appends one character to `maskedText` for each that it has read. */
+class ShellScanner {
+  maskedText = '';
+  /** The stack of open constructs: `'`, `"`, `$'`, and `(` for a `$(` within double quotes. */
+  readonly openConstructs: string[] = [];
+  /** The delimiters of the here-documents that have been announced, e.g. by `<<EOF`, but have not ended. */
+  readonly pendingDelimiters: string[] = [];
+  readonly expandedVariables = new Set<string>();
+
+  constructor(private readonly text: string) {}
+
+  /** The index of the next character to read. */
+  get position(): number {
+    return this.maskedText.length;
+  }
+
+  /** Reads an escape, a quoted character, a comment, a line of a here-document, or a character of ordinary syntax. */
+  advance(): void {
+    const { text, position } = this;
+    const character = text.charAt(position);
+    const innermost = this.openConstructs.at(-1);
+    const isInSingleQuotes = innermost === "'" || innermost === "$'";
+    if (character === '$' && !isInSingleQuotes) this.#recordVariable();
+    const isEscape = character === '\\' && innermost !== "'";
+    const beginsComment = character === '#' && /^[\s;]?$/.test(text.charAt(position - 1));
+    if (isEscape) this.#maskUntil(position + 2);
+    else if (isInSingleQuotes || innermost === '"') this.#readQuotedCharacter(character, innermost);
+    else if (beginsComment) this.#maskUntil(this.#findLineEnd(position), ' ');
+    else if (character === '\n' && this.pendingDelimiters.length > 0) this.#readHereDocumentLine();
+    else this.#readSyntaxCharacter(character);
+  }
+
+  #recordVariable(): void {
+    variablePattern.lastIndex = this.position;
+    const match = variablePattern.exec(this.text);
+    if (match !== null) this.expandedVariables.add(match[1] ?? match[2] ?? '');
+  }
+
+  /** Masks a character in quotes. It can close the quote, or open a `$(` within double quotes. */
+  #readQuotedCharacter(character: string, openingQuote: string): void {
+    const { text, position, openConstructs } = this;
+    if (character === openingQuote.at(-1)) openConstructs.pop();
+    else if (openingQuote === '"' && character === '(' && text[position - 1] === '$') openConstructs.push('(');
+    this.#maskUntil(position + 1);
+  }
+
+  /**
+   * Reads a newline, and masks the line after it. Only a line that is exactly the delimiter, apart from leading tabs,
+   * ends the here-document.
+   */
+  #readHereDocumentLine(): void {
+    this.maskedText += '\n';
+    const lineEnd = this.#findLineEnd(this.position);
+    const line = this.text.slice(this.position, lineEnd);
+    if (line.replace(/^\t+/, '') === this.pendingDelimiters[0]) this.pendingDelimiters.shift();
+    this.#maskUntil(lineEnd);
+  }
+
+  /** Copies a character unmasked. It can announce a here-document, open a quote, or be a parenthesis within `$(`. */
+  #readSyntaxCharacter(character: string): void {
+    const { text, position, openConstructs } = this;
+    const previous = text[position - 1];
+    if (character === '<' && previous !== '<' && !isInArithmetic(this.maskedText)) this.#recordHereDocument();
+    if (character === "'" || character === '"')
+      openConstructs.push(character === "'" && previous === '$' ? "$'" : character);
+    else if (character === '(' && openConstructs.at(-1) === '(') openConstructs.push('(');
+    else if (character === ')') openConstructs.pop();
+    this.maskedText += character;
+  }
+
+  #recordHereDocument(): void {
+    hereDocumentPattern.lastIndex = this.position;
+    const match = hereDocumentPattern.exec(this.text);
+    if (match !== null) this.pendingDelimiters.push(match[1] ?? match[2] ?? match[3] ?? '');
+  }
+
+  #maskUntil(end: number, maskCharacter = '_'): void {
+    this.maskedText += this.text.slice(this.position, end).replaceAll(/[^\n]/g, maskCharacter);
+  }
+
+  #findLineEnd(from: number): number {
+    return this.text.includes('\n', from) ? this.text.indexOf('\n', from) : this.text.length;
+  }
+}
+
+/** Says what a shell would still wait for: a closing delimiter or keyword, or else the rest of a continued line. */
+function describeMissingSyntax(text: string, maskedText: string, missingDelimiter: string | null): string | null {
+  const missingEnd = missingDelimiter ?? findMissingKeyword(maskedText);
+  if (missingEnd !== null) return `its closing ${missingEnd}`;
+  const endsInOperator = /(?:\||&&)\s*$/.test(maskedText);
+  // A backslash that escapes is masked as `_`, unlike one in a comment.
+  const endsInBackslash = /(?<!\\)\\$/.test(text) && maskedText.endsWith('_');
+  return endsInOperator || endsInBackslash ? 'its next line' : null;
 }
 
 /** Whether the text ends inside `((`, where `<<` is a shift and not a here-document. */

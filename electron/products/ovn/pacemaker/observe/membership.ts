@@ -37,8 +37,10 @@ export interface MembershipFacts {
  * Builds the `DatabaseView` of Corosync's membership. Each node is a replica, and reports the partition that it is in.
  * Corosync has no leader, so Pacemaker's designated controller (DC) is shown as the leader, if that node itself reports
  * that it is the DC.
- * On a busy machine, a slow node must not look like an election or a lost quorum. Such a node is marked as `asking`:
- * its response is still expected.
+ * On a busy machine, a slow node must not look like a failure. It is marked as `asking`, which means that its response
+ * is still expected, in two cases:
+ * - It may be the DC, and its Pacemaker is slow. That would look like an election.
+ * - It is silent, but a quorate Corosync lists it, and too few nodes respond. That would look like a lost quorum.
  */
 export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
   const servers = listKnownServers(nodeFacts);
@@ -48,21 +50,15 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
   const referenceNode =
     respondingNodes.find(({ clusterView }) => clusterView?.corosync?.isQuorate) ?? respondingNodes[0];
   const neededVotes = referenceNode?.clusterView?.corosync?.quorumVotes;
-  const isDcUnknown = !nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker != null);
+
   // Corosync has a quorum although too few nodes respond to Quorate. So the members that it lists are present, and
   // their responses are only late.
   const lateMembers =
     referenceNode?.clusterView?.corosync?.isQuorate === true && respondingNodes.length < (neededVotes ?? 0)
       ? referenceNode.clusterView.corosync.members
       : [];
-  const isNamedAsDc = (node: string) =>
-    nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.pacemaker?.dc === node);
   const replicas = nodeFacts.map((facts): Replica => {
-    const isPacemakerUnresponsive =
-      facts.answers && facts.clusterView?.unresponsiveDaemons.includes('pacemaker') === true;
-    const mayBeDc = isDcUnknown || isNamedAsDc(facts.node);
-    if (mayBeDc && isPacemakerUnresponsive)
-      return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
+    if (mayBeSlowDc(facts, nodeFacts)) return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
     const replica = buildReplica(facts, servers);
     const isLate = replica.kind === 'unknown' && lateMembers.some(({ name }) => name === facts.node);
     return isLate ? { ...replica, observedAt: null, asking: true } : replica;
@@ -78,6 +74,17 @@ export function buildCorosyncView(nodeFacts: readonly MembershipFacts[], leaderl
 }
 
 /**
+ * Whether a node responds while its Pacemaker does not, and it may be the DC: either a responding Pacemaker names it as
+ * the DC, or none responds at all.
+ */
+function mayBeSlowDc({ node, answers, clusterView }: MembershipFacts, nodeFacts: readonly MembershipFacts[]): boolean {
+  const isPacemakerUnresponsive = answers && clusterView?.unresponsiveDaemons.includes('pacemaker') === true;
+  const pacemakerReports = nodeFacts.flatMap((facts) => (facts.answers ? (facts.clusterView?.pacemaker ?? []) : []));
+  const mayBeDc = pacemakerReports.length === 0 || pacemakerReports.some(({ dc }) => dc === node);
+  return isPacemakerUnresponsive && mayBeDc;
+}
+
+/**
  * Returns how Pacemaker behaves without a quorum, for the policies that keep the databases running (`no-quorum-policy`
  * in pacemaker-schedulerd(7)).
  */
@@ -86,32 +93,38 @@ function getBehaviourWithoutQuorum(policy: string | undefined): Pick<DatabaseVie
   return policy === 'freeze' ? { withoutQuorum: 'freezes' } : {};
 }
 
-/**
- * Lists all configured nodes, running or not. Their ids come from the links that corosync-cfgtool reports, or from
- * corosync.conf if Corosync runs nowhere. The links have no names, so those come from the other sources.
- */
+/** Lists all configured nodes, running or not, with their names where a source has them. */
 function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly KnownServer[] {
   const namesById = new Map<string, string>();
-  const ids = new Set<string>();
-  const isCorosyncRunning = nodeFacts.some(({ answers, clusterView }) => answers && clusterView?.corosyncLinks != null);
-  for (const { answers, clusterView } of nodeFacts) {
+  for (const { clusterView } of nodeFacts) {
     if (clusterView === null) continue;
-    for (const { id, name } of [
-      ...clusterView.configuredNodes,
-      ...(clusterView.pacemaker?.nodes ?? []),
-      ...(clusterView.corosync?.members ?? []),
-    ])
+    const { configuredNodes, pacemaker, corosync } = clusterView;
+    for (const { id, name } of [...configuredNodes, ...(pacemaker?.nodes ?? []), ...(corosync?.members ?? [])])
       namesById.set(id, name);
-    if (!isCorosyncRunning) for (const { id } of clusterView.configuredNodes) ids.add(id);
-    // The last known links of an unresponsive node may list nodes that have been removed since.
-    if (isCorosyncRunning && !answers) continue;
-    for (const { id } of clusterView.corosyncLinks?.links[0]?.nodes ?? []) ids.add(id);
   }
-  return [...ids].toSorted().map((id) => {
+  return listServerIds(nodeFacts).map((id) => {
     const name = namesById.get(id) ?? null;
     const node = nodeFacts.find((one) => one.node === name)?.node ?? null;
     return { id, address: name ?? `nodeid ${id}`, node };
   });
+}
+
+/**
+ * Lists the ids of all configured nodes. They come from the links that corosync-cfgtool reports on responding nodes,
+ * since the last known links of a silent node may list nodes that have been removed since. If Corosync runs nowhere,
+ * they come from corosync.conf and the last known links.
+ */
+function listServerIds(nodeFacts: readonly MembershipFacts[]): readonly string[] {
+  const listLinkedIds = ({ clusterView }: MembershipFacts) =>
+    clusterView?.corosyncLinks?.links[0]?.nodes.map(({ id }) => id) ?? [];
+  const listConfiguredIds = ({ clusterView }: MembershipFacts) =>
+    clusterView?.configuredNodes.map(({ id }) => id) ?? [];
+  const respondingNodes = nodeFacts.filter(({ answers }) => answers);
+  const isCorosyncRunning = respondingNodes.some(({ clusterView }) => clusterView?.corosyncLinks != null);
+  const ids = isCorosyncRunning
+    ? respondingNodes.flatMap(listLinkedIds)
+    : [...nodeFacts.flatMap(listConfiguredIds), ...nodeFacts.flatMap(listLinkedIds)];
+  return [...new Set(ids)].toSorted();
 }
 
 /**
