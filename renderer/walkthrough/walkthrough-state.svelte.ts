@@ -25,7 +25,7 @@ const walkthroughWords = words.walkthrough;
 
 interface WalkthroughStateDependencies {
   readonly firstSteps: { dismiss(): void };
-  /** Types into one of a node's terminals. */
+  /** Types into one of a node's terminals, avoiding those in which the user is running a program. */
   typeInto(node: string, command: string, busyTerminalKeys?: readonly string[]): void;
   /** Shows a terminal of a node. `key` selects one, if the node has several. */
   showNodeTerminal(node: string, key?: string | null): void;
@@ -145,13 +145,23 @@ export class WalkthroughState {
    */
   showRelevantTerminal(): void {
     const view = this.#view;
+    // No step is shown while a node that it names by role, e.g. the leader, is unknown, or after the walkthrough's end.
     if (view === null || view.isResolvingNodes || view.end !== null) return;
-    const { work, step, nextCommandNode } = view;
+    this.#showTypingTerminal(view);
+    this.#showStepTerminal(view);
+  }
+
+  /** Shows the terminal in which "Do it for me" types, each time it moves to another one. */
+  #showTypingTerminal({ work }: WalkthroughView): void {
     const typingTerminal = work?.terminal;
     const typingTerminalId = typingTerminal === undefined ? '' : `${typingTerminal.node} ${typingTerminal.key ?? ''}`;
     if (typingTerminal !== undefined && typingTerminalId !== this.#lastShown.typingTerminalId)
       untrack(() => this.dependencies.showNodeTerminal(typingTerminal.node, typingTerminal.key));
     this.#lastShown.typingTerminalId = typingTerminalId;
+  }
+
+  /** Shows the terminal for a step's next command, once per step, as soon as Quorate is not working. */
+  #showStepTerminal({ work, step, nextCommandNode }: WalkthroughView): void {
     // A jump restarts its step, so that step's terminal must be shown again.
     if (work?.kind === 'jump') this.#lastShown.stepId = '';
     if (work !== null || this.#lastShown.stepId === step.id) return;
@@ -182,26 +192,32 @@ export class WalkthroughState {
 
   /** Whether an action needs confirmation, because it can break something. */
   needsConfirmation(action: LabAction): boolean {
-    const { liveView } = this.lab;
-    // A comeback remedy brings nodes back, e.g. by starting or reconnecting them. Null for any other action.
-    const comebackRemedy = findComebackRemedy(action, liveView);
-    // The recipe's actions play no part in the risk of a remedy that names nodes.
-    const risksSecondPrimary =
-      liveView !== null &&
-      comebackRemedy !== null &&
-      findRemedySecondPrimaryRisk(liveView, comebackRemedy, /* recipe's actions */ []) !== null;
-    if (risksSecondPrimary) return true;
+    if (this.#risksSecondPrimary(action)) return true;
+    // The verb `node` acts on a node, e.g. by killing or starting it.
     if (action.verb === 'node') return isDisruptiveAction(action.action);
     const harmlessVerbs = ['add-member', 'capture', 'heal'];
     return !harmlessVerbs.includes(action.verb);
   }
 
-  /** Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. */
+  /** Whether an action brings back a node that would then be a second primary, e.g. by starting an old primary. */
+  #risksSecondPrimary(action: LabAction): boolean {
+    const { liveView } = this.lab;
+    const comebackRemedy = findComebackRemedy(action, liveView);
+    if (liveView === null || comebackRemedy === null) return false;
+    return findRemedySecondPrimaryRisk(liveView, comebackRemedy, /* recipe's actions, not needed here */ []) !== null;
+  }
+
+  /**
+   * Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. The user is asked at most
+   * once: about a second primary if there is that risk, and otherwise about any action that can break something.
+   */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
+    // Replace a role such as `leader` with the node that has it now. Null if no single node does: the action is then
+    // confirmed without a forecast.
     const resolvedAction = resolveActionNode(action, this.lab.liveView);
-    // An action that brings nodes back can create a second primary. If this one would, the user is asked here, and
-    // after agreeing is not asked again below.
+    // An action that brings nodes back, e.g. by starting them, can create a second primary. The dialog for that risk
+    // takes the action in the form of a remedy, and only appears if the risk is real.
     const comebackRemedy = resolvedAction === null ? null : findComebackRemedy(resolvedAction, this.lab.liveView);
     const riskDecision =
       comebackRemedy === null
@@ -214,7 +230,6 @@ export class WalkthroughState {
     if (riskDecision === 'no') return;
     const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolvedAction ?? action);
     if (mustConfirm) {
-      // If the action's node could not be resolved, nothing can be forecast.
       const viewForForecast = resolvedAction === null ? null : this.lab.liveView;
       const question = this.#buildQuestion(resolvedAction ?? action, id, viewForForecast);
       if (!(await this.shell.questions.confirm(question))) return;

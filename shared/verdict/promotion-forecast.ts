@@ -8,6 +8,10 @@ import { willReturnAsPrimary } from './second-primary.ts';
 /** A manual promotion that the user is about to start. */
 export interface PromotionRequest {
   readonly node: string;
+  /**
+   * What the recipe says about its action. `promotes.ends` lists the states (`responding`, `hung`, `paused`) in which
+   * the action demotes or kills an old primary. It is empty if Quorate does not know what the action's steps do.
+   */
   readonly promotes: PromotionBehaviour;
   /**
    * The action's settings. With `others: false`, the action leaves all other servers as they are. With `database`, it
@@ -35,6 +39,7 @@ export interface PromotionForecast {
   readonly comparedNodes: readonly string[];
 }
 
+/** Whether a server responds, and says if it is a primary. `leads` is null while that is unknown. */
 const respondsWithRole = ({ answers, leads }: Replica) => answers && leads !== null;
 const listNodeNames = (replicas: readonly Replica[]) => replicas.map(({ node }) => node);
 const unique = <T>(items: readonly T[]) => [...new Set(items)];
@@ -49,19 +54,14 @@ export function isCutOffAlone({ replicas }: DatabaseView, node: string): boolean
 /**
  * Predicts what a manual promotion would do to each node, and whether it would cause split brain. Returns null if the
  * lab has no database with manual failover. It first rules out a promotion that would do nothing or be refused. Then it
- * predicts, for each database, what becomes of the old primaries and which followers will follow the promoted node.
+ * predicts, for each database, what becomes of the old primaries and which standbys will follow the promoted node.
  */
 export function forecastPromotion(
   databases: readonly DatabaseView[],
   promotion: PromotionRequest,
 ): PromotionForecast | null {
-  const { node, settings } = promotion;
-  const manualDatabases = databases.filter((one) => {
-    const hasFailoverManager = one.promotedBy !== undefined;
-    return !hasElections(one) && !hasFailoverManager;
-  });
-  const namedDatabases = manualDatabases.filter(({ id }) => id === settings['database']);
-  const selectedDatabases = namedDatabases.length > 0 ? namedDatabases : manualDatabases;
+  const { node } = promotion;
+  const selectedDatabases = selectDatabases(databases, promotion);
   const [firstDatabase] = selectedDatabases;
   if (firstDatabase === undefined) return null;
   const { thePrimary } = getRolePhrases(firstDatabase);
@@ -77,7 +77,7 @@ export function forecastPromotion(
     return withoutEffects(`${node} has no server that responds, so it cannot be promoted.`);
   const databasesToPromote = selectedDatabases.filter((_, index) => candidateReplicas[index]?.leads !== true);
   if (databasesToPromote.length === 0) return withoutEffects(`${node} is already ${thePrimary}.`);
-  if (reconfiguresOthers(promotion) && databasesToPromote.some((database) => isCutOffAlone(database, node)))
+  if (isKnownToReconfigureOthers(promotion) && databasesToPromote.some((database) => isCutOffAlone(database, node)))
     return withoutEffects(`${node} is cut off, so no other server could follow it. The promotion will be refused.`);
   const forecasts = databasesToPromote.map((database) => forecastDatabase(database, promotion));
   const splitBrainReasons = unique(forecasts.flatMap((one) => one.splitBrainReasons));
@@ -90,49 +90,78 @@ export function forecastPromotion(
   };
 }
 
+/** Returns the databases with manual failover: the one that the settings name, or else all of them. */
+function selectDatabases(databases: readonly DatabaseView[], { settings }: PromotionRequest): readonly DatabaseView[] {
+  const manualDatabases = databases.filter((one) => {
+    const hasFailoverManager = one.promotedBy !== undefined;
+    return !hasElections(one) && !hasFailoverManager;
+  });
+  const namedDatabases = manualDatabases.filter(({ id }) => id === settings['database']);
+  return namedDatabases.length > 0 ? namedDatabases : manualDatabases;
+}
+
 const leavesOthersUnchanged = ({ settings }: PromotionRequest) => String(settings['others']) === 'false';
-// Whether the promotion demotes or kills old primaries, and redirects the followers. `promotes.ends` lists the states
-// of an old primary in which the action does that: responding, paused or hung.
-const reconfiguresOthers = (promotion: PromotionRequest) =>
+
+/** Whether the action may change the server on this node: its settings allow that, and no partition is in the way. */
+const mayChangeNode = (promotion: PromotionRequest, node: string): boolean =>
+  !leavesOthersUnchanged(promotion) && !promotion.nodesBeyondPartition.includes(node);
+
+/** Whether Quorate knows that the action demotes or kills old primaries, and redirects the standbys. */
+const isKnownToReconfigureOthers = (promotion: PromotionRequest) =>
   promotion.promotes.ends.length > 0 && !leavesOthersUnchanged(promotion);
 
-/** Predicts the effect of the promotion on the other replicas of one database. */
+/** Predicts the effect of the promotion on the other replicas of one database: its old primaries and its standbys. */
 function forecastDatabase(database: DatabaseView, promotion: PromotionRequest) {
-  const { node, nodesBeyondPartition } = promotion;
-  const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
-  // A server whose role is unknown counts as a primary if a follower replicates from it.
-  const isReplicationSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
-  const oldPrimaries = others.filter((one) => willReturnAsPrimary(one) ?? isReplicationSource(one.node));
+  const { node } = promotion;
+  const holdsCopy = (one: Replica) => one.kind !== 'none';
+  const others = database.replicas.filter((one) => one.node !== node && holdsCopy(one));
+  const oldPrimaries = others.filter((one) => isOldPrimary(one, database));
   const oldPrimaryOutcomes = oldPrimaries.map((one) => forecastOldPrimary(one, database, promotion));
-  const followers = others.filter((one) => respondsWithRole(one) && !oldPrimaries.includes(one));
-  const isReconfigured = (one: Replica) =>
-    !leavesOthersUnchanged(promotion) && !nodesBeyondPartition.includes(one.node);
-  const followingNodes = listNodeNames(
-    followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
-  );
-  const notFollowingNodes = listNodeNames(followers).filter((one) => !followingNodes.includes(one));
-  const notFollowingVerb = leavesOthersUnchanged(promotion)
-    ? 'will not follow'
-    : plural(notFollowingNodes.length, 'has no link to', 'have no link to');
-  const reconfiguredPrimaries = oldPrimaries.filter((one) => respondsWithRole(one) && isReconfigured(one));
+  const standbys = others.filter((one) => respondsWithRole(one) && !oldPrimaries.includes(one));
+  const mayChange = (one: Replica) => mayChangeNode(promotion, one.node);
+  const primariesToDemote = oldPrimaries.filter((one) => respondsWithRole(one) && mayChange(one));
   return {
     splitBrainReasons: oldPrimaryOutcomes.filter(({ isSplitBrain }) => isSplitBrain).map(({ text }) => text),
     effects: [
       ...oldPrimaryOutcomes.filter(({ isSplitBrain }) => !isSplitBrain).map(({ text }) => text),
-      ...(followingNodes.length === 0 || !reconfiguresOthers(promotion)
-        ? []
-        : [`${formatList(followingNodes)} will follow ${node}.`]),
-      ...(notFollowingNodes.length === 0 ? [] : [`${formatList(notFollowingNodes)} ${notFollowingVerb} ${node}.`]),
+      ...forecastStandbys(standbys, promotion),
     ],
     leftBehind: oldPrimaries
       .filter((one) => !respondsWithRole(one))
       .map((one) => describeMissingWrites(one.node, node)),
-    // The guard compares the promoted node with the responding old primaries that the promotion reconfigures. If there
-    // are none, it compares it with the followers that the promotion reconfigures.
-    comparedNodes: listNodeNames(
-      reconfiguredPrimaries.length > 0 ? reconfiguredPrimaries : followers.filter(isReconfigured),
-    ),
+    // The guard compares the promoted node with the primaries to demote, or else with the standbys to redirect.
+    comparedNodes: listNodeNames(primariesToDemote.length > 0 ? primariesToDemote : standbys.filter(mayChange)),
   };
+}
+
+/**
+ * Whether a server is a primary, or would be one again once it runs. If its role is unknown, it counts as a primary if
+ * a standby names it as the source of its replication (`sync`).
+ */
+function isOldPrimary(replica: Replica, { replicas }: DatabaseView): boolean {
+  return willReturnAsPrimary(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
+}
+
+/** Whether a replica cannot reach `node`: its own node is disconnected (`cut`), or the link between the two is cut. */
+const hasNoLinkTo = (replica: Replica, node: string): boolean => replica.cut === true || isCutFrom(replica, node);
+
+/** Says which standbys will follow the promoted node, and which will not. */
+function forecastStandbys(standbys: readonly Replica[], promotion: PromotionRequest): readonly string[] {
+  const { node } = promotion;
+  const followingNodes = listNodeNames(
+    standbys.filter((one) => mayChangeNode(promotion, one.node) && !hasNoLinkTo(one, node)),
+  );
+  const notFollowingNodes = listNodeNames(standbys).filter((one) => !followingNodes.includes(one));
+  const sentences: string[] = [];
+  if (followingNodes.length > 0 && isKnownToReconfigureOthers(promotion))
+    sentences.push(`${formatList(followingNodes)} will follow ${node}.`);
+  if (notFollowingNodes.length > 0) {
+    const verb = leavesOthersUnchanged(promotion)
+      ? 'will not follow'
+      : plural(notFollowingNodes.length, 'has no link to', 'have no link to');
+    sentences.push(`${formatList(notFollowingNodes)} ${verb} ${node}.`);
+  }
+  return sentences;
 }
 
 const describeMissingWrites = (oldPrimary: string, promotedNode: string) =>
@@ -152,21 +181,21 @@ function forecastOldPrimary(
   const missingWritesSentence = describeMissingWrites(oldPrimary.node, node);
   const outcomeWithoutSplit = (text: string) => ({ text, isSplitBrain: false });
   const outcomeWithSplit = (text: string) => ({ text: `${text} ${missingWritesSentence}`, isSplitBrain: true });
-  if (oldPrimary.kind === 'gone' || oldPrimary.kind === 'stopped')
+  const isNodeOrServerDown = oldPrimary.kind === 'gone' || oldPrimary.kind === 'stopped';
+  if (isNodeOrServerDown)
     return outcomeWithoutSplit(
       `${oldPrimary.node}, which was ${thePrimary}, is down. ${missingWritesSentence} Bring it back as a ${backupNoun} afterwards.`,
     );
   const runningState = respondsWithRole(oldPrimary) ? 'responding' : 'hung';
   const state = oldPrimary.kind === 'frozen' ? 'paused' : runningState;
   const isBeyondPartition = nodesBeyondPartition.includes(oldPrimary.node);
-  const isDemotedOrKilled = !isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state);
+  const isDemotedOrKilled = mayChangeNode(promotion, oldPrimary.node) && promotes.ends.includes(state);
   if (isDemotedOrKilled) {
     if (state === 'paused')
       return outcomeWithoutSplit(`${oldPrimary.node} is paused, and is killed first. ${missingWritesSentence}`);
     if (state === 'hung')
       return outcomeWithoutSplit(`The server on ${oldPrimary.node} does not respond, and is killed first.`);
-    const afterwards =
-      oldPrimary.cut === true || isCutFrom(oldPrimary, node) ? `but has no link to ${node}` : `and will follow ${node}`;
+    const afterwards = hasNoLinkTo(oldPrimary, node) ? `but has no link to ${node}` : `and will follow ${node}`;
     return outcomeWithoutSplit(`${oldPrimary.node} stops taking writes first, ${afterwards}.`);
   }
   if (state === 'paused')

@@ -60,12 +60,15 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
   if (wasRepaired || repairCommands.length === 0) return;
   const problem = fault === 'process' ? `The server on ${target.node} is down` : `${target.node} is still broken`;
   const undoVerb = undoVerbByFault[fault];
-  // If the repair has only engine commands, and none inside a node, one `quorate` command does it all.
+  // Each repair command runs `on` the engine or in a node. If all are the engine's, one `quorate` command does the
+  // same.
   const isUndoVerbEnough = undoVerb !== null && repairCommands.every(({ on }) => on === 'engine');
+  // If another node was promoted by hand meanwhile, the commands also demote the broken one.
+  const roleNote = willReturnAsSecondPrimary(drill) ? ' as a follower (only starting it causes a split brain)' : '';
   const instructions = isUndoVerbEnough
     ? `${problem}: \`quorate ${undoVerb} ${lab} ${target.node}\` brings it back.`
     : [
-        `${problem}. Run these commands to bring it back${willReturnAsSecondPrimary(drill) ? ' as a follower (only starting it causes a split brain)' : ''}:`,
+        `${problem}. Run these commands to bring it back${roleNote}:`,
         ...repairCommands.map(({ on, line }) => `  ${on}$ ${line}`),
       ].join('\n');
   printNote(cli, instructions);
@@ -77,43 +80,50 @@ export async function offerDrillRepair(cli: CliContext, drill: DrillView, runId:
 
 /** Formats the result of a drill. Times are in seconds after the fault. */
 export function formatDrillResult(drill: DrillView): readonly string[] {
-  const { fault, target, database, at: faultAt, writes, outcome } = drill;
-  const { way: writeRoute, laps: events, left: leftoverRowsNote, path: workloadPings } = drill;
-  const { from: canaryNode, every: writeIntervalMs } = drill.canary;
-  const { led: wasTargetLeader } = target;
-  const unacknowledgedLines =
-    writes.unacknowledged === null || writes.unacknowledged === 0
-      ? []
-      : [
-          `${writes.unacknowledged} ${writes.unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
-        ];
-  const pingLines =
-    workloadPings === null || faultAt === null
-      ? []
-      : [
-          `Data path during the drill: ${workloadPings.answered} of ${workloadPings.sent} pings from ${workloadPings.from} to ${workloadPings.to} were answered.`,
-          ...(workloadPings.gap === undefined
-            ? []
-            : [`Longest time without a reply: ${(workloadPings.gap / 1000).toFixed(1)} s.`]),
-        ];
+  const { writes, outcome, laps: events, left: leftoverRowsNote } = drill;
   const hasTimedOut = outcome === 'limit';
-  const role = wasTargetLeader ? `leads ${database}` : `does not lead ${database}`;
-  const when = faultAt === null ? '' : `, ${new Date(faultAt).toISOString()}`;
-  const routeText = writeRoute === undefined ? '' : ` over ${writeRoute}`;
-  const longestGapText =
-    writes.longestGap === null
-      ? ''
-      : `; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`;
   return [
-    `${fault} ${target.node} (${role})${when}; ${canaryNode} writes every ${writeIntervalMs} ms${routeText}`,
+    formatHeading(drill),
     ...events.map(({ ms, title }) => `${formatAsSeconds(ms).padStart(9)}  ${title}`),
     formatOutcome(drill),
-    `The canary sent ${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed${longestGapText}`,
+    formatWriteCounts(drill),
     ...formatLostWrites(drill),
-    ...unacknowledgedLines,
-    ...pingLines,
+    ...formatUnacknowledgedWrites(drill),
+    ...formatPings(drill),
     ...(hasTimedOut && writes.why !== null ? [`Last failed write: ${writes.why}`] : []),
     ...(leftoverRowsNote === null ? [] : [`${leftoverRowsNote} The next drill removes them.`]),
+  ];
+}
+
+/** E.g. `kill node-1 (leads OVN NB), 2026-01-31T14:05:00.000Z; node-2 writes every 100 ms over haproxy`. */
+function formatHeading({ fault, target, database, at: faultAt, canary, way }: DrillView): string {
+  const role = target.led ? `leads ${database}` : `does not lead ${database}`;
+  const when = faultAt === null ? '' : `, ${new Date(faultAt).toISOString()}`;
+  const route = way === undefined ? '' : ` over ${way}`;
+  return `${fault} ${target.node} (${role})${when}; ${canary.from} writes every ${canary.every} ms${route}`;
+}
+
+function formatWriteCounts({ writes }: DrillView): string {
+  const counts = `The canary sent ${writes.attempted} writes: ${writes.acknowledged} acknowledged, ${writes.failed} failed`;
+  return writes.longestGap === null
+    ? counts
+    : `${counts}; longest time without an acknowledged write: ${formatAsSeconds(writes.longestGap)}`;
+}
+
+/** Formats the number of writes that the database has, although the client was never told so. */
+function formatUnacknowledgedWrites({ writes: { unacknowledged } }: DrillView): readonly string[] {
+  if (unacknowledged === null || unacknowledged === 0) return [];
+  return [
+    `${unacknowledged} ${unacknowledged === 1 ? 'write exists that was' : 'writes exist that were'} never acknowledged.`,
+  ];
+}
+
+/** Formats the pings between two workloads, which show whether the fault also stopped their traffic. */
+function formatPings({ path: pings, at: faultAt }: DrillView): readonly string[] {
+  if (pings === null || faultAt === null) return [];
+  return [
+    `Data path during the drill: ${pings.answered} of ${pings.sent} pings from ${pings.from} to ${pings.to} were answered.`,
+    ...(pings.gap === undefined ? [] : [`Longest time without a reply: ${(pings.gap / 1000).toFixed(1)} s.`]),
   ];
 }
 

@@ -94,8 +94,8 @@ export function buildLabView(input: LabViewInput): LabView {
     ...(engineTarget === undefined ? {} : { place: engineTarget.name, cli: engineTarget.cli }),
   };
   const connections = observations === null ? [] : listLabConnections(input.connections ?? [], view);
-  // During a deploy, a missing quorum is normal: a new voter counts towards the quorum before it can vote, and the
-  // nodes' first responses arrive in any order.
+  // During a deploy, a missing quorum is normal unless something has really failed, e.g. a node is down. A new voter
+  // counts towards the quorum before it can vote, and the nodes' first responses arrive in any order.
   const isNoQuorumExpected = input.isDeploy === true && !hasFaultDuringDeploy(view);
   const warnings = view.warnings.filter(({ code }) => !(isNoQuorumExpected && code === 'database/no-quorum'));
   return {
@@ -105,9 +105,12 @@ export function buildLabView(input: LabViewInput): LabView {
   };
 }
 
-/** Whether a warning is about a part of the set-up that is not finished yet. */
-export const isAboutSetUp = ({ code, unfinished: isAboutUnfinishedStep }: Warning): boolean =>
-  isAboutUnfinishedStep === true || code === 'node/not-a-member' || code === 'database/even-voters';
+/**
+ * Whether a warning is about a part of the set-up that is not finished yet: it says so itself (`unfinished`), or it
+ * arises while nodes are still joining.
+ */
+export const isAboutSetUp = ({ code, unfinished }: Warning): boolean =>
+  unfinished === true || code === 'node/not-a-member' || code === 'database/even-voters';
 
 /**
  * Whether a warning describes an intended state: a cluster that a run or the user is still forming, or a node that the
@@ -120,12 +123,13 @@ function isIntended(
 ): boolean {
   const isRunInProgress = runId !== null;
   if (isRunInProgress) return isAboutSetUp(warning);
-  const { code, node = '', unfinished: isAboutUnfinishedStep } = warning;
+  const { code, node = '', unfinished } = warning;
   // A former member has been removed on purpose.
   if (code === 'node/not-a-member') return !formsCluster || currentAndFormerMembers?.has(node) === true;
   // While the user is still joining nodes by hand, the number of voters is not final.
   if (code === 'database/even-voters') return !formsCluster && nonMembers.size > 0;
-  return isAboutUnfinishedStep === true && !formsCluster;
+  // A missing step of the set-up is intended if the user forms the cluster by hand.
+  return unfinished === true && !formsCluster;
 }
 
 /** Returns the engine target on which a lab runs. Undefined unless several engines are in use. */
@@ -145,9 +149,10 @@ export function isNodeDisconnected(node: FoundNode): boolean {
 /**
  * Determines how far a lab has formed.
  * - `forming`: a run is in progress.
- * - `incomplete`: the lab has no nodes, or a node was never started, is not a member of the cluster, or is not
- *   completely set up.
- * - `unknown`: the members cannot be determined, or some nodes are only possibly members.
+ * - `incomplete`: the lab has no nodes, or a node was never started (its state is still `created`), is not a member of
+ *   the cluster, or is not completely set up.
+ * - `unknown`: the members cannot be determined, or the list of members is unreadable, so that unresponsive nodes are
+ *   only presumed to be members (`possibleMembers`).
  * - `complete`: otherwise. If the lab was deployed without a cluster, it is enough that all nodes were started.
  */
 export function deriveLabState(
@@ -198,9 +203,7 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
   return {
     name: node.node,
     ...getAuxiliaryFields(node, input.entryRole),
-    ...(observations?.nodesWithoutServer?.includes(node.node) === true ? { client: true as const } : {}),
-    ...(isNonMember ? { outside: true as const } : {}),
-    ...(observations?.unfinishedMembers?.has(node.node) === true ? { unfinished: true as const } : {}),
+    ...getMembershipFields(node.node, observations, isNonMember),
     id: node.id,
     ...(node.host === undefined ? {} : { host: node.host }),
     state: node.state,
@@ -215,6 +218,24 @@ function buildNodeView(node: FoundNode, input: LabViewInput, isNonMember: boolea
     usage: node.state === 'running' ? (input.usage.get(node.id) ?? null) : null,
     memoryLimitMiB: node.memoryMiB,
     answers: observations?.answers.get(node.node) ?? notObserved,
+  };
+}
+
+/**
+ * Returns the flags for a node that is not an ordinary member.
+ * - `client`: it belongs to the cluster without having a database server, e.g. as an OVN chassis.
+ * - `outside`: it has not joined the cluster yet, or was removed.
+ * - `unfinished`: a step of its set-up is missing.
+ */
+function getMembershipFields(
+  node: string,
+  observations: Observations | null,
+  isNonMember: boolean,
+): Pick<NodeView, 'client' | 'outside' | 'unfinished'> {
+  return {
+    ...(observations?.nodesWithoutServer?.includes(node) === true ? { client: true as const } : {}),
+    ...(isNonMember ? { outside: true as const } : {}),
+    ...(observations?.unfinishedMembers?.has(node) === true ? { unfinished: true as const } : {}),
   };
 }
 

@@ -28,9 +28,11 @@ export interface LabWatcher {
   readonly onEnd: (error: WireError | null) => void;
   /** Whether it needs the processor and memory usage of the nodes. */
   readonly needsUsage: boolean;
-  /** Set if the watcher only needs one view, so that the observers close at once when it leaves. */
+  /** Set if no further watcher is expected after this one, so that the observers close at once when it leaves. */
   readonly needsOneView?: boolean;
-  /** For a watcher that only needs one view: whether that view can be made now. */
+  /**
+   * Set if the watcher waits for a single view, instead of showing each one. Returns whether that view can be made now.
+   */
   readonly isReady?: () => boolean;
 }
 
@@ -68,6 +70,8 @@ const lingerMs = 5000;
  * sends them to the watchers. Three things count as a change: a new listing from the engine, the start or end of a run,
  * and a report from an observer. After a change and a throttling delay, `#publishView` builds a view, records it, and
  * sends it.
+ * Besides the product's observer, the observers include small helpers. One of them polls for an *open run*: a run that
+ * another process has in progress, or that was interrupted. Views get a warning about such a run.
  */
 export class LabWatch {
   readonly #watchers = new Set<LabWatcher>();
@@ -80,8 +84,9 @@ export class LabWatch {
   #debouncer = new ProblemDebouncer(() => this.#scheduleView());
   /** The part of the last observed view that the list of labs shows. */
   #lastSeen: LastSeen | null = null;
-  /** Remembers which databases have ever been writable. */
-  #firstWrites = new InitialOutageTracker();
+  /** Remembers which databases have ever been writable. An outage before that is only an unfinished setup. */
+  #initialOutages = new InitialOutageTracker();
+  /** Remembers which nodes have been members. If such a node is no member now, it was removed on purpose. */
   #formerMembers = new FormerMembers();
   /** Remembers recent link faults, to explain the warnings that outlast them. */
   readonly #healedLinks = new HealedLinks();
@@ -144,8 +149,8 @@ export class LabWatch {
     this.#isDeploy = isDeploy;
     this.#resources.expectRemoval(removedNodes);
     this.#resources.forgetLostNodes();
-    // No other process is changing the lab, so there is no warning about that, and views need not wait for a poll to
-    // say so.
+    // Poll for open runs only while this backend has no run of its own. The lab is known to have none at this moment,
+    // so views need not wait for the first poll.
     this.#observers?.followOpenRuns(runId, /* initial warning */ null);
     this.#scheduleView();
   }
@@ -202,13 +207,15 @@ export class LabWatch {
       exitTracker,
       now: now(),
     });
-    const view = this.#healedLinks.explainWarnings(this.#observers?.openRunWatch?.annotateView(baseView) ?? baseView);
+    const withOpenRunWarning = this.#observers?.openRunWatch?.annotateView(baseView) ?? baseView;
+    const view = this.#healedLinks.explainWarnings(withOpenRunWarning);
     const networkRoles = networks.map(({ role }) => role);
-    // Only recipes with `upgrade` store their data in volumes, so only they can create a missing container again. That
-    // needs the lab's subnets.
+    // The warning about a deleted container offers to create it again. That needs the lab's subnets, and the node's data
+    // in volumes. Only recipes with `upgrade` store their data there.
     const canRecreateContainers = recipe?.upgrade !== undefined;
     const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
-    const finalView = this.#postProcess(subnets === null ? view : addLostContainerWarnings(view, listing, subnets));
+    const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
+    const finalView = this.#postProcess(withContainerWarnings);
     viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
     return finalView;
   }
@@ -218,7 +225,7 @@ export class LabWatch {
     const watchers = [...this.#watchers];
     this.#watchers.clear();
     this.#resources.forgetLostNodes();
-    this.#firstWrites = new InitialOutageTracker();
+    this.#initialOutages = new InitialOutageTracker();
     this.#formerMembers = new FormerMembers();
     this.#closeObservers();
     for (const watcher of watchers) watcher.onEnd(error);
@@ -236,6 +243,7 @@ export class LabWatch {
   #postProcess(view: LabView): LabView {
     const isProductSettled = this.#observers?.productObserver.isSettled() === true;
     const actions = this.#resources.recipe?.info.actions ?? [];
+    // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
     const withWarnings = this.#debouncer.runRound(
       view.at,
       (hasPersisted) => withMissingWarnings(view, actions, hasPersisted),
@@ -261,7 +269,7 @@ export class LabWatch {
     return {
       ...observations,
       warnings,
-      databases: this.#firstWrites.markInitialOutages(withRoles, this.#runId !== null),
+      databases: this.#initialOutages.markInitialOutages(withRoles, this.#runId !== null),
     };
   }
 
@@ -303,8 +311,8 @@ export class LabWatch {
 
   /**
    * How urgently the watchers need the next view, which decides how it is throttled:
-   * - `awaited` (at once): all watchers need only one view, and one of them is ready for it.
-   * - `unused` (rarely): all watchers need only one view, none is ready, and the lab has not settled.
+   * - `awaited` (at once): all watchers wait for a single view, and one of them is ready for it.
+   * - `unused` (rarely): all watchers wait for a single view, none is ready, and the lab has not settled.
    * - `shown` (the usual rate): all other cases.
    */
   #getViewDemand(): ViewDemand {
@@ -321,6 +329,7 @@ export class LabWatch {
     const observations = this.#readObservations();
     const view = this.buildView(observations);
     if (view === null) return;
+    // A view that was built without observers only has the engine's listing, and is not worth keeping.
     if (view.observed) {
       this.dependencies.recorder.recordView(view, observations?.network ?? null);
       this.#lastSeen = toLastSeen(view, this.#resources.listing);

@@ -150,56 +150,35 @@ class ClientPaths implements ObserverPart {
     this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
     const allPaths = this.#updatePaths(this.#isClosed ? [] : this.#listTargets(database));
     const sharedPaths = allPaths.filter(({ target }) => !isLoginTarget(target));
-    const failures = listFailures(sharedPaths);
-    // A single client's login is only to blame if other clients get through to the same address.
-    const loginFailures = listFailures(allPaths.filter(({ target }) => isLoginTarget(target))).filter(({ address }) =>
-      sharedPaths.some(({ target, path }) => target.address === address && isWorking(path)),
-    );
-    // The write path is the first one that can accept writes and is not known to fail, with the leader first. If all of
-    // them fail, it is the first of them.
-    const forwardsWrites = database.traits.forwardsWrites === true;
-    const pathsForWrites = sharedPaths
-      .filter(({ target }) => target.acceptsWrites || forwardsWrites)
-      .toSorted((a, b) => Number(b.target.acceptsWrites) - Number(a.target.acceptsWrites));
-    const writePath = pathsForWrites.find(({ path }) => !isFailing(path)) ?? pathsForWrites[0];
-    const writeResult = writePath?.path.result ?? null;
-    this.#haveWritesEverWorked ||= writeResult?.error === null;
-    // A server only counts as refusing clients if attempts fail at each of its addresses.
-    const findServerFailure = (node: string | undefined) => {
-      const failsAtEachAddress = sharedPaths.every(({ target, path }) => target.node !== node || isFailing(path));
-      return failsAtEachAddress ? failures.find((failure) => failure.node === node) : undefined;
-    };
-    const writeFailure = findServerFailure(writePath?.target.node);
+    const writePath = chooseWritePath(sharedPaths, database);
+    this.#haveWritesEverWorked ||= writePath !== undefined && isWorking(writePath.path);
     const replicas = database.replicas.map((replica) => {
-      const failure = findServerFailure(replica.node);
+      const failure = findServerFailure(sharedPaths, replica.node);
       return failure === undefined ? replica : { ...replica, refusesClients: describeFailure(failure) };
     });
+    const writeFailure = findServerFailure(sharedPaths, writePath?.target.node);
+    const failures = [...listFailures(sharedPaths), ...listLoginFailures(allPaths)];
     return {
       database: {
         ...database,
         replicas,
-        ...(writePath === undefined || writeResult === null
-          ? {}
-          : {
-              clientCheck: {
-                from: writeResult.clientNode,
-                address: writePath.target.address,
-                works: writeResult.error === null,
-              },
-            }),
-        ...(writeFailure === undefined || database.outage !== undefined
-          ? {}
-          : {
-              outage: { why: describeFailure(writeFailure), ...(this.#haveWritesEverWorked ? {} : { initial: true }) },
-            }),
+        ...getClientCheckField(writePath),
+        ...this.#getOutageField(database, writeFailure),
       },
-      warnings: [...failures, ...loginFailures].map((failure) => this.#buildWarning(database, failure)),
+      warnings: failures.map((failure) => this.#buildWarning(database, failure)),
     };
   }
 
+  /** Returns the outage that a failure on the write path causes, unless the database already has an outage. */
+  #getOutageField(database: DatabaseView, writeFailure: ClientFailure | undefined): Pick<DatabaseView, 'outage'> {
+    if (writeFailure === undefined || database.outage !== undefined) return {};
+    return { outage: { why: describeFailure(writeFailure), ...(this.#haveWritesEverWorked ? {} : { initial: true }) } };
+  }
+
   /**
-   * Lists the servers to probe. There are none without a single leader or during a known outage, because clients then
-   * fail for a reason that is already shown.
+   * Lists the targets to probe, for the servers that are known to work: those that vote, are not cut, and are not
+   * impaired followers. There are none without a single leader or during a known outage, because clients then fail for
+   * a reason that is already shown.
    */
   #listTargets(database: DatabaseView): readonly ClientTarget[] {
     const { state, leader, voting } = getQuorum(database);
@@ -236,7 +215,7 @@ class ClientPaths implements ObserverPart {
     const { hasLoginPerClient = false, areLoginsTestedElsewhere = false } = this.probe;
     const loginTargets =
       usualTarget.acceptsWrites && hasLoginPerClient && !areLoginsTestedElsewhere
-        ? possibleClients.map((loginOf) => ({ ...usualTarget, loginOwnerNode: loginOf }))
+        ? possibleClients.map((clientNode) => ({ ...usualTarget, loginOwnerNode: clientNode }))
         : [];
     const isUsualAddressUsed = this.#listTargetClients(usualTarget).length > 0;
     return [...(isUsualAddressUsed ? [usualTarget] : []), ...configuredTargets, ...loginTargets];
@@ -347,11 +326,10 @@ class ClientPaths implements ObserverPart {
 
   #buildWarning({ id, title, traits }: DatabaseView, failure: ClientFailure): Warning {
     const { node, address, acceptsWrites, error, quote } = failure;
-    const isRefusal = error.code === 'source/unreadable';
     const refusedVerb = acceptsWrites || traits.forwardsWrites === true ? 'write to' : 'use';
-    const verb = isRefusal ? refusedVerb : 'reach';
+    const verb = isRefusal(error) ? refusedVerb : 'reach';
     return {
-      code: isRefusal ? 'client/refused' : 'client/unreachable',
+      code: isRefusal(error) ? 'client/refused' : 'client/unreachable',
       message: `A client on ${quote.node} cannot ${verb} ${title} on ${node} (${address}).`,
       node,
       database: id,
@@ -376,5 +354,41 @@ const listFailures = (paths: readonly ProbedPath[]): readonly ClientFailure[] =>
       : [{ ...target, error: result.error, quote: { node: result.clientNode, text: result.error.message } }],
   );
 
+/** Lists the failures of single clients' logins. A login is only to blame if others get through to the same address. */
+function listLoginFailures(paths: readonly ProbedPath[]): readonly ClientFailure[] {
+  const worksForOthers = (address: string) =>
+    paths.some(({ target, path }) => !isLoginTarget(target) && target.address === address && isWorking(path));
+  return listFailures(paths.filter(({ target }) => isLoginTarget(target))).filter(({ address }) =>
+    worksForOthers(address),
+  );
+}
+
+/** Returns a server's failure, but only if attempts fail at each of its addresses. */
+function findServerFailure(sharedPaths: readonly ProbedPath[], node: string | undefined): ClientFailure | undefined {
+  const serverPaths = sharedPaths.filter(({ target }) => target.node === node);
+  return serverPaths.every(({ path }) => isFailing(path)) ? listFailures(serverPaths)[0] : undefined;
+}
+
+/**
+ * Chooses the path on which clients would write. The candidates lead to the leader, and then to the followers if these
+ * forward writes to it. The first one that is not known to fail wins, or else the first of all.
+ */
+function chooseWritePath(sharedPaths: readonly ProbedPath[], { traits }: DatabaseView): ProbedPath | undefined {
+  const candidates = sharedPaths
+    .filter(({ target }) => target.acceptsWrites || traits.forwardsWrites === true)
+    .toSorted((a, b) => Number(b.target.acceptsWrites) - Number(a.target.acceptsWrites));
+  return candidates.find(({ path }) => !isFailing(path)) ?? candidates[0];
+}
+
+/** Returns the latest result of the write path, or an empty object while there is none. */
+function getClientCheckField(writePath: ProbedPath | undefined): Pick<DatabaseView, 'clientCheck'> {
+  const result = writePath?.path.result ?? null;
+  if (writePath === undefined || result === null) return {};
+  return { clientCheck: { from: result.clientNode, address: writePath.target.address, works: result.error === null } };
+}
+
+/** Whether the server was reached and refused the client; see {@link ClientProbe.attempt}. */
+const isRefusal = (error: LabError): boolean => error.code === 'source/unreadable';
+
 const describeFailure = ({ node, error }: ClientFailure): string =>
-  error.code === 'source/unreadable' ? `${node} refuses clients: ${error.message}` : `clients cannot reach ${node}`;
+  isRefusal(error) ? `${node} refuses clients: ${error.message}` : `clients cannot reach ${node}`;

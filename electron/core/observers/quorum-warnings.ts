@@ -68,10 +68,14 @@ export function describeMissingVoterRepairs(database: DatabaseView, quorum: Quor
 function describeVoterRepair(node: string, { replicas }: DatabaseView): string | null {
   const replica = replicas.find((one) => one.node === node);
   if (replica === undefined) return null;
-  if (replica.kind === 'frozen') return `Resume ${node}`;
-  if (replica.kind === 'gone') return `Start ${node}`;
+  const isNodePaused = replica.kind === 'frozen';
+  if (isNodePaused) return `Resume ${node}`;
+  const isNodeStopped = replica.kind === 'gone';
+  if (isNodeStopped) return `Start ${node}`;
   if (!replica.answers) return `Restart ${node}`;
-  // A voter that responds and lists its peers, but does not vote, must be disconnected from the majority.
-  const isDisconnected = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
-  return isDisconnected ? `Reconnect ${node} to the others` : null;
+  const isNodeOrLinkCut = replica.cut === true || replica.cutFrom !== undefined;
+  // Some servers report the `peers` that they are connected to. If such a server responds and still does not vote, it is
+  // taken to reach too few of them, even without a cut that Quorate knows of.
+  const reportsConnections = replica.peers !== undefined;
+  return isNodeOrLinkCut || reportsConnections ? `Reconnect ${node} to the others` : null;
 }

@@ -25,8 +25,12 @@ import type { ClusterVolumes } from './volumes.ts';
 const createTimeoutMs = 300_000;
 
 /**
- * Creates nodes as Incus instances, spread across the cluster's hosts. Each node also gets a record: an Incus profile
- * that holds the node's `labels`, and `facts` such as its id and host (see `records.ts`).
+ * Creates nodes as Incus instances, spread across the cluster's hosts.
+ * Each node also gets a *record*: an Incus profile that holds the node's `labels`, and `facts` such as its id and host.
+ * The record is created first, and the instance then uses it as a profile (`isUsedByInstance`). Networks and the nodes
+ * saved in snapshots have records too, of other kinds.
+ * A new node is empty, or is restored from a snapshot (`spec.snapshot`), or *takes over* the volumes of the instance
+ * that it replaces, with their data and some of their labels (`spec.takesOver`).
  */
 export class IncusNodeCreator {
   /** The hosts chosen for nodes that are still being created, and may not have a record yet. */
@@ -47,11 +51,7 @@ export class IncusNodeCreator {
   async create(spec: NodeSpec, signal: AbortSignal): Promise<string> {
     const { api, volumes } = this;
     const [image, hosts, records, storagePool] = await Promise.all([
-      this.images.find(spec.image, spec.vm).catch((error: unknown) => {
-        // A restored node needs only its saved disk, so the image may be missing.
-        if (spec.snapshot !== undefined && isErrorWithCode(error, 'image/unavailable')) return null;
-        throw error;
-      }),
+      this.#findImage(spec),
       listHosts(api),
       listRecords(api),
       volumes.getPool(),
@@ -62,6 +62,7 @@ export class IncusNodeCreator {
     // A node must run where its data is: on the host of its saved disk, or on the host of the existing volumes that it
     // takes over.
     const pinnedHost = snapshotRecord?.facts['host'] ?? (await this.#findVolumeHost(spec));
+    // Any other node goes to the host that best spreads the lab's nodes with the same role.
     const role = spec.labels[labelKeys.role] ?? 'node';
     const eligibleHosts = spec.vm
       ? await listVmCapableHosts(api, hosts)
@@ -90,10 +91,7 @@ export class IncusNodeCreator {
         purpose: `create the node ${spec.name}`,
         body: {
           ...buildInstanceBody(spec, networks, storagePool, image?.environment ?? {}),
-          source:
-            snapshotRecord === null
-              ? { type: 'image', alias: getImageAlias(spec.image, spec.vm) }
-              : { type: 'copy', source: getSavedInstanceName(snapshotRecord.name), instance_only: true },
+          source: getInstanceSource(spec, snapshotRecord),
         },
         timeout: createTimeoutMs,
         signal,
@@ -106,6 +104,14 @@ export class IncusNodeCreator {
     } finally {
       this.#pendingPlacements.delete(placement);
     }
+  }
+
+  /** Finds the node's image. A restored node needs only its saved disk, so for it a missing image yields null. */
+  #findImage(spec: NodeSpec) {
+    return this.images.find(spec.image, spec.vm).catch((error: unknown) => {
+      if (spec.snapshot !== undefined && isErrorWithCode(error, 'image/unavailable')) return null;
+      throw error;
+    });
   }
 
   /** Describes how the node attaches to each of its networks. A virtual machine also needs the MTU of the bridge. */
@@ -220,6 +226,14 @@ function getSnapshotNodeRecord(
   throw new LabError('engine/not-found', `The snapshot ${snapshotName} of ${lab} does not have ${node}.`);
 }
 
+/** Returns what Incus creates the instance from: the image, or the instance that a snapshot has saved. */
+function getInstanceSource({ image, vm }: NodeSpec, snapshotRecord: IncusRecord | null): object {
+  return snapshotRecord === null
+    ? { type: 'image', alias: getImageAlias(image, vm) }
+    : { type: 'copy', source: getSavedInstanceName(snapshotRecord.name), instance_only: true };
+}
+
+/** Lists on which hosts the existing nodes of all labs are. */
 function listPlacements(records: readonly IncusRecord[]): readonly NodePlacement[] {
   return records
     .filter(({ kind, isUsedByInstance }) => kind === 'node' && isUsedByInstance)

@@ -31,6 +31,11 @@ import { isWriteHoldMissing, formatStopClientsCaution } from './hold-writes.ts';
 /**
  * Builds the actions of a recipe folder: those that its `recipe.yaml` declares, and one that starts the services of a
  * node.
+ * A declared action can have a special purpose, which decides how it is guarded and what it waits for:
+ * - A database names it under `promote`: it is the manual promotion.
+ * - `repairs: server`: it starts a stopped server.
+ * - `repairs: old primary`: it makes an old primary follow the new one, which replaces its data.
+ * - `repairs: quorum`: it forms the cluster again from the data of one node.
  */
 export function buildFolderActions(file: RecipeFile): readonly RecipeAction[] {
   return [
@@ -40,20 +45,17 @@ export function buildFolderActions(file: RecipeFile): readonly RecipeAction[] {
 }
 
 /**
- * Converts an action declared in `recipe.yaml` to a `RecipeAction`. An action that the guard checks for data loss gets
- * the setting `force`. An action that demotes an old primary shows a caution if the recipe cannot block that primary's
- * writes meanwhile.
+ * Converts an action declared in `recipe.yaml` to a `RecipeAction`. An action that can lose writes gets the setting
+ * `force`. The repair of an old primary shows a caution (`warns`) if the recipe cannot block that primary's writes
+ * meanwhile.
  */
 function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
   const { id, title, help, group, whichNode, settings, needs, loses, repairs } = action;
-  const isGuarded =
-    getActionEffect(file, action) !== 'none' ||
-    repairs === 'quorum' ||
-    (repairs === 'server' && canStartLoseWrites(file));
-  const canForce = isGuarded && settings.every(({ key }) => key !== forceParameter.key);
+  const canForce = canActionLoseWrites(file, action) && settings.every(({ key }) => key !== forceParameter.key);
   const cannotHoldWrites = repairs === 'old primary' && isWriteHoldMissing(file);
   const isManualPromotion = file.databases.some(({ promote }) => promote === id);
-  // Quorate does not know what the recipe's steps do to an old primary, so it only shows the action's help text.
+  // For the forecast of a promotion. `ends` would list the states in which the action demotes or kills an old primary.
+  // Quorate does not know what the recipe's steps do, so the forecast only adds the action's help text.
   const promotionEffects = { ends: [], also: help };
   return {
     info: {
@@ -76,9 +78,20 @@ function toRecipeAction(file: RecipeFile, action: FileAction): RecipeAction {
   };
 }
 
+/** Whether an action can lose writes, so that it may be refused without `force`. */
+function canActionLoseWrites(file: RecipeFile, action: FileAction): boolean {
+  // The effect is `none` only if the action is known to promote no replica and to replace no data.
+  const mayPromoteOrReplace = getActionEffect(file, action) !== 'none';
+  // Starting a server loses writes in some recipes, e.g. if a primary can come back empty.
+  return (
+    mayPromoteOrReplace || action.repairs === 'quorum' || (action.repairs === 'server' && canStartLoseWrites(file))
+  );
+}
+
 /**
- * Plans a declared action: its guard against data loss, followed by its own steps. Two kinds of action change a role,
- * and end with a wait for the new role: a promotion, and the repair of an old primary, which must follow the new one.
+ * Plans a declared action: its guard against data loss, followed by its own steps. The repair of a quorum or of a
+ * server has a second check. Two kinds of action change a role, and end with a wait for the new role: a promotion, and
+ * the repair of an old primary.
  */
 function planFileAction(file: RecipeFile, action: FileAction, request: ActionRequest): readonly Step[] {
   const node = request.node ?? '';
@@ -90,19 +103,39 @@ function planFileAction(file: RecipeFile, action: FileAction, request: ActionReq
       ...promotionSteps(file, action, request, promotedDatabase),
       waitForRoleStep(promotedDatabase, node, 'leader'),
     ];
+  if (action.repairs === 'old primary') return planOldPrimaryRepair(file, action, request, guard);
+  // All other nodes adopt this node's data, so refuse if it may not have the newest.
   if (action.repairs === 'quorum') refuseStaleBootstrap(action, request);
+  // `guard` does not cover the start of a server, e.g. of a primary that has lost its data.
   const startGuard = action.repairs === 'server' ? buildStartGuard(file, action.id, request) : [];
-  if (action.repairs !== 'old primary') return [...guard, ...startGuard, ...planDeclaredSteps(file, action, request)];
-  // An old primary that is down is started first, so that the guard can compare its data with that of the new primary.
-  // This needs the recipe's `digest` script. Without that script, the guard runs before the start, so that the node is
-  // not started only to be refused.
+  return [...guard, ...startGuard, ...planDeclaredSteps(file, action, request)];
+}
+
+/**
+ * Plans making an old primary follow the new one. An old primary that is down is started first. When the guard runs
+ * depends on whether the recipe has a `digest` script, with which the data of the two primaries can be compared:
+ * - With the script, it runs after the start, because the comparison needs the server.
+ * - Without it, it runs before the start, so that the node is not started only to be refused.
+ * @param guardBeforeStart the guard for the lab as it is now
+ */
+function planOldPrimaryRepair(
+  file: RecipeFile,
+  action: FileAction,
+  request: ActionRequest,
+  guardBeforeStart: readonly Step[],
+): readonly Step[] {
+  const node = request.node ?? '';
   const isComparable = createCanaryDigester(file) !== undefined;
   // The callback gets a request whose view is the one predicted for when the old primary runs.
   const steps = planOldPrimaryRejoin(file, request, (runningRequest) => ({
     guard: isComparable ? buildActionGuard(file, action, runningRequest) : [],
     steps: planDeclaredSteps(file, action, runningRequest),
   }));
-  return [...(isComparable ? [] : guard), ...steps, waitForRoleStep(getMainDatabase(file), node, 'follower')];
+  return [
+    ...(isComparable ? [] : guardBeforeStart),
+    ...steps,
+    waitForRoleStep(getMainDatabase(file), node, 'follower'),
+  ];
 }
 
 /** Plans a promotion. As in the built-in recipes, it leaves the servers beyond a network partition as they are. */
@@ -125,8 +158,9 @@ function promotionSteps(
 }
 
 /**
- * Converts the steps that an action declares to plan steps for the lab's current state. An action on the whole lab has
- * no node of its own, so the first usable member acts as its node, or else any running node.
+ * Converts the steps that an action declares to plan steps for the lab's current state. Each step says with `on` where
+ * it runs, e.g. on the action's node or on the other *usable* members: those that are running and connected. An action
+ * on the whole lab has no node of its own, so the first usable member acts as its node, or else any running node.
  * @param leader the node to use as the leader, instead of the observed one
  * @param excludedNodes the nodes that steps with `on: others`, `on: all` or `on: peer` leave out
  * @throws LabError 'input/invalid' if a node that the action needs is not running
@@ -148,11 +182,13 @@ export function planDeclaredSteps(
   if (node === undefined) throw new LabError('input/invalid', 'No node is running.', { field: 'lab' });
   const isDown = !isNodeRunningIn(view, node);
   if (isDown && action.steps.some((step) => step.on === 'node')) refuseNotRunning(view, node);
+  // If the action's node runs, the steps treat it as a usable member, even if the cluster does not list it.
   const members: StepMembers = {
     ...(isDown ? reachableMembers : withMember(reachableMembers, node)),
     leader: leader ?? (action.repairs === 'old primary' ? getOtherPrimary(file, view, node) : reachableMembers.leader),
   };
   const { id, steps } = action;
+  // A promotion is planned as a switchover: it may have stopped the writes, so a cancellation waits for its end.
   const isPromotion = getActionEffect(file, action).startsWith('promotes');
   return new FileStepPlanner(request).plan({
     idPrefix: id,
@@ -200,6 +236,7 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       return findReplica(databaseView, node)?.kind === kind;
     });
   const listStopped = (view: LabView | null, node: string) => listDatabasesInState(view, node, 'stopped');
+  // A replica has the kind `unknown` if its server did not respond in time.
   const listUnresponsive = (view: LabView | null, node: string) => listDatabasesInState(view, node, 'unknown');
   return nodeAction({
     info: {
@@ -208,6 +245,7 @@ function startServicesAction(file: RecipeFile): RecipeAction {
       help: 'Starts the stopped services of this node, and restarts one whose server does not respond.',
       group: 'Services',
       parameters: canStartLoseWrites(file) ? [forceParameter] : [],
+      // This is the repair for a stopped server, unless the recipe declares its own.
       ...(file.actions.some(({ repairs }) => repairs === 'server') ? {} : { repairs: 'server' }),
     },
     hasNothingToDo: ({ view, node }) => listStopped(view, node).length + listUnresponsive(view, node).length === 0,

@@ -33,7 +33,9 @@ export const buildProofConsent = (lab: string, force: boolean): LossConsent => (
 });
 
 /**
- * Checks that killing a leader would lose none of the user's data. This is the read-only part of the proof's guard.
+ * Checks that killing a leader would lose none of the user's data: it asks the guard about a crash of each leader,
+ * after which another replica takes over (so it does not restart in its old role). This is the read-only part of the
+ * proof's guard.
  * @throws LabError 'input/invalid'
  */
 async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
@@ -72,10 +74,12 @@ export async function previewProof(
   const lab = await readLabWithWarnings(deps, labName);
   const { view, canary, resources, recipe } = lab;
   if (!force) await assertReplicated(deps, lab);
-  const stoppedOrPausedDaemons = await findStoppedOrPausedDaemons(deps.engine, resources);
+  // A halted daemon is one that is stopped or paused in a running node. Restarting its node would let it run again, so
+  // it affects which nodes are killed, and the preview lists it.
+  const haltedDaemons = await findStoppedOrPausedDaemons(deps.engine, resources);
   const { nodes, skipped } = chooseNodesToKill(view, canary.database, {
     requestedNames: requestedNodes,
-    nodesWithStoppedDaemon: stoppedOrPausedDaemons.map(({ node }) => node),
+    nodesWithStoppedDaemon: haltedDaemons.map(({ node }) => node),
   });
   if (nodes.length === 0)
     throw new LabError('input/invalid', `${labName} has no node that a proof could kill.`, {
@@ -89,6 +93,6 @@ export async function previewProof(
     database: databaseTitle,
     nodes,
     skipped,
-    haltedDaemons: stoppedOrPausedDaemons.map(describeHeldDaemon),
+    haltedDaemons: haltedDaemons.map(describeHeldDaemon),
   };
 }

@@ -19,8 +19,9 @@ const tickIntervalMs = 250;
 const drainTimeoutMs = 4000;
 
 /**
- * The kinds of run for which the trial has to end, each with the wait reason that is shown meanwhile. A new trial
- * begins afterwards, and continues the counts.
+ * The kinds of run for which the session has to end its own trial, each with the wait reason that is shown meanwhile.
+ * For example, a drill is a trial with clients of its own. The session begins a new trial afterwards, and continues the
+ * counts.
  */
 const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
   drill: 'trial',
@@ -30,6 +31,24 @@ const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
   'load-data': 'change',
   destroy: 'change',
 };
+
+/** Returns why the writes must be suspended during a run of this kind, or null if they can go on. */
+function getWaitReasonForRun(kind: string, isSplitBrain: boolean): WritingWait | null {
+  const trialEndReason = runsThatEndTrial[kind];
+  if (trialEndReason !== undefined) return trialEndReason;
+  if (kind === 'take-snapshot') return 'snapshot';
+  // In a split brain, any run suspends the writes: a primary that keeps accepting writes can never be compared with the
+  // other one.
+  return isSplitBrain ? 'change' : null;
+}
+
+/** The state of a trial's checks, which run in the background, one at a time. */
+interface CheckSchedule {
+  /** When the next check is due. Infinity while one is running. */
+  dueAt: number;
+  /** The unexpected errors of checks. The trial's loop throws the first. */
+  readonly failures: unknown[];
+}
 
 export interface WritingSessionDependencies {
   readonly runsDeps: RunsDeps;
@@ -45,9 +64,9 @@ export interface WritingSessionDependencies {
 
 /**
  * One session of Keep writing in a lab, from switching it on until it ends. Clients write continuously while the user
- * breaks the lab. The write ledger counts their writes, and a background check finds those that are lost or at risk (a
- * failover could lose them).
- *
+ * breaks the lab, and each write adds a *row* to the database. The write ledger counts the writes, and *tracks* each
+ * one for as long as it could still be lost. A background *check* reads the rows back, finds the writes that are lost
+ * or at risk (a failover could lose them), and removes old rows.
  * Before a run changes the lab, it announces itself through the coordinator, and the session acknowledges that once it
  * is ready. Depending on the kind of run, the session continues to write, suspends its writes, or ends its current
  * trial. A session therefore consists of one or more trials, which share the counts.
@@ -59,8 +78,8 @@ export class WritingSession {
   #clientPool: WritingClientPool | null = null;
   #id: string | null = null;
   /**
-   * Why the writes are suspended, or null. `copies` means that the write ledger is full, so the writes wait until the
-   * replicas have caught up.
+   * Why the writes are suspended, or null. The reasons `trial`, `snapshot` and `change` wait for a run. `copies` waits
+   * for the replicas to copy the writes, because the write ledger is full and can track no more.
    */
   #waitReason: WritingWait | null = null;
   /**
@@ -84,18 +103,12 @@ export class WritingSession {
   }
 
   view(): WritingView {
-    const { total, pauses, uncheckedCount, spans, atRiskGroups, trackedWrites } = this.#ledger;
-    // The ledger tracks a write while it can still be lost, but may also drop it unchecked.
-    const areWritesKnownSafe = trackedWrites.length === 0 && total.acknowledged > uncheckedCount;
+    const { total, pauses, uncheckedCount, spans, atRiskGroups } = this.#ledger;
+    // For each of the two counts, whether a recent check backs it.
     const isCountFresh = this.#clientPool?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = atRiskGroups.reduce((sum, { count }) => sum + count, 0);
     const state = this.#getState();
-    // While the writes are suspended, the last check stays valid.
-    const didLastCheckFindAll =
-      state === 'waiting' &&
-      trackedWrites.length > 0 &&
-      trackedWrites.every(({ wasFoundInLastCheck }) => wasFoundInLastCheck);
-    const isLostCountKnown = total.lost > 0 || isCountFresh.lost || areWritesKnownSafe || didLastCheckFindAll;
+    const isLostCountKnown = total.lost > 0 || isCountFresh.lost || this.#isEarlierCheckStillValid(state);
     const isAtRiskCountKnown = isCountFresh.atRisk || atRisk > 0;
     return {
       state,
@@ -103,7 +116,7 @@ export class WritingSession {
       startedAt: this.#startedAt,
       endedAt: this.#ending?.at ?? null,
       ...total,
-      // A count of 0 is only shown if a check backs it.
+      // A count of 0 is only shown if a check backs it. Otherwise it is null, for unknown.
       lost: isLostCountKnown ? total.lost : null,
       ...(state === 'ended' ? this.#lastRisks : { atRisk: isAtRiskCountKnown ? atRisk : null, atRiskGroups }),
       unchecked: uncheckedCount,
@@ -137,6 +150,16 @@ export class WritingSession {
   stop(): void {
     this.#isStopped = true;
     this.#waiter.notify();
+  }
+
+  /** Whether the count of lost writes holds without a recent check. */
+  #isEarlierCheckStillValid(state: WritingState): boolean {
+    const { total, uncheckedCount, trackedWrites } = this.#ledger;
+    // No write can be lost any more. But the ledger may also drop writes unchecked, so at least one must have been
+    // checked.
+    if (trackedWrites.length === 0) return total.acknowledged > uncheckedCount;
+    // While the writes are suspended, a check that found all of them stays valid.
+    return state === 'waiting' && trackedWrites.every(({ wasFoundInLastCheck }) => wasFoundInLastCheck);
   }
 
   #getState(): WritingState {
@@ -194,9 +217,7 @@ export class WritingSession {
     const clientPool = new WritingClientPool(this.#ledger, createClients, lab.canary.linkDelayFactor);
     this.#clientPool = clientPool;
     const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
-    // The checks run in the background, one at a time, so none is due while one is running. The loop throws their
-    // unexpected errors.
-    const checkSchedule = { dueAt: 0, failures: [] as unknown[] };
+    const checkSchedule: CheckSchedule = { dueAt: 0, failures: [] };
     this.#waitReason = null;
     this.#isRunInProgress = false;
     // If none of the trial's original containers is left, the lab was destroyed or replaced.
@@ -211,21 +232,9 @@ export class WritingSession {
         const isPausedForSnapshot = view?.saving !== undefined;
         const shouldWrite = this.#waitReason === null;
         if (view === null || database === undefined || isPausedForSnapshot) clientPool.setWriting(false);
+        // A failure to move the clients is ignored, because the next tick tries again.
         else await catchFailureMessage(clientPool.updatePlacements(view, database, shouldWrite));
-        const isWaitingForRun = this.#waitReason !== null && this.#waitReason !== 'copies';
-        if (Date.now() < checkSchedule.dueAt || isWaitingForRun) continue;
-        checkSchedule.dueAt = Infinity;
-        const removesOldRows = !this.#isRunInProgress;
-        this.#currentCheck = clientPool.check(removesOldRows).then(
-          () => {
-            checkSchedule.dueAt = Date.now() + clientPool.checkIntervalMs;
-          },
-          (error: unknown) => {
-            // A `LabError` only means that the lab is broken, so check again at once.
-            if (error instanceof LabError) checkSchedule.dueAt = 0;
-            else checkSchedule.failures.push(error);
-          },
-        );
+        this.#startCheckIfDue(clientPool, checkSchedule);
       }
       if (this.#isStopped) await this.#drainWrites(clientPool);
       return null;
@@ -239,6 +248,25 @@ export class WritingSession {
       if (!this.#isStopped) this.#ledger.pauses.discardOngoingPause();
       await writersClosed;
     }
+  }
+
+  /** Starts a check in the background, unless it is too early or the writes are suspended for a run. */
+  #startCheckIfDue(clientPool: WritingClientPool, schedule: CheckSchedule): void {
+    // The checks go on while the ledger is full (`copies`), because they find the writes that it can stop tracking.
+    const isWaitingForRun = this.#waitReason !== null && this.#waitReason !== 'copies';
+    if (Date.now() < schedule.dueAt || isWaitingForRun) return;
+    schedule.dueAt = Infinity;
+    const removesOldRows = !this.#isRunInProgress;
+    this.#currentCheck = clientPool.check(removesOldRows).then(
+      () => {
+        schedule.dueAt = Date.now() + clientPool.checkIntervalMs;
+      },
+      (error: unknown) => {
+        // A `LabError` only means that the lab is broken, so check again at once.
+        if (error instanceof LabError) schedule.dueAt = 0;
+        else schedule.failures.push(error);
+      },
+    );
   }
 
   /**
@@ -255,11 +283,7 @@ export class WritingSession {
         this.#waitReason = this.#ledger.isFull ? 'copies' : null;
       return null;
     }
-    // In a split brain, suspend the writes for any run: a primary that keeps accepting writes can never be compared
-    // with the other one.
-    const splitWaitReason = clientPool.isSplit ? 'change' : null;
-    const waitReasonWithinTrial = kind === 'take-snapshot' ? 'snapshot' : splitWaitReason;
-    this.#waitReason = runsThatEndTrial[kind] ?? waitReasonWithinTrial;
+    this.#waitReason = getWaitReasonForRun(kind, clientPool.isSplit);
     this.#isRunInProgress = true;
     if (this.#waitReason !== null) await this.#drainWrites(clientPool);
     if (kind in runsThatEndTrial) return kind;

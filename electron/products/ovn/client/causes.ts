@@ -73,61 +73,81 @@ export function listCertificateCauses(
 }
 
 /**
- * Suggests a repair if the server's own listener settings explain a client's error. Returns null for other causes, e.g.
- * a firewall.
- *
- * A *remote* is an address on which the server listens, e.g. `ptcp:6641`. A remote that starts with `db:` stands for
- * the `target` address of each row in the table `Connection`. The cases are:
- * 1. The port's `Connection` row is read-only: make it writable.
- * 2. There is no remote on the port: add one, as an option or in the table.
+ * Suggests a repair if the server's own listener settings explain a client's error: the port is read-only, or nothing
+ * listens on it. Returns null for other causes, e.g. a firewall.
+ * A *remote* is an address on which the server listens, e.g. `ptcp:6641` (`p` for passive). The special remote that
+ * starts with `db:` makes the server also listen on the `target` address of each row in the table `Connection`.
  */
-export function suggestListenerRepair(
-  server: FailedServer,
-  error: string,
-  { remotes, connections }: OvsdbListeners,
-): Advice | null {
-  const { lab, node, address, database, clients } = server;
+export function suggestListenerRepair(server: FailedServer, error: string, listeners: OvsdbListeners): Advice | null {
+  return error.includes('read only mode')
+    ? suggestWritableConnection(server, listeners)
+    : suggestMissingRemote(server, listeners);
+}
+
+/** Returns the port of a remote, e.g. `6641` for `ptcp:6641:0.0.0.0`. */
+const getRemotePort = (remote: string): string | undefined => remote.split(':')[1];
+
+const usesConnectionTable = ({ remotes }: OvsdbListeners): boolean =>
+  remotes.some((remote) => remote.startsWith('db:'));
+
+const adviseTyping = ({ lab, node }: FailedServer, introduction: string, command: string): Advice =>
+  advise(lab, introduction, { do: 'type', node, command });
+
+/** Advises making the `Connection` row of the client's port writable. Null if that row is not the cause. */
+function suggestWritableConnection(server: FailedServer, listeners: OvsdbListeners): Advice | null {
+  const { address, database } = server;
+  const [, , port] = address.split(':');
+  const connection = listeners.connections.find(({ target }) => getRemotePort(target) === port);
+  if (!usesConnectionTable(listeners) || connection === undefined) return null;
+  // A server only applies a row's `read_only` when its target changes, so a listener can be read-only although its row
+  // no longer says so. With Raft, that is the only explanation. Without Raft, the server may simply be a backup.
+  const mayBeBackup = !connection.readOnly && !hasElections(database);
+  if (mayBeBackup) return null;
+  const cause = `The server has opened ${connection.target} read-only.`;
+  // To make the server apply the change, the same target is written in another form.
+  const respelledTarget = respellWildcardTarget(connection.target);
+  if (respelledTarget === null)
+    return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
+  const ctlArguments = formatShellLine([
+    'set',
+    'Connection',
+    connection.uuid,
+    'read_only=false',
+    `target="${respelledTarget}"`,
+  ]);
+  return adviseTyping(
+    server,
+    `${cause} It only applies a change together with a new target`,
+    `${formatLocalCtlCommand(database)} ${ctlArguments}`,
+  );
+}
+
+/**
+ * Advises adding a remote on the client's port, in the way in which the recipe configures listeners. Null if the port
+ * has a remote, or if a cluster manager decides on the listeners.
+ */
+function suggestMissingRemote(server: FailedServer, listeners: OvsdbListeners): Advice | null {
+  const { address, database, clients } = server;
   const [protocol, , port] = address.split(':');
-  const isOnPort = (remote: string) => remote.split(':')[1] === port;
-  const adviseCommand = (introduction: string, command: string) =>
-    advise(lab, introduction, { do: 'type', node, command });
-  const usesConnectionTable = remotes.some((remote) => remote.startsWith('db:'));
-  const connectionOnPort = connections.find(({ target }) => isOnPort(target));
-  if (error.includes('read only mode')) {
-    // A backup in an active-backup lab gives the same error. So without Raft, the row is only the cause if it is marked
-    // read-only.
-    const usesRaft = hasElections(database);
-    const isRowTheCause =
-      usesConnectionTable && connectionOnPort !== undefined && (connectionOnPort.readOnly || usesRaft);
-    if (!isRowTheCause) return null;
-    const cause = `The server has opened ${connectionOnPort.target} read-only.`;
-    // The server only reopens a listener whose target has changed, so the same target is written in another form.
-    const respelledTarget = respellWildcardTarget(connectionOnPort.target);
-    if (respelledTarget === null)
-      return { fix: `${cause} Set read_only=false in the table Connection, and restart the servers.` };
-    const ctlArguments = formatShellLine([
-      'set',
-      'Connection',
-      connectionOnPort.uuid,
-      'read_only=false',
-      `target="${respelledTarget}"`,
-    ]);
-    return adviseCommand(
-      `${cause} It only applies a change together with a new target`,
-      `${formatLocalCtlCommand(database)} ${ctlArguments}`,
-    );
-  }
-  const hasRemoteOnPort = remotes.some(isOnPort) || (usesConnectionTable && connectionOnPort !== undefined);
+  const isOnPort = (remote: string) => getRemotePort(remote) === port;
+  const tableTargets = listeners.connections.map(({ target }) => target);
+  const hasRemoteOnPort =
+    listeners.remotes.some(isOnPort) || (usesConnectionTable(listeners) && tableTargets.some(isOnPort));
   if (clients.listenerSource === undefined || hasRemoteOnPort) return null;
   const introduction = `The server has no remote on port ${port}. Add it`;
   const adviseAddRemote = (remote: string) =>
-    adviseCommand(introduction, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
+    adviseTyping(server, introduction, `${formatAppctlPrefix(database)} ovsdb-server/add-remote ${remote}`);
   if (clients.listenerSource === 'by option') return adviseAddRemote(`p${protocol}:${port}:0.0.0.0`);
-  if (!usesConnectionTable)
+  // The listeners belong in the table. Either the server does not read the table, or the table lacks the row.
+  if (!usesConnectionTable(listeners))
     return adviseAddRemote(`db:${database.name},${database.id.toUpperCase()}_Global,connections`);
   // `set-connection` replaces all rows, so the existing targets are repeated.
-  const targets = [...connections.map(({ target }) => target), `p${protocol}:${port}`];
-  return adviseCommand(introduction, `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`);
+  const targets = [...tableTargets, `p${protocol}:${port}`];
+  return adviseTyping(
+    server,
+    introduction,
+    `${formatLocalCtlCommand(database)} set-connection ${formatShellLine(targets)}`,
+  );
 }
 
 /**

@@ -7,7 +7,10 @@ const parseBackendList = ({ actions }: MatchedFlow) => /^ct_lb\w*\(backends=([^;
 const findBalancingFlow = (traversal: DatapathTraversal | undefined) =>
   traversal?.flows.find((flow) => parseBackendList(flow) !== undefined);
 
-/** The priority of a flow that Quorate has emulated, because ovn-trace does not follow it in a gateway router. */
+/**
+ * In a gateway router, ovn-trace does not follow a load balancer's flow, so Quorate emulates that flow. It is
+ * recognised by this priority.
+ */
 const emulatedFlowPriority = 0;
 
 /** Lists the backends of the first load balancer on a traced path that has more than one backend. */
@@ -18,23 +21,23 @@ export const listTracedBackends = ({ traversals }: SimulatedPath): readonly stri
  * Validates a path that ovn-trace was forced to take to one backend of a load balancer (`--lb-dst`), by comparing it
  * with the unforced path. Returns the forced path, corrected if necessary, or null if it misrepresents what the packet
  * does.
- * A traversal is the part of a path in one switch or router. In a switch, `--lb-dst` has two side effects:
- * 1. The first ACLs see the backend's address instead of the virtual address. So the forced path is only valid if the
- *    same ACLs match on both paths.
- * 2. The packet bypasses the load balancer's flow. So that flow is copied from the unforced path.
+ * A *traversal* is the part of a path in one switch or router. The one that matters has the *balancing flow*, which
+ * chooses among several backends. There are two cases:
+ * 1. The forced path has that flow too. It is then valid as it is, unless the flow is emulated.
+ * 2. The forced path lacks that flow, because in a switch `--lb-dst` replaces the virtual address too early. The first
+ *    ACLs then also see the backend's address. If the same ACLs match on both paths nevertheless, the forced path is
+ *    corrected by copying the flow from the unforced one.
  */
 export function validateForcedBackendPath(unforced: SimulatedPath, forced: SimulatedPath): SimulatedPath | null {
   const balancingIndex = unforced.traversals.findIndex((traversal) => findBalancingFlow(traversal) !== undefined);
   const unforcedTraversal = unforced.traversals[balancingIndex];
   const forcedTraversal = forced.traversals[balancingIndex];
   const balancingFlow = findBalancingFlow(unforcedTraversal);
-  const listAclFlows = (traversal: DatapathTraversal | undefined) =>
-    traversal?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));
   if (balancingFlow === undefined || forcedTraversal === undefined) return null;
-  const passesLoadBalancer = findBalancingFlow(forcedTraversal) !== undefined;
+  const hasForcedPathBalancingFlow = findBalancingFlow(forcedTraversal) !== undefined;
   // An emulated flow cannot be forced: it always takes the first backend.
-  if (passesLoadBalancer) return balancingFlow.priority === emulatedFlowPriority ? null : forced;
-  // The forced path has bypassed the load balancer. That can only be corrected in the sender's own switch.
+  if (hasForcedPathBalancingFlow) return balancingFlow.priority === emulatedFlowPriority ? null : forced;
+  // A missing flow can only be corrected in the sender's own switch, which is the first traversal.
   const isInSenderSwitch = balancingIndex === 0;
   if (!isInSenderSwitch || !isDeepStrictEqual(listAclFlows(forcedTraversal), listAclFlows(unforcedTraversal)))
     return null;
@@ -46,3 +49,7 @@ export function validateForcedBackendPath(unforced: SimulatedPath, forced: Simul
     }),
   };
 }
+
+/** Lists the flows of the first ACLs in a switch: those of its ingress pipeline, before the load balancer. */
+const listAclFlows = (traversal: DatapathTraversal | undefined) =>
+  traversal?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));

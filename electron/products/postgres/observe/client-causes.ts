@@ -22,8 +22,9 @@ export interface RefusalContext {
 }
 
 /**
- * Returns the advice for the error that a client got from a PostgreSQL server. The patterns are messages of PostgreSQL
- * 17.
+ * Returns the advice for the error that a client got from a PostgreSQL server. A cause is recognised by a `pattern` for
+ * a message of PostgreSQL 17, or by the `reason` of an error that the client has raised itself. An `advice` function
+ * gets the match of its pattern.
  */
 export function adviseOnClientError({ node, address, quote, error }: ClientFailure, context: RefusalContext): Advice {
   const { clients, report, primary } = context;
@@ -119,25 +120,36 @@ export function adviseOnListenAddress(
  */
 function adviseOnReadOnlyError({ clients: { name }, report, primary }: RefusalContext): Advice {
   const setting = 'default_transaction_read_only';
+  // `report.readOnly` is the server's own value. `ALTER ROLE` and `ALTER DATABASE` can override it for the clients.
   const override = findClientSetting(report, setting);
   if (override === undefined)
     return report.readOnly
       ? adviseShellCommand(`${setting} is on`, primary, formatSetAndReload(setting, 'off'))
       : adviseUnknownCause();
-  // An override applies to the role, the database, both, or neither (all roles).
-  const roleAlterTarget = override.forRole
-    ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}`
-    : 'ROLE ALL';
-  const alterTarget = override.forDatabase && !override.forRole ? `DATABASE ${name}` : roleAlterTarget;
-  const wordsWithoutRole = override.forDatabase ? `the database ${name}` : 'all roles';
-  const scopeInWords = override.forRole ? `the role ${name}` : wordsWithoutRole;
-  // The superuser's own session can be read-only too, so it must first turn the setting off for itself.
+  const { alterTarget, scopeInWords } = describeOverrideScope(override, name);
+  // The superuser's own session is read-only too if the setting is on for the server or for all roles. It must then
+  // first turn the setting off for itself.
   const preamble = report.readOnly || alterTarget === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
   return adviseShellCommand(
     `${setting} is on for ${scopeInWords}`,
     primary,
     formatPsqlCommand(...preamble, `ALTER ${alterTarget} RESET ${setting}`),
   );
+}
+
+/**
+ * Says what an override of a setting applies to, both as the target of an `ALTER` statement and in words.
+ * @param name the name of the clients' role, and of their database
+ */
+function describeOverrideScope(
+  { forRole, forDatabase }: { readonly forRole: boolean; readonly forDatabase: boolean },
+  name: string,
+): { readonly alterTarget: string; readonly scopeInWords: string } {
+  if (forRole && forDatabase)
+    return { alterTarget: `ROLE ${name} IN DATABASE ${name}`, scopeInWords: `the role ${name}` };
+  if (forRole) return { alterTarget: `ROLE ${name}`, scopeInWords: `the role ${name}` };
+  if (forDatabase) return { alterTarget: `DATABASE ${name}`, scopeInWords: `the database ${name}` };
+  return { alterTarget: 'ROLE ALL', scopeInWords: 'all roles' };
 }
 
 /**

@@ -4,14 +4,15 @@ import type { Operator } from '../../../core/steps/step.ts';
 import { formatWalPosition } from '../observe/wal-position.ts';
 import { asPostgres, postgresBinFolder, walFolder } from '../commands.ts';
 import { findFork } from './find-fork.ts';
-import { endsBeforeFork, type WalState } from './history.ts';
+import { endsBeforeFork, type WalFork, type WalSegment, type WalState } from './history.ts';
 import { listWalSegments, type LiveWalState } from './read-wal-state.ts';
 
 /**
- * Describes the commits that `replica` has and `other` lacks, as a sentence without its full stop, or returns null if
- * there are none. It counts the commit records in the write-ahead log (WAL) after the fork, the last point that both
- * have in common. Positions alone would mislead: an old primary that comes back writes checkpoints, but has lost
- * nothing.
+ * Describes the commits that `replica` has and `otherReplica` lacks, as a sentence without its full stop, or returns
+ * null if there are none. It counts the commit records in the write-ahead log (WAL) after the fork, the last point that
+ * both have in common. Positions alone would mislead: an old primary that comes back writes checkpoints, but has lost
+ * nothing. If the server has already removed some of the segments (WAL files) that it needs, the count is only a lower
+ * bound.
  * @throws LabError 'command/*'
  */
 export async function describeUnreplicatedCommits(
@@ -24,31 +25,15 @@ export async function describeUnreplicatedCommits(
   if (endsBeforeFork(replica, fork)) return null;
   const segments = await listWalSegments(operator, replica);
   let commitCount = 0;
-  // `mayTimelinesBeTwins`: the WAL that would show whether the replicas really share the fork's timeline is gone.
+  // Two standbys that are promoted at the same position get the same timeline number, and then write different records.
+  // If the WAL that would rule out such twin timelines is gone, the real fork may be earlier.
   let isWalIncomplete = fork.mayTimelinesBeTwins === true;
-  for (const [index, { number: timelineId, startPosition: timelineStart }] of replica.history.entries()) {
-    // Only the part of this timeline that lies after the fork counts.
-    const timelineEnd = replica.history[index + 1]?.startPosition;
-    const rangeStart = index === fork.historyIndex ? fork.position : timelineStart;
-    if (index < fork.historyIndex || timelineEnd === rangeStart) continue;
-    const timelineSegments = segments.filter(({ timeline }) => timeline === timelineId);
-    const [oldestSegment, newestSegment] = [timelineSegments[0], timelineSegments.at(-1)];
-    // The server has already removed some of the segments (WAL files) after the fork.
-    if (oldestSegment === undefined || oldestSegment.startPosition > rangeStart) isWalIncomplete = true;
-    if (oldestSegment === undefined || newestSegment === undefined) continue;
-    const rangeEnd = timelineEnd ?? newestSegment.startPosition + replica.segmentBytes;
-    if (rangeEnd <= rangeStart) continue;
-    // Count from the start of a segment, and subtract the commits before `rangeStart`. That position can be within a
-    // commit record, which pg_waldump would skip if it started there.
-    const segmentStart =
-      timelineSegments.findLast((segment) => segment.startPosition < rangeStart)?.startPosition ??
-      oldestSegment.startPosition;
-    const countUpTo = (end: bigint) =>
-      countCommits(operator, { node: replica.node, timeline: timelineId, start: segmentStart, end });
-    const commitsBeforeRangeEnd = segmentStart < rangeEnd ? await countUpTo(rangeEnd) : 0;
-    const commitsBeforeRangeStart =
-      commitsBeforeRangeEnd > 0 && segmentStart < rangeStart ? await countUpTo(rangeStart) : 0;
-    commitCount += commitsBeforeRangeEnd - commitsBeforeRangeStart;
+  for (const part of listTimelinePartsAfterFork(replica, fork)) {
+    const timelineSegments = segments.filter(({ timeline }) => timeline === part.timeline);
+    const [oldestSegment] = timelineSegments;
+    const isStartRemoved = oldestSegment === undefined || oldestSegment.startPosition > part.start;
+    if (isStartRemoved) isWalIncomplete = true;
+    commitCount += await countCommitsInPart(operator, replica, part, timelineSegments);
   }
   const lacksClause = `that ${otherReplica.node} lacks`;
   if (commitCount > 0)
@@ -56,6 +41,50 @@ export async function describeUnreplicatedCommits(
   return isWalIncomplete
     ? `${replica.node} may have transactions ${lacksClause}: its write-ahead log since they separated is gone`
     : null;
+}
+
+/** The part of one timeline that lies after the fork. */
+interface TimelinePart {
+  readonly timeline: number;
+  readonly start: bigint;
+  /** Where the next timeline begins. Undefined for the current timeline. */
+  readonly end: bigint | undefined;
+}
+
+/** Lists the rest of the timeline on which the fork lies, and all later timelines. Empty parts are left out. */
+function listTimelinePartsAfterFork({ history }: WalState, fork: WalFork): readonly TimelinePart[] {
+  return history
+    .map(({ number, startPosition }, index) => ({
+      timeline: number,
+      start: index === fork.historyIndex ? fork.position : startPosition,
+      end: history[index + 1]?.startPosition,
+    }))
+    .filter(({ start, end }, index) => index >= fork.historyIndex && end !== start);
+}
+
+/**
+ * Counts the commits in a part of a timeline, as far as its segments still exist.
+ * @param segments the segments of that timeline, the oldest first
+ */
+async function countCommitsInPart(
+  operator: Operator,
+  { node, segmentBytes }: WalState,
+  part: TimelinePart,
+  segments: readonly WalSegment[],
+): Promise<number> {
+  const [oldestSegment, newestSegment] = [segments[0], segments.at(-1)];
+  if (oldestSegment === undefined || newestSegment === undefined) return 0;
+  const partEnd = part.end ?? newestSegment.startPosition + segmentBytes;
+  if (partEnd <= part.start) return 0;
+  // Count from the start of a segment, and subtract the commits before the part. The part can begin within a commit
+  // record, which pg_waldump would skip if it started there.
+  const segmentStart =
+    segments.findLast((segment) => segment.startPosition < part.start)?.startPosition ?? oldestSegment.startPosition;
+  const countUpTo = (end: bigint) =>
+    countCommits(operator, { node, timeline: part.timeline, start: segmentStart, end });
+  const commitsBeforeEnd = segmentStart < partEnd ? await countUpTo(partEnd) : 0;
+  const commitsBeforeStart = commitsBeforeEnd > 0 && segmentStart < part.start ? await countUpTo(part.start) : 0;
+  return commitsBeforeEnd - commitsBeforeStart;
 }
 
 interface WalRange {

@@ -3,14 +3,19 @@ import type { WorldPoint } from '../layout.ts';
 import { getCentredRect, isOverlapping, getBoundingRect, type WorldRect } from './rects.ts';
 import { listCandidatePaths, type RoutingSpace, type OrthogonalPath } from './candidate-paths.ts';
 
-/** A faulty link for which a line is to be drawn between two nodes. */
+/**
+ * A faulty link for which a line is to be drawn between two nodes.
+ * Positions on the canvas are in *world units*, which the zoom does not affect. Labels and line widths keep their size
+ * on the screen, so they are in CSS pixels. `scale` converts: it is the number of world units per pixel.
+ */
 export interface LinkToRoute {
   readonly from: string;
   readonly to: string;
+  /** The text of the line's label, e.g. `cut` or `50 ms`. */
   readonly short: string;
 }
 
-/** The routed line of a faulty link, and the centre of its label, in the canvas's own coordinates (world units). */
+/** The routed line of a faulty link, and the centre of its label, in world units. */
 export interface FaultLineRoute<Link> {
   readonly link: Link;
   readonly points: OrthogonalPath;
@@ -126,7 +131,7 @@ function findLabelSpot(
   return null;
 }
 
-/** Returns the length of a path in CSS pixels, plus the penalties from `costs`. `scale` is world units per pixel. */
+/** Returns the length of a path in CSS pixels, plus the penalties from `costs`. */
 function getPathCost(
   path: OrthogonalPath,
   label: FaultLineRoute<unknown>['label'],
@@ -142,6 +147,7 @@ function getPathCost(
       .map((line) => (isHorizontal(line) === isHorizontal(segment) ? costs.runsAlongLine : costs.crossesLine)),
   ]);
   // A line below the nodes makes the picture taller, and so everything smaller.
+  // `lastRowY` is the centre of the lowest row of nodes.
   const depthBelowNodes = Math.max(0, getBoundingRect(path).bottom - lastRowY - nodeSize.height / 2);
   let labelCost = 0;
   if (label === null) labelCost = costs.noLabel;

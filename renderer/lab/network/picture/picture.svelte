@@ -21,9 +21,12 @@
   import { isTouchingRect, diagramZoomRange } from './viewports.ts';
 
   /**
-   * The diagram in the Network view. It renders the visible *figures* as SVG: boxes (switches and routers) and the
-   * lines between them. A figure's *targets* are its selectable parts, such as a port's row. The library xyflow does
-   * the panning and zooming, and this component handles selection, the keyboard and export.
+   * The diagram in the Network view. The library xyflow does the panning and zooming. This component renders the SVG,
+   * and handles selection, the keyboard and export.
+   * - A *figure* is a box (a switch or a router) or a line between boxes. Its `objectIds` are the switch, router and
+   *   ports that it shows.
+   * - A *target* is a part of a figure that can be focused and selected. The *main target*, such as a box's header, has
+   *   the figure's own key. Each row of a port is a further target, whose key is the port's id.
    */
   interface Props {
     picture: LaidOutDiagram;
@@ -49,23 +52,26 @@
   );
   $effect(camera.adaptToLayout);
 
+  /** The camera can only frame something once the browser has measured the diagram's element. */
   const isMeasured = $derived(camera.width !== 0);
   let element = $state<HTMLElement | null>(null);
   let lastFocusedKey = $state<string | null>(null);
   const allFigures = $derived(listPlacedFigures(picture));
+  /** How much figures enlarge their texts, so that these stay readable when zoomed out. */
   const textScale = $derived(getTextScale(camera.renderedRegion.zoom));
   /**
-   * The diagram is a single tab stop. This is the figure that holds it: the one focused last, or else the first box.
+   * The diagram is a single tab stop. This is the figure that holds it: the one whose main target or port row was
+   * focused last, or else the first box.
    */
   const tabStopFigure = $derived(
-    allFigures.find(({ key, objectIds: ids }) => key === lastFocusedKey || ids.includes(lastFocusedKey ?? '')) ??
+    allFigures.find(({ key, objectIds }) => key === lastFocusedKey || objectIds.includes(lastFocusedKey ?? '')) ??
       allFigures.find(({ kind }) => kind !== 'line'),
   );
   /** The target that is the tab stop: the one focused last if it is still drawn, or else the figure's main target. */
   const tabStopKey = $derived(
     tabStopFigure?.draw(textScale).targets.find(({ key }) => key === lastFocusedKey)?.key ?? tabStopFigure?.key ?? null,
   );
-  const selectedFigure = $derived(allFigures.find(({ objectIds: ids }) => ids.includes(lab.selectedObjectId ?? '')));
+  const selectedFigure = $derived(allFigures.find(({ objectIds }) => objectIds.includes(lab.selectedObjectId ?? '')));
   /**
    * The figures near the screen. The tab stop and the selection are always rendered, so that they can take the focus.
    */
@@ -85,15 +91,18 @@
     const id = idToReveal;
     if (id === null) return;
     untrack(() => {
-      const target = selectedFigure?.draw(1).targets.find(({ objectIds: ids }) => ids.includes(id));
+      const target = selectedFigure?.draw(/* textScale */ 1).targets.find(({ objectIds }) => objectIds.includes(id));
       // A target that was just clicked is already in view, at least partly.
       if (target === undefined || target.key === lastFocusedKey) return;
       lastFocusedKey = target.key;
-      const isPortRow = target.key !== selectedFigure?.key;
-      camera.reveal(target.bounds, isPortRow);
+      // Any target but the main one is a port's row. Rows are not drawn at a low zoom, so the camera may have to zoom
+      // in.
+      const needsRows = target.key !== selectedFigure?.key;
+      camera.reveal(target.bounds, needsRows);
     });
   });
 
+  /** The boxes that the packet of the current trace passes. Only they have a `hop`. */
   const tracedBoxes = $derived(picture.diagram.boxes.filter(({ hop }) => hop !== null));
   /**
    * Identifies the trace that is shown, so that the camera frames each trace once. Empty if there is nothing to frame.
@@ -132,7 +141,10 @@
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
   }
 
-  /** Handles the keyboard shortcuts, which are the same as for a node on the canvas. */
+  /**
+   * Handles a key on the focused target. The shortcuts are those of a node on the canvas: the arrows move to the
+   * nearest target (`neighbour`), Home and End to the first and last (`ends`), and Enter and Space select.
+   */
   function onkeydown(event: KeyboardEvent): void {
     const { select: objectId, key } = event.target instanceof SVGElement ? event.target.dataset : {};
     const shortcut = findShortcut('node', event);
@@ -196,6 +208,10 @@
     onmoveend={() => (camera.isMoving = false)}
     onpaneclick={() => lab.deselect()}
   >
+    <!--
+      xyflow has no nodes here, and only moves this SVG. The two scales cancel out. They make the browser rasterise the
+      moving layer at its size on the screen.
+    -->
     <ViewportPortal target="back">
       <div
         class="world"

@@ -13,8 +13,14 @@ import {
 } from './subjects.ts';
 
 /**
- * Returns the message for a walkthrough check whose item is not in the list at the path `missing.fieldPath`. If an item
- * with a similar name exists, the message asks whether that is a typo.
+ * Returns the message for a walkthrough check whose condition names an item that a list does not have. If an item with
+ * a similar name exists, the message asks whether that is a typo.
+ * For example, for `databases.nb.replicas.node-3`, `missing` has:
+ * - `fieldPath`: the path to the list without the names of items, `databases.replicas`.
+ * - `name`: the item that was not found, `node-3`. It is `*` if any item would have done.
+ * - `itemsOnPath`: the items that lead to the list, here the database `nb`. The last one is the list's *owner*.
+ * - `filters`: the condition's restrictions of the list, if any, such as a required status.
+ * - `allItems`: the list before those filters.
  */
 export function describeMissingItem(missing: MissingViewItem, view: LabFacts): string {
   const { fieldPath, name, allItems, filters } = missing;
@@ -52,15 +58,16 @@ function describeAbsence(missing: MissingViewItem, { nodes }: LabFacts): string 
   if (fieldPath === 'databases.replicas')
     return `${name} has no copy of ${describeDatabaseName(getOwningDatabase(missing))}`;
   if (fieldPath === 'entities') return `${name} does not exist`;
+  // The nodes on which an entity is.
   if (fieldPath === 'entities.on') {
     const location = allItems.length === 0 ? 'on no node' : `only on ${formatList(allItems.map(getItemDisplayName))}`;
     return `${describeFieldOwner(missing)} is ${location}`;
   }
+  // The nodes that the lab can lose without stopping writes, according to its headline.
   if (fieldPath === 'verdict.expendable') return `the lab cannot lose ${name}`;
   if (fieldPath === 'warnings') return 'the lab does not show this warning';
-  return missing.itemsOnPath.length === 0
-    ? `there is no ${singular} ${name}`
-    : `${describeFieldOwner(missing)} has no ${singular} ${name}`;
+  const hasOwner = missing.itemsOnPath.length > 0;
+  return hasOwner ? `${describeFieldOwner(missing)} has no ${singular} ${name}` : `there is no ${singular} ${name}`;
 }
 
 /** Returns the message for a check whose value is unknown, naming the source that does not respond. */

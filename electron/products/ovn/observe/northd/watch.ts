@@ -12,7 +12,7 @@ import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import type { NorthdBacklog } from './backlog.ts';
-import { judgeNorthd, type NorthdFacts } from './judge.ts';
+import { judgeNorthd, type NorthdFacts, type NorthdJudgement } from './judge.ts';
 import { NorthdSource } from './source.ts';
 import { northdDaemon, listNorthdWarnings } from './warnings.ts';
 import { FailedCommitDetector } from './failed-commits.ts';
@@ -26,7 +26,10 @@ export interface NorthdResult {
   readonly warnings: readonly Warning[];
 }
 
-/** What is needed to resolve an OVSDB remote to a node of the lab. */
+/**
+ * What is needed to resolve a *remote* to a node of the lab. A remote is an address to which an OVSDB client such as
+ * northd connects, e.g. `tcp:172.28.31.11:6641` or `unix:/run/ovn/ovnnb_db.sock`.
+ */
 interface RemoteFacts {
   /** The node of the client. */
   readonly clientNode: string;
@@ -51,10 +54,14 @@ const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').r
 
 /**
  * Observes ovn-northd on all nodes. Only northd applies changes of the Northbound to the Southbound, so without it
- * clients' writes have no effect.
+ * clients' writes have no effect. One northd is active, and any others are standbys. Where they run depends on the
+ * recipe:
+ * - If the supervisor runit starts northd, it runs on every member.
+ * - In active-backup labs, it only runs beside the leader of the Northbound, where the user or Pacemaker starts it.
  */
 export class NorthdWatch implements ObserverPart {
   readonly #sources: NodeSources<NorthdSource>;
+  /** Holds each fault back until it has lasted long enough to be reported. */
   readonly #faultDelays: FaultDelays;
   readonly #failedCommitDetector = new FailedCommitDetector();
   #hasRunAnywhere = false;
@@ -85,8 +92,8 @@ export class NorthdWatch implements ObserverPart {
   }
 
   /**
-   * Judges the health of northd from the state of each instance, and from the backlog: a change that northd has not
-   * applied.
+   * Judges the health of northd, and returns the result as part of the Northbound and as warnings. It considers the
+   * state of each instance, and the backlog: a change that northd has not applied.
    * @param comparison the result of comparing the two databases: the backlog, if any, and a `revision` that changes
    *   with their contents
    */
@@ -103,8 +110,9 @@ export class NorthdWatch implements ObserverPart {
     const findInActiveLog = (patterns: readonly RegExp[]) =>
       activeNode === undefined ? null : findLogLine(activeNode, this.ovn.northd.logPath, patterns);
     const failedCommits = this.#failedCommitDetector.check(this.lab.now(), comparison.revision, findInActiveLog);
-    // A backlog counts as stuck while its key stays the same. While commits fail, the key from the comparison changes
-    // with every write, which would look like progress. So the constant key of the failed commits replaces it.
+    // northd counts as stuck while its backlog keeps the same `changeId`. While its commits fail, the id from the
+    // comparison changes with every write, which would look like progress. So the constant id of the failed commits
+    // replaces it.
     const backlog =
       failedCommits === null
         ? comparison.backlog
@@ -113,29 +121,20 @@ export class NorthdWatch implements ObserverPart {
     const judgement = this.#faultDelays.runRound((isDue) => judgeNorthd(inputs, isDue));
     // If the Northbound has no members or no leader, it is unknown where northd should run.
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
-    const { dependency, predictions } = judgement;
     this.#hasRunAnywhere ||= instances.some(({ hasRun }) => hasRun);
-    const { northd: setup } = this.ovn;
-    // In active-backup labs, whoever promotes another replica also starts northd there. The Northbound then does not
-    // depend on any one northd, so none is listed among its `parts`.
-    const movesWithPromotion = setup.startedBy !== 'runit' && dependency.nodes.includes(getQuorum(nb).leader ?? '');
-    const isStillBeingSetUp = !this.#hasRunAnywhere;
-    const northdPart = { ...dependency, ...(isStillBeingSetUp ? { initial: true as const } : {}) };
-    const northboundWithNorthd: DatabaseView = {
-      ...nb,
-      ...(movesWithPromotion ? {} : { parts: [northdPart] }),
-      ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
-    };
+    const northboundWithNorthd = this.#addNorthdToNorthbound(nb, judgement);
     const { clients } = this.ovn;
     // The right remotes can only be advised if northd takes them from the settings of Open vSwitch.
     const getCorrectRemotes = (id: 'nb' | 'sb') =>
       clients?.readsRemotesFromOvs === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
+    // A northd that has never run is a missing step of the setup. Its warning is marked as `unfinished`, which hides it
+    // while the cluster is being formed.
     const hasNeverRun = ({ node }: Warning) => this.#sources.get(node ?? '')?.hasRun === false;
     return {
       databases: databases.map((database) => (database === nb ? northboundWithNorthd : database)),
       warnings: listNorthdWarnings(judgement, {
         lab: this.lab.request.name,
-        setup,
+        setup: this.ovn.northd,
         findQuote: findLogLine,
         getCorrectRemotes,
       }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
@@ -146,6 +145,25 @@ export class NorthdWatch implements ObserverPart {
     this.#faultDelays.close();
   }
 
+  /**
+   * Adds to the Northbound what the lab's headline must know about northd.
+   * - `dependency` lists the nodes on which northd works. It becomes one of the Northbound's `parts`.
+   * - `predictions` are the node losses after which no northd would reach a database.
+   */
+  #addNorthdToNorthbound(nb: DatabaseView, { dependency, predictions }: NorthdJudgement): DatabaseView {
+    // In active-backup labs, whoever promotes another replica also starts northd there. So while northd works beside the
+    // leader, the Northbound does not depend on that one instance, and gets no `parts`.
+    const movesWithPromotion =
+      this.ovn.northd.startedBy !== 'runit' && dependency.nodes.includes(getQuorum(nb).leader ?? '');
+    // `initial` says that northd is still being set up, and has not failed.
+    const northdPart = { ...dependency, ...(this.#hasRunAnywhere ? {} : { initial: true as const }) };
+    return {
+      ...nb,
+      ...(movesWithPromotion ? {} : { parts: [northdPart] }),
+      ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
+    };
+  }
+
   /** Polls every northd at once when a database has a new leader, because another northd may then become active. */
   #pollOnLeaderChange(...databases: readonly DatabaseView[]): void {
     const leadersKey = databases.map((database) => getQuorum(database).leader).join();
@@ -153,10 +171,7 @@ export class NorthdWatch implements ObserverPart {
     this.#lastLeadersKey = leadersKey;
   }
 
-  /**
-   * Collects the facts about northd on each node that runs and is not cut. With runit, a northd is expected on every
-   * member. Otherwise it is only expected beside the leader of the Northbound.
-   */
+  /** Collects the facts about northd on each node that runs and is not cut. */
   #collectInstances(nb: DatabaseView): readonly NorthdFacts[] {
     const { nodes } = this.lab;
     const { leader, members } = getQuorum(nb);

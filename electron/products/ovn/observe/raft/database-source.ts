@@ -38,13 +38,16 @@ const newEntryPollIntervalMs = 250;
 /**
  * Observes one Raft server, i.e. one clustered database on one node, through two channels.
  * - The row: the server pushes the database's row of its built-in database `_Server`, which says whether it leads and
- *   is connected.
+ *   is connected. Its `model` is `clustered` for a member of a Raft cluster, and otherwise `relay` or `standalone`.
  * - The status: `cluster/status` adds details such as the term. It is polled over the unixctl socket, at regular
  *   intervals and after each change of role.
  * So that both agree, a row with a new role is briefly held back until the matching status has been read.
+ * A *session* lasts from connecting to the server until the connection is lost, e.g. by a restart. The row and the
+ * status outlive it, as the last known values.
  */
 export class DatabaseSource {
   readonly #server: DatabaseServer;
+  /** The server's database file and log, which show why no server listens. */
   readonly files: ServerFiles;
   #serverTables: OvsdbTables | null = null;
   #row: ServerRow | null = null;
@@ -87,6 +90,7 @@ export class DatabaseSource {
     return this.options.node;
   }
 
+  /** Whether the server responds, and has told in this session what it is: by a row, or by having left its cluster. */
   get answers(): boolean {
     return this.#server.responds && this.#isRowCurrent && (this.#row !== null || this.#hasLeftCluster);
   }
@@ -201,9 +205,10 @@ export class DatabaseSource {
 
   /**
    * Handles a pushed row. If another row is being held back, the new one replaces it. A row with an unchanged role is
-   * reported at once. A row with a new role is held back.
+   * reported at once. A row with a new role, and the first row of a session, are held back.
    */
   #handleRow(row: ServerRow | null): void {
+    // A successful poll resets `#hasLeftCluster`. A relay or standalone server is not polled, so its row must do that.
     if (row !== null && row.model !== 'clustered') this.#hasLeftCluster = false;
     if (this.#pendingRow !== null) {
       this.#pendingRow.row = row;
@@ -212,11 +217,16 @@ export class DatabaseSource {
     if (this.#isRowCurrent && !hasServerRoleChanged(this.#row, row)) {
       this.#row = row;
       this.options.onChange('facts');
-      // A new entry may have changed the list of servers or the election timer.
+      // The row changes with each new entry in the Raft log, which may have changed the list of servers or the election
+      // timer.
       this.#server.pollWithin(newEntryPollIntervalMs);
       return;
     }
-    // The role has changed. The row is reported after the next status has been read, or after `roleChangeDelayMs`.
+    this.#holdBackRow(row);
+  }
+
+  /** Reports a row after the next status has been read, or after `roleChangeDelayMs`, whichever comes first. */
+  #holdBackRow(row: ServerRow | null): void {
     const pending = { row };
     this.#pendingRow = pending;
     const reportPendingRow = () => {
@@ -237,7 +247,8 @@ export class DatabaseSource {
    */
   async #pollStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pendingRow === null ? this.#row : this.#pendingRow.row;
-    // A server that has left its cluster closes the database, so it has no row.
+    // Only a clustered database has a status. But a server without a row is polled too: it may have left its cluster
+    // and closed the database, which only the error of this poll shows.
     const hasNoRow = this.#serverTables !== null && this.#readRow() === null;
     const isWorthPolling = hasNoRow || row?.model === 'clustered';
     if (!isWorthPolling) return;
@@ -248,21 +259,7 @@ export class DatabaseSource {
         [this.options.database.name],
         timeoutMs * this.options.sockets.timeoutFactor,
       );
-      const previousStatus = this.#status;
-      const wasPreviousStatusFresh = this.#statusAt !== null && this.status !== null;
-      this.#status = parseRaftClusterStatus(typeof response === 'string' ? response : '');
-      this.#statusAt = this.options.now();
-      this.#hasLeftCluster = false;
-      const { term, role, leader } = this.#status;
-      // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment,
-      // over the other socket.
-      const leadsAccordingToStatus = role === 'leader';
-      if (row?.leads !== leadsAccordingToStatus) return;
-      const hasRoleChanged =
-        term !== previousStatus?.term || role !== previousStatus.role || leader !== previousStatus.leader;
-      if (hasRoleChanged) this.options.onChange('status');
-      else
-        this.options.onChange(wasPreviousStatusFresh && isSameStatus(previousStatus, this.#status) ? 'same' : 'facts');
+      this.#handleStatus(typeof response === 'string' ? response : '', row);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // oxlint-disable-next-line quorate/own-words -- the words of ovsdb-server
@@ -271,5 +268,28 @@ export class DatabaseSource {
       this.#status = null;
       this.options.onChange('status');
     }
+  }
+
+  /**
+   * Stores a new status, and reports how it differs from the previous one.
+   * @param row the newest row when the status was requested
+   */
+  #handleStatus(statusText: string, row: ServerRow | null): void {
+    const previousStatus = this.#status;
+    // The getter `status` hides a stale status. After a stale one, even an equal status is news.
+    const wasPreviousStatusFresh = this.#statusAt !== null && this.status !== null;
+    this.#status = parseRaftClusterStatus(statusText);
+    this.#statusAt = this.options.now();
+    this.#hasLeftCluster = false;
+    const { term, role, leader } = this.#status;
+    // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment, over
+    // the other socket.
+    const leadsAccordingToStatus = role === 'leader';
+    if (row?.leads !== leadsAccordingToStatus) return;
+    const hasRoleChanged =
+      term !== previousStatus?.term || role !== previousStatus.role || leader !== previousStatus.leader;
+    if (hasRoleChanged) this.options.onChange('status');
+    else if (wasPreviousStatusFresh && isSameStatus(previousStatus, this.#status)) this.options.onChange('same');
+    else this.options.onChange('facts');
   }
 }

@@ -20,7 +20,11 @@ export interface RaftReplicaFacts {
   /** Whether any source on the node responds. */
   readonly nodeAnswers: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** The database's row in the server's built-in database `_Server`, which the server pushes. Null if there is none. */
+  /**
+   * The database's row in the server's built-in database `_Server`, which the server pushes. If the server is down,
+   * this is the last known row. Null if there is none. Its `model` is `clustered` for a Raft member, and otherwise
+   * `relay` or `standalone`: such a server has a copy, but no vote.
+   */
   readonly serverRow: ServerRow | null;
   /** The server's last `cluster/status`, which is polled. */
   readonly clusterStatus: ClusterStatus | null;
@@ -32,7 +36,10 @@ export interface RaftReplicaFacts {
   readonly impaired: Impairment | null;
   /** Whether the server reports `unknown cluster`, i.e. has left its cluster. */
   readonly hasLeftCluster: boolean;
-  /** The node's role in the product's list of members, e.g. `spare`. Null if there is no list. */
+  /**
+   * The node's role in MicroOVN's list of members, e.g. `spare`, or `PENDING` for a member that has just joined. Null
+   * if there is no list.
+   */
   readonly memberRole: string | null;
   /** Returns the lab's node that has this Raft address. */
   readonly findNodeByAddress: (address: string) => string | null;
@@ -50,6 +57,7 @@ export function buildRaftReplica(facts: RaftReplicaFacts): Replica {
     node: facts.findNodeByAddress(address),
   }));
   const findNodeOfServer = (id: string | null) => {
+    // `cluster/status` names the server itself as `self`, and any other by its id.
     if (id === 'self') return node;
     return servers.find((server) => server.id === id)?.node ?? null;
   };
@@ -94,8 +102,8 @@ function listConnectedServerIds({ connections }: ClusterStatus): string[] {
 }
 
 /**
- * Returns the role as OVSDB prints it. If the row of `_Server` contradicts the status, the row wins because it is
- * newer. The one exception is OVSDB's `relay`, which is returned as `stand-by`, MicroOVN's term for such a member.
+ * Returns the role as OVSDB prints it, except that a `relay` gets MicroOVN's term `stand-by`. If the row of `_Server`
+ * contradicts the status, the row wins because it is newer.
  */
 function getRole({ serverRow, clusterStatus, answers, hasLeftCluster, memberRole }: RaftReplicaFacts): string | null {
   // A server without a replica has no role. If it does not respond, its role in the list of members is shown.
@@ -112,33 +120,30 @@ function getRole({ serverRow, clusterStatus, answers, hasLeftCluster, memberRole
  * otherwise by the server's role. The kind `none` means that the node has no replica.
  */
 function getKind(facts: RaftReplicaFacts): ReplicaKind {
-  const {
-    nodeState,
-    answers,
-    isSocketClosed,
-    nodeAnswers,
-    serverRow,
-    clusterStatus,
-    hasLeftCluster,
-    memberRole,
-    isServerExpected,
-  } = facts;
+  const { nodeState, answers, serverRow, clusterStatus, hasLeftCluster } = facts;
   if (nodeState === 'paused') return 'frozen';
   if (nodeState === 'stopped' || nodeState === 'gone') return 'gone';
   if (nodeState !== 'running') return 'unknown';
-  if (!answers) {
-    const isCertainlyAbsent = nodeAnswers && isSocketClosed;
-    if (!isCertainlyAbsent) return 'unknown';
-    if (memberRole === 'spare') return 'spare';
-    if (memberRole === 'PENDING') return 'joining';
-    const neverHadServer = serverRow === null && isServerExpected !== true;
-    return neverHadServer || hasLeftCluster ? 'none' : 'stopped';
-  }
+  if (!answers) return getKindWithoutResponse(facts);
   if (serverRow === null || hasLeftCluster) return 'none';
   if (serverRow.model !== 'clustered') return 'standby';
   if (serverRow.leads) return 'leader';
   if (isJoining(facts)) return 'joining';
   return clusterStatus?.role === 'candidate' ? 'candidate' : 'voter';
+}
+
+/**
+ * Classifies a server that does not respond although its node runs: it may hang, be absent by design, or be stopped.
+ */
+function getKindWithoutResponse(facts: RaftReplicaFacts): ReplicaKind {
+  const { nodeAnswers, isSocketClosed, memberRole, serverRow, isServerExpected, hasLeftCluster } = facts;
+  const isCertainlyAbsent = nodeAnswers && isSocketClosed;
+  if (!isCertainlyAbsent) return 'unknown';
+  if (memberRole === 'spare') return 'spare';
+  if (memberRole === 'PENDING') return 'joining';
+  // A server that was ever seen here would have left its last known row.
+  const neverHadServer = serverRow === null && isServerExpected !== true;
+  return neverHadServer || hasLeftCluster ? 'none' : 'stopped';
 }
 
 /**

@@ -42,7 +42,10 @@ export interface SchedulerOptions {
   readonly cib: string;
 }
 
-/** The promotion score that OVN's agent gives a backup when it has started. */
+/**
+ * The promotion score that OVN's resource agent gives a backup when it has started. Pacemaker promotes the node with
+ * the highest score, whose servers OVN then calls *active*.
+ */
 const backupScore = '5';
 
 /**
@@ -51,8 +54,8 @@ const backupScore = '5';
  */
 export class PacemakerScheduler {
   /**
-   * Each repair reverts one setting or failure in the CIB. A simulation with a repair shows whether that was the
-   * obstacle.
+   * The settings and recorded failures in the CIB that could prevent a failover, each with the command that reverts it.
+   * A simulation with such a repair shows whether that was the obstacle.
    */
   readonly repairs: readonly ConfigurationRepair[];
   /** The resources for virtual IP addresses, which must run on the promoted node. Empty with a load balancer. */
@@ -81,8 +84,9 @@ export class PacemakerScheduler {
   }
 
   /**
-   * Judges whether clients can write with this placement of resources. Returns the promoted node if they can, otherwise
-   * what is wrong.
+   * Judges whether clients can write if the resources run on these nodes in these roles. They can if exactly one node
+   * is promoted, and a virtual IP address, if there is any, runs on that node. Returns that node, or otherwise what is
+   * wrong.
    */
   judgePlacements(
     placements: readonly ResourcePlacement[],
@@ -96,16 +100,20 @@ export class PacemakerScheduler {
     if (active === undefined) return { predictedAction: 'promote no server' };
     if (promoted.length > 1) return { predictedAction: `have ${formatList(promoted)} promoted at the same time` };
     const [addressResource] = this.#addressResources;
-    const addressNodes = this.#addressResources.flatMap((placement) => listNodes(placement, 'Started'));
+    const addressNodes = this.#addressResources.flatMap((resource) => listNodes(resource, 'Started'));
     if (addressResource === undefined || addressNodes.includes(active)) return { activeNode: active };
     return {
       predictedAction: `promote ${active}, but run ${addressResource} on ${formatList(addressNodes) || 'no node'}`,
     };
   }
 
-  /** Simulates the failure of these nodes, checks that any fencing could succeed, and judges the result. */
+  /**
+   * Simulates the failure of these nodes, and judges the result. `crm_simulate` assumes that each fencing succeeds, so
+   * that is checked separately.
+   * @param cacheKey identifies the simulation, so that its result can be reused
+   */
   async #simulate(cacheKey: string, cibXml: string, failedNodes: readonly string[]): Promise<SchedulerOutcome> {
-    const { runQuery, node, resource } = this.options;
+    const { runQuery, node: queryNode, resource } = this.options;
     const result = await runRequiredQuery(runQuery, {
       cacheKey,
       argv: buildCrmSimulateArgv(failedNodes),
@@ -123,7 +131,7 @@ export class PacemakerScheduler {
         .map((placement) => placement.node),
       quotes: [
         ...(fencingFailure?.quote === undefined ? [] : [fencingFailure.quote]),
-        ...errorsAndWarnings.map((text) => ({ node, text })),
+        ...errorsAndWarnings.map((text) => ({ node: queryNode, text })),
       ],
     };
     if ('predictedAction' in judgement)
@@ -137,7 +145,8 @@ export class PacemakerScheduler {
     const wasPromoted = placementsBefore.some(
       (placement) => placement.node === activeNode && placement.role === 'Promoted',
     );
-    const isTie = !wasPromoted && topScoringNodes.some((favourite) => favourite !== activeNode);
+    // A node that is already promoted keeps its role. In a new promotion, any node with the highest score could win.
+    const isTie = !wasPromoted && topScoringNodes.some((topNode) => topNode !== activeNode);
     return { ...commonFields, canClientsWrite: true, activeNode, isTie };
   }
 
