@@ -149,8 +149,8 @@ export class LabWatch {
     this.#isDeploy = isDeploy;
     this.#resources.expectRemoval(removedNodes);
     this.#resources.forgetLostNodes();
-    // Poll for open runs only while this backend has no run of its own. The lab is known to have none at this moment,
-    // so views need not wait for the first poll.
+    // Poll for open runs only while this backend has no run of its own. At this moment, no other process is changing
+    // the lab, so there is no warning about that, and views need not wait for the first poll.
     this.#observers?.followOpenRuns(runId, /* initial warning */ null);
     this.#scheduleView();
   }
@@ -210,8 +210,8 @@ export class LabWatch {
     const withOpenRunWarning = this.#observers?.openRunWatch?.annotateView(baseView) ?? baseView;
     const view = this.#healedLinks.explainWarnings(withOpenRunWarning);
     const networkRoles = networks.map(({ role }) => role);
-    // The warning about a deleted container offers to create it again. That needs the lab's subnets, and the node's data
-    // in volumes. Only recipes with `upgrade` store their data there.
+    // The warning about a deleted container offers to create it again. That needs the lab's subnets, and the node's
+    // data in volumes. Only recipes with `upgrade` store their data there.
     const canRecreateContainers = recipe?.upgrade !== undefined;
     const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
     const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
