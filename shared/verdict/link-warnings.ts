@@ -41,7 +41,8 @@ export const isLinkSymptom = ({ code, peers }: Warning): boolean => symptomCodes
  * - A warning that a cut explains is dropped.
  * - A warning that a fault may have caused is changed to advise healing the links.
  * - Lost quorum and split brain get their own advice if the database's links are cut.
- * @param lab its databases must have been marked by `withLinkFaultEffects`
+ * @param lab its replicas must have been marked by `withLinkFaultEffects`. That sets `cutFrom` on a replica with cut
+ *   links to other replicas, and `reachedBy` on a replica that only some clients still reach
  */
 export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Warning[] {
   if (links.faults.length === 0) return lab.warnings;
@@ -49,7 +50,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
   descriptionCache.set(links, faultTexts);
   const cutDatabases = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
   const explainedWarnings = lab.warnings.filter(
-    (warning) => isLinkSymptom(warning) && isExplainedByCut(warning, lab.databases, links),
+    (warning) => isLinkSymptom(warning) && lab.databases.some((database) => isExplainedByCut(warning, database, links)),
   );
   // The explained warnings are dropped. If one of them quotes a server's own error, that quote moves to the first
   // warning about the faults.
@@ -159,38 +160,44 @@ function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): W
   };
 }
 
-/** Whether a cut explains a warning, because it separates the warning's node from a server that the node depends on. */
+/**
+ * Whether a cut explains a warning, because it separates the warning's node from a server that the node depends on. The
+ * warning's `peers` say which servers those are:
+ * - If it lists nodes, their servers.
+ * - If it is missing, the node's *upstream* servers: the leader, and the server that the node replicates from.
+ * - If it is empty, the upstream servers of every database. The node may then be a mere client, without a replica.
+ */
 function isExplainedByCut(
   { node, database: databaseId, peers }: Warning,
-  databases: readonly DatabaseView[],
+  database: DatabaseView,
   links: KnownLinks,
 ): boolean {
-  const namedPeers = peers ?? [];
-  // An empty `peers` list, unlike a missing one, says that the node needs the leader or source of every database.
+  const { replicas, traits } = database;
+  const ownReplica = replicas.find((one) => one.node === node);
+  // A failover manager such as Pacemaker stops everything on a node that misses any link, so this explains every
+  // warning about that node.
+  if (traits.needsAllLinks === true && ownReplica?.cutFrom !== undefined) return true;
   const dependsOnAllDatabases = peers?.length === 0;
-  const isConcerned = (one: DatabaseView) => dependsOnAllDatabases || databaseId === undefined || one.id === databaseId;
-  return databases.some((database) => {
-    const { replicas, traits } = database;
-    const replica = replicas.find((one) => one.node === node);
-    // A failover manager such as Pacemaker stops everything on a node that misses any link, so this explains every
-    // warning about that node.
-    if (traits.needsAllLinks === true && replica?.cutFrom !== undefined) return true;
-    if (!isConcerned(database)) return false;
-    // A warning without a node is explained by any cut: between two replicas (`cutFrom`), or between a replica and its
-    // clients (`reachedBy`).
-    if (node === undefined) return replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-    const isLeaderOrSource = (other: Replica) => other.leads === true || other.node === replica?.sync?.node;
-    const isRelevantPeer = (other: Replica) =>
-      namedPeers.length > 0 ? namedPeers.includes(other.node) : isLeaderOrSource(other);
-    const isCutOnAnyPort = (other: Replica) =>
-      [getPeerTraffic(database, other), getClientTraffic(database, links)].some((traffic) =>
-        links.isCut(node, other.node, traffic),
-      );
-    return replicas
-      .filter(isRelevantPeer)
-      .some((other) => isCutFrom(replica, other.node) || (dependsOnAllDatabases && isCutOnAnyPort(other)));
-  });
+  const isAboutOtherDatabase = databaseId !== undefined && databaseId !== database.id;
+  if (isAboutOtherDatabase && !dependsOnAllDatabases) return false;
+  // A warning that names no node is explained by any cut.
+  if (node === undefined) return replicas.some(isCutFromReplicaOrClient);
+
+  const isCutFromOwnReplica = (other: Replica) => isCutFrom(ownReplica, other.node);
+  if (peers !== undefined && peers.length > 0)
+    return replicas.filter((other) => peers.includes(other.node)).some(isCutFromOwnReplica);
+  const replicationSource = ownReplica?.sync?.node;
+  const upstreamReplicas = replicas.filter((other) => other.leads === true || other.node === replicationSource);
+  if (!dependsOnAllDatabases) return upstreamReplicas.some(isCutFromOwnReplica);
+  // Only replicas have `cutFrom`. For a mere client, look at the links to the server's peer port and client port.
+  const isPortCut = (other: Replica) =>
+    [getPeerTraffic(database, other), getClientTraffic(database, links)].some((traffic) =>
+      links.isCut(node, other.node, traffic),
+    );
+  return upstreamReplicas.some((other) => isCutFromOwnReplica(other) || isPortCut(other));
 }
+
+const isCutFromReplicaOrClient = ({ cutFrom, reachedBy }: Replica): boolean => (cutFrom ?? reachedBy) !== undefined;
 
 /** Whether a link of the warning's node has a fault. True for a warning without a node. */
 const hasFaultyLink = ({ node }: Warning, { faults }: KnownLinks): boolean =>

@@ -6,19 +6,21 @@ import type { ObstacleCause, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
 import { hasNoReplicas, describeImpairedServers, findQuorumWaitReason, type StripCell } from './strip-cell.ts';
 
-/**
- * The part of a verdict that users see: two lines of text, a status icon (`mark`) and a background colour (`ground`).
- */
+/** The part of a verdict that users see: two lines of text, a status icon (`mark`) and a background colour. */
 export type HeadlineWording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'background'>;
 
 type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
 
 /**
- * Builds the headline of a lab whose clients cannot write now. The first case that applies decides: an outage;
- * databases that are still forming; an unknown state; an election; a missing component such as northd.
- * @param cells the status summary of each database, as the strip shows it
- * @param obstacles the reasons why clients cannot write
- * @param formingDatabases databases that a run is still forming. Their obstacles are expected, and ignored
+ * Builds the headline of a lab whose clients cannot write now. The first case that applies decides:
+ * 1. An outage.
+ * 2. Databases that are still forming.
+ * 3. An unknown state.
+ * 4. An election.
+ * 5. A missing *component*: a program that must apply writes for them to take effect, such as northd.
+ * @param cells the status summary of each database, as the strip shows it. A cell has the id of its database
+ * @param obstacles the reasons why clients cannot write, each with a `cause` and a sentence (`why`)
+ * @param formingDatabases databases that a run is still forming
  */
 export function buildOutageHeadline(
   lab: VerdictInput,
@@ -26,12 +28,12 @@ export function buildOutageHeadline(
   obstacles: readonly WriteObstacle[],
   formingDatabases: readonly DatabaseView[],
 ): HeadlineWording {
-  const hasAnyDatabaseFormed = formingDatabases.length < cells.length;
-  const countsLabWideObstacles = lab.state !== 'forming' || hasAnyDatabaseFormed;
-  const relevantObstacles = obstacles.filter(({ database }) => {
-    const isLabWide = database === undefined;
-    return isLabWide ? countsLabWideObstacles : !formingDatabases.some(({ id }) => id === database);
-  });
+  // While a run forms the lab, some obstacles are expected, and so are ignored: those of a database that is still
+  // forming, and those of the lab as a whole until its first database has formed.
+  const isWholeLabForming = lab.state === 'forming' && formingDatabases.length >= cells.length;
+  const isExpected = ({ database }: WriteObstacle) =>
+    database === undefined ? isWholeLabForming : formingDatabases.some(({ id }) => id === database);
+  const relevantObstacles = obstacles.filter((obstacle) => !isExpected(obstacle));
   const obstaclesWithCause = (...causes: readonly ObstacleCause[]) =>
     relevantObstacles.filter(({ cause }) => causes.includes(cause));
   const cellsWithCause = (...causes: readonly ObstacleCause[]) =>
@@ -40,7 +42,9 @@ export function buildOutageHeadline(
   // The outages, most serious first.
   const outage =
     describeNoQuorum(lab, cellsWithCause('no-quorum')) ??
+    // The node through which all clients connect, such as a load balancer, is down.
     describeObstacles('Clients cannot reach the databases', obstaclesWithCause('entry')) ??
+    // A database without elections has several primaries, or none.
     findActivityProblem(cellsWithCause('split', 'no-active')) ??
     describeObstacles(
       describeNoWrites(lab, cellsWithCause(...failingWriteCauses)),
@@ -54,14 +58,23 @@ export function buildOutageHeadline(
   if (cells.length === 0 || obstaclesWithCause('unknown').length > 0)
     return { ...describeUnknown(lab, cellsWithCause('unknown')), background: 'none' };
   const electingCells = cellsWithCause('electing');
-  if (electingCells.length > 0) {
-    const term = electingCells.length === 1 ? (electingCells[0]?.quorum.term ?? null) : null;
-    const detail = `${formatNames(electingCells)}${term === null ? '' : `, term ${term}`}`;
-    return { text: 'Electing a leader', detail, mark: 'warn', background: 'none' };
-  }
-  // Components are further services that writes depend on, e.g. northd.
+  if (electingCells.length > 0) return describeElection(electingCells);
+  return describeMissingComponents(lab, relevantObstacles);
+}
+
+function describeElection(electingCells: readonly StripCell[]): HeadlineWording {
+  const term = electingCells.length === 1 ? (electingCells[0]?.quorum.term ?? null) : null;
+  const detail = `${formatNames(electingCells)}${term === null ? '' : `, term ${term}`}`;
+  return { text: 'Electing a leader', detail, mark: 'warn', background: 'none' };
+}
+
+/**
+ * Returns the headline for a lab whose databases work, but in which a component works on no node. That is no failure
+ * while a run is still setting the component up (`initial`).
+ */
+function describeMissingComponents(lab: VerdictInput, obstacles: readonly WriteObstacle[]): HeadlineWording {
   const missingComponents = listComponents(lab).filter(({ nodes }) => nodes.length === 0);
-  if (lab.state === 'forming' && missingComponents.every(({ initial: hasNeverWorked }) => hasNeverWorked === true))
+  if (lab.state === 'forming' && missingComponents.every(({ initial }) => initial === true))
     return {
       text: 'Starting…',
       detail: `Waiting for ${formatList(missingComponents.map(({ name }) => name))}`,
@@ -70,13 +83,16 @@ export function buildOutageHeadline(
     };
   return {
     text: 'Changes do not take effect',
-    detail: joinReasons(relevantObstacles),
+    detail: joinReasons(obstacles),
     mark: 'danger',
     background: 'danger',
   };
 }
 
-/** The causes that make writes fail although the database has its leader. */
+/**
+ * The causes that make writes fail although the database has its leader, e.g. that too few standbys confirm commits.
+ * {@link ObstacleCause} explains each.
+ */
 const failingWriteCauses: readonly ObstacleCause[] = [
   'outage',
   'unconfirmed',
@@ -87,7 +103,7 @@ const failingWriteCauses: readonly ObstacleCause[] = [
 
 const listComponents = (lab: VerdictInput) => lab.databases.flatMap((database) => database.parts ?? []);
 const formatNames = (databases: readonly { readonly short: string }[]) =>
-  formatList(databases.map(({ short: shortName }) => shortName));
+  formatList(databases.map(({ short }) => short));
 /** Joins the distinct reasons with semicolons, and drops a full stop before a semicolon. */
 const joinReasons = (obstacles: readonly WriteObstacle[]) =>
   [...new Set(obstacles.map(({ why }) => why))].join('; ').replaceAll('.; ', '; ');
@@ -97,7 +113,10 @@ const describeObstacles = (text: string, obstacles: readonly WriteObstacle[]): H
 const listCellDatabases = (lab: VerdictInput, cells: readonly StripCell[]) =>
   lab.databases.filter(({ id }) => cells.some((cell) => cell.id === id));
 
-/** Returns the headline for databases that have lost their quorum, or null if there are none. */
+/**
+ * Returns the headline for databases that have lost their quorum, or null if there are none. Its second line is the
+ * first of these that applies: what the databases wait for, the cut links, the impaired servers, the count of votes.
+ */
 function describeNoQuorum(lab: VerdictInput, cellsWithoutQuorum: readonly StripCell[]): HeadlineLines | null {
   const [firstCell] = cellsWithoutQuorum;
   if (firstCell === undefined) return null;
@@ -110,13 +129,13 @@ function describeNoQuorum(lab: VerdictInput, cellsWithoutQuorum: readonly StripC
   const hasCutLink = listCellDatabases(lab, cellsWithoutQuorum).some(({ replicas }) =>
     replicas.some(({ cutFrom }) => cutFrom !== undefined),
   );
+  // In a database without a leader, the voters that count are those that have joined one group.
   const verbPhrase =
     firstCell.traits.leaderless === true
       ? `${plural(respondingCount, 'is', 'are')} in a group`
       : plural(respondingCount, 'responds', 'respond');
   return {
     text: `${formatNames(cellsWithoutQuorum)} ${plural(cellsWithoutQuorum.length, 'has', 'have')} no quorum`,
-    // The first description that is not empty.
     detail:
       (hasCutLink ? describeLinkFault(lab, 'link/cut') : '') ||
       describeImpairedServers([firstCell]) ||
@@ -124,6 +143,7 @@ function describeNoQuorum(lab: VerdictInput, cellsWithoutQuorum: readonly StripC
   };
 }
 
+/** Returns the first line for databases that refuse writes. An outage is marked `partly` if only some writes fail. */
 function describeNoWrites(lab: VerdictInput, cells: readonly StripCell[]): string {
   const affectsOnlySomeClients = listCellDatabases(lab, cells).every(({ outage }) => outage?.partly === true);
   return `${affectsOnlySomeClients ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;

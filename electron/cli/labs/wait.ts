@@ -79,60 +79,72 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
 
 /**
  * Observes the lab until it reaches the goal, and returns that view. Returns null if it may check only once, and the
- * goal is not reached. The loop alternates between two steps:
- * 1. Inspect the lab. This result is authoritative.
- * 2. Wait for the subscription to publish a view that reaches the goal. If the goal depends on warnings, the next
- *    inspection must confirm that view.
+ * goal is not reached. It gets views in two ways:
+ * - An *inspection* (`lab.inspect`) waits until Quorate's checks have finished, so its view is authoritative.
+ * - The *subscription* publishes each change at once, but its first views can lack leaders and warnings.
+ * So the loop inspects the lab, and then waits for a published view that reaches the goal. If the goal depends on
+ * warnings, another inspection must confirm that view.
  */
-async function watchUntilGoalReached(
-  cli: CliContext,
-  lab: string,
-  goal: ViewGoal,
-  { signal, checksOnlyOnce, onUnmet }: WaitControl,
-) {
-  const reachesGoalOrReport = (view: LabView) => {
-    const unmetReason = explainUnmetGoal(goal, view);
-    if (unmetReason !== null) onUnmet(unmetReason);
-    return unmetReason === null;
-  };
-  // `lab.inspect` waits until the view is settled, whereas a lab's first published views can lack leaders and warnings.
-  const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, signal);
+async function watchUntilGoalReached(cli: CliContext, lab: string, goal: ViewGoal, control: WaitControl) {
+  const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, control.signal);
   const dependsOnWarnings = goal.kind === 'healthy' || ['warnings', 'verdict'].includes(goal.path[0]?.name ?? '');
+  const subscription = subscribeToGoal(cli, lab, goal, control);
+  try {
+    for (;;) {
+      const inspectedView = await Promise.race([inspectLab(), subscription.failure]);
+      if (checkGoal(goal, inspectedView, control)) return inspectedView;
+      if (control.checksOnlyOnce) return null;
+      // An inspection that times out can lack warnings. Repeat it at once, because the subscription publishes nothing
+      // if the unfinished checks find no problem.
+      const hasInspectionTimedOut = inspectedView.unsettled === true;
+      if (hasInspectionTimedOut && dependsOnWarnings) continue;
+      const publishedView = await Promise.race([subscription.waitForViewAtGoal(inspectedView), subscription.failure]);
+      if (!dependsOnWarnings) return publishedView;
+    }
+  } finally {
+    subscription.close();
+  }
+}
+
+/** Whether a view reaches the goal. If it does not, the reason goes to `onUnmet`, for the message of a timeout. */
+function checkGoal(goal: ViewGoal, view: LabView, { onUnmet }: WaitControl): boolean {
+  const unmetReason = explainUnmetGoal(goal, view);
+  if (unmetReason !== null) onUnmet(unmetReason);
+  return unmetReason === null;
+}
+
+interface GoalSubscription {
+  /** Rejects when the wait is aborted or the subscription ends. It never resolves. */
+  readonly failure: Promise<never>;
+  /** Resolves with a published view that reaches the goal, and is newer than `inspectedView`. */
+  waitForViewAtGoal(inspectedView: LabView): Promise<LabView>;
+  close(): void;
+}
+
+/** Subscribes to a lab's views, and checks each of them against the goal. */
+function subscribeToGoal(cli: CliContext, lab: string, goal: ViewGoal, control: WaitControl): GoalSubscription {
   let newestView: LabView | null = null;
-  let onViewAtGoal: (view: LabView) => void = () => {};
+  let resolveCurrentWait: (view: LabView) => void = () => {};
   let unsubscribe = () => {};
-  // Subscribes to the lab's views, and rejects on abort or when the subscription ends.
-  const rejectionOnAbortOrEnd = new Promise<never>((_, reject) => {
-    signal.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')), { once: true });
-    const onView = (view: LabView) => {
-      newestView = view;
-      if (!reachesGoalOrReport(view)) return;
-      // This reason is shown if the timeout comes before the view is confirmed.
-      onUnmet('The condition seemed to hold, but not all checks had finished.');
-      onViewAtGoal(view);
-    };
+  const onView = (view: LabView) => {
+    newestView = view;
+    if (!checkGoal(goal, view, control)) return;
+    // This reason is shown if the timeout comes before an inspection has confirmed the view.
+    control.onUnmet('The condition seemed to hold, but not all checks had finished.');
+    resolveCurrentWait(view);
+  };
+  const failure = new Promise<never>((_, reject) => {
+    control.signal.addEventListener('abort', () => reject(new LabError('cancelled', 'Cancelled.')), { once: true });
     unsubscribe = cli.client.subscribe('lab', { lab }, onView, (error) =>
       reject(fromWireError(error ?? { code: 'input/unknown', message: `${lab} was destroyed.` })),
     );
   });
-  try {
-    for (;;) {
-      const inspectedView = await Promise.race([inspectLab(), rejectionOnAbortOrEnd]);
-      if (reachesGoalOrReport(inspectedView)) return inspectedView;
-      if (checksOnlyOnce) return null;
-      // Some warnings were still undecided, so inspect again at once. The subscription would publish no new view if
-      // they turn out not to apply.
-      if (inspectedView.unsettled === true && dependsOnWarnings) continue;
-      const nextViewAtGoal = new Promise<LabView>((resolve) => {
-        onViewAtGoal = resolve;
-        // A view that reaches the goal may have arrived while `lab.inspect` was in flight.
-        if (newestView !== null && newestView.at > inspectedView.at && reachesGoalOrReport(newestView))
-          resolve(newestView);
-      });
-      const publishedView = await Promise.race([nextViewAtGoal, rejectionOnAbortOrEnd]);
-      if (!dependsOnWarnings) return publishedView;
-    }
-  } finally {
-    unsubscribe();
-  }
+  const waitForViewAtGoal = (inspectedView: LabView) =>
+    new Promise<LabView>((resolve) => {
+      resolveCurrentWait = resolve;
+      // Such a view may already have arrived during the inspection.
+      if (newestView !== null && newestView.at > inspectedView.at && checkGoal(goal, newestView, control))
+        resolve(newestView);
+    });
+  return { failure, waitForViewAtGoal, close: () => unsubscribe() };
 }

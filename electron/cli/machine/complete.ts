@@ -22,8 +22,7 @@ const shells = ['bash', 'zsh', 'fish'] as const;
 
 /**
  * Returns the shell completions for the argument at the cursor. The cases, in order, are: the name of a command or
- * subcommand, the value of `--on`, an option, and a positional argument. For a positional argument, its kind (recipe,
- * lab, node and so on) decides which names are offered.
+ * subcommand, the value of `--on`, an option, and any other argument.
  * @param commands the commands that are possible at the start of `argv`
  * @param argv the arguments after `quorate`, up to and including the one at the cursor, which can be empty
  */
@@ -39,51 +38,94 @@ export async function listCompletions(
   if (command.subcommands.length > 0) return listCompletions(cli, command.subcommands, argv.slice(1));
   if (precedingArgs.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
   if (argAtCursor.startsWith('-')) return command.options;
-  // The arguments after the command's name, without options and without the values of `--set` and `--set-file`.
-  const positionals = precedingArgs
-    .slice(1)
-    .filter((arg, index, all) => !arg.startsWith('-') && !['--set', '--set-file'].includes(all[index - 1] ?? ''));
+  return completeArgument(cli, command, precedingArgs, argAtCursor);
+}
+
+/**
+ * Returns the names that fit the kind of argument at the cursor: recipes, labs, nodes and so on.
+ * @param precedingArgs the arguments before the cursor, beginning with the command's name
+ */
+async function completeArgument(
+  cli: CliContext,
+  command: CompletableCommand,
+  precedingArgs: readonly string[],
+  argAtCursor: string,
+): Promise<readonly string[]> {
+  const positionals = listPositionals(precedingArgs.slice(1));
   const position = command.variadic
     ? Math.min(positionals.length, command.argumentKinds.length - 1)
     : positionals.length;
-  const declaredKind = command.argumentKinds[position];
-  // A node is expected after an option such as `--node`, and in every argument of `link` and `partition`.
-  const takesNode =
-    nodeOptions.includes(precedingArgs.at(-1) ?? '') ||
-    (['link', 'partition'].includes(command.name) && declaredKind !== undefined);
-  // The first argument is the lab, so a node can only come after it.
-  const kind = position > 0 && takesNode ? 'node' : declaredKind;
-  if (kind === 'recipe') {
-    const recipes = await cli.client.call('recipe.list', {});
-    // `recipe remove`, `recipe show` and `recipe test` only take recipe folders of these origins. Other commands take
-    // any recipe.
-    const allowedOrigins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[command.name];
-    if (allowedOrigins === undefined) return recipes.map(({ kind: recipeName }) => recipeName);
-    return recipes
-      .filter(({ version }) => allowedOrigins.includes(version?.origin ?? ''))
-      .map(({ kind: recipeName }) => recipeName);
-  }
-  const isExperimentArgument = command.name === 'experiment' && position === 1;
-  if (isExperimentArgument) {
-    // Filter here, so that a path matches no name, and the shell falls back to completing file names.
-    const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
-    return names.filter((name) => name.startsWith(argAtCursor));
-  }
+  const kind = getExpectedKind(command, position, precedingArgs.at(-1) ?? '');
+  if (kind === 'recipe') return completeRecipe(cli, command);
+  // `quorate experiment LAB NAME`
+  if (command.name === 'experiment' && position === 1) return completeExperiment(cli, argAtCursor);
   if (kind === 'shell') return shells;
   if (command.argumentKinds.includes('snapshot') && (kind === 'lab' || kind === 'snapshot')) {
-    // Labs that were destroyed can have snapshots, too.
+    // The labs are taken from the snapshots too, because a lab that was destroyed can still have some.
     const snapshots = await cli.client.call('snapshot.list', kind === 'lab' ? {} : { lab: positionals[0] ?? '' });
     return [...new Set(snapshots.map(({ lab, name }) => (kind === 'lab' ? lab : name)))];
   }
-  if (kind !== 'lab' && kind !== 'node' && kind !== 'action') return [];
-  const labs = await fetchLabSummaries(cli);
-  if (kind === 'lab') return labs.map((lab) => lab.name);
-  const lab = labs.find(({ name }) => name === positionals[0]);
+  if (kind === 'lab') return (await fetchLabSummaries(cli)).map((lab) => lab.name);
+  if (kind === 'node' || kind === 'action') return completeNodeOrAction(cli, command, kind, positionals);
+  return [];
+}
+
+/** Returns the arguments without options, and without the values of `--set` and `--set-file`. */
+const listPositionals = (args: readonly string[]): readonly string[] =>
+  args.filter((arg, index) => !arg.startsWith('-') && !['--set', '--set-file'].includes(args[index - 1] ?? ''));
+
+/**
+ * Returns the kind of argument that a command expects at a position, or undefined if it takes no more. That is the
+ * declared kind, except in two places after the lab (position 0), where a node is expected: as the value of an option
+ * such as `--node`, and in any argument of `link` and `partition`.
+ */
+function getExpectedKind(
+  command: CompletableCommand,
+  position: number,
+  previousArg: string,
+): CompletableCommand['argumentKinds'][number] | undefined {
+  const declaredKind = command.argumentKinds[position];
+  const isNodeOptionValue = nodeOptions.includes(previousArg);
+  const isLinkEnd = ['link', 'partition'].includes(command.name) && declaredKind !== undefined;
+  return position > 0 && (isNodeOptionValue || isLinkEnd) ? 'node' : declaredKind;
+}
+
+/**
+ * Lists the recipes that a command accepts. `recipe remove`, `recipe show` and `recipe test` only take recipe folders,
+ * which the user has `added` or which are `shipped` with Quorate. Other commands take any recipe.
+ */
+async function completeRecipe(cli: CliContext, command: CompletableCommand): Promise<readonly string[]> {
+  const recipes = await cli.client.call('recipe.list', {});
+  const allowedOrigins = { remove: ['added'], show: ['added', 'shipped'], test: ['added', 'shipped'] }[command.name];
+  return recipes
+    .filter(({ version }) => allowedOrigins === undefined || allowedOrigins.includes(version?.origin ?? ''))
+    .map(({ kind: recipeName }) => recipeName);
+}
+
+/**
+ * Lists the experiments whose names begin with `prefix`. The argument can also be a file: a path matches no name, so
+ * the shell then falls back to completing file names.
+ */
+async function completeExperiment(cli: CliContext, prefix: string): Promise<readonly string[]> {
+  const names = (await cli.client.call('experiment.list', {})).map(({ name }) => name);
+  return names.filter((name) => name.startsWith(prefix));
+}
+
+/**
+ * Lists the actions or the nodes of the lab that has been typed, as in `quorate do LAB ACTION NODE`. A node can also be
+ * given by its role, such as `leader`. No node is offered after an action that applies to the whole lab.
+ */
+async function completeNodeOrAction(
+  cli: CliContext,
+  command: CompletableCommand,
+  kind: 'node' | 'action',
+  [typedLab, typedAction]: readonly string[],
+): Promise<readonly string[]> {
+  const lab = (await fetchLabSummaries(cli)).find(({ name }) => name === typedLab);
   if (lab === undefined) return [];
   const actions = command.argumentKinds.includes('action') ? await listLabActions(cli, lab.name) : [];
   if (kind === 'action') return actions.map(({ id }) => id);
-  const isLabWideAction = actions.some(({ id, on }) => id === positionals[1] && on === 'lab');
-  // What remains is a node argument, which an action on the whole lab does not take.
+  const isLabWideAction = actions.some(({ id, on }) => id === typedAction && on === 'lab');
   if (isLabWideAction) return [];
   const { card: recipe } = await cli.client.call('lab.recipe', { lab: lab.name });
   return [...lab.nodes.map((node) => node.name), ...listRoleNames(recipe?.databases ?? [])];

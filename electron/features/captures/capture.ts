@@ -36,7 +36,8 @@ export class Capture {
   readonly cuts: CutHistory;
   #packetCount = 0;
   #pcapFileBytes: number = pcapSizes.fileHeader;
-  #isLimitReached = false;
+  /** Whether the limit of size or packets is reached. The time limit does not set this. */
+  #isOutputLimitReached = false;
   #endCause: EndCause | null = null;
   #endResult: Promise<CaptureEnd> | null = null;
   readonly #timeLimitTimer: NodeJS.Timeout;
@@ -98,15 +99,18 @@ export class Capture {
   }
 
   /**
-   * Yields the packets in batches, to a single reader. While the reader does not ask for more, the taps fill up and
-   * pause.
+   * Yields the packets in batches, oldest first, to a single reader. While the reader does not ask for more, the taps
+   * fill up and pause. A packet is held back for a moment, in case another tap still delivers an older one.
+   * At the limit of size or packets, the batches end at once. After any other end of the capture, the packets that are
+   * still queued are yielded first.
    */
   async *batches(): AsyncGenerator<readonly TappedPacket[]> {
     const { taps, waitForTaps } = this.deps;
     try {
-      while (!this.#isLimitReached) {
+      while (!this.#isOutputLimitReached) {
         const haveAllTapsEnded = this.#endCause !== null && taps.every(({ hasEnded }) => hasEnded);
-        // `nextDueInMs` is null if no packet is queued.
+        // `nextDueInMs` is the time until the next held-back packet may be taken: 0 if more can be taken now, and null
+        // if all queues are empty.
         const { packets, nextDueInMs } = takeOldestPackets(taps, performance.now());
         const batch: TappedPacket[] = [];
         for (const packet of packets) if (this.#isWanted(packet) && this.#countIfFits(packet)) batch.push(packet);
@@ -135,20 +139,25 @@ export class Capture {
     return this.#deduplicator?.recordAndCheckIfNew(packet) ?? true;
   }
 
-  /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
+  /**
+   * Counts a packet if it fits within the size limit, and returns whether it did. Ends the capture if it does not fit,
+   * or if it is the last packet that was requested.
+   */
   #countIfFits({ bytes: { length } }: TappedPacket): boolean {
-    if (this.#isLimitReached) return false;
+    if (this.#isOutputLimitReached) return false;
     const { bytes: maxBytes = captureLimits.bytes.usual, packets: maxPackets = Infinity } = this.deps.request;
     const fits = this.#pcapFileBytes + pcapSizes.recordHeader + length <= maxBytes;
     if (fits) {
       this.#packetCount++;
       this.#pcapFileBytes += pcapSizes.recordHeader + length;
     }
-    this.#isLimitReached = !fits || this.#packetCount === maxPackets;
-    const limitText = fits
-      ? `limit of ${maxPackets} ${maxPackets === 1 ? 'packet' : 'packets'}`
-      : `size limit of ${formatByteSize(maxBytes)}`;
-    if (this.#isLimitReached) this.#endInBackground({ reason: 'limit', text: `The ${limitText} was reached.` });
+    this.#isOutputLimitReached = !fits || this.#packetCount === maxPackets;
+    if (this.#isOutputLimitReached) {
+      const limitText = fits
+        ? `limit of ${maxPackets} ${maxPackets === 1 ? 'packet' : 'packets'}`
+        : `size limit of ${formatByteSize(maxBytes)}`;
+      this.#endInBackground({ reason: 'limit', text: `The ${limitText} was reached.` });
+    }
     return fits;
   }
 }

@@ -28,7 +28,9 @@ function classifyDelivery(
 }
 
 /**
- * Builds the rows of a sequence diagram from the protocol messages in a packet capture.
+ * Builds a sequence diagram from the protocol messages in a packet capture, and returns one page of its rows. Each
+ * message becomes a row, which also shows the sender's role (such as leader) if the message announces a new one. The
+ * *parties* are all senders and receivers.
  * @param messages the messages of one service, oldest first
  */
 export function buildSequenceDiagram(
@@ -44,17 +46,16 @@ export function buildSequenceDiagram(
   },
 ): SequenceDiagram {
   const rows: (MessageRow | FoldRow)[] = [];
-  // The latest role, such as leader, that each party (a sender or receiver) has announced.
-  const roleByParty = new Map<string, MessageRow['role']>();
+  const parties = new Set<string>();
+  const latestRoleByParty = new Map<string, MessageRow['role']>();
   for (const captured of messages) {
     const { micros, from, to, number: packet } = captured.origin;
     const { role, ...message } = captured.message;
-    const knownRole = roleByParty.get(from);
+    parties.add(from).add(to);
+    const knownRole = latestRoleByParty.get(from);
     // `order` ranks the roles that a node announces over time, so that a late message cannot bring back an old role.
     const isNewRole = role !== undefined && role.text !== knownRole?.text && role.order >= (knownRole?.order ?? 0);
-    roleByParty.set(from, isNewRole ? role : knownRole);
-    // The keys of `roleByParty` become the diagram's parties, so the receiver needs an entry even without a role.
-    roleByParty.set(to, roleByParty.get(to));
+    if (isNewRole) latestRoleByParty.set(from, role);
     const fate = classifyDelivery(captured, cuts);
     const row: MessageRow = {
       type: 'message',
@@ -68,33 +69,34 @@ export function buildSequenceDiagram(
       ackedMicros: captured.ackedAtMicros,
     };
     const previousRow = rows.at(-1);
-    if (options.folds && previousRow !== undefined && isRoutine(previousRow) && isRoutine(row))
+    if (options.folds && previousRow !== undefined && isFoldable(previousRow) && isFoldable(row))
       rows[rows.length - 1] = foldRows(previousRow, row);
     else rows.push(row);
   }
   const lastPageStart = Math.max(0, rows.length - options.count);
   const firstRowIndex = Math.min(options.from ?? Infinity, lastPageStart);
   return {
-    parties: [...roleByParty.keys()].toSorted(compareNames),
+    parties: [...parties].toSorted(compareNames),
     rows: rows.slice(firstRowIndex, firstRowIndex + options.count),
     earlier: firstRowIndex,
   };
 }
 
-function isRoutine(row: MessageRow | FoldRow): boolean {
+/** Whether a row may be folded. A message that announces a new role, or that was lost, always keeps its own row. */
+function isFoldable(row: MessageRow | FoldRow): boolean {
   return row.type === 'fold' || (row.kind === 'routine' && row.role === undefined && row.fate !== 'lost');
 }
 
 /** Merges a routine message into the previous row. */
 function foldRows(previousRow: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
-  const { count, participants: parties } =
+  const { count, participants } =
     previousRow.type === 'fold' ? previousRow : { count: 1, participants: [previousRow.from, previousRow.to] };
-  const newParties = [from, to].filter((party) => !parties.includes(party));
+  const newParticipants = [from, to].filter((party) => !participants.includes(party));
   return {
     type: 'fold',
     micros: previousRow.micros,
     untilMicros,
     count: count + 1,
-    participants: [...parties, ...newParties],
+    participants: [...participants, ...newParticipants],
   };
 }

@@ -62,11 +62,12 @@ export function listDatabaseLeaders(
 export function describeLeadership(view: LabView, name: string): string | null {
   const ledDatabases = listDatabaseLeaders(view).filter(({ node }) => node === name);
   if (ledDatabases.length === 0) return null;
-  // A database without votes can have its own name for the leading role, such as `primary`.
-  const databaseWithOwnRoleName = ledDatabases.find(
+  // A database without elections is described by the product's noun for the role, such as `primary`. An adjective such
+  // as `active` would not do. Only a noun has a plural (`leaders`), so that tells the two apart.
+  const databaseWithRoleNoun = ledDatabases.find(
     (database) => !hasElections(database) && database.traits.words.leaders !== undefined,
   );
-  return databaseWithOwnRoleName?.traits.words.leader ?? words.leadsDatabases(ledDatabases.map(({ short }) => short));
+  return databaseWithRoleNoun?.traits.words.leader ?? words.leadsDatabases(ledDatabases.map(({ short }) => short));
 }
 
 /**
@@ -89,21 +90,38 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
       : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
   });
-  // Group the databases by outcome. Two outcomes are the same if their texts for a single database are equal.
-  const distinctOutcomes = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
-  const sentences = distinctOutcomes.map((singularText) => {
-    const sameOutcome = outcomes.filter(({ outcome }) => outcome(1) === singularText);
-    return `${formatList(sameOutcome.map(({ short }) => short))} ${sameOutcome[0]?.outcome(sameOutcome.length) ?? singularText}`;
+  const outcomeSentences = describeOutcomes(outcomes);
+  const existingObstacles = listObstacles(requirements, /* lost nodes */ []);
+  return [...outcomeSentences, ...describeFurtherReasons(obstacles, existingObstacles)];
+}
+
+/** Returns one sentence for each distinct outcome, with the short names of all databases that share it. */
+function describeOutcomes(
+  outcomes: readonly { readonly short: string; readonly outcome: Outcome }[],
+): readonly string[] {
+  // Outcomes are functions, so they are compared by their text for a single database, e.g. `keeps quorum (2 of 3)`.
+  const getSingularText = ({ outcome }: { readonly outcome: Outcome }) => outcome(1);
+  return [...new Set(outcomes.map(getSingularText))].map((singularText) => {
+    const group = outcomes.filter((one) => getSingularText(one) === singularText);
+    const predicate = group[0]?.outcome(group.length) ?? singularText;
+    return `${formatList(group.map(({ short }) => short))} ${predicate}`;
   });
-  const existingReasons = listObstacles(requirements, /* lost nodes */ []).map(({ why: reason }) => reason);
-  // Add the reasons that are new, and that the outcomes above do not convey.
+}
+
+/**
+ * Returns the reasons of the new obstacles that the outcomes do not convey, since those only count votes and replicas.
+ * Besides {@link writeStoppingCauses}, they are an `outage` (clients cannot write) and a missing `part` (a program that
+ * applies writes, such as northd, without which writes are accepted but have no effect).
+ */
+function describeFurtherReasons(
+  obstacles: readonly WriteObstacle[],
+  existingObstacles: readonly WriteObstacle[],
+): readonly string[] {
   const reasons = obstacles
-    .filter(
-      ({ cause, why: reason }) =>
-        (causesNeedingSentence.includes(cause) || cause === 'outage') && !existingReasons.includes(reason),
-    )
-    .map(({ cause, why: reason }) => (cause === 'part' ? words.noEffect(reason) : reason));
-  return [...sentences, ...new Set(reasons)];
+    .filter(({ cause }) => writeStoppingCauses.includes(cause) || cause === 'outage' || cause === 'part')
+    .filter(({ why }) => !existingObstacles.some((existing) => existing.why === why))
+    .map(({ cause, why }) => (cause === 'part' ? words.noEffect(why) : why));
+  return [...new Set(reasons)];
 }
 
 /**
@@ -112,13 +130,12 @@ export function forecastNodeLoss(view: LabView, nodes: readonly string[], isDril
  */
 type Outcome = (databaseCount: number) => string;
 
-/** The causes of obstacles that need their own sentence, because the counts of votes and replicas do not show them. */
-const causesNeedingSentence: readonly ObstacleCause[] = [
+/** The causes of obstacles that stop writes although enough votes or replicas remain. */
+const writeStoppingCauses: readonly ObstacleCause[] = [
   'predicted', // The failover manager predicts that the failover fails.
   'bad-successor', // The replica that takes over lacks writes, or refuses clients.
   'no-promotion', // The failover manager has no quorum.
   'unconfirmed', // Too few standbys confirm commits.
-  'part', // A program that applies writes is missing, so writes are accepted but have no effect.
 ];
 
 /**
@@ -160,12 +177,9 @@ function predictReplicationOutcome(
   const { state, voting: workingReplicas, leader } = getQuorum(database);
   // For a database without votes, the state `quorum` means that it works.
   if (state !== 'quorum') return null;
-  // The obstacles that stop writes. A missing `part` does not stop them. An outage counts only if the database does not
-  // have one already.
+  // An `outage` (clients cannot write) is only an effect of the loss if the database does not have one already.
   const blockingObstacles = obstacles.filter(
-    ({ cause }) =>
-      (cause !== 'part' && causesNeedingSentence.includes(cause)) ||
-      (cause === 'outage' && database.outage === undefined),
+    ({ cause }) => writeStoppingCauses.includes(cause) || (cause === 'outage' && database.outage === undefined),
   );
   const losesPrimary = leader !== null && nodes.includes(leader);
   const readyStandbyCount = listFailoverReadyNodes(database).filter((node) => !nodes.includes(node)).length;
@@ -225,11 +239,12 @@ export function describeNodeAddition(view: LabView): string {
   const productAssignsVotes = databases.some(({ traits }) => traits.assignsVotes === true);
   if (productAssignsVotes) return `${words.addExplanation} ${words.productDecidesVote(recipeTitle)}`;
   const databasesWithoutVotes = databases.filter((database) => !hasElections(database));
-  // The new node may get no replica in two cases: the lab has members but no database with votes, or all its databases
-  // have votes and the lab has reached the usual maximum size.
-  const hasMembersWithoutQuorum = members.length > 0 && databasesWithoutVotes.length === databases.length;
+  // A new node is taken to get no replica in two cases. In the first, the product keeps its own list of `members`, and
+  // they share a database without elections. In the second, all databases have elections, and the lab already has as
+  // many nodes as most recipes allow.
+  const doMembersShareDatabase = members.length > 0 && databasesWithoutVotes.length === databases.length;
   const isAtUsualMaximum = view.nodes.length >= nodeLimits.usualMax && databasesWithoutVotes.length === 0;
-  if (hasMembersWithoutQuorum || isAtUsualMaximum) return `${words.addExplanation} ${words.getsNoReplica}`;
+  if (doMembersShareDatabase || isAtUsualMaximum) return `${words.addExplanation} ${words.getsNoReplica}`;
   const quorumDatabases = databases.filter(hasElections);
   const firstQuorum = quorumDatabases[0] === undefined ? null : getQuorum(quorumDatabases[0]);
   const listShortNames = (selectedDatabases: readonly DatabaseView[]) => selectedDatabases.map(({ short }) => short);

@@ -11,8 +11,8 @@
   import type { FaultTag } from './faults/tags.ts';
 
   /**
-   * The top line of a node's card on the canvas: a state icon, the name, tags, and either what happened to the node
-   * (`card.incident`) or its address.
+   * The top line of a node's card on the canvas: a state icon, the name, tags, and either the node's *condition* or its
+   * address. The condition says what has happened to the node, e.g. `killed`, and is null while it runs normally.
    */
   interface Props {
     card: NodeCardModel;
@@ -27,25 +27,27 @@
 
   const lab = getLab();
   // Read the clock only if there is a time to show, so that a healthy card is not redrawn every second.
-  const incidentText = $derived.by(() => {
-    const { condition: incident } = card;
-    if (incident === null || incident.since === null) return incident?.label ?? '';
-    // For the first ten seconds, use the clock that ticks in tenths of a second.
-    const now = Date.now() - incident.since < 10_000 ? lab.preciseShownTime : lab.shownTime;
-    const elapsedMs = now - incident.since;
-    const { label } = incident;
+  const conditionText = $derived.by(() => {
+    const { condition } = card;
+    if (condition === null || condition.since === null) return condition?.label ?? '';
+    // `shownTime` is the time that the screen shows. For the first ten seconds, use its variant that ticks in tenths of
+    // a second.
+    const now = Date.now() - condition.since < 10_000 ? lab.preciseShownTime : lab.shownTime;
     // E.g. `silent for 5 s`, as opposed to `killed 5 s ago`.
-    const isOngoingState = incident.timePhrasing === 'for';
-    return isOngoingState
-      ? `${label} for ${formatRoughDuration(elapsedMs)}`
-      : `${label} ${formatObservationAge(incident.since, now)}`;
+    return condition.timePhrasing === 'for'
+      ? `${condition.label} for ${formatRoughDuration(now - condition.since)}`
+      : `${condition.label} ${formatObservationAge(condition.since, now)}`;
   });
   /** Shortens `172.28.31.11` to `.11`. */
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
   const isDown = $derived(card.state === 'dead' || card.state === 'stopped' || card.state === 'paused');
-  // A small card has room for either the failure domain or the incident, and the incident matters more.
+  // A small card has room for either the failure domain or the condition, and the condition matters more.
   const showsFailureDomain = $derived(card.failureDomain !== '' && (isFullSize || card.condition === null));
-  const isIncidentSevere = $derived(card.state === 'dead' || card.state === 'running');
+  // A node in the state `waiting` runs, but is not a member. A small card shows that by its icon alone.
+  const hasRoomForCondition = $derived(isFullSize || card.state !== 'waiting');
+  // Two conditions are shown in red: that the node has died, and a disk fault, which is the only condition that a node
+  // in the state `running` can have.
+  const isConditionSevere = $derived(card.state === 'dead' || card.state === 'running');
 </script>
 
 <header class:whole={isFullSize}>
@@ -69,11 +71,8 @@
       {name}{#if isFullSize}&nbsp;<code>{address}</code>{/if}
     </span>
   {/each}
-  {#if card.condition !== null && (isFullSize || card.state !== 'waiting')}<span
-      class="incident cut"
-      class:cause={isIncidentSevere}
-    >
-      {isFullSize ? incidentText : card.condition.label}
+  {#if card.condition !== null && hasRoomForCondition}<span class="incident cut" class:cause={isConditionSevere}>
+      {isFullSize ? conditionText : card.condition.label}
     </span>
   {:else if isFullSize}<code class="cut">{card.address}</code>
   {:else}<code>{getLastOctet(card.address)}</code>{/if}

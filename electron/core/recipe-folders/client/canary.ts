@@ -1,6 +1,6 @@
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { nodeCommand } from '../../recipes/commands.ts';
-import type { CanarySpec, DrillRequest } from '../../recipes/recipe.ts';
+import type { CanarySpec, DrillRequest, ManualFailover } from '../../recipes/recipe.ts';
 import type { NodeCommand } from '../../steps/step.ts';
 import { getMainDatabase, type FileAction, type FileDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { planDeclaredSteps } from '../plans/actions.ts';
@@ -23,7 +23,7 @@ export function buildCanaryClientSpec(file: RecipeFile): CanarySpec | null {
     database: database.id,
     createClient: (clientContext) => createScriptClient(canary, clientContext),
     buildKillServerCommand: (node) => killCommand(database, node),
-    ...(promoteAction === undefined ? {} : buildManualFailover(file, promoteAction)),
+    ...(promoteAction === undefined ? {} : buildTrialFailovers(file, promoteAction)),
   };
 }
 
@@ -37,57 +37,87 @@ function killCommand({ kill: killScript, user, service }: FileDatabase, node: st
 }
 
 /**
- * Builds the failover of a database that has no failover manager, from the recipe's own actions: one promotes a
- * standby, and another, if there is one, makes the old primary rejoin as a standby. A drill's `target` is the node that
- * its fault breaks.
+ * Builds the failover of a database that has no failover manager, from two of the recipe's own actions: one promotes a
+ * standby, and the other, which is optional, makes the old primary rejoin as a standby. Trials use them in two forms:
+ * - A drill runs the actions' commands itself, as an administrator would type them.
+ * - An experiment starts the actions by their ids, which it finds in `manualFailover`. It needs both actions.
  */
-function buildManualFailover(
+function buildTrialFailovers(
   file: RecipeFile,
   promoteAction: FileAction,
-): Pick<CanarySpec, 'chooseCandidate' | 'buildPromoteCommands' | 'buildRejoinCommands' | 'manualFailover'> {
+): DrillFailover & Pick<CanarySpec, 'manualFailover'> {
   const rejoinAction = file.actions.find(({ repairs }) => repairs === 'old primary');
-  // Returns the commands that block and unblock writes on a node. Undefined if the recipe has no such scripts.
+  const drillFailover = buildDrillFailover(file, promoteAction, rejoinAction);
+  if (rejoinAction === undefined) return drillFailover;
+  return { ...drillFailover, manualFailover: buildExperimentFailover(file, promoteAction, rejoinAction) };
+}
+
+type DrillFailover = Pick<CanarySpec, 'chooseCandidate' | 'buildPromoteCommands' | 'buildRejoinCommands'>;
+
+/** Builds the commands for a drill whose fault breaks the primary. `drill.target` is the broken node. */
+function buildDrillFailover(
+  file: RecipeFile,
+  promoteAction: FileAction,
+  rejoinAction: FileAction | undefined,
+): DrillFailover {
+  // A recipe can have scripts that block writes on an old primary. After the rejoin, that block is lifted.
   const getWriteBlockCommands = getWriteHold(file);
-  // Plans an action on `node` with its default settings, and returns all its commands in order.
-  const listActionCommands = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
-    const settings = {
-      force: false,
-      ...Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value])),
-    };
-    return planDeclaredSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) =>
-      chains.flat(),
-    );
-  };
-  const drillFailover: Pick<CanarySpec, 'chooseCandidate' | 'buildPromoteCommands' | 'buildRejoinCommands'> = {
+  return {
     chooseCandidate: (drill) => findPromotionCandidate(file, drill),
     buildPromoteCommands: (drill) => {
       const candidate = findPromotionCandidate(file, drill);
-      // The view predates the fault, so the action may plan commands on the broken node. Drop those.
-      return candidate === null
-        ? []
-        : listActionCommands(promoteAction, drill, candidate, drill.target).filter(({ node }) => node !== drill.target);
+      if (candidate === null) return [];
+      const commands = listActionCommands(file, promoteAction, drill, { node: candidate, leader: drill.target });
+      // The drill's view predates the fault, so the action may plan commands on the broken node. Drop those.
+      return commands.filter(({ node }) => node !== drill.target);
     },
     buildRejoinCommands: (drill, promoteCommands) => {
       const candidate = findPromotionCandidate(file, drill);
       const wasPromoted = promoteCommands.length > 0;
       if (rejoinAction === undefined || candidate === null || !wasPromoted) return [];
-      const rejoinCommands = listActionCommands(rejoinAction, drill, drill.target, candidate);
+      const rejoinCommands = listActionCommands(file, rejoinAction, drill, { node: drill.target, leader: candidate });
       const unblockWrites = getWriteBlockCommands?.(drill.target).unblock ?? [];
       return [...rejoinCommands, ...unblockWrites];
     },
   };
-  if (rejoinAction === undefined) return drillFailover;
-  // The digest is a checksum of a replica, without the canary's writes.
-  const digest = createCanaryDigester(file);
+}
+
+/**
+ * Plans an action with its default settings, and returns all its commands in order. The action applies to `node`, and
+ * its steps take `leader` to be the primary.
+ */
+function listActionCommands(
+  file: RecipeFile,
+  action: FileAction,
+  drill: DrillRequest,
+  { node, leader }: { readonly node: string; readonly leader: string },
+): readonly NodeCommand[] {
+  const settings = {
+    force: false,
+    ...Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value])),
+  };
+  return planDeclaredSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) =>
+    chains.flat(),
+  );
+}
+
+/**
+ * Tells an experiment which actions promote a standby and make a node follow the primary. If the recipe has the scripts
+ * for it, the experiment can also compare replicas by their digests, and block writes on an old primary.
+ */
+function buildExperimentFailover(
+  file: RecipeFile,
+  promoteAction: FileAction,
+  rejoinAction: FileAction,
+): ManualFailover {
+  const buildWriteBlockCommands = getWriteHold(file);
+  const digester = createCanaryDigester(file);
   return {
-    ...drillFailover,
-    manualFailover: {
-      promoteActionId: promoteAction.id,
-      chooseFollowAction: (node) => ({ action: rejoinAction.id, node }),
-      replicaOverwritingActionIds: [],
-      ...(digest === undefined ? {} : { digester: digest }),
-      ...(getWriteBlockCommands === undefined ? {} : { buildWriteBlockCommands: getWriteBlockCommands }),
-    },
+    promoteActionId: promoteAction.id,
+    chooseFollowAction: (node) => ({ action: rejoinAction.id, node }),
+    replicaOverwritingActionIds: [],
+    ...(digester === undefined ? {} : { digester }),
+    ...(buildWriteBlockCommands === undefined ? {} : { buildWriteBlockCommands }),
   };
 }
 

@@ -24,10 +24,9 @@ export const statusRunEndMarker = '\0quorate-status\0';
 const endMarkerForPrintf = statusRunEndMarker.replaceAll('\0', '\\000');
 
 /**
- * Shell code that reads the next message from descriptor 5 into `_code`: an exit code, or the word `stays` or `runs`
- * from a resident program (see {@link buildLoop}). If nothing comes within `_limit` seconds, it sets `_code` to `late`.
- * It then sends SIGTERM to the script's process group, SIGCONT in case the group is paused, and SIGKILL after the grace
- * period.
+ * The part of {@link buildLoop} that waits for the script, whose process id is `_pid`. It reads the script's next
+ * message from descriptor 5 into `_code`. If nothing comes within `_limit` seconds, it sets `_code` to `late`. It then
+ * sends SIGTERM to the script's process group, SIGCONT in case the group is paused, and SIGKILL after the grace period.
  */
 const awaitMessage = [
   'read -r -t "$_limit" -u 5 _code ||',
@@ -35,8 +34,8 @@ const awaitMessage = [
 ].join(' ');
 
 /**
- * Returns the program of a script that consists only of `exec PROGRAM…`. Only such a program may become resident, i.e.
- * stay running between runs.
+ * Returns the program of a script that consists only of `exec PROGRAM…`. Only such a program may become *resident*: it
+ * stays running between runs, to save the cost of starting again.
  */
 const findSoleProgram = (script: string): string | undefined =>
   /^exec +([\w./-]+)(?: +[\w./=:-]+)*$/.exec(script.trim())?.[1];
@@ -44,32 +43,34 @@ const findSoleProgram = (script: string): string | undefined =>
 /**
  * Builds the shell loop that runs the status script once for each line of stdin. Each line holds a timeout in seconds.
  * The loop's code has no line breaks, so that errors report the script's own line numbers.
- *
+ * Each turn of the loop has three steps:
+ * 1. If a program is resident, ask it for another run.
+ * 2. If there is none, or it has exited instead, start the script.
+ * 3. Wait for the result, and print it after {@link statusRunEndMarker}.
+ * The variable `_code` holds the script's last message:
+ * - An exit code, or `late` after a timeout: the script has ended.
+ * - `stays`: the run has succeeded, and the program is now resident.
+ * - `runs`: the resident program has accepted the request for another run.
+ * A program may only send `stays` if `QUORATE_MAY_STAY` holds its own process id and name, e.g. `812 etcd-status`.
+ * `StatusShell` sets the name, and the loop adds the id. `serve_status` in
+ * `resources/images/node/root/usr/local/lib/status.pl` is such a program.
  * Descriptors:
  * - 3 arrives as the caller's stdin (see `passStdinOnFd3`), and is moved to 0.
  * - 3 and 4 then hold the real stdout and stderr.
- * - 5 carries the script's process id, and then its result, to the loop.
- * - 7 and 6 are the write and read ends of a pipe from the loop to the script.
- *
- * A resident program stays running between runs, to save the cost of starting again:
- * 1. It may stay if its process id and name are in `QUORATE_MAY_STAY`.
- * 2. After a run, it writes `stays` to descriptor 5 instead of exiting with 0.
- * 3. The loop requests the next run with a line on descriptor 6.
- * 4. The program accepts by writing `runs` to descriptor 5. If it exits instead, the loop starts the script afresh.
- *
- * `serve_status` in `resources/images/node/root/usr/local/lib/status.pl` is an example.
+ * - 5 carries the script's process id, and then its messages, to the loop.
+ * - 7 and 6 are the write and read ends of a pipe, on which an empty line requests another run.
  */
 const buildLoop = (mayBecomeResident: boolean): string =>
   [
-    // Set up the descriptors. Only this shell can write to the pipe, so a resident program sees EOF and exits when the
-    // shell does.
+    // Leave the mode -p (see `StatusShell.#start`), hide the script's text from child processes, and set up the
+    // descriptors. Only this shell can write to the pipe, so a resident program sees EOF and exits when the shell does.
     `set +p; export -n ${statusScriptVariable}; exec <&3 3>&1 4>&2 2>/dev/null 7<> <(:) 6</dev/fd/7;`,
     'while read -r _limit; do',
     `_mark=unmarked; [ ! -e ${memberMarkerFile} ] || _mark=marked;`,
-    // If the last run left a resident program, request another run from it.
+    // Step 1: request another run from a resident program.
     `if [ "$_code" = stays ]; then echo >&7; ${awaitMessage} fi;`,
-    // Unless a resident program has taken this run, start the script. First drain any line that a killed program left
-    // in the pipe, or the next program would take that line for a request.
+    // Step 2: start the script. First drain any line that a killed program left in the pipe, or the next program would
+    // take that line for a request.
     'if [ "$_code" != runs ]; then ! read -t 0 -u 6 || read -r -t 1 -u 6;',
     // With -m, the script and its children form a process group, which can be killed as a whole.
     'exec 5< <(exec 7>&-; set -m; (set +m; SECONDS=0; echo $BASHPID >&5;',
@@ -78,7 +79,8 @@ const buildLoop = (mayBecomeResident: boolean): string =>
     // Run the script with the real stdout and stderr, and then send its exit code to the loop.
     `eval "$${statusScriptVariable}") </dev/null 5>&1 >&3 2>&4 3>&- 4>&- & set +m; wait $!; echo $?);`,
     `read -r -u 5 _pid; fi; ${awaitMessage}`,
-    // If the script died of SIGKILL, exit with the same code. The agent then reports whether the OOM killer sent it.
+    // Step 3: the line above has awaited the result. If the script died of SIGKILL, exit with the same code. The agent
+    // then reports whether the OOM killer sent it.
     `[ "$_code" != ${sigkillExitCode} ] || exit ${sigkillExitCode};`,
     // End both streams with the marker. On stdout, add the result, in which `stays` counts as exit code 0.
     `printf '${endMarkerForPrintf}' >&4; printf '${endMarkerForPrintf}%s\\n' "\${_code/stays/0} $_mark";`,

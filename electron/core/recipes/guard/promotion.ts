@@ -11,13 +11,13 @@ import type { ReplicaComparer, DataLoss } from './replica-comparer.ts';
 type Promotion = GuardedChangeOfKind<'promote'>;
 
 /**
- * Returns the data that would be lost if another replica became the primary. A candidate is a replica that may be
- * promoted: the node that the change names, or else any promotable replica. There are three kinds of loss:
+ * Returns the data that would be lost if another replica became the primary. A *candidate* is a replica that may be
+ * promoted. If the change names a node (`requestedNode`), that is the only candidate. Otherwise a failover manager or
+ * an administrator will choose, and every promotable replica is one. There are three kinds of loss:
  * 1. Writes that a candidate lacks.
- * 2. Data that the old primary never replicates.
+ * 2. Data that the old primary never replicates, such as unlogged tables.
  * 3. The last writes of an old primary that does not respond.
- *
- * Nothing is lost in a quorum-based database, because a majority only elects a server that has every acknowledged
+ * Nothing is lost in a database with elections, because a majority only elects a server that has every acknowledged
  * write.
  */
 export async function findPromotionLosses(
@@ -25,42 +25,47 @@ export async function findPromotionLosses(
   change: Promotion,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
-  // The guard may check a promotion that follows faults. Those can make the most up-to-date replica unavailable.
-  const followsFaults = change.followsOtherFaults === true;
   const { database, candidate: requestedNode, exceptNodes: nodesAcrossPartition = [] } = change;
-  const isQuorumBased = hasElections(database);
-  if (isQuorumBased) return [];
+  if (hasElections(database)) return [];
   const isReachable = (node: string) => !nodesAcrossPartition.includes(node);
   const reachable = database.replicas.filter(({ node }) => isReachable(node));
+  // The primaries that work now, and would lose their role.
   const primaries = getTally(database).leaders.filter((node) => node !== requestedNode && isReachable(node));
   const candidates =
     requestedNode === undefined
       ? listPromotableReplicas(database)
       : reachable.filter(({ node, leads }) => node === requestedNode && leads !== true);
   if (candidates.length === 0) return [];
+  // 1. Writes that a candidate lacks.
   const lossesByCandidate: (readonly DataLoss[])[] = [];
   for (const candidate of candidates)
     lossesByCandidate.push(
       await findCandidateLosses(operator, change, { candidate, reachableReplicas: reachable, primaries }, comparer),
     );
-  // A failover manager that only promotes replicas in sync needs just one safe candidate. Otherwise every candidate
-  // must be safe, because any can be chosen.
-  const promotesOnlyInSync = database.promotesInSync === true && !followsFaults;
   const hasSafeCandidate = lossesByCandidate.some((candidateLosses) => candidateLosses.length === 0);
-  const losses = promotesOnlyInSync && hasSafeCandidate ? [] : lossesByCandidate.flat();
-  // The old primary also loses its data that is never replicated, even if it does not respond.
-  const unresponsivePrimaries = reachable
-    .filter((one) => !one.answers && wasPrimary(database, one))
-    .map(({ node }) => node);
+  const losses = isOneSafeCandidateEnough(change) && hasSafeCandidate ? [] : lossesByCandidate.flat();
+
+  // 2. Data that the old primary never replicates. It is lost even if that primary does not respond.
   const hasPrimary = primaries.length > 0;
-  const oldPrimaries = hasPrimary ? primaries : unresponsivePrimaries;
+  const oldPrimaries = hasPrimary
+    ? primaries
+    : reachable.filter((one) => !one.answers && wasPrimary(database, one)).map(({ node }) => node);
   for (const node of oldPrimaries) {
     const unreplicated = await comparer.findUnreplicatedData?.(operator, database, node);
     if (unreplicated != null) losses.push(unreplicated);
   }
-  if (hasPrimary) return losses;
-  return [...losses, ...findUnresponsivePrimaryLosses(database, reachable, candidates)];
+
+  // 3. The last writes of an old primary that does not respond.
+  return hasPrimary ? losses : [...losses, ...findUnresponsivePrimaryLosses(database, reachable, candidates)];
 }
+
+/**
+ * Whether a promotion is safe as soon as one candidate is. Normally all must be safe, because any can be chosen. One is
+ * enough if the failover manager only promotes replicas that are in sync, unless other faults come first, as in an
+ * experiment: those can take that very replica away.
+ */
+const isOneSafeCandidateEnough = ({ database, followsOtherFaults }: Promotion): boolean =>
+  database.promotesInSync === true && followsOtherFaults !== true;
 
 /**
  * Whether a replica that does not respond was the primary. If its role is unknown, it counts as the primary when a
@@ -152,7 +157,8 @@ function findUnresponsivePrimaryLosses(
     return !answers && hasDatabase && !isKnownStandby;
   });
   if (failoverManager === undefined || possiblePrimaries.length === 0) return [];
-  // Any of these may be the primary. Prefer those that were last seen leading, or that a standby replicates from.
+  // Any of these may be the primary. The advice names those that were last seen leading, or that a standby replicates
+  // from, and all of them if there is no such clue.
   const likelyPrimaries = possiblePrimaries.filter(
     ({ node, leads }) => leads === true || reachable.some(({ sync }) => sync?.node === node),
   );
@@ -161,7 +167,7 @@ function findUnresponsivePrimaryLosses(
     candidates.map(({ node }) => node),
     'or',
   );
-  // Capitalises e.g. `the primary`.
+  // Capitalises the first letter of e.g. `the primary`, since it begins the sentence.
   const thePrimary = getRolePhrases(database).thePrimary.replace('t', 'T');
   return [
     {

@@ -12,12 +12,16 @@ import {
 import type { FaultStep, Trouble, NodeSelector } from './trouble.ts';
 
 // Building blocks for troubles that test the verdict (the headline) rather than the advice. Such a trouble is not
-// repaired. Instead, its `sequel` of further kills confirms what the verdict predicted.
+// repaired. Instead, further kills confirm what the verdict predicted. These fields of a trouble matter here:
+// - `stage`: the steps that cause the fault.
+// - `expect`: the verdict, e.g. the margin as a number, `followers` if only a follower can be lost, or `no-writes`.
+// - `says`: the warning that must appear, or null if the lab must stay healthy.
+// - `claims`: assertions that must eventually hold. `invariants` must hold all the time.
+// - `stableMs`: how long all of that must then stay true.
+// - `sequel`: the steps that follow. `survives` says whether writes must continue after a kill.
+// Nodes are named by role: `leader`, `follower` (the first follower), `other` (the second), `followers` and `all`.
 
-/**
- * The verdict that a trouble must cause, and the kills that confirm it. `expect` is the margin as a number, `followers`
- * if only a follower can be lost, or `no-writes`. `claims` are further assertions that must eventually hold.
- */
+/** The verdict that a trouble must cause, and the kills that confirm it. */
 export type MarginExpectation = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
 
 /** Writes survive the loss of any node. */
@@ -45,7 +49,8 @@ export const expectsOutage: MarginExpectation = { expect: 'no-writes', sequel: [
  * For manual promotion: writes stop when the primary is lost, and resume without data loss once `promoteScript` has run
  * on the second follower (`other`).
  * @param inSyncCount how many replicas must be able to take over
- * @param followerState the state of the first follower after the trouble is staged
+ * @param followerState the state of the first follower after the trouble is staged. If it still runs, it is killed
+ *   first, and writes must survive that
  */
 export const resumesAfterPromotion = (
   promoteScript: string,
@@ -75,10 +80,15 @@ interface MarginTrouble extends Staging {
   readonly allowedWarnings?: readonly WarningCode[];
 }
 
-/** Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. */
+/**
+ * Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. No warning may
+ * ever name a specific cause, such as a damaged file, except `warning` and `allowedWarnings`.
+ */
 export function marginTrouble({ margin, warning, allowedWarnings = [], ...staging }: MarginTrouble): Trouble {
-  const invariants = [noOtherCause([warning ?? [], allowedWarnings].flat())];
+  const allowedCauses = warning === undefined ? allowedWarnings : [warning, ...allowedWarnings];
+  const invariants = [noOtherCause(allowedCauses)];
   if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
+  // No particular warning is expected. With `mayHeal`, the lab may be healthy, and only needs a warning if it is not.
   const claims = [...(margin.claims ?? []), noServerWarning(allowedWarnings)];
   return { ...staging, ...margin, invariants, claims, says: anyWarning, mayHeal: true };
 }
@@ -87,13 +97,13 @@ interface ExactTrouble extends Staging, MarginExpectation, Pick<Trouble, 'slowdo
   readonly headline: string;
   /** The complete list of expected warnings. The default is `link/cut`. */
   readonly warnings?: readonly WarningCode[];
-  /** Further warnings that may appear as effects of the expected ones; see {@link onlyWarnings}. */
+  /** Further warnings that may come and go, provided that they advise healing the links. */
   readonly symptoms?: readonly WarningCode[];
 }
 
 /**
- * Builds a trouble whose headline and warnings are known exactly, and must not flicker, as they easily do under link
- * faults.
+ * Builds a trouble whose headline and warnings are known exactly. They must stay the same for some seconds, because
+ * under link faults they easily flicker. No warning may ever offer a restart, which cannot repair a link.
  */
 export function exactTrouble({
   headline,

@@ -36,7 +36,7 @@ interface ConnectionOptions {
   readonly onServerEvent: (event: 'leads' | 'closed', address: ServerEndpoint, at: Millis) => void;
   /** Called repeatedly while an address has no working session. */
   readonly onUnresponsive: (address: ServerEndpoint) => void;
-  /** Called when a server starts to accept writes, whether it is clustered or standalone. */
+  /** Called when a server becomes writable, whether it is clustered or standalone. */
   readonly onWritableServer: () => void;
 }
 
@@ -45,7 +45,10 @@ interface ConnectionOptions {
  * connection) to every server address, reconnects quickly after a fault, and chooses the servers to write to.
  * - An address either belongs to one node, or is *virtual* and moves between nodes.
  * - A session is *open* once its server has responded, and *stalled* while a request on it is overdue.
- * - A server is *clustered* if it is a member of a cluster, and *standalone* otherwise.
+ * - A server is *clustered* if it reports a role in a cluster, such as `leader` or `follower`. Otherwise it is
+ *   *standalone*, like the servers of an active-backup pair.
+ * - A server is *writable* (it has `writableSince`) if its role can receive writes. A standalone server always is,
+ *   because only its refusal of a write shows that it is a backup.
  */
 export class WriterConnections {
   /** An address has several sessions only until one of them gets a response. */
@@ -69,26 +72,40 @@ export class WriterConnections {
     for (const address of client.addresses) {
       const sessions = (this.#sessionsByAddress.get(address) ?? []).filter(({ hasEnded }) => !hasEnded);
       this.#sessionsByAddress.set(address, sessions);
-      if (sessions.some((session) => session.isOpen && dependsOnLeader(session))) continue;
-      // A stalled session does not count as working: after a virtual address has moved, old sessions hang while new
-      // ones work.
-      if (sessions.some((session) => session.isOpen && !this.#isStalled(session))) continue;
+      if (sessions.some((session) => this.#isWorking(session))) continue;
       this.options.onUnresponsive(address);
-      // Normally dial on every call: after an address has moved, a later session can succeed while an earlier one
-      // hangs. Throttle if another server accepts writes, or if the cluster has no leader. Its servers then stall on
-      // any session, and each new one costs a process and a handshake.
-      const isStalledWithoutLeader = sessions.some((session) => session.isOpen && session.isClustered);
-      const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(address) ?? 0) < reconnectIntervalMs;
-      const isThrottled = hasWritableServer || isStalledWithoutLeader;
-      if (isThrottled && wasDialledRecently) continue;
+      if (!this.#shouldDial(address, sessions, hasWritableServer)) continue;
       const connectingSessions = sessions.filter(({ isOpen }) => !isOpen);
-      // Before the first write there is no hurry, and on a busy machine several sessions would delay each other.
-      if (!this.options.hasWritten() && connectingSessions.length > 0) continue;
       const [oldestConnecting] = connectingSessions;
       if (connectingSessions.length >= maxConnectingSessions) oldestConnecting?.close();
       this.#lastDialledAt.set(address, Date.now());
       sessions.push(this.#dial(address));
     }
+  }
+
+  /**
+   * Whether a session makes another one to its address unnecessary. A stalled one does not, because after a virtual
+   * address has moved, old sessions hang while new ones work. For the exception, see {@link dependsOnLeader}.
+   */
+  #isWorking(session: ServerSession): boolean {
+    return session.isOpen && (dependsOnLeader(session) || !this.#isStalled(session));
+  }
+
+  /**
+   * Whether to open a new session now, to an address whose sessions are all stalled or still connecting. Normally yes:
+   * after an address has moved, a later session can succeed while an earlier one hangs. But each session costs a
+   * process and a handshake, so there are fewer in three cases:
+   * - Another server takes the writes: one per {@link reconnectIntervalMs}.
+   * - A clustered server stalls: the same. Its cluster probably has no leader, so a new session would stall too.
+   * - Nothing has been written yet: one at a time. There is no hurry, and on a busy machine they would delay each
+   *   other.
+   */
+  #shouldDial(address: ServerEndpoint, sessions: readonly ServerSession[], hasWritableServer: boolean): boolean {
+    const isClusteredServerStalled = sessions.some((session) => session.isOpen && session.isClustered);
+    const wasDialledRecently = Date.now() - (this.#lastDialledAt.get(address) ?? 0) < reconnectIntervalMs;
+    if ((hasWritableServer || isClusteredServerStalled) && wasDialledRecently) return false;
+    const isConnecting = sessions.some(({ isOpen }) => !isOpen);
+    return this.options.hasWritten() || !isConnecting;
   }
 
   /**
@@ -152,7 +169,7 @@ export class WriterConnections {
     return session;
   }
 
-  /** Reports once that a server has started to accept writes. */
+  /** Reports once that a server has become writable. */
   #reportIfNewlyWritable(session: ServerSession): void {
     const isWritable = session.writableSince !== null;
     if (!isWritable) {
@@ -182,9 +199,9 @@ export class WriterConnections {
   }
 
   /**
-   * Returns the sessions whose servers accept writes, best first: responsive ones, then those that refused recently,
-   * then slow ones. Within a group, the server that accepted the last write comes first, then the newest leader. That
-   * way, a promoted server does not lose its writes to the frozen old primary when both are slow.
+   * Returns the sessions to writable servers, best first: responsive ones, then those that refused recently, then slow
+   * ones. Within a group, the server that accepted the last write comes first, then the newest leader. That way, a
+   * promoted server does not lose its writes to the frozen old primary when both are slow.
    */
   #rankWritableSessions(): readonly ServerSession[] {
     const now = Date.now();

@@ -72,14 +72,15 @@ export async function planProof(
  * Runs a proof: reads the headline, runs the guard, takes a snapshot, runs one *kill trial* for each node, and finally
  * removes the snapshot and compares the lab with its initial state. A kill trial writes from another node, kills the
  * node, checks the writes against the headline, and brings the lab back.
- *
- * Restoring the snapshot restarts all nodes, and so undoes whatever the user has stopped or paused in them. A killed
- * node is therefore only restarted, and the snapshot is only restored if the restart does not bring the lab back.
+ * To bring the lab back, the proof prefers to restart the killed node. Restoring the snapshot is the last resort,
+ * because it restarts all nodes, and so undoes whatever the user has stopped or paused in them. It is needed after a
+ * *persistent change*, which no restart undoes: a standby was promoted, a vote moved to another node, or acknowledged
+ * writes were lost.
  */
 class ProofRun implements TrialConductor {
   view: ProofView;
   readonly #snapshot: SnapshotId;
-  /** The lab before the first kill. */
+  /** The lab before the first kill. `viewFromNewObservers` is the baseline for {@link waitUntilReconnected}. */
   #initialState: (ObservedLabState & { readonly viewFromNewObservers: LabView }) | null = null;
   /** False while a kill trial or the removal of the snapshot is unfinished. */
   #isRolledBack = true;
@@ -103,8 +104,13 @@ class ProofRun implements TrialConductor {
   async conduct(stage: TrialStage): Promise<void> {
     const { deps } = stage;
     await stage.runStep('headline', 'Read the headline', async (task) => {
-      const [observed, afresh] = await Promise.all([observeLab(stage, task), inspectWithNewObservers(stage)]);
-      this.#initialState = { ...observed, viewFromNewObservers: afresh };
+      const [observed, viewFromNewObservers] = await Promise.all([
+        observeLab(stage, task),
+        inspectWithNewObservers(stage),
+      ]);
+      this.#initialState = { ...observed, viewFromNewObservers };
+      // Take the headline that users would see without this run, during which missing members do not count as a
+      // problem.
       this.#updateView({ headline: getIdleHeadline(this.#initialState.view).text });
       task.note(this.view.headline);
       // Another process can have begun a proof meanwhile.
@@ -112,7 +118,9 @@ class ProofRun implements TrialConductor {
     });
     const lab = await readLabWithWarnings(deps, stage.lab);
     await stage.runSteps(this.#buildGuardSteps(lab));
-    // The snapshot is marked with this process as its owner. `at` becomes the proof's start time.
+    // The snapshot names this process as its owner, for `quorate finish` after an interruption. `notesKills` tells that
+    // command that the proof records its kills, so it can undo them without a restore. `at` is the present time, and
+    // becomes the proof's start time.
     const { at, ...owner } = thisProcess();
     this.#updateView({ at });
     try {
@@ -148,8 +156,8 @@ class ProofRun implements TrialConductor {
   }
 
   /**
-   * Runs the kill trial of one node, and brings the lab back. It restores the snapshot if the kill has changed the lab
-   * persistently, if restarting the node does not help, or if the test rows cannot be removed.
+   * Runs the kill trial of one node, and brings the lab back. It restores the snapshot after a persistent change, if
+   * restarting the node does not help, or if the test rows cannot be removed.
    */
   async #runKillTrial(stage: TrialStage, node: string): Promise<void> {
     const { deps } = stage;
@@ -159,8 +167,8 @@ class ProofRun implements TrialConductor {
       const view = await waitForStableHeadline(deps, stage.lab, { signal, stableForMs: 0 });
       return { ...(await readLabWithWarnings(deps, stage.lab)), view };
     });
-    // The record lets `quorate finish` clean up after an interruption. It removes the test rows through the nodes in
-    // `clients`.
+    // The stored record lets `quorate finish` clean up after an interruption. It removes the test rows through the
+    // nodes in `clients`, and `hasBegun` tells it that a fault may have been injected.
     const record = { ...createTrialRecord('proof', lab.resources, { clients: listServingNodes(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.openTrials);
     const measurement = new KillMeasurement(deps, lab, node, trial);
@@ -168,14 +176,17 @@ class ProofRun implements TrialConductor {
     let restoreReason: string | null = null;
     this.#isRolledBack = false;
     try {
+      // `runTrial` calls these three in order, and the last two even if the first fails.
       await runTrial(stage, trial, {
         runSchedule: () => this.#killAndMeasure(stage, trial, measurement),
         endFaults: async () => {
           restoreReason = measurement.persistentChange;
           if (restoreReason === null && measurement.isKilled)
             restoreReason = await this.#restartNode(stage, trial, measurement);
-          return restoreReason === null;
+          const isLabBack = restoreReason === null;
+          return isLabBack;
         },
+        // A restore discards the test rows anyway.
         shouldRemoveRows: () => restoreReason === null && trial.clients.writers.length > 0,
       });
     } finally {
@@ -249,6 +260,7 @@ class ProofRun implements TrialConductor {
         describeRemainingOutage(this.#initialState?.view ?? view, view),
       );
     };
+    // The restore replaces all nodes, so keep the user's terminals open meanwhile.
     const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
       await stage.runSteps([
@@ -270,14 +282,10 @@ class ProofRun implements TrialConductor {
     await stage.runStep('compare', 'Compare the lab with how it began', async (task) => {
       const wasAnyNodeRestarted = restarted.length + restores.length > 0;
       const initialState = this.#initialState;
-      if (wasAnyNodeRestarted && initialState !== null)
+      if (wasAnyNodeRestarted && initialState !== null) {
         await waitUntilReconnected(stage, task, initialState.viewFromNewObservers);
-      this.#updateView({
-        changes:
-          wasAnyNodeRestarted && initialState !== null
-            ? listLabDifferences(initialState, await observeLab(stage, task))
-            : [],
-      });
+        this.#updateView({ changes: listLabDifferences(initialState, await observeLab(stage, task)) });
+      } else this.#updateView({ changes: [] });
       await this.stores.results.storeProof(this.view, metadata).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
       });
@@ -299,6 +307,7 @@ async function observeLab({ deps, lab }: TrialStage, { signal }: StepTaskContext
   return { view, heldDaemons: await findStoppedOrPausedDaemons(deps.engine, await deps.labs.requireResources(lab)) };
 }
 
+/** Inspects the lab as the user's next command would: with observers that have not seen any of the kills. */
 const inspectWithNewObservers = ({ deps, lab }: TrialStage): Promise<LabView> =>
   deps.labs.inspect(lab, { timeoutMs: planInspectTimeoutMs, waitsForWarnings: true, usesSeparateObservers: true });
 
@@ -320,8 +329,9 @@ async function waitUntilReconnected(stage: TrialStage, task: StepTaskContext, in
 }
 
 /**
- * Whether a client wrote to several servers of a database without elections. Two active replicas do not replicate the
- * removal of rows to each other, so some rows would remain.
+ * Whether a client may have written to several servers of a database without elections. Two primaries do not replicate
+ * the removal of rows to each other, so some rows would remain. A client first writes a marker row to each server that
+ * it uses, and lists those servers in `markedServers`.
  */
 function hasWrittenToSeveralServers({ lab, clients }: Trial): boolean {
   const database = findWrittenDatabase(lab, lab.view);

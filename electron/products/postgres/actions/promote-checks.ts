@@ -55,63 +55,94 @@ export interface PromotionParticipants {
  * 3. Each old primary that will follow the candidate must be able to log in to the candidate.
  */
 export function checkCandidateStep(promotion: PromotionParticipants): Step {
-  const {
-    actionRequest,
-    database,
-    candidate,
-    oldPrimaries,
-    standbys,
-    futureFollowers,
-    unresponsiveNodes,
-    partitionedStandbys,
-    demotedPrimaries,
-  } = promotion;
+  const { actionRequest, candidate, oldPrimaries, standbys, futureFollowers, unresponsiveNodes, partitionedStandbys } =
+    promotion;
   const otherReplicas = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsiveNodes];
-  const changes = [
-    ...otherReplicas.map((source): GuardedChange => ({ kind: 'replace', database, source, survivor: candidate })),
-    ...demotedPrimaries.map((one): GuardedChange => ({ kind: 'demote', database, node: one })),
-  ];
-  const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, candidate)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${candidate} has every write`, async (operator) => {
-    const statesByNode = new Map<string, WalState | null>();
-    const skippedReplicas: string[] = [];
-    // The guard calls this for each other replica (`source`). It describes the commits that the candidate lacks, or
-    // returns null.
-    const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (_operator, { source }) => {
-      const replicaState = await readWalState(operator, database, source);
-      statesByNode.set(source, replicaState);
-      // A running primary can be ahead of the candidate for a moment, and so can a standby while the candidate still
-      // receives WAL. In these cases, let the candidate catch up first.
-      const mayBeAheadBriefly = oldPrimaries.includes(source) || (isCandidateReceiving && standbys.includes(source));
-      const catchUpTarget = mayBeAheadBriefly ? replicaState : null;
-      const candidateState = await awaitWalCatchUp(operator, candidate, catchUpTarget);
-      const shouldSkip = unresponsiveNodes.includes(source) && isLeftBehind(replicaState, candidateState);
-      if (!shouldSkip) return describeCommitLoss(operator, source, replicaState, candidateState);
-      skippedReplicas.push(source);
-      return null;
-    };
-    const getStateOfReplaced = (change: GuardedChange) =>
-      change.kind === 'replace' ? (statesByNode.get(change.source) ?? []) : [];
-    // Describes the losses that the user has accepted with `force`. Null if nothing is lost.
-    const acceptedLosses = await runGuard(operator, {
-      changes,
-      comparer: { ...postgresReplicaComparer, findMissingWrites },
-      consent: getActionConsent('promote', actionRequest),
-      advice: (changesThatLoseData) =>
-        describeHowToKeepWrites(promotion, changesThatLoseData.flatMap(getStateOfReplaced)),
-    });
+    const { acceptedLosses, skippedReplicas } = await compareWithCandidate(operator, promotion, otherReplicas);
     if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, candidate);
     for (const oldPrimary of oldPrimaries.filter((one) => futureFollowers.includes(one)))
       await checkReplicationLogin(operator, oldPrimary, candidate, getNodeHostAddress(actionRequest, candidate));
     const comparedReplicas = otherReplicas.filter((other) => !skippedReplicas.includes(other));
-    const { endPosition: walEnd } = await queryWalState(operator, candidate);
-    const comparedClause =
-      comparedReplicas.length === 0 ? '' : `, and lacks no commit of ${formatList(comparedReplicas)}`;
-    const summary = `${candidate} is at ${formatWalPosition(walEnd)}${comparedClause}.`;
+    const summary = await describeCandidatePosition(operator, candidate, comparedReplicas);
     const skippedNote =
       skippedReplicas.length === 0 ? '' : ` Not compared, and not erased: ${formatList(skippedReplicas)}.`;
     return `${acceptedLosses ?? summary}${skippedNote}`;
   });
+}
+
+interface CandidateComparison {
+  /** Describes the losses that the user has accepted with `force`. Null if nothing is lost. */
+  readonly acceptedLosses: string | null;
+  /** The unresponsive replicas that were not compared, see {@link isLeftBehind}. */
+  readonly skippedReplicas: readonly string[];
+}
+
+/**
+ * Runs the guard on the changes that the promotion makes: the data of each other replica (`source`) is replaced by that
+ * of the candidate (`survivor`), and the old primaries are demoted, which empties their unlogged tables.
+ */
+async function compareWithCandidate(
+  operator: Operator,
+  promotion: PromotionParticipants,
+  otherReplicas: readonly string[],
+): Promise<CandidateComparison> {
+  const { actionRequest, database, candidate, unresponsiveNodes, demotedPrimaries } = promotion;
+  const changes = [
+    ...otherReplicas.map((source): GuardedChange => ({ kind: 'replace', database, source, survivor: candidate })),
+    ...demotedPrimaries.map((one): GuardedChange => ({ kind: 'demote', database, node: one })),
+  ];
+  // The guard calls `findMissingWrites` for each other replica, which fills these two collections.
+  const walStateByNode = new Map<string, WalState | null>();
+  const skippedReplicas: string[] = [];
+  const findMissingWrites: ReplicaComparer['findMissingWrites'] = async (_operator, { source }) => {
+    const replicaState = await readWalState(operator, database, source);
+    walStateByNode.set(source, replicaState);
+    // Without a target, this reads the candidate's state at once.
+    const catchUpTarget = canCandidateCatchUp(promotion, source) ? replicaState : null;
+    const candidateState = await awaitWalCatchUp(operator, candidate, catchUpTarget);
+    const shouldSkip = unresponsiveNodes.includes(source) && isLeftBehind(replicaState, candidateState);
+    if (!shouldSkip) return describeCommitLoss(operator, source, replicaState, candidateState);
+    skippedReplicas.push(source);
+    return null;
+  };
+  const acceptedLosses = await runGuard(operator, {
+    changes,
+    comparer: { ...postgresReplicaComparer, findMissingWrites },
+    consent: getActionConsent('promote', actionRequest),
+    advice: (changesThatLoseData) => {
+      // A replica whose replacement loses data is ahead of the candidate.
+      const replicasAhead = changesThatLoseData.flatMap((change) =>
+        change.kind === 'replace' ? (walStateByNode.get(change.source) ?? []) : [],
+      );
+      return describeHowToKeepWrites(promotion, replicasAhead);
+    },
+  });
+  return { acceptedLosses, skippedReplicas };
+}
+
+/**
+ * Whether the replica on a node may be ahead of the candidate only for a moment, so that it is worth waiting. That is
+ * true of a running primary, and of a standby while the candidate still receives WAL.
+ */
+function canCandidateCatchUp(
+  { database, candidate, oldPrimaries, standbys }: PromotionParticipants,
+  node: string,
+): boolean {
+  const isCandidateReceiving = oldPrimaries.length > 0 && findReplica(database, candidate)?.sync?.connected === true;
+  return oldPrimaries.includes(node) || (isCandidateReceiving && standbys.includes(node));
+}
+
+/** Returns e.g. `node-2 is at 0/3000148, and lacks no commit of node-1 and node-3.` */
+async function describeCandidatePosition(
+  operator: Operator,
+  candidate: string,
+  comparedReplicas: readonly string[],
+): Promise<string> {
+  const { endPosition } = await queryWalState(operator, candidate);
+  const comparedClause =
+    comparedReplicas.length === 0 ? '' : `, and lacks no commit of ${formatList(comparedReplicas)}`;
+  return `${candidate} is at ${formatWalPosition(endPosition)}${comparedClause}.`;
 }
 
 /**
@@ -131,8 +162,8 @@ async function refuseReadOnly(operator: Operator, actionRequest: ActionRequest, 
 }
 
 /**
- * Whether a replica's WAL is unreadable, or on an older timeline than the candidate's (left behind by an earlier
- * promotion). Such a replica is neither compared nor erased.
+ * Whether a replica's WAL is unreadable (null), or on an older timeline than the candidate's, because an earlier
+ * promotion has left it behind. If such a replica does not respond, it is neither compared nor erased.
  */
 const isLeftBehind = (replicaState: WalState | null, candidateState: WalState): boolean =>
   replicaState === null || getCurrentTimeline(replicaState) < getCurrentTimeline(candidateState);
@@ -144,7 +175,7 @@ function describeHowToKeepWrites(
 ): string | null {
   const quoteAction = (action: string, targetNode: string) =>
     `${quoteRemedy(actionRequest.request.name, actionRemedy(action, targetNode))}.`;
-  const getWalEnd = ({ endPosition: walEnd }: WalState) => walEnd ?? 0n;
+  const getWalEnd = ({ endPosition }: WalState) => endPosition ?? 0n;
   // Prefer a primary, and then the replica with the most WAL.
   const [bestReplica] = replicasAhead.toSorted(
     (a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getWalEnd(b) - getWalEnd(a)),
@@ -208,6 +239,7 @@ export function unblockFollowersStep({
     for (const follower of futureFollowers) {
       const slotName = await ensureReplicationSlot(operator, follower, newPrimary);
       if (slotName !== null) summaryLines.push(`${follower} has its slot ${slotName}.`);
+      // A follower is a standby or an old primary. Only standbys are rewound in this step.
       if (!standbys.includes(follower)) continue;
       const replicaState = await queryWalState(operator, follower);
       const primaryState = await queryWalState(operator, newPrimary);

@@ -28,8 +28,10 @@ export interface PostgresWarningFacts {
 
 /**
  * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
- * space, read-only, or with commits that no standby confirms. A warning that is marked `unfinished` is hidden while the
- * cluster is being formed.
+ * space, read-only, or with commits that no standby confirms.
+ * - A server's `report` is its last status. In it, `recovery` is true on a standby, and false on a primary.
+ * - `hasPersisted(key, ms)` is true once the problem with that key has lasted so long.
+ * - A warning that is marked `unfinished` is hidden while the cluster is being formed.
  */
 export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
   const serversOnRunningNodes = facts.servers.filter(({ node }) => node.state === 'running');
@@ -47,7 +49,10 @@ export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: H
   );
 }
 
-/** Warns of a server that is stopped on a running node, once its log has been searched for the reason. */
+/**
+ * Warns of a server that is stopped on a running node. The warning waits for `stopReason`, which is null while the
+ * server's log is being searched. Its `quote` is the log line that gives the reason, if there is one.
+ */
 function warnOfStoppedServer(
   { node: { name }, stopReason }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
@@ -65,7 +70,7 @@ function warnOfStoppedServer(
   const stateText = canServerStart(stopReason) ? 'is stopped' : 'has failed';
   const noReasonNote =
     stopReason.quote === null && !stopReason.neverRan ? ' Its log names no reason, as after a kill.' : '';
-  // Deployments and actions stop servers on purpose.
+  // A server that has never run, or was asked to shut down, may be stopped on purpose by a deploy or an action.
   const mayBeIntended = stopReason.neverRan || stopReason.quote?.text.includes('shutdown request') === true;
   return {
     code: 'replica/stopped',
@@ -119,7 +124,10 @@ function warnOfRefusedSessions(
   };
 }
 
-/** Warns of a primary that is low on disk space. On a standby, that is reported as an impairment instead. */
+/**
+ * Warns of a primary that is low on disk space, either for its data or for its WAL. A standby is reported as impaired
+ * instead.
+ */
 function warnOfLowDisk({ node: { name }, answers, report, lowDisk }: PostgresServerFacts): Warning | null {
   const isPrimary = report?.recovery === false;
   if (!answers || !isPrimary || lowDisk == null) return null;
@@ -133,8 +141,8 @@ function warnOfLowDisk({ node: { name }, answers, report, lowDisk }: PostgresSer
 }
 
 /**
- * Warns of a standby that would be read-only after a promotion. There is no such warning if the primary is read-only
- * too, because the primary then has a warning of its own.
+ * Warns of a standby with `default_transaction_read_only`, which would make it refuse writes even after a promotion. If
+ * the primary has that setting too, clients cannot write now, and the warning about that takes precedence.
  */
 function warnOfReadOnlyStandby(
   { node: { name }, answers, report }: PostgresServerFacts,
@@ -156,24 +164,25 @@ function warnOfReadOnlyStandby(
 }
 
 /**
- * Warns of commits that wait although every standby replicates, because `synchronous_standby_names` names other
- * standbys or too many.
+ * Warns of commits that wait although every standby replicates, because `synchronous_standby_names`
+ * (`report.synchronous`) names other standbys or too many. The advice is to clear that setting if the lab has no
+ * standby, and otherwise to let it name any standby.
  */
 function warnOfWaitingCommits(
   { node: { name }, answers, report }: PostgresServerFacts,
   { database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
-  const { replicas } = database;
   const isWaitingPrimary = answers && report?.recovery === false && waitsForStandbys(report);
   if (!isWaitingPrimary) return null;
   const streamingStandbys = report.standbys.filter(({ state }) => state === 'streaming');
   const synchronousStandbys = streamingStandbys.filter(({ sync }) => sync !== 'async');
-  const replicaCount = replicas.filter(({ kind }) => kind !== 'none').length;
-  // Also true in a lab with only the primary.
+  // All replicas except the primary. A node of the kind `none` has no replica.
+  const standbyCount = database.replicas.filter(({ kind }) => kind !== 'none').length - 1;
+  // A standby that does not replicate would explain the waiting commits by itself. So all standbys must be able to take
+  // over, and the primary must confirm that it streams to one, unless there is none.
   const doAllStandbysReplicate =
-    (streamingStandbys.length > 0 || replicaCount === 1) &&
-    listFailoverReadyNodes(database).length === replicaCount - 1;
+    (streamingStandbys.length > 0 || standbyCount === 0) && listFailoverReadyNodes(database).length === standbyCount;
   const hasEnoughSynchronousStandbys = synchronousStandbys.length >= countRequiredStandbys(report.synchronous);
   if (!doAllStandbysReplicate || hasEnoughSynchronousStandbys || !hasPersisted('unconfirmed', debounceMs.confirmation))
     return null;

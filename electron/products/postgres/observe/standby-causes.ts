@@ -5,11 +5,17 @@ import { explainError, adviseUnknownCause, type KnownCause } from '../../../core
 import { adviseOnListenAddress } from './client-causes.ts';
 import type { PostgresServerFacts } from './database-view.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
+import type { ServerReport } from './report.ts';
 import { formatAllowRole, formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
 
 /**
  * Returns the advice for a PostgreSQL standby that does not replicate: its last error, and the repair if the cause is
- * recognised. The patterns are messages of PostgreSQL 17. No repair is suggested while there is no primary to follow.
+ * recognised. The first case that applies decides:
+ * 1. There is no primary to follow, so no repair is suggested.
+ * 2. The standby's node is disconnected.
+ * 3. Its replay is paused.
+ * 4. It replicates from another node than the primary, or from none. The action `rejoin` repairs that.
+ * 5. Its error matches a known cause. The patterns are messages of PostgreSQL 17.
  */
 export function adviseOnStandby(
   labName: string,
@@ -32,16 +38,46 @@ export function adviseOnStandby(
       ...adviseShellCommand('Its replay is paused', node, formatPsqlCommand('SELECT pg_wal_replay_resume()')),
       ...quotedError,
     };
-  const rejoinAdvice = advise(labName, `Let it follow ${primary}`, actionRemedy('rejoin', node));
+  const standby: StandbyFacts = {
+    labName,
+    node,
+    source: sync?.node ?? primary,
+    primary,
+    primaryReport: findReport(primary),
+  };
+  const causesBlockingRejoin = listCausesBlockingRejoin(standby);
+  const wouldRejoinFail = causesBlockingRejoin.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
+  const followsPrimary = sync?.node === primary;
+  if (!followsPrimary && !wouldRejoinFail) return { ...adviseRejoin(standby), ...quotedError };
+  return explainError(error, [...causesBlockingRejoin, ...listReplicationCauses(standby)]);
+}
+
+interface StandbyFacts {
+  readonly labName: string;
+  /** The standby's node. */
+  readonly node: string;
+  /** The node that the standby connects to, or the primary if that is unknown. */
+  readonly source: string;
+  readonly primary: string;
+  /** The last status of the primary, or null if it has reported none. */
+  readonly primaryReport: ServerReport | null;
+}
+
+const adviseRejoin = ({ labName, node, primary }: StandbyFacts): Advice =>
+  advise(labName, `Let it follow ${primary}`, actionRemedy('rejoin', node));
+
+/**
+ * Lists the causes that must be repaired before `rejoin` can help: a failed login of the role `replicator`, which that
+ * action needs too, and a full disk.
+ */
+function listCausesBlockingRejoin({ node, source, primary, primaryReport }: StandbyFacts): readonly KnownCause[] {
   const adviseSqlOnPrimary = (introduction: string, statement: string) =>
     adviseShellCommand(introduction, primary, formatPsqlCommand(statement));
-  // The causes of a failed login. They are advised on before the `rejoin` action is, because that action has to log in
-  // too.
-  const loginCauses: readonly KnownCause[] = [
+  return [
     {
       pattern: /password authentication failed|no password supplied/,
       advice: () =>
-        findReport(primary)?.expired.includes('replicator') === true
+        primaryReport?.expired.includes('replicator') === true
           ? adviseSqlOnPrimary('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")
           : {
               fix: `Put the password that replicator has on ${primary} into /var/lib/postgresql/.pgpass on ${node}. That file only counts with the mode 600.`,
@@ -58,20 +94,20 @@ export function adviseOnStandby(
     {
       pattern: /pg_hba\.conf/,
       advice: () =>
-        adviseShellCommand(
-          'Allow replication in pg_hba.conf',
-          sync?.node ?? primary,
-          formatAllowRole('replication', 'replicator'),
-        ),
+        adviseShellCommand('Allow replication in pg_hba.conf', source, formatAllowRole('replication', 'replicator')),
     },
     { pattern: noSpaceError, advice: ({ input: errorText }) => ({ fix: adviseOnNoSpaceError(node, errorText) }) },
   ];
-  const isLoginError = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
-  const followsPrimary = sync?.node === primary;
-  if (!followsPrimary && !isLoginError) return { ...rejoinAdvice, ...quotedError };
-  return explainError(error, [
-    ...loginCauses,
-    { pattern: /forked off/, advice: () => rejoinAdvice },
+}
+
+/**
+ * Lists the other causes: the standby's timeline has diverged, the WAL that it needs is gone, its replication slot is
+ * missing, or its connection is refused.
+ */
+function listReplicationCauses(standby: StandbyFacts): readonly KnownCause[] {
+  const { labName, node, primary } = standby;
+  return [
+    { pattern: /forked off/, advice: () => adviseRejoin(standby) },
     {
       pattern: /has already been removed|can no longer get changes from replication slot/,
       advice: () =>
@@ -90,13 +126,19 @@ export function adviseOnStandby(
       // E.g. `at "172.28.31.11", port 5432 failed: …`, or for a host name
       // `at "node-1" (172.28.31.11), port 5432 failed: …`.
       pattern: /(?:at "([\d.]+)"|\(([\d.]+)\)), port (\d+) failed: Connection refused/,
-      advice: ([, address, resolvedAddress, port]) => {
-        const primaryReport = findReport(primary);
-        // The primary has the default port, so the standby's setting is wrong.
-        if (primaryReport?.port === 5432 && port !== '5432') return rejoinAdvice;
-        if (primaryReport === null) return adviseUnknownCause();
-        return adviseOnListenAddress(primary, address ?? resolvedAddress ?? '', primaryReport) ?? adviseUnknownCause();
-      },
+      advice: ([, address, resolvedAddress, port]) =>
+        adviseOnRefusedConnection(standby, address ?? resolvedAddress ?? '', port),
     },
-  ]);
+  ];
+}
+
+/**
+ * Advises on a refused connection to the primary, which should listen on port 5432. If it does, and the standby has
+ * tried another port, `rejoin` corrects the standby. Otherwise the primary may listen on the wrong port or address.
+ */
+function adviseOnRefusedConnection(standby: StandbyFacts, triedAddress: string, triedPort: string | undefined): Advice {
+  const { primary, primaryReport } = standby;
+  if (primaryReport === null) return adviseUnknownCause();
+  if (primaryReport.port === 5432 && triedPort !== '5432') return adviseRejoin(standby);
+  return adviseOnListenAddress(primary, triedAddress, primaryReport) ?? adviseUnknownCause();
 }

@@ -16,8 +16,10 @@ const writeOnPrimary: FaultStep = {
   on: 'leader',
   run: sqlScript('SET synchronous_commit = local', 'CREATE TABLE ahead ()'),
 };
+/** Makes each commit wait until any one standby has confirmed it. */
 const makeSynchronous: FaultStep = { on: 'leader', run: alterSystemScript("synchronous_standby_names = 'ANY 1 (*)'") };
 
+/** The expectation for a trouble that does no harm: both standbys run, and are in sync. */
 const eitherStandbyCanTakeOver = resumesAfterPromotion(
   promoteScript,
   /* standbys in sync */ 2,
@@ -26,9 +28,16 @@ const eitherStandbyCanTakeOver = resumesAfterPromotion(
 
 /**
  * The troubles that test the headline of a PostgreSQL lab, in states where a standby may or may not be able to take
- * over. Each one gives the steps that cause the fault (`stage`), and what the lab must still survive (`margin`).
+ * over. Nodes are named by their role before the fault: `leader` is the primary, `follower` the first standby, and
+ * `followers` both standbys. Each trouble has:
+ * - `stage`: the steps that cause the fault.
+ * - `margin`: what the headline must then say, and the further steps that confirm it. With `resumesAfterPromotion`, the
+ *   test kills the primary, promotes the second standby, and expects writes to work again. With `expectsOutage`, writes
+ *   must fail already.
+ * - `warning`: the code of the warning that must name the cause, if there is one.
  */
 export const postgresMarginTroubles: readonly Trouble[] = [
+  // One trouble for each way to lose a node: killed, paused and disconnected.
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
       name: `standby-node-${state}`,
@@ -68,6 +77,7 @@ export const postgresMarginTroubles: readonly Trouble[] = [
     title: 'A second primary lacks the writes of the first',
     stage: [{ on: 'follower', run: promoteScript }, writeOnPrimary],
     margin: {
+      // The headline must report a split brain, with only the second standby still in sync. The `sequel` confirms it.
       expect: 'split',
       claims: [replicasInSync(1)],
       // With the first primary killed, the second one can create the table again, since it never received it.

@@ -20,7 +20,8 @@ import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
 
 /**
  * Returns the recipe-test cases for the operations that the recipe offers: replacing a node, recovering from quorum
- * loss, upgrading, saving and loading data, and disk faults.
+ * loss, upgrading, saving and loading data, and disk faults. Each case reports its results as checks, built by
+ * `buildCheck(what was done, expected outcome, failure or null)`.
  */
 export function operationCases({
   info,
@@ -43,8 +44,11 @@ export function operationCases({
     ...caseIfOffered(canRecoverQuorum, 'recover-restarted', 'The same, after that one was killed, too', (caseContext) =>
       testQuorumRecovery(caseContext, 'restarted'),
     ),
-    ...caseIfOffered(canRecoverQuorum, 'recover-stale', 'The same, if that one lacks a write', (caseContext) =>
-      testQuorumRecovery(caseContext, 'stale'),
+    ...caseIfOffered(
+      canRecoverQuorum,
+      'recover-stale',
+      'The same, if that one lacks a write',
+      testStaleRecoveryIsRefused,
     ),
     ...caseIfOffered(versions !== undefined, 'upgrade', 'Upgrade all nodes', testUpgrade),
     ...caseIfOffered(data !== undefined, 'data', 'Save the data, and load it again', testSaveAndLoad),
@@ -77,6 +81,16 @@ async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
   }
 }
 
+/**
+ * Awaits `work`, and returns whether the guard refused it because it would lose data.
+ * @throws any other error, including a refusal for another reason
+ */
+async function isRefusedByGuard(work: Promise<unknown>): Promise<boolean> {
+  const refusal = await catchRefusal(work);
+  if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
+  return refusal !== null;
+}
+
 /** Kills a follower, replaces it, and checks that the lab is healthy with all its writes. */
 async function testReplacement(caseContext: CaseContext): Promise<void> {
   const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
@@ -91,38 +105,74 @@ async function testReplacement(caseContext: CaseContext): Promise<void> {
     lab.view.databases.every((database) => getTally(database).state === 'quorum'),
   );
   // The guard may refuse because a dead node's replica cannot always be compared. Force the replacement then.
-  const refusal = await catchRefusal(replaceMember(lab, node));
-  if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
-  if (refusal !== null)
+  if (await isRefusedByGuard(replaceMember(lab, node)))
     await lab.performRun((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
   await checkLabAfterChange(caseContext, canary, `kill ${node}, and replace it`);
 }
 
 /**
  * Kills all nodes but one, recovers the quorum on that survivor, and replaces the others. If the guard refuses the
- * recovery, it is repeated with force. The exception is a `stale` survivor: that case only checks that the guard
- * refuses, and ends there.
+ * recovery, it is repeated with force.
+ */
+async function testQuorumRecovery(caseContext: CaseContext, survivorState: 'current' | 'restarted'): Promise<void> {
+  const { reportCheck, reportProgress } = caseContext;
+  const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
+  const { lab } = canary;
+  const lastWriteNumber = Math.max(...canary.expectedWrites);
+  const { survivor, lostNodes } = await loseQuorum(caseContext, canary, survivorState);
+  const needsForce = await isRefusedByGuard(recoverQuorum(lab, survivor, { force: false }));
+  if (needsForce) await recoverQuorum(lab, survivor, { force: true });
+  reportProgress(`replace ${formatList(lostNodes)}`);
+  for (const node of lostNodes) await replaceMember(lab, node);
+  await checkLabAfterChange(
+    caseContext,
+    canary,
+    `recover with ${survivor}${needsForce ? ' by force' : ''}, and replace ${formatList(lostNodes)}`,
+  );
+  // Check each replica, because a client that lists the writes may only query the survivor.
+  const nodesMissingWrite = await canary.findNodesMissingWrite(lastWriteNumber);
+  reportCheck(
+    buildCheck(
+      'has', // The name of the canary's script that looks for a write on one node.
+      'the new copies have the last write from before',
+      nodesMissingWrite.length === 0 ? null : describeNodesMissingWrite(nodesMissingWrite),
+    ),
+  );
+}
+
+/** Checks that the guard refuses to recover the quorum on a survivor that lacks an acknowledged write. */
+async function testStaleRecoveryIsRefused(caseContext: CaseContext): Promise<void> {
+  const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
+  const { survivor } = await loseQuorum(caseContext, canary, 'stale');
+  const isRefused = await isRefusedByGuard(recoverQuorum(canary.lab, survivor, { force: false }));
+  caseContext.reportCheck(
+    buildCheck(
+      `law 1: recover with ${survivor}, which lacks a write`,
+      'it is refused',
+      isRefused ? null : 'it was done',
+    ),
+  );
+  return caseContext.labFixture.destroyLab();
+}
+
+/**
+ * Kills all members but one follower, the survivor, and waits until the headline shows the outage.
  * @param survivorState
  * - `current`: it has all writes.
  * - `restarted`: it is killed too, and started again.
  * - `stale`: it is disconnected during a write, so it does not have that write.
  */
-async function testQuorumRecovery(
-  caseContext: CaseContext,
+async function loseQuorum(
+  { reportProgress }: CaseContext,
+  canary: CanaryClient,
   survivorState: 'current' | 'restarted' | 'stale',
-): Promise<void> {
-  const isStale = survivorState === 'stale';
-  const { reportCheck, reportProgress, labFixture } = caseContext;
-  const canary = await prepareLabWithWrite(caseContext, getLabSizeAndSettings(caseContext.recipe));
+): Promise<{ readonly survivor: string; readonly lostNodes: readonly string[] }> {
   const { lab } = canary;
-  const lastWriteNumber = Math.max(...canary.expectedWrites);
   const survivor = canary.roles.pickNode('follower');
   const lostNodes = lab.clientNodes.filter((node) => node !== survivor);
-  const recover = (force: boolean) =>
-    lab.performRun((backend) =>
-      backend.call('lab.action', { lab: lab.name, action: recoverQuorumId, node: survivor, settings: { force } }),
-    );
-  if (isStale) {
+  const bringSurvivorBack = (action: 'start' | 'reconnect') =>
+    lab.applyChange(() => lab.client.call('node.act', { lab: lab.name, node: survivor, action, force: true }));
+  if (survivorState === 'stale') {
     await lab.actOnNodes('cut', [survivor]);
     if ((await canary.write(lostNodes)) === null)
       throw new LabError('command/failed', `No write works without ${survivor}.`);
@@ -130,49 +180,21 @@ async function testQuorumRecovery(
   reportProgress(`kill ${formatList(lostNodes)}, and recover with ${survivor}`);
   await killPermanently(canary, survivorState === 'restarted' ? [...lostNodes, survivor] : lostNodes);
   if (survivorState === 'restarted') {
-    await lab.applyChange(() =>
-      lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'start', force: true }),
-    );
+    await bringSurvivorBack('start');
     const doesSurvivorRespond = () =>
       lab.view.databases.every((database) => findReplica(database, survivor)?.answers === true);
     await lab.waitUntil(canary.timeoutMs, doesSurvivorRespond);
   }
-  if (isStale)
-    await lab.applyChange(() =>
-      lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'reconnect', force: true }),
-    );
+  if (survivorState === 'stale') await bringSurvivorBack('reconnect');
   // A leader continues for a moment without its majority, so wait until the outage is shown.
   await lab.waitUntil(canary.timeoutMs, () => lab.isHeadlineStable && !lab.headline.healthy);
-  const refusal = await catchRefusal(recover(false));
-  if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
-  if (isStale) {
-    reportCheck(
-      buildCheck(
-        `law 1: recover with ${survivor}, which lacks a write`,
-        'it is refused',
-        refusal === null ? 'it was done' : null,
-      ),
-    );
-    return labFixture.destroyLab();
-  }
-  if (refusal !== null) await recover(true);
-  reportProgress(`replace ${formatList(lostNodes)}`);
-  for (const node of lostNodes) await replaceMember(lab, node);
-  await checkLabAfterChange(
-    caseContext,
-    canary,
-    `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${formatList(lostNodes)}`,
-  );
-  // Check each replica, because a client that lists the writes may only query the survivor.
-  const nodesMissingWrite = await canary.findNodesMissingWrite(lastWriteNumber);
-  reportCheck(
-    buildCheck(
-      'has',
-      'the new copies have the last write from before',
-      nodesMissingWrite.length === 0 ? null : describeNodesMissingWrite(nodesMissingWrite),
-    ),
-  );
+  return { survivor, lostNodes };
 }
+
+const recoverQuorum = (lab: TestedLab, survivor: string, { force }: { readonly force: boolean }) =>
+  lab.performRun((backend) =>
+    backend.call('lab.action', { lab: lab.name, action: recoverQuorumId, node: survivor, settings: { force } }),
+  );
 
 /**
  * Deploys the previous version, upgrades each node (the leader last) while clients write, and checks that all nodes end
@@ -263,7 +285,8 @@ async function testSaveAndLoad(caseContext: CaseContext): Promise<void> {
   const countFailure = countsBefore === countsAfter ? null : `it had ${countsBefore}, and has ${countsAfter}`;
   const failure = hasLaterWrite ? 'a later write is still there' : countFailure;
   reportCheck(buildCheck('load the saved data', 'the lab has that, and no later write', failure));
-  // A product may leave the rows of test clients out of its data file, so stop expecting them.
+  // A product may leave the rows of test clients out of its data file. So stop expecting them, and run the canary's
+  // script `prepare` again, which sets up what its writes need.
   canary.expectedWrites.clear();
   await canary.runUntilSuccess('prepare');
   await checkLabAfterChange(caseContext, canary, 'write after the load');
