@@ -22,9 +22,12 @@ const amber = { mark: 'warn', background: 'warn' } as const;
 /**
  * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The *margin* is
  * the number of arbitrary members that can fail at once. A node is *expendable* if writes survive the loss of that node
- * alone. The cases are, in order: no redundancy at all; "Can lose any N nodes"; "Cannot lose a node"; "Can lose only"
- * certain nodes.
- * @param cells the status summary of each database
+ * alone. Otherwise its *obstacles* say why they would not. The first case that applies decides:
+ * 1. "No redundancy": each database has one replica, and the lab has one node or is still forming.
+ * 2. "Can lose any N nodes": the margin is at least 1.
+ * 3. "Cannot lose a node": no expendable node is worth naming.
+ * 4. "Can lose only" certain nodes.
+ * @param cells the status summary of each database, in the order of `lab.databases`
  * @param requirements the conditions that writes depend on
  */
 export function buildMarginVerdict(
@@ -43,8 +46,7 @@ export function buildMarginVerdict(
   const faultText = describeFirstFault(lab);
   const baseColour = faultText === null ? green : amber;
 
-  const hasOneReplicaEach = cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1);
-  if (hasOneReplicaEach) {
+  if (cells.every(({ quorum }) => countReplicas(quorum) === 1)) {
     // During a run, the other nodes may be about to get their replicas.
     if (lab.state === 'forming' && lab.nodes.length - auxiliaryNodes.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', background: 'none', ...marginFields };
@@ -52,7 +54,8 @@ export function buildMarginVerdict(
     if (isSingleNode)
       return { text: 'Single node, no redundancy', detail: faultText ?? '', ...baseColour, ...marginFields };
   }
-  const detail = buildDetail(lab, cells, obstaclesByNode.flat());
+  const obstacles = obstaclesByNode.flat();
+  const detail = buildDetail(lab, cells, obstacles);
   if (margin > 0) {
     const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${describeHostMargin(lab, requirements)}`;
     return {
@@ -63,21 +66,18 @@ export function buildMarginVerdict(
     };
   }
   // The margin is 0, so at least one node must not be lost. The headline names the nodes that can be.
-  const nodesWorthNaming = expendable.filter((node) => isWorthNaming(node, lab, cells));
-  if (nodesWorthNaming.length === 0)
+  const listedNodes = selectNodesToList(expendable, lab, cells);
+  if (listedNodes.length === 0)
     return {
       ...buildHeadlineFields(`cannot lose ${cells.every(hasAllMembers) ? 'a' : 'another'} node`),
       detail,
       ...amber,
       ...marginFields,
     };
-  // Also list the expendable voters that are cut from some other voters, but not from all. In a ring partition, such a
-  // voter can help to elect the next leader. If the headline left that voter out, users would think that the lab cannot
-  // lose it.
-  const listedNodes = expendable.filter((node) => nodesWorthNaming.includes(node) || isPartlyCutOff(node, lab));
+
   const shownNames =
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
-  const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? baseColour : amber;
+  const colour = isLimitedByDesign(lab, cells, obstacles) ? baseColour : amber;
   const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
   const fullDetail = [...unavailableNodeNotes, detail].filter((part) => part !== '').join(' · ');
   return {
@@ -94,13 +94,28 @@ const buildHeadlineFields = (clause: string) => ({
   clause,
 });
 
+/** Counts the replicas of a database. If it has elections (`votes`), only its voters count. */
+const countReplicas = ({ votes, voters, members }: StripCell['quorum']): number => (votes ? voters : members.length);
+
+/** Selects the expendable nodes that the headline "Can lose only" lists. Empty if none is worth naming. */
+function selectNodesToList(expendable: readonly string[], lab: VerdictInput, cells: readonly StripCell[]): string[] {
+  const nodesWorthNaming = expendable.filter((node) => isWorthNaming(node, lab, cells));
+  if (nodesWorthNaming.length === 0) return [];
+  // A partly cut-off voter can count as having lost its vote, but may still help to elect the next leader, e.g. in a
+  // ring partition. It is listed too, because users would otherwise think that the lab cannot lose it.
+  return expendable.filter((node) => nodesWorthNaming.includes(node) || isPartlyCutOff(node, lab));
+}
+
 /**
- * Whether to name an expendable node in the headline. A voter that has already lost its vote is not named, unless it is
- * the primary of another database. Nor is a node that is still joining.
+ * Whether to name an expendable node in the headline. A node that is still joining is not named. Nor is a voter that
+ * has already lost its vote, since losing it changes nothing, unless it is the primary of another database.
+ * In a quorum, `votes` says whether the database has elections, `members` lists all its voters, and `voting` those that
+ * work.
  */
 function isWorthNaming(node: string, { state }: VerdictInput, cells: readonly StripCell[]): boolean {
   const quorums = cells.map(({ quorum }) => quorum);
-  if (state === 'forming' && !quorums.some(({ voting }) => voting.includes(node))) return false;
+  const isStillJoining = state === 'forming' && !quorums.some(({ voting }) => voting.includes(node));
+  if (isStillJoining) return false;
   const hasLostVote = quorums.some(
     ({ votes, members, voting }) => votes && members.includes(node) && !voting.includes(node),
   );
@@ -108,7 +123,7 @@ function isWorthNaming(node: string, { state }: VerdictInput, cells: readonly St
   return !hasLostVote || isPrimary;
 }
 
-/** Whether the servers of a node work, and reach some others but not all. */
+/** Whether a node has a working replica whose links to some of the other voters are cut, but not to all. */
 function isPartlyCutOff(node: string, { databases }: VerdictInput): boolean {
   return databases.some(({ replicas }) => {
     const otherVoterCount = replicas.filter(({ votes }) => votes === true).length - 1;
@@ -136,7 +151,9 @@ function isLimitedByDesign(
     const isPredictedByManager = cause === 'predicted';
     return lacksConfirmingStandbys || needsManualPromotion || (!isPredictedByManager && hasOneReplica(database));
   };
-  return cells.every((cell) => isCellHealthy(cell) && cell.severityColour === 'none') && obstacles.every(isByDesign);
+  // A database that has a fault, or is itself shown in amber or red, is limited by more than its design.
+  const areDatabasesSound = cells.every((cell) => isCellHealthy(cell) && cell.severityColour === 'none');
+  return areDatabasesSound && obstacles.every(isByDesign);
 }
 
 /** Says which hosts the lab can lose, as a suffix such as `, or host m2`. Empty if all nodes are on one machine. */
@@ -150,7 +167,8 @@ function describeHostMargin({ nodes }: VerdictInput, requirements: readonly Writ
 }
 
 /**
- * Returns the headline's second line: the most important reason why the lab cannot lose more.
+ * Returns the headline's second line: the most important reason why the lab cannot lose more. The reasons are tried in
+ * order of importance, and each is an empty string if it does not apply.
  * @param obstacles why single nodes cannot be lost
  */
 function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: readonly WriteObstacle[]): string {
@@ -163,6 +181,8 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     const exclusions = lab.databases.flatMap(({ replicas }) => replicas.flatMap((one) => one.passedOver ?? []));
     return [...new Set(exclusions)].join('; ') || reason;
   };
+  const needsManualPromotion = ({ id }: StripCell) =>
+    obstacles.some(({ cause, database }) => cause === 'by-hand' && database === id);
   return (
     describeIgnoredQuorumLoss(cells) ||
     describeLinkFault(lab, 'link/cut') ||
@@ -175,9 +195,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     describeFirstFault(lab) ||
     describeStandbyVoters(lab, cells) ||
     describeEntryNodes(lab) ||
-    describeManualPromotion(
-      cells.filter(({ id }) => obstacles.some((one) => one.cause === 'by-hand' && one.database === id)),
-    ) ||
+    describeManualPromotion(cells.filter(needsManualPromotion)) ||
     // The failover manager would have no quorum, or too few standbys would confirm commits.
     findReason('no-promotion', 'unconfirmed')
   );
@@ -185,6 +203,8 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
 
 /**
  * Returns a note that a database has no quorum although clients can still write. Empty if there is no such database.
+ * This concerns the membership of a failover manager, such as Pacemaker's, which is modelled as a database. The manager
+ * can be configured to keep the servers running without a quorum.
  */
 function describeIgnoredQuorumLoss(cells: readonly StripCell[]): string {
   const lostCell = cells.find(({ quorum }) => quorum.state === 'lost');

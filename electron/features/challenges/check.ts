@@ -25,8 +25,8 @@ const uncheckedFinding: Finding = { isMet: null, seen: '' };
 const toFinding = (problem: string | null): Finding => ({ isMet: problem === null, seen: problem ?? '' });
 
 /**
- * Returns the three goals that solve a challenge: clients work, the fault tolerance is back, and no data is lost. A
- * goal without a finding is unchecked.
+ * Returns the three goals that solve a challenge: clients work (`client`), the fault tolerance is back (`margin`), and
+ * no data is lost (`data`). A goal without a finding is unchecked.
  */
 export function buildChallengeGoals(
   { margin }: LabRedundancy,
@@ -48,7 +48,8 @@ export function buildChallengeGoals(
 }
 
 /**
- * Tests a challenge's goals against the lab's current state, however the learner has repaired it.
+ * Tests a challenge's goals against the lab's current state, however the learner has repaired it. The test runs as a
+ * trial without faults, so that the rows which its client writes are removed afterwards.
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function checkChallengeGoals(
@@ -59,30 +60,38 @@ export async function checkChallengeGoals(
   const client = new CanaryClient(challengeRecipe.recipeUnderTest, lab);
   const { goals } = await runScriptedTrial(client, {
     schedule: () => judgeGoals(challengeRecipe, client, setUp),
-    // There are no faults to undo, since the learner ends them. The result says whether the trial may remove its test
-    // rows, which is only possible if clients work.
+    // `undo` has no faults to end. It only reports whether the lab works, since the trial can only remove its rows
+    // then.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
   });
   return goals;
 }
 
 /**
- * Judges the three goals. It runs the test client while a recent repair takes effect, then lists the earlier data, and
- * finally compares the lab's fault tolerance with that before the trouble.
+ * Judges the three goals:
+ * 1. It runs the test client, and meanwhile gives a recent repair time to restore the fault tolerance.
+ * 2. It lists the data from before the trouble.
+ * 3. It compares the lab's fault tolerance with that before the trouble.
  */
 async function judgeGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
   const { lab } = client;
   const { before: redundancyBefore } = setUp;
-  const describeMarginProblem = () =>
+  // Null once the fault tolerance is back, and no staged trouble remains.
+  const describeFaultToleranceProblem = () =>
     describeLostRedundancy(lab.view, redundancyBefore) ?? describeRemainingTrouble(challengeRecipe, lab, setUp);
   const [workedAtOnce] = await Promise.all([
     doClientsWorkImmediately(client),
-    lab.waitUntil(repairGraceMs * lab.timeoutFactor, () => lab.isHeadlineStable && describeMarginProblem() === null),
+    lab.waitUntil(
+      repairGraceMs * lab.timeoutFactor,
+      () => lab.isHeadlineStable && describeFaultToleranceProblem() === null,
+    ),
   ]);
-  // Retry after a first failure, because a client can need a moment to find a server that has just returned.
+  // If the client has failed but the lab now looks repaired, test again: a client can need a moment to find a server
+  // that has just returned.
   const clientsWork =
-    workedAtOnce || (describeMarginProblem() === null && (await describeClientFailure(client)) === null);
+    workedAtOnce || (describeFaultToleranceProblem() === null && (await describeClientFailure(client)) === null);
   const writeAbility = canWrite(lab.view, /* lostNodes */ []);
+  // In a split brain, every client can succeed although they write to different primaries.
   const isSplit = !writeAbility.canWrite && writeAbility.cause === 'split';
   const dataFinding = await checkEarlierData(client, setUp, clientsWork);
   let clientProblem: string | null = null;
@@ -91,42 +100,44 @@ async function judgeGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient
   const unsteadyProblem = lab.isHeadlineStable ? null : 'The cluster has not come to rest yet.';
   const goals = buildChallengeGoals(redundancyBefore, {
     client: toFinding(clientProblem),
-    margin: toFinding(describeMarginProblem() ?? unsteadyProblem),
+    margin: toFinding(describeFaultToleranceProblem() ?? unsteadyProblem),
     data: dataFinding,
   });
   return { goals, clientsWork };
 }
 
 /**
- * Returns a message if a trouble's warning is still there or the lab is unhealthy, and otherwise null. Counting members
- * is not enough. Some troubles remove a spare that no count shows, e.g. a second northd. And an added node can hide a
- * broken one.
+ * Returns a message if the warning of a staged trouble is still there or the lab is unhealthy, and otherwise null. This
+ * finds what the comparison of the fault tolerance misses. Some troubles break a program that is no replica, e.g. a
+ * second northd. And a node that the learner has added can make up for one that is still broken.
  */
 function describeRemainingTrouble(
-  { troubles }: ChallengeRecipe,
+  { troubles: recipeTroubles }: ChallengeRecipe,
   { view }: TestedLab,
   setUp: ChallengeSetUp,
 ): string | null {
+  // The set-up has the name and the nodes of each staged trouble. The recipe defines the warning to look for.
   const hasTroubleWarning = setUp.troubles.some(({ cause, about: troubleNodes }) =>
-    troubles.some(
+    recipeTroubles.some(
       (trouble) => trouble.name === cause.name && findTroubleWarnings(view, trouble, troubleNodes).length > 0,
     ),
   );
-  // A trouble's warning is recognised by the error that it quotes, which can briefly be missing, so check the general
-  // health too. That ignores other warnings, as did the health check before the trouble was staged.
+  // A trouble's warning is recognised by the error that it quotes, which can briefly be missing, so also check that
+  // every node and server works. Unrelated warnings do not count, because the lab may have had them before the trouble.
   const isHealthy = explainUnhealthy({ ...view, warnings: [] }) === null;
   return hasTroubleWarning || !isHealthy ? 'Something is still wrong.' : null;
 }
 
 /**
- * Whether the test client's `write` and `works` scripts succeed on every member at the first attempt, and the lab then
- * accepts writes.
+ * Whether clients work at the first attempt. On every member, the test client's `write` script and the recipe's own
+ * test of a client, the script `works`, must succeed. The lab must then accept writes steadily.
  */
 async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
   const { clientNodes } = client.lab;
   const [firstMember] = clientNodes;
   if (firstMember === undefined) return false;
-  // If the learner has dropped the table, `prepare` recreates it. The data then counts as erased, and not as unknown.
+  // `prepare` creates the client's table. If the learner has dropped it, the later listing then succeeds and shows the
+  // data as erased, instead of failing and leaving the goal unknown.
   await client.run('prepare', firstMember);
   const worksOn = async (node: string) =>
     (await client.run('write', node, { n: client.nextWriteNumber() })).exitCode === 0 &&

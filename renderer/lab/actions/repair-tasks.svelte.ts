@@ -36,29 +36,35 @@ export class RepairTasks {
    * Reactive.
    */
   get all(): readonly RepairOption[] {
-    const { liveView, recipe, name } = this.lab;
-    if (liveView === null || liveView.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined)
-      return [];
+    const { liveView, recipe } = this.lab;
+    if (liveView === null || this.#isBeingChanged(liveView)) return [];
     return listRepairs(liveView, recipe?.actions ?? []).map((remedy) => this.createRepair(remedy));
   }
 
+  /** Whether a run or a snapshot is changing the lab. */
+  #isBeingChanged({ runId }: { readonly runId: string | null }): boolean {
+    return runId !== null || this.shell.stores.findSnapshotRun(this.lab.name) !== undefined;
+  }
+
   /**
-   * Returns the repairs that the incident panel offers. Reactive. First come the repairs for the headline, which
-   * include adding a node to a lab that is too small. Then come the risky promotions of nodes on the far side of a
-   * network cut.
+   * Returns the repairs that the incident panel offers, the advised ones first. Empty while the lab is being changed.
+   * Reactive.
+   * @param verdict the lab's headline
    */
   listIncidentRepairs(verdict: Verdict): readonly RepairOption[] {
-    const { liveView, recipe, name } = this.lab;
-    if (liveView === null || liveView.runId !== null || this.shell.stores.findSnapshotRun(name) !== undefined)
-      return [];
-    // The headline can be green although a warning has a repair.
+    const { liveView, recipe } = this.lab;
+    if (liveView === null || this.#isBeingChanged(liveView)) return [];
+    // A green headline has no repairs of its own, but a warning may still have one.
     if (verdict.mark === 'ok') return this.all;
-    const repairs = listHeadlineRepairs(liveView, verdict, recipe).map((remedy) => this.createRepair(remedy));
-    const promotions = repairs.length === 0 ? [] : listPromotionsBeyondCut(liveView, recipe?.actions ?? []);
-    // Only promotions with a risk are added, and only if they are not listed yet.
-    const isAdditional = ({ id, riskWarning }: RepairOption) =>
-      riskWarning !== null && !repairs.some((one) => one.id === id);
-    return [...repairs, ...promotions.map((remedy) => this.createRepair(remedy)).filter(isAdditional)];
+    // These are the repairs of the warnings or, for a healthy lab that is too small to lose a node, adding one.
+    const advisedRepairs = listHeadlineRepairs(liveView, verdict, recipe).map((remedy) => this.createRepair(remedy));
+    if (advisedRepairs.length === 0) return [];
+    // If a standby is cut off from its primary, an administrator might promote it, which causes split brain. No warning
+    // advises that. It is only offered as an alternative to an advised repair, and only with a warning about its risk.
+    const riskyPromotions = listPromotionsBeyondCut(liveView, recipe?.actions ?? [])
+      .map((remedy) => this.createRepair(remedy))
+      .filter(({ id, riskWarning }) => riskWarning !== null && !advisedRepairs.some((one) => one.id === id));
+    return [...advisedRepairs, ...riskyPromotions];
   }
 
   /**
@@ -88,8 +94,9 @@ export class RepairTasks {
   }
 
   /**
-   * Starts the remedy that the user has chosen for this lab on any screen, or opens its dialog. Call it in an
-   * `$effect`.
+   * Starts the remedy that waits for this lab, if there is one. The user can choose a remedy on any screen. The app
+   * then opens the lab's screen, and `remedyHandover` holds the remedy until the lab has loaded. Call this in an
+   * `$effect`, so that it runs again when the lab has loaded or a remedy arrives.
    */
   readonly startPendingRemedy = (): void => {
     if (this.lab.liveView === null || this.lab.recipe === undefined) return;
@@ -98,8 +105,9 @@ export class RepairTasks {
   };
 
   /**
-   * Starts a remedy by its kind: an action of the recipe (through its dialog, if it needs one), a command to type, a
-   * change of members, or an action on nodes. `refusal` says why the backend refused an earlier attempt.
+   * Starts a remedy by its kind (`do`): an action of the recipe (through its dialog, if it needs one), a command to
+   * type into a terminal, a change of members, or a node action such as `start` on each of its `nodes`. `refusal` says
+   * why the backend refused an earlier attempt, and is passed to the dialog.
    */
   async #startRemedy({ remedy, refusal }: PendingRemedy): Promise<void> {
     const { nodeTasks, actions } = this.dependencies;
@@ -118,6 +126,7 @@ export class RepairTasks {
 
   /** Types a command into the given node's shell, or else into that of a responsive member. */
   #typeCommand(command: string, targetNode: string | undefined): void {
+    // A node is `outside` if it has not joined the cluster yet, or was removed from it.
     const members = this.lab.liveView?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
     const responsiveMember = members.find(({ answers: status, cut }) => status.answers && !cut);
     const node = targetNode ?? responsiveMember?.name ?? members[0]?.name;

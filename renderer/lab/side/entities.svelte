@@ -7,23 +7,22 @@
   import Section from './section.svelte';
 
   /**
-   * The side panel's list of entities: the product's objects, such as instances or storage pools. For the whole lab it
-   * is grouped by kind.
+   * The side panel's list of entities: the product's objects, such as instances or storage pools. It has three uses:
+   * - With neither `node` nor `kind`: all entities of the lab, in one collapsible group for each kind.
+   * - With `node`: the entities on that node, with their state there.
+   * - With `kind`: the backends to which a load balancer sends its traffic.
    */
   interface Props {
     inventory: EntitiesView;
-    /**
-     * Lists only the entities on this node, with their state there. By default, all entities are listed with their
-     * nodes.
-     */
     node?: string;
-    /** Lists only the entities of this kind. This is used for the backends of a load balancer. */
     kind?: string;
   }
   let { inventory, node, kind }: Props = $props();
 
   const lab = getLab();
   const words = labWords.entities;
+  const isForOneNode = $derived(node !== undefined);
+  const isForWholeLab = $derived(node === undefined && kind === undefined);
   const shownEntities = $derived(
     inventory.entities
       .filter(({ on: placements }) => node === undefined || placements.some((placement) => placement.node === node))
@@ -31,8 +30,10 @@
   );
   const kinds = $derived([...new Set(shownEntities.map(({ kind }) => kind))]);
   /** A long list for one node omits the details (`facts`) of its entities, which the lab's panel shows too. */
-  const isCompact = $derived(node !== undefined && shownEntities.length > 4);
+  const isCompact = $derived(isForOneNode && shownEntities.length > 4);
+  /** Whether the product has stopped responding, so that the list shows its last response. */
   const isStale = $derived(!inventory.answers && inventory.observedAt !== null);
+  /** The key by which the lab screen selects each entity. */
   const keyByEntity = $derived(
     new Map([...indexEntitiesByKey(inventory.entities)].map(([key, entity]) => [entity, key])),
   );
@@ -41,17 +42,26 @@
     return node === undefined ? words.title : words.onNode(node);
   });
   const getKey = (entity: EntityView): string => keyByEntity.get(entity) ?? '';
-  /** Returns an entity's state on `node` if it has one there, or else its overall state. */
+  /**
+   * Returns an entity's state on `node` if it has one there, or else its overall state. An entity's `on` lists its
+   * *placements*: the nodes that it is on, each with its state there.
+   */
   const getState = ({ on: placements, state }: EntityView): string | null =>
     placements.find((placement) => placement.node === node)?.state ?? state;
   /** Whether the entity's state on some node differs from its overall state. */
   const hasDifferingStates = ({ on: placements, state }: EntityView): boolean =>
     placements.some((placement) => placement.state !== null && placement.state !== state);
+  /**
+   * Whether a group is expanded by default. All groups are if the entities are the contents of a replicated database.
+   * Otherwise a group only is if it has a pending entity: one that is defined, but not created yet.
+   */
+  const isGroupExpanded = (groupEntities: readonly EntityView[]): boolean =>
+    inventory.replicated === true || groupEntities.some(({ pending }) => pending);
 </script>
 
 {#snippet row(entity: EntityView)}
   {@const state = getState(entity)}
-  {@const showsNodes = node === undefined && entity.on.length > 0}
+  {@const showsNodes = !isForOneNode && entity.on.length > 0}
   {@const showsFacts = entity.facts.length > 0 && !isCompact}
   {@const isSameOnAllNodes = entity.on.length === lab.view?.nodes.length && !hasDifferingStates(entity)}
   <li class:pending={entity.pending}>
@@ -59,15 +69,15 @@
       <span class="name">
         <button onclick={() => lab.selectEntity(getKey(entity))}>
           <b>{entity.name}</b>
-        </button>{#if node !== undefined && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}
+        </button>{#if isForOneNode && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}
       </span>
       {#if state !== null}<span class="state">{state}</span>{/if}
     </span>
     {#if showsNodes || showsFacts}
       <span class="more">
-        {#if node === undefined && isSameOnAllNodes}
+        {#if !isForOneNode && isSameOnAllNodes}
           <span>{words.onAllNodes(entity.on.length)}</span>
-        {:else if node === undefined}
+        {:else if !isForOneNode}
           {#each entity.on as placement (placement.node)}
             <span>
               <button onclick={() => lab.selectNode(placement.node)}>
@@ -82,7 +92,8 @@
   </li>
 {/snippet}
 
-{#if shownEntities.length > 0 || node === undefined}
+<!-- A node without entities gets no section. -->
+{#if shownEntities.length > 0 || !isForOneNode}
   <Section {title} {isStale}>
     {#snippet note()}
       {#if isStale && inventory.observedAt !== null}{labWords.past.asOfTime(inventory.observedAt, null)}
@@ -94,14 +105,14 @@
     {/snippet}
     {#if inventory.observedAt === null}<p class="sub">{words.noResponseYet(inventory.source)}</p>
     {:else if shownEntities.length === 0}<p class="sub">{words.emptyTitle}</p>{/if}
-    {#if kind !== undefined || node !== undefined}
+    {#if !isForWholeLab}
       <ul>
         {#each shownEntities as entity (getKey(entity))}{@render row(entity)}{/each}
       </ul>
     {:else}
       {#each kinds as groupKind (groupKind)}
         {@const groupEntities = shownEntities.filter((entity) => entity.kind === groupKind)}
-        <details open={inventory.replicated === true || groupEntities.some(({ pending }) => pending)}>
+        <details open={isGroupExpanded(groupEntities)}>
           <summary>{groupKind}<span class="count">{groupEntities.length}</span></summary>
           <ul>
             {#each groupEntities as entity (getKey(entity))}{@render row(entity)}{/each}

@@ -19,8 +19,13 @@
   const lab = getLab();
   const words = labWords.leaderTable;
   /**
-   * A row for each node that has a replica. Each cell is the node's belief about who leads one database. It is null or
-   * has the state `none` if the node has no replica of that database.
+   * A row for each node that has a replica. Each cell is the node's belief about who leads one database, or null if
+   * there is none. A cell's `state` is one of:
+   * - `answers`: the server responds. Only then is its belief shown.
+   * - `asking`: its first response is still outstanding.
+   * - `silent`: it did not respond in time.
+   * - `gone`: the server or its node has exited.
+   * - `none`: the node has no replica of this database.
    */
   const rows = $derived.by(() => {
     const beliefsByDatabase = databases.map(
@@ -31,7 +36,9 @@
       .map((node) => ({ node, cells: beliefsByDatabase.map((cells) => cells.get(node) ?? null) }))
       .filter((row) => row.cells.some((cell) => cell !== null && cell.state !== 'none'));
   });
+  /** One sentence for each database whose replicas name different leaders. */
   const disagreements = $derived(databases.map(explainDisagreement).filter((sentence) => sentence !== null));
+  /** Whether no server of a row's node responds. One text then spans all columns of the row. */
   const isUnresponsive = (cells: readonly (LeaderBelief | null)[]): boolean =>
     cells.every((cell) => cell === null || ['silent', 'gone', 'asking'].includes(cell.state));
   const isAwaitingResponse = (cells: readonly (LeaderBelief | null)[]): boolean =>
@@ -42,6 +49,7 @@
     return newestResponseAt > 0 ? newestResponseAt : null;
   }
 
+  /** Says how long a node has not responded, up to the moment that the screen shows, which can be in the past. */
   function describeUnresponsiveNode(cells: readonly (LeaderBelief | null)[]): string {
     if (isAwaitingResponse(cells)) return words.awaitingFirstResponse;
     const lastSeenAt = getLastSeenAt(cells);
@@ -73,6 +81,10 @@
             <td class="off" colspan={databases.length}>{describeUnresponsiveNode(row.cells)}</td>
           {:else}
             {#each row.cells as cell, index (databases[index]?.id)}
+              <!--
+                A cell's `text` names the leader: `itself`, `nobody` or a node. Of the responding servers, only a
+                non-voter that does not know the leader has no text.
+              -->
               {#if cell === null || cell.state === 'none'}<td class="dim">{words.cellByState.none}</td>
               {:else if cell.state !== 'answers'}<td class="off">{words.cellByState[cell.state]}</td>
               {:else if cell.text === null}<td class="dim">{words.nonVoter}</td>

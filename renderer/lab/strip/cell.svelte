@@ -9,6 +9,9 @@
   /**
    * One database in the strip above the canvas: its name, a short status, and either a meter of its votes or a glyph. A
    * click selects the database.
+   * The cell supplies two texts. `statusText` is e.g. `3 of 3 voting · can lose 1`. `leaderText` is e.g.
+   * `node-1 leads · term 3` or `no leader`, and is empty if the database's state is unknown or it is leaderless by
+   * design.
    */
   interface Props {
     cell: StripCell;
@@ -28,7 +31,10 @@
       ?.replicas.every(({ answers, kind }) => answers && kind === 'none') === true,
   );
 
-  /** The glyph that replaces the meter if the database has no voters, or if they are unknown. */
+  /**
+   * The glyph that replaces the meter if the database has no elections, or its voters are unknown. It is `active` if
+   * the database has a primary, and `standby` if it is known to have none.
+   */
   const glyphKind = $derived.by(() => {
     if (hasNoReplicas) return 'none';
     if (cell.quorum.leaders.length > 0) return 'active';
@@ -39,20 +45,21 @@
     if (cell.severityColour === 'danger') return 'danger';
     return cell.quorum.state === 'unknown' ? 'dimmed' : 'plain';
   });
-  /** The text about the leader, or else the reason why there is none. */
-  const leaderText = $derived.by(() => {
+  /** The cell's `leaderText` or, if that is empty, the reason why. */
+  const leaderTextOrReason = $derived.by(() => {
     if (hasLeaderText) return cell.leaderText;
     if (hasNoReplicas) return words.noReplicas;
     if (cell.traits.leaderless === true && cell.quorum.state !== 'unknown') return words.leaderless;
     return cell.quorum.asking ? words.checking : words.noResponse;
   });
   /**
-   * While there is a quorum, the meter already shows the status, so the leader text takes the place of the status text.
-   * Screen readers get both.
+   * Only one of the two texts is visible, and screen readers get both. With elections, the meter already shows the
+   * votes, so the leader is shown. But once the quorum is lost, the status is shown, which says how many votes are
+   * missing.
    */
   const showsLeader = $derived(hasElections && cell.quorum.state !== 'lost' && hasLeaderText);
   const [visibleText, hiddenText] = $derived(
-    showsLeader ? [leaderText, cell.statusText] : [cell.statusText, leaderText],
+    showsLeader ? [leaderTextOrReason, cell.statusText] : [cell.statusText, leaderTextOrReason],
   );
 </script>
 
@@ -60,7 +67,7 @@
   class="cell {cell.severityColour}"
   data-database={cell.id}
   aria-pressed={isSelected}
-  title={[`${cell.title} (${cell.traits.label})`, cell.statusText, leaderText].join('\n')}
+  title={[`${cell.title} (${cell.traits.label})`, cell.statusText, leaderTextOrReason].join('\n')}
   onclick={() => lab.selectDatabase(isSelected ? null : cell.id)}
 >
   {#if hasElections && cell.quorum.voters > 0}

@@ -33,9 +33,13 @@ const maxPendingUploads = 8;
 /**
  * Finds the versions of recipe folders by name, hash or path, and compiles (parses) them lazily. None of their code
  * runs.
- * A version is the content of a folder at one time, identified by its hash. Its manifest is its recipe.yaml with the
- * digests of its other files. A version comes from Quorate's shipped recipes, the store of approved recipes, a folder,
- * an upload, or the labels of a lab. Labels hold only the manifest.
+ * A *version* is the content of a folder at one time, identified by its hash. Its *manifest* is its recipe.yaml with
+ * the digests of its other files. A version comes from one of these places:
+ * - The recipes that are shipped with Quorate.
+ * - A folder, or an upload from a browser.
+ * - The labels of a lab's networks, which hold only the manifest.
+ * - The approval store, which records each version that the user has allowed to run. An approval is marked as `added`
+ *   if the user has also added that version to the list of recipes, so that the recipe's name stands for it.
  */
 export class RecipeFolderVersions {
   /** One object for each hash, so that callers can compare recipes by identity. */
@@ -115,31 +119,39 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Returns the version that a lab was deployed with, from its labels or from another source with the same hash.
+   * Returns the version that a lab was deployed with. It tries the versions that this process has seen, the lab's
+   * labels, the approval store, and the shipped recipe of that name. The result must have the lab's hash and name.
    * @param networks the lab's networks, whose labels hold the manifest
    * @throws LabError 'source/unreadable'
    */
   getLabVersion(name: string, hash: string, networks: RecipeNetworks): CompiledVersion {
-    const unreadableError = (reason: string, fix: string) =>
-      new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${reason}`, {
-        fix: `${fix} Terminals, faults and destroy still work.`,
-      });
-    let version = this.#versionsByHash.get(hash);
-    if (version === undefined) {
-      const manifest = networks
-        .map(({ labels }) => parseRecipeManifest(labels[labelKeys.recipeFile], hash))
-        .find(Boolean);
-      const compiled = manifest ? this.#intern(compileRecipe(manifest, this.#chooseParser(name, manifest))) : null;
-      const [problem] = compiled?.problems ?? [];
-      if (problem !== undefined)
-        throw unreadableError(formatProblem(problem), 'Another version of Quorate may have deployed it.');
-      version = compiled?.version ?? this.findByHash(hash) ?? this.findShipped(name);
-    }
+    const version =
+      this.#versionsByHash.get(hash) ??
+      this.#compileFromLabels(name, hash, networks) ??
+      this.findByHash(hash) ??
+      this.findShipped(name);
     if (version?.hash === hash && version.file.name === name) return version;
-    throw unreadableError(
+    throw unreadableRecipeError(
+      name,
       'the label of its network is missing or damaged.',
       `If you have the folder of version ${shortenHash(String(hash))}, add it.`,
     );
+  }
+
+  /**
+   * Compiles the manifest in the labels of a lab's networks. Returns null if no label has an intact one with this hash.
+   * @throws LabError 'source/unreadable' if its recipe.yaml is invalid
+   */
+  #compileFromLabels(name: string, hash: string, networks: RecipeNetworks): CompiledVersion | null {
+    const manifest = networks
+      .map(({ labels }) => parseRecipeManifest(labels[labelKeys.recipeFile], hash))
+      .find(Boolean);
+    if (!manifest) return null;
+    const { version, problems } = this.#intern(compileRecipe(manifest, this.#chooseParser(name, manifest)));
+    const [problem] = problems;
+    if (problem !== undefined)
+      throw unreadableRecipeError(name, formatProblem(problem), 'Another version of Quorate may have deployed it.');
+    return version;
   }
 
   /**
@@ -194,29 +206,30 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Returns the files of this version: from its upload, from the copy stored with its approval, or from its folder if
-   * that still has the same hash. Returns null if none of these is available.
+   * Returns the files of this version: from its upload, from the copy stored with its approval, or from its folder (for
+   * a shipped version, the one inside Quorate). Returns null if none of these is available, or the folder has changed.
    */
   findFiles(version: CompiledVersion): readonly TarFile[] | null {
     const { hash, file } = version;
     const isShipped = this.shippedRecipesPath !== null && this.isShipped(version);
-    const files = this.#uploads.get(hash) ?? this.approvalStore.readFiles(hash);
+    const savedFiles = this.#uploads.get(hash) ?? this.approvalStore.readFiles(hash);
     const folder = isShipped ? resolveRecipeFolder(join(this.shippedRecipesPath, file.name)) : this.findFolder(version);
-    if (files !== null || folder === undefined) return files;
+    if (savedFiles !== null) return savedFiles;
+    if (folder === undefined) return null;
     const currentFiles = readRecipeFolder(folder).files;
     return computeVersionHash(buildRecipeManifest(currentFiles)) === hash ? currentFiles : null;
   }
 
   /** Returns the hash of a folder's current content, even if that is invalid. Returns null if the folder is gone. */
   hashFolder(folder: string): string | null {
-    const stamp = fingerprintFolder(folder);
-    if (stamp === null) return null;
+    const fingerprint = fingerprintFolder(folder);
+    if (fingerprint === null) return null;
     const known = this.#hashesByFolder.get(folder);
     const hash =
-      known?.fingerprint === stamp
+      known?.fingerprint === fingerprint
         ? known.hash
         : computeVersionHash(buildRecipeManifest(readRecipeFolder(folder).files));
-    this.#hashesByFolder.set(folder, { fingerprint: stamp, hash });
+    this.#hashesByFolder.set(folder, { fingerprint, hash });
     return hash;
   }
 
@@ -232,6 +245,7 @@ export class RecipeFolderVersions {
     const testField = test === undefined ? {} : { test };
     if (this.isShipped(version)) return { hash, origin: 'shipped', ...testField };
     const folder = this.findFolder(version) ?? approval?.folder;
+    // An approval is `partial` if the user has approved only the manifest from a lab's labels.
     const wasApprovedWithFiles = approval !== undefined && approval.partial !== true;
     const hasFiles = this.hasSeenFiles(version) || wasApprovedWithFiles;
     const originIfNotAdded = hasFiles ? 'folder' : 'lab';
@@ -240,9 +254,9 @@ export class RecipeFolderVersions {
   }
 
   /**
-   * Chooses the function that parses a version's recipe.yaml. Some earlier versions of shipped recipes are
-   * *superseded*, because their scripts can lose data. For those, the function substitutes the current scripts, adapted
-   * to the old image.
+   * Chooses the function that parses a version's recipe.yaml, which is normally `readRecipeCached`. The exception is a
+   * *superseded* version, which an older lab may still use: an earlier version of a shipped recipe whose scripts can
+   * lose data. Its parser substitutes the current scripts, adapted to the old image that the lab's nodes run.
    */
   #chooseParser(name: string, manifest: RecipeManifest): RecipeTextParser {
     const { shippedRecipesPath } = this;
@@ -260,6 +274,7 @@ export class RecipeFolderVersions {
     };
   }
 
+  /** Compiles files that the user has supplied, with the full validation that also refuses the built-in names. */
   #compileWithAllChecks(files: FolderFiles): CompileResult {
     return this.#intern(compileFolder(files, (text) => checkRecipeFile(text, { reservedNames: this.builtInNames })));
   }
@@ -272,6 +287,11 @@ export class RecipeFolderVersions {
     return { ...compiled, version };
   }
 }
+
+const unreadableRecipeError = (name: string, reason: string, fix: string): LabError =>
+  new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${reason}`, {
+    fix: `${fix} Terminals, faults and destroy still work.`,
+  });
 
 const formatProblem = ({ file, line, message }: FolderProblem): string => `${file}:${line}: ${message}`;
 

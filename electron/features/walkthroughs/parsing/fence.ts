@@ -20,12 +20,13 @@ export const isExecAnnotation = (annotation: string | undefined): boolean => /^e
  * applies decides:
  * 1. The fence names a node after its language, e.g. `bash node-1 save=token`, and runs there. With `quorate` instead
  *    of a node, it is one of Quorate's own commands.
- * 2. It has an `exec` annotation or a command option such as `save`, and runs on the front matter's default node.
- * 3. It looks like a command, and runs on the default node if there is one.
- * 4. It is a sample.
+ * 2. An `exec` annotation, or an option that only commands have (`save`, `fails`, `volatile`), marks it as a command.
+ *    It runs on the default node of the front matter.
+ * 3. It has another annotation, such as `copy`, or is empty. It is a sample.
+ * 4. Nothing marks it, so {@link parseUnmarkedBlock} guesses.
  */
 export function parseCodeFence(fence: Code, context: ParseContext): readonly WalkthroughBlock[] {
-  const { problems, markdown, defaultNode } = context;
+  const { problems, markdown } = context;
   const { start = { line: 1, column: 1 }, end = start } = fence.position ?? {};
   const text = fence.value;
   const sample = [{ type: 'sample', text }] as const;
@@ -38,7 +39,6 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
     (...messageAndFix) => problems.add(start, ...messageAndFix),
     (...messageAndFix) => problems.warn(start, ...messageAndFix),
   );
-  // `usesDefaultNode` says that the block is only presumed to be a command, because nothing marks it as one.
   const source: Omit<CommandSource, 'on'> = {
     ...info,
     text,
@@ -50,25 +50,42 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
   const annotation = markdown.annotationsByLine.get(end.line);
   const hasCommandOption = info.save !== null || info.fails || info.volatile;
   if (isExecAnnotation(annotation) || hasCommandOption) return parseOnDefaultNode(source, context);
-  const { language } = info;
+  if (annotation !== undefined || text.trim() === '') return sample;
+  return parseUnmarkedBlock(source, isFenced, context);
+}
+
+/**
+ * Converts a code block that nothing marks as a command. If the walkthrough has a default node, a fenced block is
+ * presumed to be a command by its language, and an indented block by its text. A presumed command that turns out to be
+ * invalid causes only a warning. Any other block is a sample, and the author is warned if it resembles a command.
+ */
+function parseUnmarkedBlock(
+  source: Omit<CommandSource, 'on'>,
+  isFenced: boolean,
+  context: ParseContext,
+): readonly WalkthroughBlock[] {
+  const { problems, defaultNode } = context;
+  const { language, text, at } = source;
+  // A shell, SQL in a lab that has an SQL client, or no language but a prompt such as `$ `.
   const isCommandLanguage =
     isShellLanguage(language) ||
     (isSqlLanguage(language, context) && findSqlClient(context) !== null) ||
     (language === '' && hasPrompt(text));
-  // Any other annotation, such as `copy`, means that the block is not to be run.
-  if (annotation !== undefined || text.trim() === '') return sample;
-  if (isCommandLanguage && defaultNode !== null && isFenced)
-    return parseOnDefaultNode({ ...source, usesDefaultNode: true }, context);
-  // An indented block has no language, so its text decides whether it is a command.
-  if (!isFenced && defaultNode !== null && looksLikeCommand(text, context))
-    return parseOnDefaultNode({ ...source, firstLine: start.line, usesDefaultNode: true }, context);
-  if (isCommandLanguage || (language === '' && looksLikeCommand(text, context))) {
+  if (defaultNode !== null) {
+    const presumedCommand: Omit<CommandSource, 'on'> = { ...source, usesDefaultNode: true };
+    if (isFenced && isCommandLanguage) return parseOnDefaultNode(presumedCommand, context);
+    // An indented block has no opening line, so its text begins on its first line.
+    if (!isFenced && looksLikeCommand(text, context))
+      return parseOnDefaultNode({ ...presumedCommand, firstLine: at.line }, context);
+  }
+  const resemblesCommand = isCommandLanguage || (language === '' && looksLikeCommand(text, context));
+  if (resemblesCommand) {
     const defaultNodeHint =
       defaultNode === null && isCommandLanguage ? ', or add `node: node-1` to the front matter' : '';
     const fix = `To run it, begin it with \`\`\`${language || 'bash'} node-1${defaultNodeHint}. To only show it, with \`\`\`text.`;
-    problems.warn(start, 'This block names no node, so it is only shown.', fix);
+    problems.warn(at, 'This block names no node, so it is only shown.', fix);
   }
-  return sample;
+  return [{ type: 'sample', text }];
 }
 
 /**

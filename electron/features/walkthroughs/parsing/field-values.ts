@@ -61,6 +61,12 @@ const usualValues: Readonly<Record<string, readonly string[] | undefined>> = {
   ),
 };
 
+/**
+ * What a path leads to: a plain `value`, a `list`, an object (`item`), or a field without a schema (`any`), below which
+ * nothing can be checked.
+ */
+type PathEnd = 'value' | 'list' | 'item' | 'any';
+
 interface Comparison {
   /** The field's key as `PARENT.FIELD`, e.g. `nodes.state`. */
   readonly key: string;
@@ -70,9 +76,11 @@ interface Comparison {
 }
 
 /**
- * Follows a condition's path, such as `members[role=voter].node-2.status`, through the schema, and describes where it
- * ends. Also collects the comparisons: each filter in the path, such as `role=voter`, and the condition's own. All
- * fields of the path must exist.
+ * Follows a condition's path, such as `members[role=voter].node-2.status`, through the schema of the lab's view. All
+ * fields of the path must exist. It returns:
+ * - `endsAt`, `childFields`: what the path leads to, and the fields inside that.
+ * - `lastFieldKey`: the key of the last field, here `members.status`.
+ * - `comparisons`: each filter in the path, such as `role=voter`, and the condition's own comparison.
  */
 function analysePath({ path, comparison }: ViewCondition) {
   const comparisons: Comparison[] = [];
@@ -80,43 +88,59 @@ function analysePath({ path, comparison }: ViewCondition) {
   let parentName = '';
   let key = '';
   let field: ConditionField | undefined;
-  // An `item` is an object. `any` is a field without a schema, below which nothing can be checked.
-  let endsAt: 'value' | 'list' | 'item' | 'any' = 'item';
+  let endsAt: PathEnd = 'item';
   for (const { name, filters } of path) {
-    // A segment after a list names one of its items.
-    if (endsAt === 'list') endsAt = 'item';
-    else if (endsAt !== 'any') {
-      field = childFields[name];
-      key = `${parentName}.${name}`;
-      // The schema of a list has `items`, and that of an object has `fields`. A plain value's schema is a string.
-      const containerSchema =
-        typeof field === 'object' ? (field as { items?: ConditionFields; fields?: ConditionFields }) : null;
-      if (field === 'any') endsAt = 'any';
-      else if (containerSchema === null) endsAt = 'value';
-      else endsAt = containerSchema.items ? 'list' : 'item';
-      childFields = containerSchema?.items ?? containerSchema?.fields ?? {};
-      parentName = name;
-      for (const filter of filters)
-        comparisons.push({
-          key: `${name}.${filter.key}`,
-          field: childFields[filter.key],
-          operator: '=',
-          value: filter.value,
-        });
+    if (endsAt === 'any') break;
+    // The segment after a list, such as `node-2` after `members`, is no field. It selects one of the list's items.
+    if (endsAt === 'list') {
+      endsAt = 'item';
+      continue;
     }
+    field = childFields[name];
+    key = `${parentName}.${name}`;
+    endsAt = classifyField(field);
+    childFields = getChildFields(field);
+    parentName = name;
+    for (const filter of filters)
+      comparisons.push({
+        key: `${name}.${filter.key}`,
+        field: childFields[filter.key],
+        operator: '=',
+        value: filter.value,
+      });
   }
   if (comparison !== null && endsAt === 'value') comparisons.push({ ...comparison, key, field });
   return { comparisons, endsAt, childFields, lastFieldKey: key };
 }
 
+/** The schema of a list has `items`, and that of an object has `fields`. A plain value's schema is a string. */
+type ContainerSchema = { readonly items?: ConditionFields; readonly fields?: ConditionFields };
+
+function classifyField(field: ConditionField | undefined): PathEnd {
+  if (typeof field !== 'object') return field === 'any' ? 'any' : 'value';
+  return (field as ContainerSchema).items ? 'list' : 'item';
+}
+
+/** Returns the fields of an object, or of a list's items. A plain value has none. */
+function getChildFields(field: ConditionField | undefined): ConditionFields {
+  if (typeof field !== 'object') return {};
+  const { items, fields } = field as ContainerSchema;
+  return items ?? fields ?? {};
+}
+
+/**
+ * The text for a likely mistake: `nodes.node-1.answers` looks like a boolean, but is an object that always exists. The
+ * boolean is a field inside it, which is also called `answers`.
+ */
 const answersFieldProblem: ProblemText = [
   '"answers" is always there.',
   'Write `answers.answers` to ask whether a node responds.',
 ];
 
 /**
- * Returns a message and a fix if a check's condition is true whatever happens in the lab, otherwise null. This is only
- * a warning, because released versions of Quorate accept such files.
+ * Returns a message and a fix if a check's condition is true whatever happens in the lab, otherwise null. A condition
+ * without a comparison tests whether its field exists, and some fields always do. This is only a warning, because
+ * released versions of Quorate accept such files.
  */
 export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
   if (condition.comparison !== null) return null;
@@ -134,40 +158,68 @@ export function detectAlwaysTrue(condition: ViewCondition, lab: ExpectedLab): Pr
 
 /**
  * Returns a message and a fix if a check's condition, whose fields exist, can never become true in the lab; otherwise
- * null. It detects a logical network in a lab without one, an unknown variable, an unknown setting, an object that is
- * compared with a value, and a value that its field cannot have.
+ * null. The first problem is reported. `lab.recipe` is null if the walkthrough names no known recipe, and the tests
+ * that depend on the recipe are then skipped.
  */
 export function detectNeverTrue(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
-  const { path, comparison: compare } = condition;
-  const { comparisons, endsAt, childFields, lastFieldKey: key } = analysePath(condition);
-  const name = path.at(-1)?.name ?? '';
+  return (
+    detectMissingLogicalNetwork(condition, lab) ??
+    detectUnknownVariable(condition, lab) ??
+    detectUnknownSetting(condition, lab) ??
+    detectImpossibleComparison(condition, lab)
+  );
+}
+
+/** Detects a condition on OVN's logical network or tunnels, in a lab whose product has neither. */
+function detectMissingLogicalNetwork({ path }: ViewCondition, { recipe }: ExpectedLab): ProblemText | null {
   const root = path[0]?.name ?? '';
-  if (['logical', 'tunnels'].includes(root) && lab.recipe !== null && lab.recipe.hasNetwork !== true)
-    return [`${lab.recipe.title} has no logical network, so "${root}" is always empty.`];
+  if (['logical', 'tunnels'].includes(root) && recipe !== null && recipe.hasNetwork !== true)
+    return [`${recipe.title} has no logical network, so "${root}" is always empty.`];
+  return null;
+}
+
+/**
+ * Detects a variable, such as `$leader`, that the front matter does not define under `find`. The defined ones stand for
+ * nodes, so `lab.nodes` lists them, each with its `$`.
+ */
+function detectUnknownVariable({ path, comparison }: ViewCondition, lab: ExpectedLab): ProblemText | null {
   const texts = [
     ...path.flatMap((segment) => [segment.name, ...segment.filters.map(({ value }) => value)]),
-    compare?.value ?? '',
+    comparison?.value ?? '',
   ];
-  // `lab.nodes` also lists the walkthrough's variables for nodes, each with its `$`. They are defined under `find` in
-  // the front matter.
   const unknownVariable = [...listShellVariables(texts.join(' '))].find(
     (variable) => !lab.nodes.includes(`$${variable}`),
   );
-  if (unknownVariable !== undefined && lab.recipe !== null)
-    return [
-      `$${unknownVariable} is not a name of \`find\`.`,
-      'Saved outputs can only be used in the check of a command: `node-1$ COMMAND`.',
-    ];
-  const settingKey = path[1]?.name === 'settings' && root === 'request' ? path[2]?.name : undefined;
-  if (settingKey !== undefined && lab.recipe?.parameters.some((parameter) => parameter.key === settingKey) === false)
-    return [`${lab.recipe.title} has no setting "${settingKey}".`];
-  if (key === 'nodes.answers' && endsAt === 'item' && compare !== null) return answersFieldProblem;
-  // An object can only be compared to test whether it exists.
-  if (endsAt === 'item' && compare !== null && !['true', 'false', 'none'].includes(compare.value))
-    return [`"${name}" has no value of its own.`, `Compare one of its fields: ${Object.keys(childFields).join(', ')}.`];
-  return (
-    comparisons.map((comparison) => validateComparison(comparison, lab)).find((problem) => problem !== null) ?? null
-  );
+  if (unknownVariable === undefined || lab.recipe === null) return null;
+  return [
+    `$${unknownVariable} is not a name of \`find\`.`,
+    'Saved outputs can only be used in the check of a command: `node-1$ COMMAND`.',
+  ];
+}
+
+/** Detects a path `request.settings.KEY` whose key is not a setting of the recipe. */
+function detectUnknownSetting({ path }: ViewCondition, { recipe }: ExpectedLab): ProblemText | null {
+  const settingKey = path[0]?.name === 'request' && path[1]?.name === 'settings' ? path[2]?.name : undefined;
+  if (settingKey === undefined || recipe === null) return null;
+  const isKnown = recipe.parameters.some((parameter) => parameter.key === settingKey);
+  return isKnown ? null : [`${recipe.title} has no setting "${settingKey}".`];
+}
+
+/** Detects an object that is compared with a value, and a value that its field cannot have. */
+function detectImpossibleComparison(condition: ViewCondition, lab: ExpectedLab): ProblemText | null {
+  const { path, comparison } = condition;
+  const { comparisons, endsAt, childFields, lastFieldKey } = analysePath(condition);
+  if (endsAt === 'item' && comparison !== null) {
+    if (lastFieldKey === 'nodes.answers') return answersFieldProblem;
+    const name = path.at(-1)?.name ?? '';
+    const testsExistence = ['true', 'false', 'none'].includes(comparison.value);
+    if (!testsExistence)
+      return [
+        `"${name}" has no value of its own.`,
+        `Compare one of its fields: ${Object.keys(childFields).join(', ')}.`,
+      ];
+  }
+  return comparisons.map((one) => validateComparison(one, lab)).find((problem) => problem !== null) ?? null;
 }
 
 /**

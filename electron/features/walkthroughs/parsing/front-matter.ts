@@ -8,12 +8,13 @@ import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
 import { YamlText } from '../../../lib/files/yaml-text.ts';
 import { ErrorCollector } from '../../../lib/error-collector.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
-import { buildLabFile, locateRequestErrors } from '../../../core/requests/lab-file.ts';
+import { buildLabFile, locateRequestErrors, type ParsedLabFile } from '../../../core/requests/lab-file.ts';
 import { findRecipe, isRecipePath, readRequest, type RequestContext } from '../../../core/requests/request.ts';
 import { frontMatterShape, defaultNodeKeyPattern } from './front-matter-keys.ts';
 import { listNumberedNodeNames, validateNodeName } from './node-names.ts';
 import type { ProblemCollector } from './problems.ts';
 
+/** The parsed values of all keys. A shape's `placeholder` is a dummy value of its type, so it has every known key. */
 type FrontMatterValues = typeof frontMatterShape.placeholder;
 type Recipes = RequestContext['recipes'];
 
@@ -63,7 +64,8 @@ export function parseFrontMatter(
 /**
  * Builds the front matter from its parsed values, and validates the lab that it describes. After an error it continues
  * with a best guess, so that the steps can still be validated. Returns null if no recipe can be determined.
- * @param yamlFindings locates the YAML keys and collects errors about them, which the caller copies into `problems`
+ * @param yamlFindings the result of checking the YAML against its shape. It locates the keys, with `[]` as the path of
+ *   the top level. It also collects further errors (`refuse`) and warnings, which the caller copies into `problems`
  */
 function buildFrontMatter(
   values: FrontMatterValues,
@@ -76,14 +78,7 @@ function buildFrontMatter(
   if (labFile.input === null) return null;
   const needsVms = on === 'vm' || vm === true;
   const input = { ...labFile.input, ...(needsVms ? { on: 'vm' } : {}) };
-  const requestErrors = new ErrorCollector();
-  // Null if `validateLabNeeds` throws; `requestErrors` then has the reasons.
-  const validNeeds = requestErrors.attempt(() => validateLabNeeds(input, recipes), null);
-  for (const { at = yamlFindings.getPosition([]), message, fix, reason } of locateRequestErrors(
-    labFile,
-    requestErrors.all,
-  ))
-    problems.add(at, message, reason === 'no-machines' ? 'Add the line `on: vm`.' : fix);
+  const validNeeds = validateAndReportLab(input, labFile, { recipes, yamlFindings, problems });
   const recipe = findIntendedRecipe(input.recipe, recipes);
   if (recipe === undefined) return null;
   warnOfSkippedKeys(yamlFindings, recipe);
@@ -92,6 +87,7 @@ function buildFrontMatter(
   const nodes = [...listNumberedNodeNames(needs.nodes), ...Object.keys(find).map((name) => `$${name}`)];
   const defaultNode = readDefaultNode(values.node, yamlFindings, { nodes, recipe });
   const findPosition = (...path: readonly string[]) => yamlFindings.getValuePosition(path);
+  // Skip the entries that were invalid, and so only have a dummy value.
   const parsedVariablePaths = Object.entries(find).filter(([name]) => yamlFindings.isValueValid(['find', name]));
   return {
     title,
@@ -104,6 +100,32 @@ function buildFrontMatter(
     learningOutcomes: learned,
     findPosition,
   };
+}
+
+/**
+ * Validates the lab as a deploy would, and reports each error at the key that has caused it. Returns null if there are
+ * errors.
+ * @param labFile knows the positions of the lab's keys
+ */
+function validateAndReportLab(
+  input: RequestInput,
+  labFile: ParsedLabFile,
+  context: {
+    readonly recipes: Recipes;
+    readonly yamlFindings: ValidationFindings;
+    readonly problems: ProblemCollector;
+  },
+): LabNeeds | null {
+  const { recipes, yamlFindings, problems } = context;
+  const thrownErrors = new ErrorCollector();
+  const validNeeds = thrownErrors.attempt(() => validateLabNeeds(input, recipes), /* fallback */ null);
+  const locatedErrors = locateRequestErrors(labFile, thrownErrors.all);
+  for (const { at = yamlFindings.getPosition([]), message, fix, reason } of locatedErrors) {
+    // The fix of this error names the command line option `--on vm`, which is of no use in a file.
+    const lacksVirtualMachines = reason === 'no-machines';
+    problems.add(at, message, lacksVirtualMachines ? 'Add the line `on: vm`.' : fix);
+  }
+  return validNeeds;
 }
 
 /**
@@ -124,6 +146,7 @@ function readYaml(text: string, firstLine: number, problems: ProblemCollector): 
  */
 function findIntendedRecipe(name: string, recipes: Recipes): RecipeInfo | undefined {
   const similarName = isRecipePath(name) ? null : didYouMean(name, [...recipes.keys()]);
+  // `findRecipe` throws for an unknown name. The collector only serves to discard that error.
   const namedRecipe = new ErrorCollector().attempt(() => findRecipe(name, { recipes }), undefined);
   return (namedRecipe ?? recipes.get(similarName ?? ''))?.info;
 }
@@ -141,7 +164,7 @@ function readDefaultNode(
   lab: Parameters<typeof validateNodeName>[1],
 ): string | null {
   if (node === null) return null;
-  // The key as the author spelt it, e.g. `defaultNode`, for the position of an error.
+  // The key can also be spelt in other ways, e.g. `defaultNode`. The position of an error needs the author's spelling.
   const key = yamlFindings.hasKey(['node'])
     ? 'node'
     : (yamlFindings.listKeys([]).find((one) => defaultNodeKeyPattern.test(one)) ?? 'node');
@@ -171,8 +194,9 @@ function warnOfSkippedKeys(yamlFindings: ValidationFindings, recipe: RecipeInfo)
 }
 
 /**
- * Validates the lab that the walkthrough needs. Returns the input with its recipe, node count and settings normalised.
- * Adds a `recipeVersion` only if the recipe is the path of a folder.
+ * Validates the lab that the walkthrough needs. Returns the input with its recipe, node count and settings normalised,
+ * but without the defaults of settings that the author has not given. Adds a `recipeVersion` only if the recipe is the
+ * path of a folder.
  * @throws LabError 'input/*' with all validation errors
  */
 function validateLabNeeds(input: RequestInput, recipes: Recipes): LabNeeds {

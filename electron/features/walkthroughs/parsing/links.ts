@@ -18,9 +18,8 @@ export function convertImage(url: string, description: string): readonly Walkthr
 /**
  * Converts a Markdown link of a walkthrough:
  * - A web address stays a link.
- * - An anchor such as `#node-1` becomes a pointer, which points out that part of the lab screen.
- * - Of any other link, e.g. to a file, a heading or a mail address, only the text is kept. An unknown anchor that looks
- *   like a pointer is also reported.
+ * - An anchor that names a part of the lab screen, such as `#node-1`, becomes a *pointer*, which points out that part.
+ * - Of any other link, e.g. to a file, a heading or a mail address, only the text is kept.
  */
 export function convertLink(
   url: string,
@@ -30,29 +29,40 @@ export function convertLink(
 ): readonly WalkthroughInline[] {
   if (isWebUrl(url)) return [{ type: 'link', url, content: withoutLinks(content) }];
   if (!url.startsWith('#')) return content;
-  const anchor = url.slice(1);
   const targets = listPointerTargets(context);
-  const target = targets.get(anchor);
+  const target = targets.get(url.slice(1));
   if (target !== undefined) return [{ type: 'pointer', to: target, content: withoutLinks(content) }];
-  // The anchor is unknown. It looks like a pointer if it resembles a known one, or is like `node-9`, `leader-x` or
-  // `$name`.
-  const knownAnchors = [...targets.keys()];
+  reportMistypedPointer(url, [...targets.keys()], position, context);
+  return content;
+}
+
+/**
+ * Reports a link to an unknown anchor if it was probably meant as a pointer: it resembles a known anchor, or has the
+ * form of one, such as `#node-9`, `#leader-x` or `#$name`. A link to a heading of the walkthrough is never reported.
+ */
+function reportMistypedPointer(
+  url: string,
+  knownAnchors: string[],
+  position: TextPosition | undefined,
+  { recipe, markdown, problems }: ParseContext,
+): void {
+  const anchor = url.slice(1);
   const suggestion = didYouMean(anchor, knownAnchors);
   const looksLikePointer = suggestion !== null || /^(?:node|leader|database)-\w+$|^\$/.test(anchor);
-  if (context.recipe === null || !looksLikePointer) return content;
-  const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && toHeadingAnchor(line) === anchor);
+  // If the front matter names no known recipe, it is not known which parts the screen has.
+  if (recipe === null || !looksLikePointer) return;
+  const isHeading = markdown.lines.some((line) => line.startsWith('#') && toHeadingAnchor(line) === anchor);
+  if (isHeading) return;
+  const message = `"${url}" does not name anything on the screen.`;
   const fix =
     suggestion === null
       ? `Available: ${knownAnchors.map((knownAnchor) => `#${knownAnchor}`).join(', ')}.`
       : `Did you mean #${suggestion}?`;
-  // Only an unknown node or variable is an error, which `add` records. Other names may be meant as anchors in the page,
-  // e.g. `#database-setup`.
-  const isError = /^(?:node-\d+$|\$)/.test(anchor);
-  if (isHeading) return content;
-  const message = `"${url}" does not name anything on the screen.`;
-  if (isError) context.problems.add(position, message, fix);
-  else context.problems.warn(position, message, fix);
-  return content;
+  // An unknown node or variable is an error. Anything else is only a warning, because a name such as `#database-setup`
+  // may be meant as an ordinary anchor.
+  const namesNodeOrVariable = /^(?:node-\d+$|\$)/.test(anchor);
+  if (namesNodeOrVariable) problems.add(position, message, fix);
+  else problems.warn(position, message, fix);
 }
 
 /** Returns the anchor of a heading as GitHub makes it: `Join node-2` becomes `join-node-2`. */
@@ -74,7 +84,10 @@ function withoutLinks(content: readonly WalkthroughInline[]): readonly Walkthrou
   });
 }
 
-/** Returns the parts of the screen that a link can point to, by anchor. */
+/**
+ * Returns the parts of the screen that a link can point to, by anchor: the headline (`verdict`), each node or variable
+ * for a node (`node-1`, `$leader`), and each database and its leader (`database-nb`, `leader-nb`).
+ */
 function listPointerTargets({ recipe, nodes }: ParseContext): ReadonlyMap<string, PointerTarget> {
   const targets = new Map<string, PointerTarget>([['verdict', { kind: 'verdict' }]]);
   for (const node of nodes) targets.set(node, { kind: 'node', node });

@@ -15,8 +15,8 @@ export interface ParsedMarkdown {
   /** All nodes, parents before their children. */
   readonly nodes: readonly Nodes[];
   /**
-   * The actions of the tutorial platform Killercoda that follow closing fences, e.g. `exec` for `{{exec}}`, by line
-   * number.
+   * The annotations that follow closing fences, by line number, e.g. `exec` for `{{exec}}`. They are the syntax of the
+   * tutorial platform Killercoda, which calls them actions.
    */
   readonly annotationsByLine: ReadonlyMap<number, string>;
   /** The addresses of reference links such as `[text][name]`, by name. */
@@ -30,7 +30,8 @@ export interface ParsedMarkdown {
  * that is too deeply nested or too costly to parse.
  */
 export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem {
-  // Tidying removes Killercoda's actions, and wraps lines of HTML in markers that the walk below removes again.
+  // Tidying moves the annotations out of the text. It also puts a wrapper around lines of HTML, so that the parser does
+  // not take the lines after them for HTML too. The wrappers are removed from the tree below.
   const tidied = tidyMarkdown(text);
   const isProblem = 'message' in tidied;
   if (isProblem) return tidied;
@@ -38,19 +39,13 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
     extensions: [gfm({ singleTilde: false }), frontmatter(['yaml'])],
     mdastExtensions: [gfmFromMarkdown(), frontmatterFromMarkdown(['yaml'])],
   });
-  const nodes: Nodes[] = [];
+  const nodes = listNodesInFileOrder(root);
+  const isTooDeep = !Array.isArray(nodes);
+  if (isTooDeep) return nodes;
   const definitions = new Map<string, string>();
-  // Walk the tree in the order of the file. Each entry is a node with its depth.
-  const stack: (readonly [Nodes, number])[] = [[root, 0]];
-  for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
-    const [node, depth] = entry;
-    // The tree may be deeper than the nesting limit: each list adds two levels, and a paragraph with its text some
-    // more.
-    if (depth > 3 * maxNestingDepth) return createTooDeepProblem(node.position?.start.line ?? 1);
-    nodes.push(node);
+  for (const node of nodes) {
     if ('value' in node) node.value = unwrapHtmlLines(node.value);
     if (node.type === 'definition') definitions.set(node.identifier, node.url);
-    if ('children' in node) for (const child of node.children.toReversed()) stack.push([child, depth + 1]);
   }
   const closedTags = new Set([...text.matchAll(/<\/([a-z]\w*)\s*>/gi)].map(([, name = '']) => name.toLowerCase()));
   return {
@@ -63,12 +58,29 @@ export function parseMarkdown(text: string): ParsedMarkdown | ValidationProblem 
   };
 }
 
+/** Lists all nodes of a syntax tree, or returns a problem if the tree is too deep. */
+function listNodesInFileOrder(root: Root): Nodes[] | ValidationProblem {
+  // `maxNestingDepth` counts nesting as the author sees it. The tree needs more levels for that: two for each list (the
+  // list and its item), and some for a paragraph with its text.
+  const maxTreeDepth = 3 * maxNestingDepth;
+  const nodes: Nodes[] = [];
+  const stack: (readonly [node: Nodes, depth: number])[] = [[root, 0]];
+  for (let entry = stack.pop(); entry !== undefined; entry = stack.pop()) {
+    const [node, depth] = entry;
+    if (depth > maxTreeDepth) return createTooDeepProblem(node.position?.start.line ?? 1);
+    nodes.push(node);
+    if ('children' in node) for (const child of node.children.toReversed()) stack.push([child, depth + 1]);
+  }
+  return nodes;
+}
+
 /**
  * Parses an HTML block as one paragraph with inline tags, by disabling Markdown's block syntax. The nodes get no
  * position, because it would not refer to the file.
  */
 export function parseHtmlAsParagraph(html: string): Root['children'] {
   const { children } = fromMarkdown(html.replaceAll(/\s+/g, ' ').trim(), {
+    // The parser, micromark, expects the names of the constructs to disable under the key `null`.
     extensions: [{ disable: { null: ['htmlFlow', 'blockQuote', 'list', 'codeFenced', 'headingAtx'] } }],
   });
   const stack: Nodes[] = [...children];

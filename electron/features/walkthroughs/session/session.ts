@@ -35,13 +35,15 @@ export interface SessionStart {
  * One open walkthrough in one lab. It tracks the current step, stores the progress, and publishes a view to its
  * watchers.
  * A step has commands, questions and checks. A check is a condition on the lab, and is only evaluated while the view
- * has watchers. A step can use `find` variables such as `$leader`, which must be resolved to nodes before its checks
+ * has watchers. A step is *complete* while its questions are answered correctly and its checks pass, and is then stored
+ * as *done*. A step can use `find` variables such as `$leader`, which must be resolved to nodes before its checks
  * start.
  * To *show* a step leaves the lab as it is. To *jump* to a step also brings the lab to the start of that step. To
- * *solve* a step is to run its commands for the learner. Jumping and solving are long *operations*, of which only one
- * runs at a time.
+ * *solve* a step is to run its commands for the learner. Jumping and solving are long *operations*. Other modules
+ * implement them, and run them one at a time through {@link runOperation}.
  */
 export class WalkthroughSession {
+  /** Resolves the `find` variables. It holds the walkthrough both as in its file, and with their nodes filled in. */
   readonly nodes: StepNodes;
   readonly commands: StepCommands;
   readonly shell: LabShell;
@@ -65,22 +67,21 @@ export class WalkthroughSession {
   ) {
     const { progress, walkthrough, lab } = start;
     const { client } = deps;
-    // `found` is the stored result of resolving the `find` variables.
+    // Resume the stored progress, whose keys are explained at `#saveProgress`.
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
     const getPosition = () => ({ steps: this.walkthrough.steps, stepIndex: this.#stepIndex });
     this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommandChanged());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#doneStepIds = new Set(progress?.done);
-    const { reached: storedJumpTarget, step: storedStepId, at: storedStepIndex } = progress ?? {};
-    this.#lastJumpTarget = storedJumpTarget ?? 0;
+    this.#lastJumpTarget = progress?.reached ?? 0;
     this.#answers = new QuestionAnswers(progress?.answers);
     const needsNoApproval = start.approvedConditions === null;
     const mayRun = (condition: string) => needsNoApproval || start.approvedConditions.includes(condition);
     this.#checks = new StepChecks({ client, commands: this.commands, isCommandAllowed: mayRun }, () =>
       this.#onCheckChanged(),
     );
-    this.#stepIndex = findStepIndex(walkthrough, storedStepId, storedStepIndex ?? 0);
+    this.#stepIndex = findStepIndex(walkthrough, progress?.step, progress?.at ?? 0);
   }
 
   get name(): string {
@@ -95,6 +96,7 @@ export class WalkthroughSession {
     return this.#stepIndex;
   }
 
+  /** The walkthrough with the nodes of the resolved `find` variables filled in. */
   get walkthrough(): Walkthrough {
     return this.nodes.walkthrough;
   }
@@ -159,6 +161,11 @@ export class WalkthroughSession {
     return this.#operations.current !== null;
   }
 
+  get #isJumping(): boolean {
+    return this.#operations.current?.kind === 'jump';
+  }
+
+  /** Whether the view has watchers. */
   get isShownInApp(): boolean {
     return this.#watchers.size > 0;
   }
@@ -179,7 +186,8 @@ export class WalkthroughSession {
   #switchTo(index: number, { hasEnded }: { readonly hasEnded: boolean }): void {
     const leavesStep = hasEnded || index !== this.#stepIndex;
     if (leavesStep && this.#isStepComplete()) this.#doneStepIds.add(this.step.id);
-    if (this.#operations.current?.kind === 'jump') {
+    // The last act of a jump is to show its target. It has reset the lab, so earlier results of checks are void.
+    if (this.#isJumping) {
       this.#checks.forgetResults();
       this.#lastJumpTarget = index;
     }
@@ -302,7 +310,7 @@ export class WalkthroughSession {
   #isStepComplete(): boolean {
     // No step is complete during a jump, which takes the lab through states that can satisfy a check by accident, e.g.
     // one without a majority.
-    if (this.#operations.current?.kind === 'jump') return false;
+    if (this.#isJumping) return false;
     return (
       this.#answers.hasAllRightAnswers(this.step) &&
       !this.nodes.hasUnresolvedVariables(this.#stepIndex) &&
@@ -310,7 +318,10 @@ export class WalkthroughSession {
     );
   }
 
-  /** Whether the learner has skipped this step although it has commands, so that the lab lacks its changes. */
+  /**
+   * Whether the lab lacks the changes of an earlier step: the step has commands, the learner has skipped it, and no
+   * jump has replayed it.
+   */
   #isMissed({ id, blocks }: WalkthroughStep, index: number): boolean {
     return (
       index >= this.#lastJumpTarget &&
@@ -327,6 +338,10 @@ export class WalkthroughSession {
     return { id, title, state, hasSnapshot: this.snapshots.canRestore(index) };
   }
 
+  /**
+   * Stores the progress in the background. `found` has the nodes of the `find` variables, `step` and `at` the current
+   * step's ID and index, `reached` the target of the last jump, and `confirmed` the approved conditions.
+   */
   #saveProgress(): void {
     const progress = {
       // A finished walkthrough is detached from its lab, so that the next start gets a new lab.

@@ -36,8 +36,8 @@ export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
       loses:
         'The lost members. Their instances and volumes, and writes that had not reached this node, are only given up with Force.',
     },
-    listDeletedNodes: (lab) => listLostNodes(lab, lab.node),
-    plan: (lab) => planRecovery(dialect, lab),
+    listDeletedNodes: (request) => listLostNodes(request, request.node),
+    plan: (request) => planRecovery(dialect, request),
   });
 }
 
@@ -45,34 +45,21 @@ export function recoverLxdQuorumAction(dialect: LxdDialect): RecipeAction {
  * Plans the recovery on the chosen node, the survivor. The steps check what would be lost, stop the survivor's daemon,
  * make it the only voter, start it again, and remove the lost members. The same plan resumes an interrupted recovery.
  */
-function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Step[] {
-  const { node } = lab;
-  // An interrupted recovery has passed its checks already, and may have removed some of the lost members.
-  const isResumed = lab.abandonedNodes !== undefined;
-  if (!isResumed) assertRecoveryApplies(lab);
-  const lostNodes = listLostNodes(lab, node);
-  const removesContainers = lab.settings.containers === true && lostNodes.length > 0;
-  const members = isResumed && lab.view !== null ? withMembersNamedByNode(lab.view).members : [];
-  const canSkipRemovedMembers = members.length > 0;
-  const needsRemoval = (lostNode: string) => !canSkipRemovedMembers || members.some(({ name }) => name === lostNode);
+function planRecovery(dialect: LxdDialect, request: NodeActionRequest): readonly Step[] {
+  const { node } = request;
+  // `abandonedNodes` is only set if an earlier run of this action was interrupted after it had passed its checks. It
+  // lists the nodes that this earlier run gave up as lost.
+  const isResumed = request.abandonedNodes !== undefined;
+  if (!isResumed) assertRecoveryApplies(request);
+  const lostNodes = listLostNodes(request, node);
+  const removesContainers = request.settings.containers === true && lostNodes.length > 0;
+  const nodesToRemove = isResumed ? omitRemovedMembers(lostNodes, request.view) : lostNodes;
   return [
-    ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, lab, lostNodes)]),
+    ...(isResumed ? [] : [checkRecoveryLossesStep(dialect, request, lostNodes)]),
     commandsStep('list-database', 'List the database members from local data', [
       [lxdAdminCommand(dialect, node, 'cluster', 'list-database')],
     ]),
-    // Without a majority, the daemon ignores SIGTERM: it was still running after 60 s (LXD 5.0.2).
-    commandsStep(
-      'stop',
-      `Stop the daemon of ${node}`,
-      [
-        [
-          nodeCommand(node, 'sv', 'down', dialect.service),
-          nodeCommand(node, 'sv', 'kill', dialect.service),
-          nodeCommand(node, 'sv', '-w', '10', 'down', dialect.service),
-        ],
-      ],
-      { ...withUndoCommands(startLxdDaemon(dialect, node)), undoesWithoutAsking: true },
-    ),
+    killDaemonStep(dialect, node),
     commandsStep('recover', `Make ${node} the only voter`, [
       [confirmedClusterCommand(dialect, node, 'recover-from-quorum-loss')],
     ]),
@@ -88,36 +75,74 @@ function planRecovery(dialect: LxdDialect, lab: NodeActionRequest): readonly Ste
     commandsStep('list', 'List the members, which still include the lost ones', [
       [lxdClientCommand(dialect, node, 'cluster', 'list')],
     ]),
-    ...lostNodes
-      .filter(needsRemoval)
-      .map((lostNode) =>
-        commandsStep(`remove:${lostNode}`, `Remove the lost member ${lostNode}`, [
-          [buildRemoveMemberCommand(dialect, node, getMemberName(lab.view, lostNode), /* force */ true)],
-        ]),
-      ),
+    ...nodesToRemove.map((lostNode) =>
+      commandsStep(`remove:${lostNode}`, `Remove the lost member ${lostNode}`, [
+        [buildRemoveMemberCommand(dialect, node, getMemberName(request.view, lostNode), /* force */ true)],
+      ]),
+    ),
     {
       kind: 'wait',
       id: 'online',
       title: `Wait until ${node} leads and is Online`,
       node,
       timeout: 60_000,
-      unmet: (view) => {
-        const stillPresent = listStillPresent(view, lostNodes, lab);
-        if (stillPresent.length > 0)
-          return `${stillPresent.join(', ')} still ${stillPresent.length === 1 ? 'counts' : 'count'}`;
-        const leader = findDqliteQuorum(view)?.leader ?? null;
-        if (leader === node) return describeMissingOnlineStatus(view, node);
-        return leader === null ? 'no leader yet' : `${leader} leads`;
-      },
+      unmet: (view) => describeUnfinishedRecovery(view, lostNodes, request),
       exportedCommands: [lxdClientCommand(dialect, node, 'cluster', 'list')],
     },
-    ...(removesContainers ? removeContainerSteps(lab, lostNodes) : []),
+    ...(removesContainers ? removeContainerSteps(request, lostNodes) : []),
     commandsStep('after', 'List the members', [[lxdClientCommand(dialect, node, 'cluster', 'list')]]),
   ];
 }
 
-function removeContainerSteps(lab: ActionRequest, lostNodes: readonly string[]): readonly Step[] {
-  const nodes = lostNodes.filter((lostNode) => lab.resources.nodes.some(({ node }) => node === lostNode));
+/**
+ * Leaves out the lost nodes that an interrupted recovery has already removed from the cluster. If no members are known,
+ * e.g. because the daemon is stopped, none is left out.
+ */
+function omitRemovedMembers(lostNodes: readonly string[], view: LabView | null): readonly string[] {
+  const members = view === null ? [] : withMembersNamedByNode(view).members;
+  if (members.length === 0) return lostNodes;
+  return lostNodes.filter((lostNode) => members.some(({ name }) => name === lostNode));
+}
+
+/**
+ * Returns the step that stops the survivor's daemon through runit: it marks the service as down, kills it, and waits
+ * until it has exited. The kill is needed because a daemon without a majority ignores SIGTERM: it was still running
+ * after 60 s (LXD 5.0.2). If the run is rolled back, the daemon is started again.
+ */
+function killDaemonStep(dialect: LxdDialect, node: string): Step {
+  return commandsStep(
+    'stop',
+    `Stop the daemon of ${node}`,
+    [
+      [
+        nodeCommand(node, 'sv', 'down', dialect.service),
+        nodeCommand(node, 'sv', 'kill', dialect.service),
+        nodeCommand(node, 'sv', '-w', '10', 'down', dialect.service),
+      ],
+    ],
+    { ...withUndoCommands(startLxdDaemon(dialect, node)), undoesWithoutAsking: true },
+  );
+}
+
+/**
+ * Returns null once the lost nodes have left the cluster and the survivor leads and is Online, or else what is missing.
+ */
+function describeUnfinishedRecovery(
+  view: LabView,
+  lostNodes: readonly string[],
+  request: NodeActionRequest,
+): string | null {
+  const stillPresent = listStillPresent(view, lostNodes, request);
+  if (stillPresent.length > 0)
+    return `${stillPresent.join(', ')} still ${stillPresent.length === 1 ? 'counts' : 'count'}`;
+  const leader = findDqliteQuorum(view)?.leader ?? null;
+  if (leader === request.node) return describeMissingOnlineStatus(view, request.node);
+  return leader === null ? 'no leader yet' : `${leader} leads`;
+}
+
+/** Returns the step that removes the containers of the lost nodes, or no step if none of them exists any more. */
+function removeContainerSteps(request: ActionRequest, lostNodes: readonly string[]): readonly Step[] {
+  const nodes = lostNodes.filter((lostNode) => request.resources.nodes.some(({ node }) => node === lostNode));
   if (nodes.length === 0) return [];
   return [
     {
@@ -150,8 +175,8 @@ function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets
  * Returns the nodes that the recovery gives up: those that are not running or whose replica does not respond. A resumed
  * recovery keeps the list of its first run.
  */
-function listLostNodes(lab: ActionRequest, survivor: string): readonly string[] {
-  const { resources, view, abandonedNodes: lostNodesOfFirstRun } = lab;
+function listLostNodes(request: ActionRequest, survivor: string): readonly string[] {
+  const { resources, view, abandonedNodes: lostNodesOfFirstRun } = request;
   if (lostNodesOfFirstRun !== undefined) return lostNodesOfFirstRun;
   const responsiveNodes = new Set(
     findDqliteDatabase(view)

@@ -26,10 +26,7 @@ export interface DqliteComparison {
   readonly nodesAhead: readonly string[];
   /** A description of the missing writes, e.g. `2 rows of profiles (a, b)`, or null if there are none. */
   readonly missingWritesDescription: string | null;
-  /**
-   * The unreadable voters that may have acknowledged writes which no other node has. Empty unless the voters whose
-   * replicas were not read form a majority, since only a majority can acknowledge a write.
-   */
+  /** The unreadable nodes that may have acknowledged writes which no readable replica has. */
   readonly unreadableNodesMaybeAhead: readonly string[];
   /** The contents of the database after the last acknowledged write. */
   readonly tables: SqliteTables;
@@ -41,44 +38,66 @@ export interface DqliteComparison {
  * 1. The most up-to-date Raft log is the reference. It shows the last entry that may have been acknowledged.
  * 2. The tables are rebuilt as of that entry, and as of the last entry that the survivor shares with the reference.
  * 3. Both states are compared, because the missing entries may only be heartbeats, which are no loss.
- * 4. If the voters whose replicas were not read form a majority, they are reported as uncertain.
+ * 4. Nodes whose files cannot be read are reported if they could have acknowledged further writes.
  * @throws RangeError if a replica has an unknown format
  */
 export function compareDqliteReplicas(replicaSet: DqliteReplicaSet): DqliteComparison {
-  const { survivor, otherReplicas, unreadableNodes, findNodeByAddress } = replicaSet;
-  const getLastTerm = (replica: DqliteReplica) => findEntryTerm(replica.log, replica.log.lastIndex) ?? 0;
-  // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
-  const [mostUpToDate = survivor] = [survivor, ...otherReplicas].toSorted(
-    (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.lastIndex - a.log.lastIndex,
-  );
-  const referenceLog = mostUpToDate.log;
+  const { survivor, otherReplicas } = replicaSet;
+  const referenceLog = findMostUpToDateLog(replicaSet);
   const lastAcknowledgedIndex = findLastAcknowledgedIndex(referenceLog, replicaSet);
   const tables = readSqliteTables(replayRaftLog(referenceLog, lastAcknowledgedIndex));
-  let lastCommonIndex = Math.min(lastAcknowledgedIndex, survivor.log.lastIndex);
-  while (lastCommonIndex > 0 && !haveSameLogPrefix(survivor.log, referenceLog, lastCommonIndex)) lastCommonIndex--;
+  const lastCommonIndex = findLastCommonIndex(survivor.log, referenceLog, lastAcknowledgedIndex);
   const missingWrites =
     lastCommonIndex === lastAcknowledgedIndex
       ? null
       : describeDifference(tables, readSqliteTables(replayRaftLog(survivor.log, lastCommonIndex)));
-  const voterAddresses = listVotersAtIndex(referenceLog, referenceLog.lastIndex);
-  const wasReplicaRead = (address: string) =>
-    [survivor, ...otherReplicas].some(({ node }) => node === findNodeByAddress(address));
-  const unreadVoterAddresses = voterAddresses.filter((address) => !wasReplicaRead(address));
-  const areUnreadVotersMajority = unreadVoterAddresses.length * 2 > voterAddresses.length;
   const hasAllAcknowledgedWrites = ({ log }: DqliteReplica) =>
     haveSameLogPrefix(log, referenceLog, lastAcknowledgedIndex);
-  const isUnreadVoter = (node: string) => unreadVoterAddresses.map(findNodeByAddress).includes(node);
   return {
     nodesAhead: missingWrites === null ? [] : otherReplicas.filter(hasAllAcknowledgedWrites).map(({ node }) => node),
     missingWritesDescription: missingWrites,
-    unreadableNodesMaybeAhead: areUnreadVotersMajority ? unreadableNodes.filter(isUnreadVoter) : [],
+    unreadableNodesMaybeAhead: listUnreadableNodesMaybeAhead(referenceLog, replicaSet),
     tables,
   };
 }
 
+/** Returns the most up-to-date log by Raft's rule: the highest last term, then the highest index. */
+function findMostUpToDateLog({ survivor, otherReplicas }: DqliteReplicaSet): RaftLog {
+  const getLastTerm = (replica: DqliteReplica) => findEntryTerm(replica.log, replica.log.lastIndex) ?? 0;
+  const [mostUpToDate = survivor] = [survivor, ...otherReplicas].toSorted(
+    (a, b) => getLastTerm(b) - getLastTerm(a) || b.log.lastIndex - a.log.lastIndex,
+  );
+  return mostUpToDate.log;
+}
+
+/** Returns the last index, at most `maxIndex`, up to which both logs have the same entries. 0 if there is none. */
+function findLastCommonIndex(log: RaftLog, referenceLog: RaftLog, maxIndex: number): number {
+  let index = Math.min(maxIndex, log.lastIndex);
+  while (index > 0 && !haveSameLogPrefix(log, referenceLog, index)) index--;
+  return index;
+}
+
+/**
+ * Lists the unreadable nodes that may have acknowledged writes which no readable replica has. Only a majority can
+ * acknowledge a write, so that needs a majority of *unseen* voters: those whose replica is not in the set. A voter is
+ * unseen if its node is unreadable, but also if the lab no longer has a node with its address.
+ */
+function listUnreadableNodesMaybeAhead(
+  referenceLog: RaftLog,
+  { survivor, otherReplicas, unreadableNodes, findNodeByAddress }: DqliteReplicaSet,
+): readonly string[] {
+  const voterAddresses = listVotersAtIndex(referenceLog, referenceLog.lastIndex);
+  const isSeen = (address: string) =>
+    [survivor, ...otherReplicas].some(({ node }) => node === findNodeByAddress(address));
+  const unseenVoterAddresses = voterAddresses.filter((address) => !isSeen(address));
+  const areUnseenVotersMajority = unseenVoterAddresses.length * 2 > voterAddresses.length;
+  if (!areUnseenVotersMajority) return [];
+  return unreadableNodes.filter((node) => unseenVoterAddresses.map(findNodeByAddress).includes(node));
+}
+
 /**
  * Returns the index of the last entry of `log` that may have been acknowledged, i.e. that a majority of the voters has.
- * A voter whose replica was not read is assumed to have had the entry.
+ * An unseen voter is assumed to have had the entry. The entries in the log's snapshot all count as acknowledged.
  */
 function findLastAcknowledgedIndex(
   log: RaftLog,
@@ -127,7 +146,7 @@ function describeDifference(newer: SqliteTables, older: SqliteTables): string | 
 
 /**
  * Describes the instances and custom volumes of a member, or returns null if it has none.
- * @param isMember selects the member's row in the table `nodes`
+ * @param isMember selects the member's row in LXD's table `nodes`
  */
 export function describeMemberLocalData(tables: SqliteTables, isMember: (row: SqliteRow) => boolean): string | null {
   const [memberId] = [...(tables.get('nodes') ?? [])].find(([, row]) => isMember(row)) ?? [];

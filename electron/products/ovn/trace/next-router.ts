@@ -8,9 +8,12 @@ import type { PacketHeaders } from './probe.ts';
 import type { DatapathTraversal } from './trace-output.ts';
 
 /**
- * Finds the other router that would respond if a router sent an ARP request for its next hop, e.g. for a floating
- * address of another project. Returns null if there is none. The two routers are connected by a switch.
- * @param traversal the path of a traced packet through the first router
+ * Finds the router that would reply to the ARP request at which a trace has stopped. This happens if two routers share
+ * a switch, and the first sends to an address of the second, e.g. the floating address of another project. The packet's
+ * way is then: first router, its `outPort`, the `switchPort` connected to that, the switch, `nextRouterPort`. Returns
+ * null if the trace has stopped for another reason, or no router would reply.
+ * @param ports all ports, each with its `owner`: the switch or router that it belongs to
+ * @param traversal the path of the traced packet through the first router
  */
 export function findNextHopRouter(
   network: LogicalNetwork,
@@ -18,17 +21,25 @@ export function findNextHopRouter(
   traversal: DatapathTraversal,
   destination: string,
 ) {
-  const { outPort: outPortName, nextHopIp: nextHopAddress } = getRoutingDecision(traversal, destination);
+  const { outPort: outPortName, nextHopIp } = getRoutingDecision(traversal, destination);
   const switchPort = [...ports.values()].find(({ port }) => port.peer === outPortName);
   const outPort = ports.get(outPortName ?? '');
   if (!needsMacResolution(traversal) || switchPort?.kind !== 'switch' || outPort?.kind !== 'router') return null;
   const nextRouterPort = listConnectedRouterPorts(ports, switchPort.owner)
     .filter(({ owner, port }) => owner !== outPort.owner && owner.enabled && port.enabled)
-    .find((routerPort) => {
-      const ownAddresses = [...listPortIps(routerPort), ...listVirtualAddresses(network, routerPort.owner)];
-      return ownAddresses.some((ownAddress) => subnetContains(ownAddress, nextHopAddress));
-    });
+    .find((routerPort) => repliesToArpFor(network, routerPort, nextHopIp));
   return nextRouterPort === undefined ? null : { outPort, switchPort, nextRouterPort };
+}
+
+/** Whether `address` belongs to a router port, or to a NAT rule or load balancer of its router. */
+function repliesToArpFor(
+  network: LogicalNetwork,
+  routerPort: ReturnType<typeof listConnectedRouterPorts>[number],
+  address: string,
+): boolean {
+  const ownAddresses = [...listPortIps(routerPort), ...listVirtualAddresses(network, routerPort.owner)];
+  // For an address without a prefix length, `subnetContains` tests equality, however an IPv6 address is spelt.
+  return ownAddresses.some((ownAddress) => subnetContains(ownAddress, address));
 }
 
 /** How a trace continues once the first router has learnt the MAC address of the next router. */
@@ -46,7 +57,8 @@ export interface TraceContinuation {
 /**
  * Continues a trace from its last router to the next one. ovn-trace stops at the ARP request, before source NAT, so
  * this function applies the NAT rule. Returns null if no router would reply, or if the packet's addresses have already
- * been translated.
+ * been translated, so that `packet` no longer has the current ones.
+ * @param traversals the packet's path so far, with one entry for each switch or router
  */
 export function continueToNextRouter(
   network: LogicalNetwork,
@@ -63,7 +75,8 @@ export function continueToNextRouter(
   if (!lastTraversal || !nextHop || isTranslated) return null;
   const { outPort, switchPort, nextRouterPort } = nextHop;
   const snatRule = findSnatRule(outPort.owner, packet.source);
-  // An imitation of the flow that would have applied the rule. It replaces the last flow, which sends the ARP request.
+  // An imitation of the flow that would have applied the rule. In the traversal, it takes the place of the last flow,
+  // which sends the ARP request.
   const snatFlow = snatRule && {
     stage: 'lr_out_snat',
     priority: 0,
@@ -75,6 +88,7 @@ export function continueToNextRouter(
     traversal: {
       ...lastTraversal,
       flows: [...lastTraversal.flows.slice(0, -1), ...(snatFlow ? [snatFlow] : [])],
+      // Record that the packet has gone through the router's egress pipeline, and has left by this port.
       egressPipelinePorts: outPortNames,
       outputPorts: outPortNames,
     },
@@ -89,6 +103,7 @@ export function continueToNextRouter(
 function findSnatRule({ nat }: LogicalRouter, source: string) {
   // An address without a prefix length is a single host, and so is as specific as possible.
   const getPrefixLength = (cidr: string) => Number(cidr.split('/')[1] ?? 128);
+  // Both other types, `snat` and `dnat_and_snat`, translate the source. `logicalIp` is the inner address or subnet.
   return nat
     .filter(({ type, logicalIp }) => type !== 'dnat' && subnetContains(logicalIp, source))
     .toSorted((a, b) => getPrefixLength(b.logicalIp) - getPrefixLength(a.logicalIp))[0];

@@ -1,5 +1,5 @@
 import { indexPortsByName } from '../../../../shared/network/graph.ts';
-import type { LogicalNetwork } from '../../../../shared/network/network.ts';
+import type { LogicalNetwork, LogicalRouter } from '../../../../shared/network/network.ts';
 import type { PacketTrace } from '../../../../shared/network/trace.ts';
 import { subnetContains, parseEndpoint } from '../../../lib/ip.ts';
 import { continueToNextRouter } from './next-router.ts';
@@ -12,8 +12,8 @@ type Simulation = NonNullable<PacketTrace['simulation']>;
 export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
 
 /**
- * The path of a packet through the logical flows. A *passage* is its way through one switch or router, and `simulation`
- * has ovn-trace's raw output. There is neither if the workload would not send the packet.
+ * The path of a packet through the logical flows. A *traversal* is its way through one switch or router, and
+ * `simulation` has ovn-trace's raw output. There is neither if the workload would not send the packet.
  */
 export interface SimulatedPath {
   readonly traversals: readonly DatapathTraversal[];
@@ -25,6 +25,7 @@ export interface SimulatedPath {
  * translating router again.
  */
 export interface MissingTranslation {
+  /** The index of the traversal through the translating router. */
   readonly passageIndex: number;
   /** The flows that the packet has matched in that router so far. */
   readonly flows: readonly MatchedFlow[];
@@ -53,48 +54,58 @@ export const buildInitialTraceArgs = (probe: TraceProbe): readonly string[] | nu
 /** The maximum number of runs of ovn-trace for one packet. It ends a loop between translating routers. */
 const maxRuns = 5;
 
-/** Follows a packet with ovn-trace, running it again wherever it stops short of what OVN would really do. */
+/**
+ * Follows a packet with ovn-trace. Wherever that stops short of what OVN would really do, it runs ovn-trace again from
+ * that point, and joins the results.
+ * @param probe the packet, with the port that sends it
+ * @param findMissingTranslation returns an address translation that the path so far lacks, as
+ *   {@link emulateGatewayDnat} does
+ */
 export async function simulatePacket(
   network: LogicalNetwork,
   probe: TraceProbe,
   ovnTrace: OvnTrace,
-  findMissingTranslation: (packet: PacketHeaders, passages: readonly DatapathTraversal[]) => MissingTranslation | null,
+  findMissingTranslation: (
+    packet: PacketHeaders,
+    traversals: readonly DatapathTraversal[],
+  ) => MissingTranslation | null,
 ): Promise<SimulatedPath> {
   const args = buildInitialTraceArgs(probe);
   if (args === null) return { traversals: [], simulation: null };
   const options = buildTraceOptions(probe);
   let packet: PacketHeaders = probe;
   let simulation = await ovnTrace(args);
-  let passages = parseOvnTrace(simulation.output);
+  let traversals = parseOvnTrace(simulation.output);
   for (let runs = 1; runs < maxRuns; runs += 1) {
     // First case: ovn-trace has stopped where a router sends an ARP request for another router.
-    const continuation = continueToNextRouter(network, packet, passages);
+    const continuation = continueToNextRouter(network, packet, traversals);
     if (continuation !== null) {
       packet = continuation.packet;
       const nextRun = await ovnTrace([
         ...options,
         formatMicroflow(packet, continuation.inPort, continuation.nextRouterMac),
       ]);
-      passages = [...passages.with(-1, continuation.traversal), ...parseOvnTrace(nextRun.output)];
+      traversals = [...traversals.with(-1, continuation.traversal), ...parseOvnTrace(nextRun.output)];
       simulation = appendTraceRun(simulation, continuation.note, nextRun);
       continue;
     }
     // Second case: ovn-trace has omitted an address translation. If neither case applies, the path is complete.
-    const translation = findMissingTranslation(packet, passages);
+    const translation = findMissingTranslation(packet, traversals);
     if (translation === null) break;
-    const routerPassage = passages[translation.passageIndex];
-    if (routerPassage === undefined) break;
+    const routerTraversal = traversals[translation.passageIndex];
+    if (routerTraversal === undefined) break;
     packet = translation.packet;
-    const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerPassage.inPort, translation.mac)]);
-    const [resumedPassage = routerPassage, ...laterPassages] = parseOvnTrace(nextRun.output);
-    passages = [
-      ...passages.slice(0, translation.passageIndex),
-      { ...resumedPassage, flows: [...translation.flows, ...resumedPassage.flows] },
-      ...laterPassages,
+    const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerTraversal.inPort, translation.mac)]);
+    // The new run replaces the path from that router on. The router's traversal gets the flows of both runs.
+    const [resumedTraversal = routerTraversal, ...laterTraversals] = parseOvnTrace(nextRun.output);
+    traversals = [
+      ...traversals.slice(0, translation.passageIndex),
+      { ...resumedTraversal, flows: [...translation.flows, ...resumedTraversal.flows] },
+      ...laterTraversals,
     ];
     simulation = appendTraceRun(simulation, translation.note, nextRun);
   }
-  return { traversals: passages, simulation };
+  return { traversals, simulation };
 }
 
 /** Appends the output of a further run of ovn-trace to that of the first, separated by a note. */
@@ -116,43 +127,53 @@ export const findSnatAddress = (flows: readonly MatchedFlow[]): string | undefin
 export function emulateGatewayDnat(
   network: LogicalNetwork,
   sentPacket: PacketHeaders,
-  passages: readonly DatapathTraversal[],
+  traversals: readonly DatapathTraversal[],
 ): MissingTranslation | null {
-  const flows = passages.flatMap((passage) => passage.flows);
-  const ingress = indexPortsByName(network).get(passages.at(-1)?.inPort ?? '');
+  const flows = traversals.flatMap((traversal) => traversal.flows);
+  const ingress = indexPortsByName(network).get(traversals.at(-1)?.inPort ?? '');
   const [, matchedDestination] = /ip[46]\.dst == ([\da-f.:]+)/.exec(flows.at(-1)?.match ?? '') ?? [];
   const hasStoppedAtUnsnat = flows.at(-1)?.stage === 'lr_in_unsnat';
   if (!hasStoppedAtUnsnat || ingress?.kind !== 'router' || matchedDestination === undefined) return null;
-  const snatAddress = findSnatAddress(flows);
-  // Builds the result for a packet that an emulated flow with these actions redirects to `endpoint`.
-  const translateTo = (endpoint: string, actions: string) => {
-    const { address: destination, port } = parseEndpoint(endpoint);
-    const match = `ip.dst == ${matchedDestination} && ${sentPacket.protocol}.dst == ${sentPacket.port}`;
-    // Priority 0 marks the flow as emulated.
-    const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
-    return {
-      passageIndex: passages.length - 1,
-      flows: [...(passages.at(-1)?.flows ?? []), flow],
-      note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
-      mac: ingress.port.mac,
-      packet: { ...sentPacket, source: snatAddress ?? sentPacket.source, destination, port: port ?? sentPacket.port },
-    };
+  const target = findDnatTarget(network, ingress.owner, matchedDestination, sentPacket);
+  if (target === null) return null;
+  const { address: destination, port } = parseEndpoint(target.endpoint);
+  const match = `ip.dst == ${matchedDestination} && ${sentPacket.protocol}.dst == ${sentPacket.port}`;
+  // Priority 0 marks the flow as emulated.
+  const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions: target.actions };
+  // An earlier router may have translated the source.
+  const source = findSnatAddress(flows) ?? sentPacket.source;
+  return {
+    passageIndex: traversals.length - 1,
+    flows: [...(traversals.at(-1)?.flows ?? []), flow],
+    note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
+    mac: ingress.port.mac,
+    packet: { ...sentPacket, source, destination, port: port ?? sentPacket.port },
   };
-  // The router's load balancers come first, and are emulated with their first backend. Then come its DNAT rules.
+}
+
+/**
+ * Finds the `endpoint` (an address, perhaps with a port) to which a router redirects a packet for `destination`, and
+ * the `actions` of the flow that would do so. The router's load balancers come first, and are emulated with their first
+ * backend. Then come its DNAT rules. Returns null if none of them applies.
+ */
+function findDnatTarget(
+  network: LogicalNetwork,
+  router: LogicalRouter,
+  destination: string,
+  packet: PacketHeaders,
+): { readonly endpoint: string; readonly actions: string } | null {
+  // For an address without a prefix length, `subnetContains` tests equality, however an IPv6 address is spelt.
+  const isDestination = (address: string) => subnetContains(address, destination);
   for (const { id, protocol, vips } of network.loadBalancers) {
-    const isOnThisRouter = ingress.owner.loadBalancers.includes(id);
-    if (!isOnThisRouter) continue;
+    if (!router.loadBalancers.includes(id)) continue;
     for (const { vip, backends } of vips) {
-      const { address: virtualAddress, port } = parseEndpoint(vip);
-      const matchesPacket =
-        subnetContains(virtualAddress, matchedDestination) &&
-        (port === null || (port === sentPacket.port && protocol === sentPacket.protocol));
-      if (matchesPacket && backends[0] !== undefined)
-        return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
+      const { address, port } = parseEndpoint(vip);
+      // A virtual address without a port applies to all ports and protocols.
+      const matchesPort = port === null || (port === packet.port && protocol === packet.protocol);
+      if (isDestination(address) && matchesPort && backends[0] !== undefined)
+        return { endpoint: backends[0], actions: `ct_lb_mark(backends=${backends.join()});` };
     }
   }
-  const rule = ingress.owner.nat.find(
-    ({ type, externalIp }) => type !== 'snat' && subnetContains(externalIp, matchedDestination),
-  );
-  return rule === undefined ? null : translateTo(rule.logicalIp, `ct_dnat(${rule.logicalIp});`);
+  const rule = router.nat.find(({ type, externalIp }) => type !== 'snat' && isDestination(externalIp));
+  return rule === undefined ? null : { endpoint: rule.logicalIp, actions: `ct_dnat(${rule.logicalIp});` };
 }

@@ -33,7 +33,8 @@ export function chooseWorkload(
   isRetry: boolean,
 ): Workload & { readonly switchName: string; readonly existingPort: LogicalPortView | null } {
   const { node } = request;
-  // The request can name the switch by its alias. Messages and new port names use the name as it was given.
+  // `request.switchName` is what the user typed, and can be an alias: the name in Neutron or Kubernetes. Messages and
+  // new port names use that. `switchName` is the name in OVN.
   const switchName = resolveSwitchName(logical, request.switchName);
   const switchPorts = logical.ports.filter(({ parent }) => parent === switchName);
   const name =
@@ -42,14 +43,38 @@ export function chooseWorkload(
       : resolvePortName(logical, switchPorts, request.name);
   const existingPort = logical.ports.find((port) => port.name === name);
   if (existingPort !== undefined) requireFreePort(logical, existingPort, { ...request, switchName }, isRetry);
-  // Workloads use IPv4, unless the existing port only has IPv6 addresses.
+  const { address, gateway } = chooseAddressAndGateway(logical, switchPorts, existingPort, request);
+  const existingMac = existingPort === undefined ? undefined : getPortMac(existingPort, request);
+  return {
+    name,
+    node,
+    mac: existingMac ?? deriveMacAddress(stripPrefixLength(address)),
+    address,
+    gateway,
+    switchName,
+    existingPort: existingPort ?? null,
+  };
+}
+
+/**
+ * Chooses a workload's IP address, with its prefix length: that of the existing port, or else the requested one, or
+ * else a free one. It is IPv4, unless the existing port only has IPv6 addresses. The gateway is the address of a
+ * connected router in the same subnet, or null if there is none.
+ * @param switchPorts the ports of the chosen switch
+ */
+function chooseAddressAndGateway(
+  logical: LogicalView,
+  switchPorts: readonly LogicalPortView[],
+  existingPort: LogicalPortView | undefined,
+  request: WorkloadRequest,
+): { readonly address: string; readonly gateway: string | null } {
   const isOnlyIpv6 =
     existingPort !== undefined && listIpv4(existingPort).length === 0 && listIpv6(existingPort).length > 0;
   const listIps = isOnlyIpv6 ? listIpv6 : listIpv4;
-  // A switch port's `peer` is the router port to which it is connected.
-  const routerAddresses = switchPorts
-    .flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer))
-    .flatMap(listIps);
+  // A switch port's `peer` is the router port to which it is connected. A router's addresses have a prefix length,
+  // e.g. `10.3.0.1/24`, so they also tell the subnets of the switch.
+  const routerPorts = switchPorts.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer));
+  const routerAddresses = routerPorts.flatMap(listIps);
   const takenAddresses = [
     ...routerAddresses,
     ...switchPorts.filter((port) => port !== existingPort).flatMap(listIps),
@@ -71,24 +96,22 @@ export function chooseWorkload(
   const gatewayCidr = routerAddresses.find((routerAddress) =>
     subnetContains(routerAddress, stripPrefixLength(address)),
   );
-  const gateway = gatewayCidr === undefined ? null : stripPrefixLength(gatewayCidr);
-  const existingMac = existingPort === undefined ? undefined : listAddressTokens(existingPort).find(isMacAddress);
-  // A port with the address `unknown` needs no MAC address, because it receives the frames for all unknown ones.
-  if (existingPort !== undefined && existingMac === undefined && !existingPort.addresses.includes('unknown'))
+  return { address, gateway: gatewayCidr === undefined ? null : stripPrefixLength(gatewayCidr) };
+}
+
+/**
+ * Returns the MAC address of an existing port, and refuses a port without one. The exception is a port with the
+ * address `unknown`, for which it returns undefined: OVN sends such a port the frames for all unknown MAC addresses.
+ */
+function getPortMac(port: LogicalPortView, request: WorkloadRequest): string | undefined {
+  const mac = listAddressTokens(port).find(isMacAddress);
+  if (mac === undefined && !port.addresses.includes('unknown'))
     throw invalidSetting(
       'name',
       `${request.name} has no MAC address, so OVN would send it nothing.`,
       'Set one with `ovn-nbctl lsp-set-addresses`, or choose another name.',
     );
-  return {
-    name,
-    node,
-    mac: existingMac ?? deriveMacAddress(stripPrefixLength(address)),
-    address,
-    gateway,
-    switchName,
-    existingPort: existingPort ?? null,
-  };
+  return mac;
 }
 
 const isMacAddress = (token: string) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(token);
@@ -142,8 +165,8 @@ function resolveSwitchName({ switches }: LogicalView, name: string): string {
 }
 
 /**
- * Resolves the name or alias of a port to its name in OVN. A name that matches no port is returned unchanged, as the
- * name of a new port.
+ * Resolves the name or alias of a port to its name in OVN. An alias on the chosen switch takes precedence over one on
+ * another switch. A name that matches no port is returned unchanged, as the name of a new port.
  * @param switchPorts the ports of the chosen switch
  */
 function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPortView[], name: string): string {
@@ -158,13 +181,17 @@ function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPo
   return matches[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
 }
 
-/** Refuses an existing port that is on another switch, is not a workload's port, or is already bound to a node. */
+/**
+ * Refuses an existing port that is on another switch, is not a workload's port, or is already bound to a node.
+ * @param request the request, with the switch's name in OVN
+ */
 function requireFreePort(
   { switches }: LogicalView,
   { name, alias = name, parent: portSwitch, type, node: boundNode, childOf: trunkParent }: LogicalPortView,
   request: WorkloadRequest,
   isRetry: boolean,
 ): void {
+  // OVN gives ordinary ports an empty type, unlike e.g. `router` or `localnet` ports.
   const isWorkloadPort = type === '';
   const isBoundByEarlierAttempt = isRetry && boundNode === request.node;
   // A port in a trunk is only bound through its parent port, so it counts as free.

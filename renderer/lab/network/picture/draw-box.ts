@@ -215,97 +215,150 @@ function drawRouterHeader(
 }
 
 /**
- * Draws a box's rows. From left to right, a row has an icon, a name, an address and a right-aligned status. The port
- * rows share their column widths, which are computed first: the status column, and then the names and addresses in the
- * remaining width. Addresses are omitted if the picture is zoomed out too far for them to fit.
+ * Draws a box's rows. From left to right, a row has an icon, a name, an address and a right-aligned status. A port row
+ * is returned as a target, and a summary row, which has no `id`, as plain shapes.
  */
 function drawRows(
   { kind, rows }: DiagramBox,
   bounds: DiagramRect,
   scale: number,
 ): readonly (FigureTarget | Pick<FigureTarget, 'shapes'>)[] {
-  const plainFont = scaleFont(diagramFonts.plain, scale);
-  const boldFont = scaleFont(diagramFonts.bold, scale);
-  const monoFont = scaleFont(diagramFonts.mono, scale);
-  const columns = getColumns(bounds.x, scale);
-  const rightEdge = bounds.x + bounds.width - padding;
-  const portRows = rows.filter(({ id }) => id !== null);
-  const getColumnWidth = (textOf: (row: DiagramRow) => string, font: DiagramFont) =>
-    getMaxTextWidth(portRows.map(textOf), font);
-  const namesWidth = getColumnWidth(({ name }) => name, boldFont);
-  const rowTextWidth = rightEdge - columns.textX;
-  const usualStatusWidth = rowTextWidth * 0.55;
-  // A status may use its usual share of the row, and also any width that short names leave unused. The extra width
-  // matters because a status is shortened in the middle, where `node-2 down` has the node's number.
-  const maxStatusWidth = Math.max(usualStatusWidth, rowTextWidth - namesWidth - textGap);
-  const getStatusText = ({ id, status }: DiagramRow) =>
-    truncateMiddle(status.text, plainFont, id === null ? usualStatusWidth : maxStatusWidth);
-  const widthLeftOfStatus = rowTextWidth - getColumnWidth(getStatusText, plainFont) - textGap;
-  const addressesWidth = getColumnWidth(({ address }) => address, monoFont);
-  const hasAddresses =
-    addressesWidth > 0 && (scale === 1 || namesWidth + textGap + addressesWidth <= widthLeftOfStatus);
-  // Names are shortened to make space for addresses, but keep up to a third of the width that the two columns share.
-  const maxNameWidth = hasAddresses
-    ? Math.min(namesWidth, Math.max(widthLeftOfStatus - textGap - addressesWidth, widthLeftOfStatus / 3))
-    : widthLeftOfStatus;
-
+  const layout = layOutRows(rows, bounds, scale);
   return rows.map((row, index) => {
-    const { id, name, address, status, hop } = row;
+    const { id, name, address, status } = row;
     const rowRect = {
       ...bounds,
       y: bounds.y + boxMeasures.headerHeight[kind] + index * boxMeasures.rowHeight + 1,
       height: boxMeasures.rowHeight,
     };
-    const { y } = getRectCentre(rowRect);
-    const isSummaryRow = id === null;
-    let highlight: 'danger' | 'accent' | null = null;
-    if (hop?.state === 'dropped') highlight = 'danger';
-    else if (hop?.state === 'passed') highlight = 'accent';
-    const font = hop === null ? plainFont : boldFont;
-    const widthBesideStatus = rowTextWidth - estimateTextWidth(getStatusText(row), plainFont) - textGap;
-    // A summary row with a hop names the ACL that decided about the packet. Its status, the number of ACLs, is hidden
-    // if the name needs the space.
-    const hidesStatus = isSummaryRow && hop !== null && estimateTextWidth(name, font) > widthBesideStatus;
-    const summaryTitleWidth = hidesStatus ? rowTextWidth : widthBesideStatus;
-    const maxTitleWidth = isSummaryRow ? summaryTitleWidth : maxNameWidth;
-    const title = estimateTextWidth(name, font) > maxTitleWidth ? (row.shortName ?? name) : name;
-    const ink = highlight ?? (isSummaryRow || status.tone === 'idle' ? 'ink-2' : 'ink');
-    const background = buildRectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
-    const addressAt = { x: columns.textX + maxNameWidth + textGap, y };
-    const searchBackground = row.isSearchMatch ? [background] : [];
-    const backgroundShapes =
-      hop !== null && highlight !== null ? [{ ...background, hopNumber: hop.number }] : searchBackground;
-    const iconColour = highlight ?? colourByTone[row.icon === 'fault' ? 'fault' : 'idle'];
-    const shapes = [
-      ...backgroundShapes,
-      ...drawHopOrIcon(
-        isSummaryRow ? null : hop,
-        row.icon,
-        { x: columns.iconCentreX, y },
-        columns.iconSize,
-        iconColour,
-      ),
-      buildTextShape(truncateMiddle(title, font, maxTitleWidth), { x: columns.textX, y }, font, ink),
-      ...(hasAddresses
-        ? [
-            buildTextShape(
-              truncateMiddle(address, monoFont, widthLeftOfStatus - textGap - maxNameWidth),
-              addressAt,
-              monoFont,
-              'ink-3',
-            ),
-          ]
-        : []),
-      buildTextShape(
-        hidesStatus ? '' : getStatusText(row),
-        { x: rightEdge, y },
-        plainFont,
-        colourByTone[status.tone],
-        'end',
-      ),
-    ].filter(({ text }) => text !== '');
+    const shapes = drawRow(row, rowRect, layout);
     if (id === null) return { shapes };
     const accessibleName = joinParts(`${words.port} ${name}`, address, status.text);
     return { key: id, objectIds: [id], name: accessibleName, bounds: inset(rowRect, 3, 1), shapes };
   });
+}
+
+const isSummaryRow = ({ id }: DiagramRow): boolean => id === null;
+
+/** The fonts, positions and widths that all rows of a box share. */
+interface RowLayout {
+  readonly plainFont: DiagramFont;
+  readonly boldFont: DiagramFont;
+  readonly monoFont: DiagramFont;
+  readonly columns: ReturnType<typeof getColumns>;
+  /** Where the statuses end. */
+  readonly rightEdge: number;
+  /** The width for a row's name, address and status together. */
+  readonly rowTextWidth: number;
+  /** The width of the column with the names of ports. */
+  readonly maxNameWidth: number;
+  readonly showsAddresses: boolean;
+  readonly maxAddressWidth: number;
+  /** Returns a row's status, shortened to fit. */
+  readonly getStatusText: (row: DiagramRow) => string;
+}
+
+/**
+ * Divides the width of the port rows into columns. The statuses get their width first, and the names and addresses
+ * share the rest.
+ */
+function layOutRows(rows: readonly DiagramRow[], bounds: DiagramRect, scale: number): RowLayout {
+  const plainFont = scaleFont(diagramFonts.plain, scale);
+  const boldFont = scaleFont(diagramFonts.bold, scale);
+  const monoFont = scaleFont(diagramFonts.mono, scale);
+  const columns = getColumns(bounds.x, scale);
+  const rightEdge = bounds.x + bounds.width - padding;
+  const rowTextWidth = rightEdge - columns.textX;
+  const portRows = rows.filter((row) => !isSummaryRow(row));
+  const measureColumn = (textOf: (row: DiagramRow) => string, font: DiagramFont) =>
+    getMaxTextWidth(portRows.map(textOf), font);
+  const namesWidth = measureColumn(({ name }) => name, boldFont);
+  const addressesWidth = measureColumn(({ address }) => address, monoFont);
+
+  // A status may use 55 % of the row. That of a port may also use any width that short names leave unused, because
+  // shortening `node-2 down` in the middle would remove the node's number.
+  const usualStatusWidth = rowTextWidth * 0.55;
+  const maxPortStatusWidth = Math.max(usualStatusWidth, rowTextWidth - namesWidth - textGap);
+  const getStatusText = (row: DiagramRow) =>
+    truncateMiddle(row.status.text, plainFont, isSummaryRow(row) ? usualStatusWidth : maxPortStatusWidth);
+  const widthLeftOfStatus = rowTextWidth - measureColumn(getStatusText, plainFont) - textGap;
+
+  // At their normal size, addresses are always shown, shortened if need be. Enlarged ones are only shown if they fit.
+  const showsAddresses =
+    addressesWidth > 0 && (scale === 1 || namesWidth + textGap + addressesWidth <= widthLeftOfStatus);
+  // Names are shortened to make space for addresses, but not below a third of the width that the two columns share.
+  const maxNameWidth = showsAddresses
+    ? Math.min(namesWidth, Math.max(widthLeftOfStatus - textGap - addressesWidth, widthLeftOfStatus / 3))
+    : widthLeftOfStatus;
+  const maxAddressWidth = widthLeftOfStatus - textGap - maxNameWidth;
+  return {
+    plainFont,
+    boldFont,
+    monoFont,
+    columns,
+    rightEdge,
+    rowTextWidth,
+    maxNameWidth,
+    showsAddresses,
+    maxAddressWidth,
+    getStatusText,
+  };
+}
+
+/** Draws one row. A row with a hop is bold, and a port row has the hop's number in place of its icon. */
+function drawRow(row: DiagramRow, rowRect: DiagramRect, layout: RowLayout): readonly SvgShape[] {
+  const { plainFont, boldFont, monoFont, columns, rightEdge, maxNameWidth, showsAddresses, maxAddressWidth } = layout;
+  const { address, status, hop, icon } = row;
+  const { y } = getRectCentre(rowRect);
+  const nameFont = hop === null ? plainFont : boldFont;
+  const { nameText, statusText } = fitNameAndStatus(row, nameFont, layout);
+  const highlight = getHighlightColour(hop);
+  const nameColour = highlight ?? (isSummaryRow(row) || status.tone === 'idle' ? 'ink-2' : 'ink');
+  const iconColour = highlight ?? colourByTone[icon === 'fault' ? 'fault' : 'idle'];
+  const addressAt = { x: columns.textX + maxNameWidth + textGap, y };
+  return [
+    ...drawRowBackground(row, rowRect),
+    ...drawHopOrIcon(isSummaryRow(row) ? null : hop, icon, { x: columns.iconCentreX, y }, columns.iconSize, iconColour),
+    buildTextShape(nameText, { x: columns.textX, y }, nameFont, nameColour),
+    ...(showsAddresses
+      ? [buildTextShape(truncateMiddle(address, monoFont, maxAddressWidth), addressAt, monoFont, 'ink-3')]
+      : []),
+    buildTextShape(statusText, { x: rightEdge, y }, plainFont, colourByTone[status.tone], 'end'),
+  ].filter(({ text }) => text !== '');
+}
+
+/**
+ * Shortens a row's name and status to fit. A port's name has its column, and a summary's name has all the width that
+ * its status leaves.
+ */
+function fitNameAndStatus(
+  row: DiagramRow,
+  nameFont: DiagramFont,
+  { plainFont, rowTextWidth, maxNameWidth, getStatusText }: RowLayout,
+): { readonly nameText: string; readonly statusText: string } {
+  const { name, shortName, hop } = row;
+  const statusText = getStatusText(row);
+  const nameWidth = estimateTextWidth(name, nameFont);
+  const fitName = (maxWidth: number) =>
+    truncateMiddle(nameWidth > maxWidth ? (shortName ?? name) : name, nameFont, maxWidth);
+  if (!isSummaryRow(row)) return { nameText: fitName(maxNameWidth), statusText };
+  const widthBesideStatus = rowTextWidth - estimateTextWidth(statusText, plainFont) - textGap;
+  // A summary row with a hop names the ACL that decided about the packet. Its status, the number of ACLs, is hidden
+  // if the name needs the space.
+  if (hop !== null && nameWidth > widthBesideStatus) return { nameText: fitName(rowTextWidth), statusText: '' };
+  return { nameText: fitName(widthBesideStatus), statusText };
+}
+
+/** Returns the colour of a row at which the traced packet was dropped or has passed. Null for any other row. */
+function getHighlightColour(hop: DiagramHop | null): 'danger' | 'accent' | null {
+  if (hop?.state === 'dropped') return 'danger';
+  return hop?.state === 'passed' ? 'accent' : null;
+}
+
+/** Draws the tinted background of a row that a trace highlights, or that matches the search. */
+function drawRowBackground({ hop, isSearchMatch }: DiagramRow, rowRect: DiagramRect): readonly SvgShape[] {
+  const highlight = getHighlightColour(hop);
+  const background = buildRectShape(inset(rowRect, 3, 1), 4, `${highlight ?? 'accent'}-soft`);
+  if (hop !== null && highlight !== null) return [{ ...background, hopNumber: hop.number }];
+  return isSearchMatch ? [background] : [];
 }

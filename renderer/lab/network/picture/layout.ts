@@ -18,7 +18,7 @@ export interface DiagramLayout extends BoxSize {
 
 /** The path of a line, and the rectangle of its label. */
 export interface DiagramLinePath {
-  /** The whole path, from the box `from` to the box `toBoxId`. */
+  /** The whole path, from the line's box `fromBoxId` to its box `toBoxId`. */
   readonly points: readonly DiagramPoint[];
   /**
    * The path without the part that shorter lines already draw. Lines overlap if they share a bus, which is one common
@@ -80,34 +80,19 @@ const elkOptions = {
 /**
  * Prepares a diagram for ELK, which arranges boxes in layers along the direction of their lines.
  * {@link buildDiagramLayout} converts ELK's result.
- * Lines are directed away from the roots. The roots are the uplinks (the boxes that lead out of OVN), and the first box
- * of each part of the network that has no uplink. A box's depth is the number of lines between the box and its root.
+ * Lines are directed away from the roots, so that the roots come first. The roots are the uplinks (the boxes that lead
+ * out of OVN), and the first box of each part of the network that has no uplink. A box's depth is the number of lines
+ * between the box and its root.
  */
 export function buildDiagramLayoutInput(diagram: NetworkDiagram): DiagramLayoutInput {
   const { orderedBoxes, depthById } = orderBoxes(diagram);
   const indexById = new Map(orderedBoxes.map(({ id }, index) => [id, index]));
-  const getIndex = (id: string) => indexById.get(id) ?? 0;
-  // A line points from the box with the lower rank to the box with the higher rank. Ranks compare by depth first, and
-  // then by position in `orderedBoxes`.
-  const getRank = (id: string) => (depthById.get(id) ?? 0) * orderedBoxes.length + getIndex(id);
-  const edges = diagram.lines
-    .map((line) => {
-      const isReversed = getRank(line.fromBoxId) > getRank(line.toBoxId);
-      return {
-        line,
-        isReversed,
-        source: isReversed ? line.toBoxId : line.fromBoxId,
-        target: isReversed ? line.fromBoxId : line.toBoxId,
-      };
-    })
-    .toSorted((a, b) => getIndex(a.source) - getIndex(b.source) || getIndex(a.target) - getIndex(b.target));
-  const layerSizes: number[] = [];
-  for (const depth of depthById.values()) layerSizes[depth] = (layerSizes[depth] ?? 0) + 1;
+  const edges = directLines(diagram, indexById, depthById);
   const outDegrees = new Map<string, number>();
   for (const { source } of edges) outDegrees.set(source, (outDegrees.get(source) ?? 0) + 1);
   // A box with many outgoing lines gets one ELK port. All those lines start at that port, which makes them a bus.
   const listBusPorts = (id: string) => ((outDegrees.get(id) ?? 0) > maxParallelLines ? [`bus of ${id}`] : []);
-  const hasCrowdedLayer = Math.max(0, ...layerSizes) > maxBoxesPerRow;
+  const hasCrowdedLayer = countBoxesInLargestLayer(depthById) > maxBoxesPerRow;
   const toSizedBox = (box: DiagramBox) => ({ id: box.id, ...measureDiagramBox(box) });
   return {
     graph: {
@@ -132,6 +117,39 @@ export function buildDiagramLayoutInput(diagram: NetworkDiagram): DiagramLayoutI
 }
 
 /**
+ * Turns each line into an edge that points from the box with the lower depth (`source`) to the other (`target`). At
+ * equal depth, it points away from the box with the lower index. The edges are sorted by the indexes of their boxes.
+ * @param indexById the position of each box in the result of {@link orderBoxes}
+ */
+function directLines(
+  { lines }: NetworkDiagram,
+  indexById: ReadonlyMap<string, number>,
+  depthById: ReadonlyMap<string, number>,
+) {
+  const getIndex = (id: string) => indexById.get(id) ?? 0;
+  // One number that compares by depth first, and then by index.
+  const getRank = (id: string) => (depthById.get(id) ?? 0) * indexById.size + getIndex(id);
+  return lines
+    .map((line) => {
+      const isReversed = getRank(line.fromBoxId) > getRank(line.toBoxId);
+      return {
+        line,
+        isReversed,
+        source: isReversed ? line.toBoxId : line.fromBoxId,
+        target: isReversed ? line.fromBoxId : line.toBoxId,
+      };
+    })
+    .toSorted((a, b) => getIndex(a.source) - getIndex(b.source) || getIndex(a.target) - getIndex(b.target));
+}
+
+/** Returns the largest number of boxes that have the same depth. */
+function countBoxesInLargestLayer(depthById: ReadonlyMap<string, number>): number {
+  const layerSizes: number[] = [];
+  for (const depth of depthById.values()) layerSizes[depth] = (layerSizes[depth] ?? 0) + 1;
+  return Math.max(0, ...layerSizes);
+}
+
+/**
  * Arranges the connected boxes in trees, by a breadth-first search from the uplinks. In `orderedBoxes`, each box is
  * followed by its subtree.
  */
@@ -146,8 +164,8 @@ function orderBoxes({ boxes, lines }: NetworkDiagram) {
   const connected = boxes.filter(({ id }) => neighbours.has(id));
   const depths = new Map<string, number>();
   const childrenByBox = new Map<DiagramBox, readonly DiagramBox[]>();
-  // Records the depth and the children of each unvisited box that the roots reach. Returns the roots.
-  const visitFrom = (roots: readonly DiagramBox[]): readonly DiagramBox[] => {
+  // Searches breadth first from the roots, and records the depth and the children of each box not visited yet.
+  const visitFrom = (roots: readonly DiagramBox[]): void => {
     const queue = [...roots];
     for (const { id } of roots) depths.set(id, 0);
     for (const box of queue) {
@@ -156,13 +174,15 @@ function orderBoxes({ boxes, lines }: NetworkDiagram) {
       childrenByBox.set(box, children);
       queue.push(...children);
     }
-    return roots;
   };
-  // Start at the uplinks. Each box that they do not reach starts a tree of its own.
-  const roots = [
-    ...visitFrom(connected.filter(({ isUplink }) => isUplink)),
-    ...connected.flatMap((box) => (depths.has(box.id) ? [] : visitFrom([box]))),
-  ];
+  // Start at all uplinks together. Each box that is still unvisited then becomes the root of another tree.
+  const roots = connected.filter(({ isUplink }) => isUplink);
+  visitFrom(roots);
+  for (const box of connected) {
+    if (depths.has(box.id)) continue;
+    visitFrom([box]);
+    roots.push(box);
+  }
   const listSubtree = (box: DiagramBox): readonly DiagramBox[] => [
     box,
     ...(childrenByBox.get(box) ?? []).flatMap(listSubtree),
@@ -213,8 +233,8 @@ export function buildDiagramLayout(layoutInput: DiagramLayoutInput, elkResult: E
 /**
  * Finds the part of each line that no shorter line covers, so that no stretch is drawn twice.
  * The lines of a bus share their first point (at the box) and their second point (where they enter the bus). Each line
- * leaves the bus at its third point, with a rounded corner. Its unshared part starts where the corner of the next
- * shorter line begins.
+ * leaves the bus at its third point, with a rounded corner. The line that leaves first is drawn whole. Each further one
+ * is drawn from where the corner of the previous one begins.
  * @returns the unshared points, keyed by the line's array of points. A line that is drawn whole has no entry
  */
 function findUnsharedParts(

@@ -10,7 +10,7 @@ import type { NodeActionRequest } from '../../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import { getActionConsent, forceParameter } from '../../../../core/recipes/losses.ts';
-import { startWithSavedOptionsCommand, type OvnDatabase } from '../commands.ts';
+import { startWithSavedOptionsCommand, type ActiveBackupNode, type OvnDatabase } from '../commands.ts';
 import { syncStatusCommands, describeUnsyncedBackup } from '../health-step.ts';
 import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
@@ -64,14 +64,13 @@ export const promoteBackupAction = nodeAction({
 });
 
 /**
- * Plans the promotion of `node`. Each node has one server for each database, and a backup's source is the server from
+ * Plans the promotion of `node`. Each node has one server for each database, and a backup's *source* is the server from
  * which it replicates. The steps are:
  * 1. Check that `node` has every write of the other servers.
  * 2. Stop northd, and kill the active servers that hang.
  * 3. Make the responding active servers read-only, and check their writes again.
  * 4. Make `node` active. From here on, the run cannot be rolled back.
- * 5. Repoint the other servers, i.e. make `node` their source, and start northd.
- *
+ * 5. *Repoint* the other servers, i.e. make `node` their source, and start northd.
  * Servers beyond a partition are not changed. With the setting `others=false`, no other server is changed.
  */
 function plan(request: NodeActionRequest): readonly Step[] {
@@ -91,43 +90,20 @@ function plan(request: NodeActionRequest): readonly Step[] {
   }
   const promotedNode = getNodeWithAddresses(request, node);
   const repointsOthers = request.settings['others'] === true;
+  // Refuse a node that is alone on its side of a partition, since no other server could follow it.
   if (repointsOthers)
     for (const database of promotedDatabases)
       refuseIsolatedCandidate(view.name, findOvnDatabaseView(view, database), node);
-  const nodesBeyondPartition = listNodesBeyondCut(view, node);
-  // Repointing a server replaces its rows, so it is compared with `node` first.
-  const respondingServers = repointsOthers ? listRespondingServers(view, node, promotedDatabases) : [];
-  const serversToRepoint = respondingServers.filter((server) => !nodesBeyondPartition.includes(server.node));
-  const partitionedServers = respondingServers.filter((server) => nodesBeyondPartition.includes(server.node));
-  // A partitioned server that has also lost its source is compared too, because it may be the better candidate.
-  const serversToCompare = [...serversToRepoint, ...partitionedServers.filter((server) => hasLostSource(view, server))];
-  const hungServers = repointsOthers
-    ? listHungServers(view, promotedDatabases).filter((server) => !nodesBeyondPartition.includes(server.node))
-    : [];
-  const partitionedServerNodes = listDistinctNodes(partitionedServers);
-  const partitionedActiveNodes = partitionedServerNodes.filter((name) =>
-    promotedDatabases.some((database) => listActiveNodes(view, database).includes(name)),
-  );
-  const nodesToRepoint = listDistinctNodes(serversToRepoint);
-  const isCut = (server: DatabaseOnNode) => findServerReplica(view, server)?.cut === true;
-  // A cut node may only be promoted if all servers that would follow it are cut too.
-  if (isCut({ node, database: firstDatabase }) && !serversToRepoint.every(isCut))
-    throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
-      field: 'node',
-      fix: `Reconnect ${node} first.`,
-    });
+  const { serversToRepoint, serversToCompare, hungServers, partitionedServerNodes, partitionedActiveNodes } =
+    repointsOthers ? classifyOtherServers(view, node, promotedDatabases) : noOtherServers;
+  refuseDisconnectedCandidate(view, { node, database: firstDatabase }, serversToRepoint);
   // Null if some database would not have exactly one active node. northd is then left where it is.
   const activeAfterPromotion = predictActiveNodes(request, view, promotedDatabases, promotedNode);
   const northdMove =
     activeAfterPromotion === null ? null : planNorthdMove(view, activeAfterPromotion.nb, activeAfterPromotion.sb);
-  /** Builds the command that saves a node's roles for its next start. A server whose source is null is active. */
-  const saveNewRoles = (name: string, databases: readonly OvnDatabase[], newSource: typeof promotedNode | null) => {
-    const currentSources = getCurrentSources(request, view, name);
-    const sources = { ...currentSources, ...Object.fromEntries(databases.map(({ id }) => [id, newSource])) };
-    const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === name;
-    return buildSaveRolesCommand(name, sources, hostsNorthd ? activeAfterPromotion : null);
-  };
+  const promotion: Promotion = { request, view, promotedNode, activeAfterPromotion };
   const activeServersToRepoint = serversToRepoint.filter((server) => findServerReplica(view, server)?.leads === true);
+  // Whether the user accepts losing writes (Force), and the command with which a refusal suggests that.
   const consent = getActionConsent(
     'promote',
     request,
@@ -150,26 +126,13 @@ function plan(request: NodeActionRequest): readonly Step[] {
       [
         [
           ...promotedDatabases.map((database) => buildPromoteCommand(node, database)),
-          saveNewRoles(node, promotedDatabases, null),
+          buildSaveNewRolesCommand(promotion, node, promotedDatabases, /* newSource */ null),
         ],
       ],
       // If this step fails, the earlier steps are only rolled back if `node` is still a backup.
       { irreversible: { noEffectCheck: buildBackupCheckCommand(node, firstDatabase), defersCancellation: true } },
     ),
-    commandsStep(
-      'follow',
-      `Let ${formatList(nodesToRepoint)} replicate from ${node}`,
-      nodesToRepoint.map((followerNode) => {
-        // A stopped server is not among these. It was not compared, so it keeps its saved role, and with it its rows.
-        const databases = serversToRepoint
-          .filter((server) => server.node === followerNode)
-          .map(({ database }) => database);
-        return [
-          ...databases.flatMap((database) => buildFollowCommands(view, followerNode, database, promotedNode)),
-          saveNewRoles(followerNode, databases, promotedNode),
-        ];
-      }),
-    ),
+    repointStep(promotion, serversToRepoint),
     ...(northdMove === null
       ? []
       : [commandsStep('start-northd', `Start northd on ${activeAfterPromotion?.nb.node}`, [northdMove.startCommands])]),
@@ -183,9 +146,122 @@ function plan(request: NodeActionRequest): readonly Step[] {
         describeUnfinishedPromotion(latestView, node, promotedDatabases, serversToRepoint),
       describeResult: (latestView: LabView) =>
         describeOutcome(latestView, node, promotedDatabases, partitionedActiveNodes),
-      exportedCommands: [...syncStatusCommands(node), ...nodesToRepoint.flatMap(syncStatusCommands)],
+      exportedCommands: [
+        ...syncStatusCommands(node),
+        ...listDistinctNodes(serversToRepoint).flatMap(syncStatusCommands),
+      ],
     } as const,
-  ].filter((step) => step.kind !== 'commands' || step.chains.length > 0);
+  ].filter(hasWork);
+}
+
+/** False for a step without commands, such as repointing when there is no server to repoint. */
+const hasWork = (step: Step): boolean => step.kind !== 'commands' || step.chains.length > 0;
+
+/** The servers on other nodes, by what the promotion does with them. */
+interface OtherServers {
+  /** The responding servers on the promoted node's side of any partition. */
+  readonly serversToRepoint: readonly DatabaseOnNode[];
+  /** The servers whose writes the promoted node must have. */
+  readonly serversToCompare: readonly DatabaseOnNode[];
+  /** The active servers on that side that hang. They are killed. */
+  readonly hungServers: readonly DatabaseOnNode[];
+  /** The nodes beyond a partition whose servers respond. They are left as they are. */
+  readonly partitionedServerNodes: readonly string[];
+  /** Those of these nodes that have an active server, so that the promotion causes split brain. */
+  readonly partitionedActiveNodes: readonly string[];
+}
+
+const noOtherServers: OtherServers = {
+  serversToRepoint: [],
+  serversToCompare: [],
+  hungServers: [],
+  partitionedServerNodes: [],
+  partitionedActiveNodes: [],
+};
+
+/**
+ * Decides what the promotion of `node` does with each other server. A node is *beyond a partition* if cut links keep an
+ * administrator on `node` from logging in to it. Quorate can still read its servers, but does not change them.
+ */
+function classifyOtherServers(view: LabView, node: string, promotedDatabases: readonly OvnDatabase[]): OtherServers {
+  const nodesBeyondPartition = listNodesBeyondCut(view, node);
+  const isOnThisSide = (server: DatabaseOnNode) => !nodesBeyondPartition.includes(server.node);
+  const respondingServers = listRespondingServers(view, node, promotedDatabases);
+  const serversToRepoint = respondingServers.filter(isOnThisSide);
+  const partitionedServers = respondingServers.filter((server) => !isOnThisSide(server));
+  // Repointing a server replaces its rows, so it is compared first. A partitioned backup that has also lost its source
+  // is compared too, because it may be the better candidate.
+  const serversToCompare = [...serversToRepoint, ...partitionedServers.filter((server) => hasLostSource(view, server))];
+  const hungServers = listHungServers(view, promotedDatabases).filter(isOnThisSide);
+  const partitionedServerNodes = listDistinctNodes(partitionedServers);
+  const partitionedActiveNodes = partitionedServerNodes.filter((name) =>
+    promotedDatabases.some((database) => listActiveNodes(view, database).includes(name)),
+  );
+  return { serversToRepoint, serversToCompare, hungServers, partitionedServerNodes, partitionedActiveNodes };
+}
+
+/**
+ * Refuses to promote a node that `quorate cut` has disconnected from its networks, unless all servers that would follow
+ * it are disconnected too.
+ */
+function refuseDisconnectedCandidate(
+  view: LabView,
+  candidate: DatabaseOnNode,
+  serversToRepoint: readonly DatabaseOnNode[],
+): void {
+  const { node } = candidate;
+  const isDisconnected = (server: DatabaseOnNode) => findServerReplica(view, server)?.cut === true;
+  if (isDisconnected(candidate) && !serversToRepoint.every(isDisconnected))
+    throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor backups would reach it.`, {
+      field: 'node',
+      fix: `Reconnect ${node} first.`,
+    });
+}
+
+/** The facts from which the commands of a promotion are built. */
+interface Promotion {
+  readonly request: NodeActionRequest;
+  readonly view: LabView;
+  readonly promotedNode: ActiveBackupNode;
+  /** The active nodes of the Northbound (`nb`) and Southbound (`sb`) afterwards. Null unless each has exactly one. */
+  readonly activeAfterPromotion: ReturnType<typeof predictActiveNodes>;
+}
+
+/** Returns the step that makes the promoted node the source of these servers, now and at their next start. */
+function repointStep(promotion: Promotion, serversToRepoint: readonly DatabaseOnNode[]): Step {
+  const { request, view, promotedNode } = promotion;
+  const nodesToRepoint = listDistinctNodes(serversToRepoint);
+  return commandsStep(
+    'follow',
+    `Let ${formatList(nodesToRepoint)} replicate from ${request.node}`,
+    nodesToRepoint.map((followerNode) => {
+      // A stopped server is not among these. It was not compared, so it keeps its saved role, and with it its rows.
+      const databases = serversToRepoint
+        .filter((server) => server.node === followerNode)
+        .map(({ database }) => database);
+      return [
+        ...databases.flatMap((database) => buildFollowCommands(view, followerNode, database, promotedNode)),
+        buildSaveNewRolesCommand(promotion, followerNode, databases, promotedNode),
+      ];
+    }),
+  );
+}
+
+/**
+ * Builds the command that saves a node's roles for its next start. Its servers of `databases` get `newSource`, and its
+ * other server keeps its source. northd is only started on the node with the active Northbound.
+ * @param newSource null makes these servers active
+ */
+function buildSaveNewRolesCommand(
+  { request, view, activeAfterPromotion }: Promotion,
+  node: string,
+  databases: readonly OvnDatabase[],
+  newSource: ActiveBackupNode | null,
+): ReturnType<typeof buildSaveRolesCommand> {
+  const currentSources = getCurrentSources(request, view, node);
+  const sources = { ...currentSources, ...Object.fromEntries(databases.map(({ id }) => [id, newSource])) };
+  const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === node;
+  return buildSaveRolesCommand(node, sources, hostsNorthd ? activeAfterPromotion : null);
 }
 
 const findServerReplica = (view: LabView, { node, database }: DatabaseOnNode) =>
@@ -195,7 +271,10 @@ const listDistinctNodes = (servers: readonly DatabaseOnNode[]): string[] => [
   ...new Set(servers.map(({ node }) => node)),
 ];
 
-/** Lists the responding servers of all other nodes. Commands reach them even if their network is disconnected. */
+/**
+ * Lists the servers of all other nodes that respond and report their role. Quorate reaches them through the engine, so
+ * they include those that a partition or `quorate cut` separates from `node`.
+ */
 function listRespondingServers(
   view: LabView,
   node: string,

@@ -19,7 +19,7 @@ export const forecastTimingMs = {
   quietPeriod: 1000,
   /** The longest delay after the first of many changes. Then the cluster is simulated even if it is still changing. */
   maxDelay: 10_000,
-  /** The delay before a failed simulation is retried. */
+  /** The delay before a failed attempt is repeated. */
   retryDelay: 5000,
   /** The interval between two forecasts if one of Pacemaker's rules depends on the date or time. */
   timeDependentInterval: 60_000,
@@ -35,7 +35,8 @@ export interface PacemakerClusterState {
 /**
  * Maintains a forecast of what Pacemaker would do after node failures, for the current state of a cluster. A state is
  * identified by its digest, a hash of what `crm_mon` reports. When the digest changes, this waits for the cluster to be
- * quiet, and then makes an attempt: one complete set of simulations.
+ * quiet, and then makes an *attempt*: it runs all simulations for one forecast. Only one attempt runs at a time. If the
+ * state changes meanwhile, the end of that attempt schedules the next.
  */
 export class FailoverForecaster implements ObserverPart {
   /**
@@ -46,14 +47,15 @@ export class FailoverForecaster implements ObserverPart {
   /** Why the last attempt failed, or null if it succeeded. */
   forecastError: Quote | null = null;
   #currentState: PacemakerClusterState | null = null;
-  /** The digest of the state that the last attempt was for. */
-  #simulatedDigest: string | null = null;
+  /** The digest of the state that the last finished attempt was for, even if it failed. Null before the first. */
+  #lastAttemptDigest: string | null = null;
   /** When the first change since the last attempt was seen, or null if there was none. */
   #firstChangeAt: number | null = null;
-  #isSimulating = false;
+  #isAttemptRunning = false;
   #cancelTimer: () => void = () => {};
   readonly #closing = new AbortController();
 
+  /** @param resource the Pacemaker resource that manages the databases */
   constructor(
     private readonly lab: Pick<ObservedLab, 'engine' | 'nodes' | 'getSockets' | 'now' | 'reportChange'>,
     private readonly resource: string,
@@ -61,16 +63,16 @@ export class FailoverForecaster implements ObserverPart {
 
   /** Whether the first attempt has finished, or there is nothing to simulate. */
   get settled(): boolean {
-    return this.#currentState === null || this.#simulatedDigest !== null;
+    return this.#currentState === null || this.#lastAttemptDigest !== null;
   }
 
-  /** Whether the current state has not been simulated yet. */
+  /** Whether no attempt has finished for the current state yet. */
   get waiting(): boolean {
-    return this.#currentState !== null && this.#currentState.crmMon.digest !== this.#simulatedDigest;
+    return this.#currentState !== null && this.#currentState.crmMon.digest !== this.#lastAttemptDigest;
   }
 
   /**
-   * Sets the state to forecast, and schedules a simulation if it has changed.
+   * Sets the state to forecast, and schedules an attempt if it has changed.
    * @param state null if it is not known, or if the resource does not exist
    */
   setState(state: PacemakerClusterState | null): void {
@@ -84,15 +86,18 @@ export class FailoverForecaster implements ObserverPart {
     this.#cancelTimer();
   }
 
-  /** Restarts the timer for the next attempt. The first attempt starts at once. */
+  /**
+   * Restarts the timer for the next attempt. The first attempt starts at once. A later one waits for the quiet period,
+   * but no longer than `maxDelay` after the first change.
+   */
   #schedule(): void {
     this.#cancelTimer();
-    if (this.#isSimulating || this.#currentState === null) return;
+    if (this.#isAttemptRunning || this.#currentState === null) return;
     const now = this.lab.now();
     this.#firstChangeAt ??= now;
     const remainingMs = this.#firstChangeAt + forecastTimingMs.maxDelay - now;
-    const isFirstSimulation = this.#simulatedDigest === null;
-    this.#attemptAfter(isFirstSimulation ? 0 : Math.max(0, Math.min(forecastTimingMs.quietPeriod, remainingMs)));
+    const isFirstAttempt = this.#lastAttemptDigest === null;
+    this.#attemptAfter(isFirstAttempt ? 0 : Math.max(0, Math.min(forecastTimingMs.quietPeriod, remainingMs)));
   }
 
   #attemptAfter(delayMs: number): void {
@@ -103,10 +108,10 @@ export class FailoverForecaster implements ObserverPart {
   async #runAttempt(): Promise<void> {
     const state = this.#currentState;
     if (state === null) return;
-    this.#isSimulating = true;
+    this.#isAttemptRunning = true;
     this.#firstChangeAt = null;
     try {
-      this.forecast = await this.#simulate(state);
+      this.forecast = await this.#makeForecast(state);
       this.forecastError = null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -127,23 +132,28 @@ export class FailoverForecaster implements ObserverPart {
    * @param repeatAfterMs the delay until the same state is simulated again, or null for never
    */
   #finishAttempt({ crmMon }: PacemakerClusterState, repeatAfterMs: number | null): void {
-    this.#isSimulating = false;
-    this.#simulatedDigest = crmMon.digest;
+    this.#isAttemptRunning = false;
+    this.#lastAttemptDigest = crmMon.digest;
     if (this.waiting) this.#schedule();
     else if (repeatAfterMs !== null) this.#attemptAfter(repeatAfterMs);
     if (!this.#closing.signal.aborted) this.lab.reportChange();
   }
 
   /**
-   * Makes the forecast for a state. The results of commands are cached in a file on the node, so that other Quorate
-   * processes need not run them again. A forecast that depends on the time is not cached.
+   * Makes the forecast for a state. `forecastFailovers` does so with *queries*: commands such as `cibadmin` and
+   * `crm_simulate`, whose results only change with the state. Each query runs once, and is then found by its
+   * `cacheKey`. The results are also stored in a file on the node, under the state's digest, so that other Quorate
+   * processes need not run them again. Those of a forecast that depends on the time are not stored.
    */
-  async #simulate({ node, crmMon }: PacemakerClusterState): Promise<FailoverForecast> {
+  async #makeForecast({ node, crmMon }: PacemakerClusterState): Promise<FailoverForecast> {
     const { engine, nodes, getSockets } = this.lab;
     const getNodeId = (name: string) => nodes.findByName(name)?.id ?? name;
     const timeoutMs = forecastTimingMs.commandTimeout * getSockets(getNodeId(node)).timeoutFactor;
-    const cachedResults = await readCachedQueryResults(getSockets(getNodeId(node)), crmMon.digest, timeoutMs);
-    const results = new Map(Object.entries(cachedResults).map(([label, result]) => [label, Promise.resolve(result)]));
+    const storedResults = await readCachedQueryResults(getSockets(getNodeId(node)), crmMon.digest, timeoutMs);
+    // The stored results, and later the new ones. They are promises, so that a running query is shared too.
+    const resultsByCacheKey = new Map(
+      Object.entries(storedResults).map(([cacheKey, result]) => [cacheKey, Promise.resolve(result)]),
+    );
     const runQueryOnNode: ClusterQueryRunner = async ({
       argv,
       stdin,
@@ -155,18 +165,18 @@ export class FailoverForecaster implements ObserverPart {
       return result;
     };
     const runCachedQuery: ClusterQueryRunner = (query) => {
-      const result = results.get(query.cacheKey) ?? runQueryOnNode(query);
-      results.set(query.cacheKey, result);
+      const result = resultsByCacheKey.get(query.cacheKey) ?? runQueryOnNode(query);
+      resultsByCacheKey.set(query.cacheKey, result);
       return result;
     };
     const forecast = await forecastFailovers({ runQuery: runCachedQuery, node, crmMon, resource: this.resource });
-    const hasNewResults = results.size > Object.keys(cachedResults).length;
+    const hasNewResults = resultsByCacheKey.size > Object.keys(storedResults).length;
     if (!forecast.dependsOnTime && hasNewResults) {
       const resolvedResults = await Promise.all(
-        [...results].map(async ([label, result]) => [label, await result] as const),
+        [...resultsByCacheKey].map(async ([cacheKey, result]) => [cacheKey, await result] as const),
       );
-      // The results are only cached if the cluster has not changed meanwhile, because otherwise they may belong to
-      // another state.
+      // Only store the results if the cluster has not changed meanwhile, because otherwise they may belong to another
+      // state.
       if (this.#currentState?.crmMon.digest === crmMon.digest)
         await writeCachedQueryResults(engine, getNodeId(node), crmMon.digest, Object.fromEntries(resolvedResults));
     }

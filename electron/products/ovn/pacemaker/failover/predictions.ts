@@ -13,8 +13,12 @@ export interface FailoverOutlook {
 }
 
 /**
- * Adds Pacemaker's forecast to a database's view: which backups could not take over, and one prediction for each set of
- * lost nodes (`without`). A prediction has the new `active` node, or the reason why the failover `fails`.
+ * Adds Pacemaker's forecast to a database's view, from which the headline derives the nodes that the lab can lose:
+ * - A prediction for each simulated loss of nodes (`without`). It has the new `active` node, or the reason why the
+ *   failover `fails`. Predictions that the view already has are kept.
+ * - A mark on each backup that could not take over.
+ * If the simulation has failed, the loss of the active node counts as a failing failover, so that the headline does not
+ * promise too much.
  */
 export function addFailoverPredictions(
   database: DatabaseView,
@@ -28,34 +32,45 @@ export function addFailoverPredictions(
       ...database,
       predictions: [{ without: [leader], fails: 'It is not known what Pacemaker would do' }, ...existingPredictions],
     };
-  // Ignore a forecast from before the last failover.
+  // Ignore a forecast that is missing, or was made while another node was active.
   if (forecast?.activeNode !== leader) return database;
   const predictions = forecast.losses.map(({ lostNodes, activeNode, obstacle }): FailoverPrediction => {
     if (obstacle !== undefined) return { without: lostNodes, fails: describeFailoverObstacle(obstacle) };
     return { without: lostNodes, ...(activeNode == null ? {} : { active: activeNode }) };
   });
-  // A backup that cannot take over is marked as impaired if its obstacle deserves a warning. Otherwise it only gets a
-  // note.
-  const replicas = database.replicas.map((replica): Replica => {
-    const { node } = replica;
-    const obstacle = forecast.blockedBackups.find((backup) => backup.node === node)?.obstacle;
-    if (obstacle === undefined) return replica;
-    const message = describeBlockedTakeover(node, obstacle);
-    if (!deservesNodeWarning(forecast, obstacle)) return { ...replica, passedOver: message };
-    return { ...replica, impaired: { cause: 'blocked', message, ...adviseObstacleRemoval(obstacle) } };
-  });
+  const replicas = database.replicas.map((replica) => markIfBlocked(replica, forecast));
   return { ...database, predictions: [...predictions, ...existingPredictions], replicas };
 }
 
-/** Whether the obstacle that keeps a backup from taking over deserves a warning about that node. */
+/**
+ * Marks a backup that Pacemaker would not run or not promote. If that deserves a warning, the replica is `impaired`,
+ * and so does not count as working. Otherwise it still counts, and `passedOver` only says why it would not be promoted.
+ */
+function markIfBlocked(replica: Replica, forecast: FailoverForecast): Replica {
+  const { node } = replica;
+  const obstacle = forecast.blockedBackups.find((backup) => backup.node === node)?.obstacle;
+  if (obstacle === undefined) return replica;
+  const message = describeBlockedTakeover(node, obstacle);
+  if (!deservesNodeWarning(forecast, obstacle)) return { ...replica, passedOver: message };
+  return { ...replica, impaired: { cause: 'blocked', message, ...adviseObstacleRemoval(obstacle) } };
+}
+
+/**
+ * Whether a backup that cannot take over deserves a warning about its own node. An *obstacle* is what keeps it from
+ * taking over, and the obstacle's `repairs` are the configuration changes that would remove it (null if the cause is
+ * not known).
+ */
 export function deservesNodeWarning({ losses, activeNode }: FailoverForecast, { repairs }: FailoverObstacle): boolean {
-  // With nothing to repair, the server only has to start.
-  if (repairs?.length === 0) return false;
-  const blocksEveryFailover = losses.some(({ lostNodes, obstacle }) => {
+  // An empty list of repairs means that the configuration is right, and the backup's server only has to start.
+  const isOnlyWaitingToStart = repairs?.length === 0;
+  if (isOnlyWaitingToStart) return false;
+  const activeNodeHasNoSuccessor = losses.some(({ lostNodes, obstacle }) => {
     const losesOnlyActiveNode = lostNodes.join() === activeNode;
     return losesOnlyActiveNode && obstacle !== undefined;
   });
-  if (!blocksEveryFailover) return true;
-  // The whole cluster gets one warning. The node only gets another if a repair concerns individual nodes.
+  // Another backup can take over, so the problem is specific to this one.
+  if (!activeNodeHasNoSuccessor) return true;
+  // No backup can take over, which the warning `failover/blocked` already reports for the active node. A second warning
+  // only helps if a repair concerns individual nodes, rather than a setting of the whole cluster.
   return repairs?.some(({ isPerNode }) => isPerNode === true) === true;
 }
