@@ -8,7 +8,7 @@ import type { RunView } from '../../shared/model/run.ts';
 import { formatList } from '../../shared/text/sentences.ts';
 import { hasNoReplicas } from '../../shared/verdict/strip-cell.ts';
 import { getVerdictSeverity, computeVerdict } from '../../shared/verdict/verdict.ts';
-import type { VerdictInput } from '../../shared/verdict/verdict-types.ts';
+import type { Verdict, VerdictInput } from '../../shared/verdict/verdict-types.ts';
 import { getRunProgress } from '../lib/progress.ts';
 import { formatRemedyTitle } from '../lib/remedy-title.ts';
 import { words } from '../lib/words.ts';
@@ -144,65 +144,108 @@ function buildDefaultContent(lab: LabSummary) {
 
 /**
  * Returns the content for the lab's health, from the first case that applies: a red verdict, an unfinished deploy, all
- * nodes stopped, some nodes down, and all nodes running.
+ * nodes stopped, some nodes down, and all nodes running. The *verdict* is the headline of the lab's own screen, which
+ * the row shows unless it has something more specific to say.
  */
 function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent {
-  const { databases, isWatched } = facts;
   const runningCount = countRunningNodes(lab);
   const base = buildDefaultContent(lab);
-  const verdictInput = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
-  const verdict = computeVerdict(verdictInput, /* now */ 0);
-  const severity = getVerdictSeverity(verdict);
-  const actions = facts.actions ?? [];
-  const [remedy] = listRepairs(verdictInput, actions);
-  const suggestedAction: SuggestedLabAction =
-    remedy === undefined ? base.suggestedAction : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
-  const quorums = databases.map(getQuorum);
-  const detailSentence = verdict.detail === '' ? '' : `${verdict.detail}.`;
-  const observedRow = { ...base, isBasedOnObservation: true, headline: verdict.text, note: detailSentence };
-  const downNodesSummary = describeDownNodes(lab);
-  if (runningCount > 0 && severity === 'danger')
-    return { ...observedRow, ...needsAttention, mark: 'danger', tone: 'danger', suggestedAction };
-  // Whether the quorum of any database is known. If none is, only the states of the nodes can be reported.
-  const isQuorumKnown = quorums.some(({ state }) => state !== 'unknown');
+  const health = assessHealth(lab, facts);
+  const { verdict, suggestedAction } = health;
+  const downNodes = describeDownNodes(lab);
+  if (runningCount > 0 && getVerdictSeverity(verdict) === 'danger')
+    return { ...buildVerdictContent(lab, verdict), ...needsAttention, mark: 'danger', tone: 'danger', suggestedAction };
+
+  // A lab is `incomplete` after a run was interrupted or has failed. The row says so here only if the run has left a
+  // node that never started, or if there is no other news.
   const hasNeverStartedNode = lab.nodes.some(({ state }) => state === 'created');
-  const hasNothingElseToReport = downNodesSummary === null && !isQuorumKnown;
+  const hasNothingElseToReport = downNodes === null && !health.isQuorumKnown;
   if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
     return { ...base, ...buildIncompleteContent(lab) };
-  if (runningCount === 0 && downNodesSummary !== null && downNodesSummary.isStoppedOrNeverStarted) {
-    const startAction: SuggestedLabAction = { do: 'start-all', title: words.row.start };
+
+  if (downNodes === null) return selectAllRunningContent(lab, facts, health);
+  if (runningCount === 0 && downNodes.isStoppedOrNeverStarted)
     return {
       ...base,
       mark: 'stopped',
       group: 'stopped',
       headline: words.row.stopped,
       note: words.row.allStopped,
-      suggestedAction: startAction,
+      suggestedAction: { do: 'start-all', title: words.row.start },
     };
-  }
-  // Some nodes are down: the row's headline names them, and the text of the verdict moves to the note.
-  if (downNodesSummary !== null) {
-    const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
-    const noteWithoutQuorum = areAllUnreachable
-      ? words.row.nodesMayStillRun
-      : words.row.otherNodesRunning(runningCount, lab.nodes.length);
-    const verdictSentence = verdict.text.endsWith('…') ? verdict.text : `${verdict.text}.`;
-    const note = isQuorumKnown ? verdictSentence : noteWithoutQuorum;
-    const isFine = isQuorumKnown && verdict.mark === 'ok';
-    return {
-      ...base,
-      ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
-      isBasedOnObservation: isQuorumKnown,
-      headline: downNodesSummary.headline,
-      note,
-      suggestedAction,
-    };
-  }
-  if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...buildIncompleteContent(lab) };
-  // The nodes run, but have not formed a cluster.
-  if (databases.length > 0 && databases.every(hasNoReplicas))
-    return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
-  // All nodes are running. Without a usable observation, a watched row is still checking, and any other is unknown.
+  return buildNodesDownContent(lab, downNodes.headline, health);
+}
+
+/** What the observation of a lab's databases says about its health. */
+interface LabHealth {
+  readonly verdict: Verdict;
+  /** Whether the quorum of any database is known. If none is, only the states of the nodes can be reported. */
+  readonly isQuorumKnown: boolean;
+  /** The lab's first repair or, if there is none, opening the lab. */
+  readonly suggestedAction: SuggestedLabAction;
+}
+
+function assessHealth(lab: LabSummary, { databases, nodes, actions = [] }: LabRowFacts): LabHealth {
+  const verdictInput = { ...lab, nodes: nodes ?? lab.nodes, databases };
+  const verdict = computeVerdict(verdictInput, /* now */ 0);
+  const [remedy] = listRepairs(verdictInput, actions);
+  const suggestedAction: SuggestedLabAction =
+    remedy === undefined
+      ? buildDefaultContent(lab).suggestedAction
+      : { do: 'remedy', title: formatRemedyTitle(remedy, actions), remedy };
+  const isQuorumKnown = databases.map(getQuorum).some(({ state }) => state !== 'unknown');
+  return { verdict, isQuorumKnown, suggestedAction };
+}
+
+/** Returns a row that shows the verdict: its text as the headline, and its second line as the note. */
+function buildVerdictContent(lab: LabSummary, { text, detail }: Verdict): Omit<LabRowContent, 'mark' | 'group'> {
+  return {
+    ...buildDefaultContent(lab),
+    isBasedOnObservation: true,
+    headline: text,
+    note: detail === '' ? '' : `${detail}.`,
+  };
+}
+
+/** Returns the row of a lab with nodes that are down. `headline` names them, so the verdict moves to the note. */
+function buildNodesDownContent(
+  lab: LabSummary,
+  headline: string,
+  { verdict, isQuorumKnown, suggestedAction }: LabHealth,
+): LabRowContent {
+  const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
+  const noteWithoutQuorum = areAllUnreachable
+    ? words.row.nodesMayStillRun
+    : words.row.otherNodesRunning(countRunningNodes(lab), lab.nodes.length);
+  const verdictSentence = verdict.text.endsWith('…') ? verdict.text : `${verdict.text}.`;
+  const isFine = isQuorumKnown && verdict.mark === 'ok';
+  return {
+    ...buildDefaultContent(lab),
+    ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
+    isBasedOnObservation: isQuorumKnown,
+    headline,
+    note: isQuorumKnown ? verdictSentence : noteWithoutQuorum,
+    suggestedAction,
+  };
+}
+
+/**
+ * Returns the row of a lab whose nodes all run, from the first case that applies: an amber verdict that an unfinished
+ * run explains, no cluster, no usable observation, and otherwise the verdict.
+ */
+function selectAllRunningContent(
+  lab: LabSummary,
+  { databases, isWatched }: LabRowFacts,
+  { verdict, isQuorumKnown, suggestedAction }: LabHealth,
+): LabRowContent {
+  const base = buildDefaultContent(lab);
+  const isAmber = getVerdictSeverity(verdict) === 'warn';
+  // The remedy `finish` completes a run that was interrupted or has failed.
+  const hasUnfinishedRun = suggestedAction.do === 'remedy' && suggestedAction.remedy.do === 'finish';
+  if (isAmber && hasUnfinishedRun) return { ...base, ...buildIncompleteContent(lab) };
+  const hasNoCluster = databases.length > 0 && databases.every(hasNoReplicas);
+  if (hasNoCluster) return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
+  // Without a usable observation, a watched row is still checking, and any other is unknown.
   const unobservedRow = isWatched
     ? ({ ...base, mark: 'run', group: 'running', headline: words.row.checking } as const)
     : ({ ...base, mark: 'todo', group: 'running', headline: words.row.unknown } as const);
@@ -213,10 +256,10 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
     return { ...unobservedRow, note: isWatched ? '' : words.row.neverChecked };
   }
   if (!isQuorumKnown) return { ...unobservedRow, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
-  if (severity === 'warn') return { ...observedRow, ...needsAttention, suggestedAction };
-  // The headline is still waiting for responses, but they will not arrive while the lab is not watched.
+  if (isAmber) return { ...buildVerdictContent(lab, verdict), ...needsAttention, suggestedAction };
+  // A verdict that is in progress waits for responses, which do not arrive while the lab is not watched.
   if (verdict.mark === 'run' && !isWatched) return { ...unobservedRow, note: words.row.noResponse };
-  return { ...observedRow, mark: verdict.mark, group: 'running' };
+  return { ...buildVerdictContent(lab, verdict), mark: verdict.mark, group: 'running' };
 }
 
 /**

@@ -14,37 +14,50 @@ const reapplyLinksMs = 10_000;
 export const getEventTime = (event: LabEvent): Millis => Date.parse(event.timestamp);
 
 /**
- * Filters out link events that only re-establish the previous state of the links. They occur when a node starts, since
- * its link faults are lost and then reapplied. They also occur when observation of the lab resumes.
+ * Filters out link events that only bring back the faults that the links already had.
+ *
+ * A link event has the action `change` if there are faults after it, and `heal` if there are none. Its attribute `is`
+ * lists those faults. Repeats arise in two ways:
+ * - When observation of the lab resumes, the current faults are reported again. That event is dropped.
+ * - A node that starts loses its link faults, and soon gets them back. In the sequence "partition, node starts, heal,
+ *   same partition", the last two events are dropped.
+ *
+ * So the link events right after a start are *provisional*: they are dropped if the earlier faults return within
+ * `reapplyLinksMs`, and are kept otherwise.
  */
 export function dropRepeatedLinkEvents(events: readonly LabEvent[]): readonly LabEvent[] {
   const repeatedEvents = new Set<LabEvent>();
-  // The last link event that counts, which describes the steady state of the links.
-  let steadyStateEvent: LabEvent | undefined;
-  // Link events that closely followed a node's start. They are dropped if the links then return to the steady state.
-  let eventsAfterStart: LabEvent[] = [];
+  // The last link event that is certain to be kept.
+  let lastKeptEvent: LabEvent | undefined;
+  let provisionalEvents: LabEvent[] = [];
   let lastNodeStartAt = -Infinity;
   for (const event of events) {
     if (event.type === 'node' && event.action === 'start') lastNodeStartAt = getEventTime(event);
     if (event.type !== 'link') continue;
     const isRightAfterStart = getEventTime(event) - lastNodeStartAt < reapplyLinksMs;
     if (!isRightAfterStart) {
-      // The links did not return to the steady state in time, so the events after the start count.
-      steadyStateEvent = eventsAfterStart.at(-1) ?? steadyStateEvent;
-      eventsAfterStart = [];
+      // The earlier faults did not return in time, so any provisional events are kept.
+      lastKeptEvent = provisionalEvents.at(-1) ?? lastKeptEvent;
+      provisionalEvents = [];
     }
-    // The attribute `is` describes the state of the links after the event.
-    const restoresSteadyState =
-      event.action === 'change' &&
-      steadyStateEvent !== undefined &&
-      event.attributes['is'] === steadyStateEvent.attributes['is'];
-    if (restoresSteadyState) {
-      for (const repeatedEvent of [...eventsAfterStart, event]) repeatedEvents.add(repeatedEvent);
-      eventsAfterStart = [];
-    } else if (isRightAfterStart && steadyStateEvent?.action === 'change') eventsAfterStart.push(event);
-    else steadyStateEvent = event;
+    const hadFaults = lastKeptEvent?.action === 'change';
+    if (reportsSameFaults(event, lastKeptEvent)) {
+      for (const repeatedEvent of [...provisionalEvents, event]) repeatedEvents.add(repeatedEvent);
+      provisionalEvents = [];
+    } else if (isRightAfterStart && hadFaults) {
+      provisionalEvents.push(event);
+    } else {
+      lastKeptEvent = event;
+    }
   }
   return events.filter((event) => !repeatedEvents.has(event));
+}
+
+/** Whether a link event reports faults, and the same ones as an earlier event. */
+function reportsSameFaults(event: LabEvent, earlierEvent: LabEvent | undefined): boolean {
+  return (
+    event.action === 'change' && earlierEvent !== undefined && event.attributes['is'] === earlierEvent.attributes['is']
+  );
 }
 
 /**

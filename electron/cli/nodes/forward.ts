@@ -37,14 +37,9 @@ export async function runForwardCommand(
   const requestedPorts = portArgs.map(parsePortArgument);
   const ports = [...new Set(requestedPorts.map(({ port }) => port))];
   await requireEngine(cli);
-  const followsLeader = await isLeaderRole(cli, lab, nodeArg);
-  const namesOneNode = !followsLeader && nodeArg !== allNodesArgument;
-  const resolvedNodes = namesOneNode ? await resolveNodeArguments(cli, lab, [nodeArg], ports[0]) : [];
-  // A node's name, or else the leader's role or `all` as typed.
-  const target = resolvedNodes[0] ?? nodeArg;
-  const forwardsAllNodes = target === allNodesArgument;
-  const nodes = followsLeader ? [nodeArg] : await listTargetNodes(cli, lab, target);
-  const mappings = mapPorts(nodes, requestedPorts, forwardsAllNodes);
+  const target = await resolveTarget(cli, lab, nodeArg, ports[0]);
+  const followsLeader = target.kind === 'leader';
+  const mappings = mapPorts(target.destinations, requestedPorts, target.kind === 'all nodes');
   const onRefused = withoutRepeats((message) => printNote(cli, message));
   const pipes = new NodePipes(cli.engine, lab, ports).on('refused', onRefused);
   const leaderRoutesByPort = new Map<number, LeaderRoute>();
@@ -57,29 +52,58 @@ export async function runForwardCommand(
     return { node, port, localPort, listener };
   });
   try {
-    if (followsLeader)
+    if (followsLeader) {
       for (const port of ports)
-        leaderRoutesByPort.set(port, await followLeader(cli, { lab, roleName: nodeArg, port }, pipes, onRefused));
-    else await Promise.all(nodes.map((node) => pipes.open(node)));
+        leaderRoutesByPort.set(port, await followLeader(cli, { lab, roleName: target.name, port }, pipes, onRefused));
+    } else {
+      await Promise.all(target.destinations.map((node) => pipes.open(node)));
+    }
     // A single node must be reachable at the start.
-    const unreachableReason = followsLeader || forwardsAllNodes ? null : pipes.explainUnreachable(target);
+    const unreachableReason = target.kind === 'one node' ? pipes.explainUnreachable(target.name) : null;
     if (unreachableReason !== null) throw new LabError('node/not-running', unreachableReason);
     for (const { listener, port } of forwards) await listener.open(port);
-    if (!followsLeader) {
-      // Stop listening while a node is unreachable. A client with several addresses only tries the next one if the
-      // connection is refused, not if it is accepted and then closed.
-      const updateListeners = () =>
-        forwards.forEach(({ node, port, listener }) => listener.setObstacle(pipes.explainUnreachable(node, port)));
-      pipes.on('change', updateListeners);
-      updateListeners();
-    }
-    printAddresses(cli, lab, followsLeader ? `the ${nodeArg}` : target, forwards);
+    if (!followsLeader) listenOnlyWhileReachable(forwards, pipes);
+    printAddresses(cli, lab, followsLeader ? `the ${target.name}` : target.name, forwards);
     await watchLabUntilAborted(cli, lab, (summary) => pipes.updateRunningNodes(summary.nodes));
   } finally {
     pipes.close();
     for (const route of leaderRoutesByPort.values()) route.close();
     for (const { listener } of forwards) listener.close();
   }
+}
+
+/** What the node argument stands for. */
+interface ForwardTarget {
+  readonly kind: 'one node' | 'all nodes' | 'leader';
+  /** The node's name, `all`, or the leader's role as typed, e.g. `primary`. */
+  readonly name: string;
+  /** The nodes that get local ports. The leader can move, so its role stands here in place of a node. */
+  readonly destinations: readonly string[];
+}
+
+async function resolveTarget(
+  cli: CliContext,
+  lab: string,
+  nodeArg: string,
+  firstPort: number | undefined,
+): Promise<ForwardTarget> {
+  if (await isLeaderRole(cli, lab, nodeArg)) return { kind: 'leader', name: nodeArg, destinations: [nodeArg] };
+  const resolvedNodes = nodeArg === allNodesArgument ? [] : await resolveNodeArguments(cli, lab, [nodeArg], firstPort);
+  const name = resolvedNodes[0] ?? nodeArg;
+  const destinations = await listTargetNodes(cli, lab, name);
+  return { kind: name === allNodesArgument ? 'all nodes' : 'one node', name, destinations };
+}
+
+/**
+ * Makes each local port stop listening while its node is unreachable. A client with several addresses only tries the
+ * next one if the connection is refused, not if it is accepted and then closed.
+ */
+function listenOnlyWhileReachable(forwards: readonly Forward[], pipes: NodePipes): void {
+  // A listener is closed while it has an obstacle, i.e. a reason why its node cannot be reached.
+  const updateListeners = () =>
+    forwards.forEach(({ node, port, listener }) => listener.setObstacle(pipes.explainUnreachable(node, port)));
+  pipes.on('change', updateListeners);
+  updateListeners();
 }
 
 /**

@@ -1,13 +1,17 @@
 import { formatLinkEnds, buildLinkOverview, summariseLinkOverview } from '../../../shared/links/overview.ts';
-import type { Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { Quorum } from '../../../shared/model/quorum.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 
 /** An event before the recorder gives it a timestamp. */
 type EventDraft = Omit<LabEvent, 'timestamp'>;
+
+/** Creates an event about one particular database. */
+type CreateDatabaseEvent = (action: string, attributes: Record<string, string>) => EventDraft;
 
 /**
  * Derives the flight recorder's events by comparing successive views of a lab.
@@ -61,7 +65,7 @@ export class ViewChanges {
    */
   #diffDatabases(view: LabView): readonly EventDraft[] {
     return view.databases.flatMap((database) => {
-      const { id, title, replicas } = database;
+      const { id, title } = database;
       const quorum = getQuorum(database);
       const termAttribute = quorum.term === null ? {} : { term: String(quorum.term) };
       const createEvent = (action: string, attributes: Record<string, string>): EventDraft => ({
@@ -71,46 +75,65 @@ export class ViewChanges {
         actor_name: title,
         attributes: { database: id, ...termAttribute, ...attributes },
       });
-      const events: EventDraft[] = [];
-      if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
-        const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
-        // A group that has never formed has lost no quorum, so an initial `no-quorum` is no event.
-        const previousAction = this.#replaceLastValue(`quorum ${id}`, action) ?? 'no-quorum';
-        if (previousAction !== action) events.push(createEvent(action, {}));
-      } else if (quorum.state !== 'unknown') {
-        const isSplit = quorum.state === 'split';
-        const leaderNames = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
-        const previousNames = this.#replaceLastValue(`leader ${id}`, leaderNames);
-        const { votes: hasElections } = quorum;
-        const [leaderAction, noLeaderAction] = hasElections ? ['leader', 'no-leader'] : ['active', 'none-active'];
-        const hasChanged = previousNames !== leaderNames;
-        const hasLeader = leaderNames !== '';
-        const isFirstValue = previousNames === undefined;
-        const was = previousNames ?? '';
-        if (hasChanged && isSplit) events.push(createEvent('split', { nodes: leaderNames, was }));
-        else if (hasChanged && hasLeader) events.push(createEvent(leaderAction, { node: leaderNames, was }));
-        if (hasChanged && !hasLeader && !isFirstValue) events.push(createEvent(noLeaderAction, { was }));
-      }
-      if (quorum.term !== null) {
-        const was = this.#replaceLastValue(`term ${id}`, String(quorum.term));
-        if (was !== undefined && was !== String(quorum.term)) events.push(createEvent('term', { was }));
-      }
-      for (const replica of replicas) {
-        if (!replica.answers || replica.role === null) continue;
-        const was = this.#replaceLastValue(`role ${id} ${replica.node}`, replica.role);
-        const replicaTerm = replica.term === null ? {} : { term: String(replica.term) };
-        if (was !== undefined && was !== replica.role)
-          events.push(createEvent('role', { node: replica.node, was, is: replica.role, ...replicaTerm }));
-      }
-      for (const replica of replicas) {
-        const state = getServerState(replica);
-        if (state === null) continue;
-        const was = this.#replaceLastValue(`server ${id} ${replica.node}`, state);
-        if (was !== undefined && was !== state)
-          events.push(createEvent('server', { node: replica.node, was, is: state }));
-      }
-      if (quorum.state !== 'unknown') events.push(...this.#diffReplicaNodes(id, new Set(quorum.members), createEvent));
-      return events;
+      const isQuorumKnown = quorum.state !== 'unknown';
+      const isLeaderless = database.traits.leaderless === true;
+      return [
+        ...(isQuorumKnown && isLeaderless ? this.#diffQuorum(id, quorum, createEvent) : []),
+        ...(isQuorumKnown && !isLeaderless ? this.#diffLeader(id, quorum, createEvent) : []),
+        ...this.#diffTerm(id, quorum, createEvent),
+        ...this.#diffRoles(database, createEvent),
+        ...this.#diffServerStates(database, createEvent),
+        ...(isQuorumKnown ? this.#diffReplicaNodes(id, new Set(quorum.members), createEvent) : []),
+      ];
+    });
+  }
+
+  /** Returns an event if a database without a leader by design has gained or lost its quorum. */
+  #diffQuorum(databaseId: string, quorum: Quorum, createEvent: CreateDatabaseEvent): readonly EventDraft[] {
+    const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
+    // A group that has never formed has lost no quorum, so an initial `no-quorum` is no event.
+    const previousAction = this.#replaceLastValue(`quorum ${databaseId}`, action) ?? 'no-quorum';
+    return previousAction === action ? [] : [createEvent(action, {})];
+  }
+
+  /**
+   * Returns an event if a database has a new leader, has several (a split brain), or has lost its leader. In a database
+   * without elections, the leader is the primary, which events call `active`.
+   */
+  #diffLeader(databaseId: string, quorum: Quorum, createEvent: CreateDatabaseEvent): readonly EventDraft[] {
+    const isSplit = quorum.state === 'split';
+    const leaderNames = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
+    const previousNames = this.#replaceLastValue(`leader ${databaseId}`, leaderNames);
+    if (previousNames === leaderNames) return [];
+    const was = previousNames ?? '';
+    const hasElections = quorum.votes;
+    if (isSplit) return [createEvent('split', { nodes: leaderNames, was })];
+    if (leaderNames !== '') return [createEvent(hasElections ? 'leader' : 'active', { node: leaderNames, was })];
+    // A database that has no leader when it is first observed has not lost one.
+    return previousNames === undefined ? [] : [createEvent(hasElections ? 'no-leader' : 'none-active', { was })];
+  }
+
+  #diffTerm(databaseId: string, { term }: Quorum, createEvent: CreateDatabaseEvent): readonly EventDraft[] {
+    if (term === null) return [];
+    const was = this.#replaceLastValue(`term ${databaseId}`, String(term));
+    return was === undefined || was === String(term) ? [] : [createEvent('term', { was })];
+  }
+
+  #diffRoles({ id, replicas }: DatabaseView, createEvent: CreateDatabaseEvent): readonly EventDraft[] {
+    return replicas.flatMap(({ node, answers, role, term }) => {
+      if (!answers || role === null) return [];
+      const was = this.#replaceLastValue(`role ${id} ${node}`, role);
+      const replicaTerm = term === null ? {} : { term: String(term) };
+      return was === undefined || was === role ? [] : [createEvent('role', { node, was, is: role, ...replicaTerm })];
+    });
+  }
+
+  #diffServerStates({ id, replicas }: DatabaseView, createEvent: CreateDatabaseEvent): readonly EventDraft[] {
+    return replicas.flatMap((replica) => {
+      const state = getServerState(replica);
+      if (state === null) return [];
+      const was = this.#replaceLastValue(`server ${id} ${replica.node}`, state);
+      return was === undefined || was === state ? [] : [createEvent('server', { node: replica.node, was, is: state })];
     });
   }
 
@@ -118,7 +141,7 @@ export class ViewChanges {
   #diffReplicaNodes(
     databaseId: string,
     nodes: ReadonlySet<string>,
-    createEvent: (action: string, attributes: Record<string, string>) => EventDraft,
+    createEvent: CreateDatabaseEvent,
   ): readonly EventDraft[] {
     const previousNodes = this.#lastReplicaNodesByDatabase.get(databaseId);
     this.#lastReplicaNodesByDatabase.set(databaseId, nodes);
@@ -236,7 +259,8 @@ export class ViewChanges {
 }
 
 /**
- * Returns a server's state for events. Null if the node has no replica, before the server's first response, and while
+ * Returns a server's state for events: `responding`, `stopped` (its node runs, but the server does not) or `silent` (it
+ * has not responded in time). Returns null if the node has no replica, before the server's first response, and while
  * the node is not running, which the engine reports.
  */
 function getServerState({ answers, asking, kind, observedAt }: Replica): string | null {

@@ -94,9 +94,7 @@ function listGatewaySubjects(
 }
 
 /**
- * Builds the bars of each lane by replaying the events of its subject. An event that changes the subject's state closes
- * the open bar (the bar without an end) and starts a new one. A lane is empty until its first event. Every bar also
- * ends when the recorder stops or starts, because nothing is observed in between.
+ * Builds the lanes from the events, and marks the gaps that a snapshot has caused as `held`.
  * @param isSnapshotInProgress true from the moment that a snapshot pauses the servers until they respond again
  */
 export function buildRecorderLanes(
@@ -115,38 +113,55 @@ export function buildRecorderLanes(
       const endsSoonAfterSnapshot = (bar.to ?? assumedEndOfOpenGap) <= snapshot.to + snapshotResumeMs;
       return startsDuringSnapshot && endsSoonAfterSnapshot;
     });
-  return subjects.map(({ id, title, noPrimaryLabel }) => {
-    const bars: LaneBar[] = [];
-    const closeOpenBar = (at: number): void => {
-      const lastBar = bars.at(-1);
-      if (lastBar?.to === null) bars[bars.length - 1] = { ...lastBar, to: at };
-    };
-    let lastLeader = '';
-    for (const event of events) {
-      if (event.type === 'recorder') closeOpenBar(Date.parse(event.timestamp));
-      if (event.actor_id !== id) continue;
-      if (event.action === 'heal') closeOpenBar(Date.parse(event.timestamp));
-      const lastBar = bars.at(-1);
-      if (event.action === 'leader' || event.action === 'active') lastLeader = event.attributes['node'] ?? '';
-      // A new term under the same leader starts a new bar, so treat it as an election of that leader.
-      const hasKnownLeader = lastBar?.to === null && lastBar.kind === 'lead' && lastLeader !== '';
-      const isReelected = event.action === 'term' && hasKnownLeader;
-      const newBar = buildBarStartedBy(
-        isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: lastLeader } } : event,
-        noPrimaryLabel,
-      );
-      if (newBar === null) continue;
-      const continuesOpenBar = lastBar?.to === null && lastBar.kind === newBar.kind && lastBar.label === newBar.label;
-      if (continuesOpenBar) continue;
-      closeOpenBar(newBar.from);
-      bars.push(newBar);
-    }
-    return {
-      id,
-      title,
-      bars: bars.map((bar) => (isSnapshotGap(bar) ? { ...bar, kind: 'held', label: words.pausedBySnapshot } : bar)),
-    };
-  });
+  return subjects.map((subject) => ({
+    id: subject.id,
+    title: subject.title,
+    bars: buildBars(events, subject).map((bar) =>
+      isSnapshotGap(bar) ? { ...bar, kind: 'held', label: words.pausedBySnapshot } : bar,
+    ),
+  }));
+}
+
+/**
+ * Builds the bars of one lane by replaying the events of its subject. An event that changes the subject's state closes
+ * the open bar (the bar without an end) and starts a new one. A lane is empty until its first event.
+ */
+function buildBars(events: readonly LabEvent[], { id, noPrimaryLabel }: LaneSubject): readonly LaneBar[] {
+  const bars: LaneBar[] = [];
+  const closeOpenBar = (at: number): void => {
+    const lastBar = bars.at(-1);
+    if (lastBar?.to === null) bars[bars.length - 1] = { ...lastBar, to: at };
+  };
+  let lastLeader = '';
+  for (const event of events) {
+    // The recorder has stopped or started. That ends the bars of all lanes, because nothing is observed in between.
+    if (event.type === 'recorder') closeOpenBar(Date.parse(event.timestamp));
+    if (event.actor_id !== id) continue;
+    // All link faults have ended. Healthy links have no bar.
+    if (event.action === 'heal') closeOpenBar(Date.parse(event.timestamp));
+    const lastBar = bars.at(-1);
+    const openBar = lastBar?.to === null ? lastBar : null;
+    if (announcesLeader(event)) lastLeader = event.attributes['node'] ?? '';
+    const isReelection = event.action === 'term' && openBar?.kind === 'lead' && lastLeader !== '';
+    const newBar = buildBarStartedBy(isReelection ? toLeaderEvent(event, lastLeader) : event, noPrimaryLabel);
+    if (newBar === null) continue;
+    const continuesOpenBar = openBar?.kind === newBar.kind && openBar.label === newBar.label;
+    if (continuesOpenBar) continue;
+    closeOpenBar(newBar.from);
+    bars.push(newBar);
+  }
+  return bars;
+}
+
+/** Whether an event names a database's new leader or, with the action `active`, its new primary. */
+const announcesLeader = ({ action }: LabEvent): boolean => action === 'leader' || action === 'active';
+
+/**
+ * Converts a `term` event to the election of `leader`. If the same node wins again, only the new term is reported, but
+ * it needs a new bar too: `node-1 · term 4` follows `node-1 · term 3`.
+ */
+function toLeaderEvent(termEvent: LabEvent, leader: string): LabEvent {
+  return { ...termEvent, action: 'leader', attributes: { ...termEvent.attributes, node: leader } };
 }
 
 /**
@@ -163,8 +178,8 @@ function buildBarStartedBy(event: LabEvent, noPrimaryLabel: string | undefined):
   });
   if (type === 'link') return action === 'heal' ? null : buildBar('fault', event.actor_name);
   if (type === 'entity') {
-    // An entity is an address or a gateway. An attribute lists the nodes that have it, separated by commas. That
-    // attribute is named `is` if the action is `on`, and is otherwise named `on`.
+    // An entity is an address or a gateway. A move has the action `on`, and lists the new nodes in the attribute `is`.
+    // An `added` event lists them in the attribute `on`. Other events list none.
     const nodesAttribute = attributes[action === 'on' ? 'is' : 'on'];
     const holderList = action === 'removed' ? '' : nodesAttribute;
     if (holderList === undefined) return null;
@@ -173,11 +188,12 @@ function buildBarStartedBy(event: LabEvent, noPrimaryLabel: string | undefined):
     return buildBar(isOnSeveralNodes ? 'gap' : 'lead', holderList);
   }
   if (type !== 'database') return null;
-  if (action === 'leader' || action === 'active') {
+  if (announcesLeader(event)) {
     const term = attributes['term'] ?? '';
     const node = attributes['node'] ?? '';
     return buildBar('lead', term === '' ? node : words.withTerm(node, term));
   }
+  // A database without a leader by design only reports whether it has a quorum.
   if (action === 'quorum') return buildBar('lead', words.hasQuorum);
   if (action === 'split') return buildBar('gap', words.splitBetween(attributes['nodes'] ?? ''));
   // Each action that leaves a database without a leader, such as `no-leader`, has a label. Other actions start no bar.

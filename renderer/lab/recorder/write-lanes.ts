@@ -16,10 +16,16 @@ export interface WriteLane {
   readonly partitionedPeriods: readonly TimeRange[];
 }
 
+/** A period in which the link faults did not change. */
+type LinkPeriod = TimeRange & {
+  /** The number of sides of the partition, or 0 without a partition. */
+  readonly sideCount: number;
+};
+
 const overlap = (a: TimeRange, b: TimeRange): boolean => a.to >= b.from && a.from <= b.to;
 
-/** Lists the periods between changes of links. The `sideCount` of a period without a partition is 0. */
-function listLinkPeriods(events: readonly LabEvent[]): readonly (TimeRange & { readonly sideCount: number })[] {
+/** Lists the periods between changes of links. A link event has the attribute `sides` only during a partition. */
+function listLinkPeriods(events: readonly LabEvent[]): readonly LinkPeriod[] {
   const changes = events
     .filter(({ type }) => type === 'link')
     .map((event) => ({ from: getEventTime(event), sideCount: Number(event.attributes['sides'] ?? 0) }));
@@ -29,7 +35,7 @@ function listLinkPeriods(events: readonly LabEvent[]): readonly (TimeRange & { r
 
 /**
  * Builds the first lane, and one for each further side that has writes in the visible period. The `lane` of a span is
- * the index of its side, counted from 0.
+ * the index of its side: a partition with two sides has the lanes 0 and 1.
  */
 export function buildWriteLanes(
   allSpans: readonly WriteSpan[],
@@ -37,20 +43,7 @@ export function buildWriteLanes(
   visible: TimeRange,
 ): readonly WriteLane[] {
   const periods = listLinkPeriods(events);
-  // A write is recorded for the side on which it completed, but can have been sent before that side existed. So split
-  // each span by period. A part stays in its lane if its side existed in that period, moves to the first lane if there
-  // was no partition, and is dropped otherwise.
-  const spans = allSpans.flatMap((span) => {
-    if (span.lane === 0) return [span];
-    return periods
-      .filter((period) => overlap(period, span) && (period.sideCount === 0 || period.sideCount > span.lane))
-      .map(({ from, to, sideCount }) => ({
-        kind: span.kind,
-        lane: sideCount === 0 ? 0 : span.lane,
-        from: Math.max(from, span.from),
-        to: Math.min(to, span.to),
-      }));
-  });
+  const spans = allSpans.flatMap((span) => fitSpanToPartitions(span, periods));
   const hasWrites = (period: TimeRange) => allSpans.some((span) => overlap(span, period));
   const partitionedPeriods = periods.filter(
     (period) => period.sideCount > 0 && overlap(period, visible) && hasWrites(period),
@@ -64,4 +57,25 @@ export function buildWriteLanes(
       spans: spans.filter((span) => span.lane === lane),
       partitionedPeriods: lane === 0 ? partitionedPeriods : [],
     }));
+}
+
+/**
+ * Splits a span so that a side's lane only has writes while that side exists. A span can reach beyond that time: a
+ * write that is sent just before a partition, and fails during it, is recorded for its client's new side. Each part of
+ * the span:
+ * - stays in its lane if its side existed in that period
+ * - moves to the first lane if there was no partition
+ * - is dropped if there was a partition with fewer sides
+ */
+function fitSpanToPartitions(span: WriteSpan, periods: readonly LinkPeriod[]): readonly WriteSpan[] {
+  // The first lane exists at all times.
+  if (span.lane === 0) return [span];
+  return periods
+    .filter((period) => overlap(period, span))
+    .flatMap(({ from, to, sideCount }) => {
+      const part = { kind: span.kind, lane: span.lane, from: Math.max(from, span.from), to: Math.min(to, span.to) };
+      if (sideCount === 0) return [{ ...part, lane: 0 }];
+      const didSideExist = span.lane < sideCount;
+      return didSideExist ? [part] : [];
+    });
 }

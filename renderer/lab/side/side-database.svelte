@@ -28,20 +28,25 @@
   const lab = getLab();
   const words = labWords.side;
   const quorum = $derived(getQuorum(database));
-  const { votes: usesQuorum, members: allVoters, voting: respondingVoters, needed: neededVotes } = $derived(quorum);
+  /**
+   * Whether a majority elects the leader. If not, the database has a primary and standbys, and the panel shows those.
+   */
+  const hasElections = $derived(quorum.votes);
 
   /** Builds a name and value for the panel. The value is shown as prose, not as code. */
   const proseFact = (name: string, value: string): Fact => ({ name, value, plain: true });
 
+  /** For a database with elections: its voters, those that work, the size of a majority, its term and its timer. */
   const quorumFacts = $derived.by((): readonly Fact[] => {
+    // `traits.words` has the product's own names for concepts such as the term and the leader.
     const termName = capitaliseFirstLetter(database.traits.words.term);
     const termText = quorum.term === null ? words.unknown : String(quorum.term);
     // If replicas respond without a term, the product has no terms.
     const hasNoTerms = quorum.term === null && database.replicas.some(({ answers }) => answers);
     return [
-      proseFact(words.voters, [...allVoters].sort().join(', ') || words.unknown),
-      proseFact(words.respondingVoters, [...respondingVoters].sort().join(', ') || words.nobody),
-      proseFact(words.neededVotes, neededVotes === 0 ? words.unknown : String(neededVotes)),
+      proseFact(words.voters, [...quorum.members].sort().join(', ') || words.unknown),
+      proseFact(words.respondingVoters, [...quorum.voting].sort().join(', ') || words.nobody),
+      proseFact(words.neededVotes, quorum.needed === 0 ? words.unknown : String(quorum.needed)),
       ...(hasNoTerms ? [] : [proseFact(termName, termText)]),
       ...(database.electionTimer === null ? [] : [proseFact(words.electionTimer, words.ms(database.electionTimer))]),
     ];
@@ -52,7 +57,7 @@
    */
   const isBuiltInRecipe = $derived(view.request.recipeVersion === undefined);
   const syncWords = labWords.sync;
-  /** For a database without votes: the primary, the standbys that could take over, and who promotes one of them. */
+  /** For a database without elections: the primary, the standbys that could take over, and who promotes one of them. */
   const roleFacts = $derived.by((): readonly Fact[] => [
     proseFact(capitaliseFirstLetter(database.traits.words.leader), quorum.leaders.join(', ') || words.nobody),
     proseFact(syncWords.canTakeOver, listFailoverReadyNodes(database).join(', ') || words.nobody),
@@ -80,7 +85,7 @@
 <Section title={database.traits.leaderless ? words.groupByNode : words.leaderByNode}>
   <LeaderTable databases={[database]} />
 </Section>
-{#if usesQuorum}
+{#if hasElections}
   <Section title={words.votes}><Facts facts={quorumFacts} /></Section>
 {:else}
   <Section title={syncWords.title} note={database.traits.lagSource ?? ''}>
@@ -102,7 +107,6 @@
 <Connections connections={(view.connections ?? []).filter(({ port }) => port === database.ports?.clients)} />
 {#if view.databases.length > 1}
   <Section title={words.allDatabases} note={String(view.databases.length)} startsCollapsed>
-    <!-- `unexplained` omits the sentence below the table that explains disagreements about the leader. -->
     <LeaderTable databases={view.databases} hidesExplanation />
   </Section>
 {/if}

@@ -41,34 +41,38 @@ export async function planLoad(
   if (!ignoreErrors) refuseDataLoss(transfer.inputNamesText, checkedFiles.preview);
   const { lab, recipeData: dataSupport, writableNode } = await findDatabase(deps, run.lab);
   refuseUnwritable(requireView(lab));
-  const earlierData = new DataBackup(stateFolder, run.lab);
+  const backup = new DataBackup(stateFolder, run.lab);
+  // While this record is stored in `deps.openChanges`, the load counts as unfinished, and `quorate finish` runs
+  // `planRestOfLoad`. The record only applies as long as the lab has these containers.
   const unfinishedLoadRecord = {
     title: run.title,
     containers: listContainerIds(lab.resources),
     rest: { do: 'load-data' },
   } as const;
-  let result: LoadResult = { ...checkedFiles.preview, earlierData: earlierData.path };
+  let result: LoadResult = { ...checkedFiles.preview, earlierData: backup.path };
   const load = checkedFiles.plan({
     lab,
     writableNode,
-    backupFile: earlierData,
+    backupFile: backup,
     openWorkspace: (node) => transfer.openWorkspace(node, lab),
+    // Findings are what the recipe learns about the files during the load, after the preview.
     reportFindings: (findings) => {
       if (!ignoreErrors) refuseDataLoss(transfer.inputNamesText, findings);
       result = withFindings(result, findings);
     },
-    // While the members switch to the new data, a stored record lets `quorate finish` complete an interrupted load.
+    // The load calls this when it begins to replace the data, so that an interruption can be recovered from.
     recordReplacementBegun: async (hasBegun) =>
       hasBegun ? deps.openChanges?.store(run.lab, unfinishedLoadRecord) : deps.openChanges?.remove(run.lab),
   });
   transfer.checkedLoad = null; // The checked files can be loaded only once.
-  const loadWithRollback = loadOrRollBack(load, dataSupport.database, requireView(lab), earlierData);
+  const loadWithRollback = loadOrRollBack(load, dataSupport.database, requireView(lab), backup);
   let isLoaded = false;
   const conduct: ConductedRun['conduct'] = async (conductor) => {
     try {
       await loadWithRollback.conduct(conductor);
       isLoaded = true;
     } finally {
+      // After a success or a rollback, nothing is left to finish. Only a failed rollback keeps the record.
       const hasRollbackFailed = !loadWithRollback.isRolledBack();
       if (!hasRollbackFailed) await deps.openChanges?.remove(run.lab);
       // Close the transfer while this run still has the lab's lock. A failure to close does not undo the load, and the
@@ -82,12 +86,22 @@ export async function planLoad(
     steps: [],
     conductedRun: { ...loadWithRollback, conduct },
     getLoadResult: () => (isLoaded ? result : null),
-    replan: async () => null,
-    closeTerminals: () => 0,
+    replan: keepSameSteps,
+    closeTerminals: closeNoTerminals,
   };
 }
 
-/** Plans the completion of a load that was interrupted after the members had begun to switch to the new data. */
+/** A retry needs no new plan, which `replan` says by returning null. */
+const keepSameSteps: RunPlan['replan'] = async () => null;
+
+/** A load removes no nodes, so all terminals stay usable. Returns the number of closed terminals. */
+const closeNoTerminals: RunPlan['closeTerminals'] = () => 0;
+
+/**
+ * Plans what `quorate finish` does after a load that was interrupted while it replaced the data. In some databases, all
+ * members first stage the new data, and then switch to it (`planSwitchToStagedData`). The plan then completes that
+ * switch, which needs all nodes. For any other database, it only waits until a server accepts writes.
+ */
 export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string): Promise<RunPlan> {
   const { recipe, ...labState } = await readLab(deps, lab);
   const nodesNotRunning = labState.resources.nodes.filter(({ state }) => state !== 'running').map(({ node }) => node);
@@ -116,7 +130,7 @@ export async function planRestOfLoad(deps: RunsDeps, lab: string, title: string)
     title,
     steps,
     onDone: forgetUnfinishedLoad,
-    replan: async () => null,
-    closeTerminals: () => 0,
+    replan: keepSameSteps,
+    closeTerminals: closeNoTerminals,
   };
 }

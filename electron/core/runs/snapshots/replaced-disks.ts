@@ -10,7 +10,11 @@ import { isSnapshotComplete } from './snapshot-store.ts';
 import { listSnapshotCommands, buildSnapshotRecord } from './take.ts';
 
 // `member replace` retains the old node's disk until the new node works. The new node needs the old one's name and
-// addresses, so the old container cannot stay, and its disk is saved as a snapshot of that one node.
+// addresses, so the old container cannot stay, and its disk is saved as a snapshot of that one node. In the record of
+// such a snapshot, `replaced` names the node.
+//
+// A replacement is also stored in `openChanges`, the lab's record of an unfinished change. Its field `rest` is the work
+// that `quorate finish` would still have to do.
 
 /** How long copying a disk may take. It can hold LXD instances and images. */
 const copyTimeoutMs = 900_000;
@@ -29,7 +33,9 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
   const savedNodes = nodes
     .filter(({ spec }) => spec.node === node)
     .map(({ spec }) => ({ spec, state: 'stopped' as const, cut: [] }));
+  // The format version 2 keeps earlier releases from mistaking this for a snapshot of the whole lab.
   const record: SnapshotRecord = { ...labRecord, version: 2, replaced: node, nodes: savedNodes };
+  // Only for the displayed commands, which must save just this node, as it is after the kill.
   const labWithOnlyOldNode = {
     ...lab,
     resources: { ...lab.resources, nodes: [{ ...oldNode, state: 'stopped' as const }] },
@@ -71,7 +77,8 @@ export function buildRetainDiskSteps({ engine }: RunsDeps, lab: LabWithRecipe, n
 }
 
 /**
- * Removes the retained disks and the record of a replacement, once the new node works.
+ * Removes the retained disks and the record of the unfinished change, once a replacement has succeeded. Both are kept
+ * if the lab has no node of that name, because the new node has then not been created.
  * @param replacedNode if omitted, ends the replacements of all nodes
  */
 export async function endReplacements(
@@ -81,13 +88,12 @@ export async function endReplacements(
 ): Promise<void> {
   const labResources = await engine.list(lab);
   const isSelected = (name?: string) => replacedNode === undefined || name === replacedNode;
-  const isReplacementPresent = (name?: string) =>
-    isSelected(name) && labResources.nodes.some(({ node }) => node === name);
+  const hasNewNode = (name?: string) => isSelected(name) && labResources.nodes.some(({ node }) => node === name);
+  // The snapshots' records are enough here, so their saved disks are not listed.
   for (const snapshot of await engine.snapshots.list(lab, { skipsSavedNodes: true }))
-    if (isReplacementPresent(parseSnapshotRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
+    if (hasNewNode(parseSnapshotRecord(snapshot.record)?.replaced)) await engine.snapshots.remove(snapshot);
   const remainingWork = (await openChanges?.readStored(lab))?.rest;
-  if (remainingWork?.do === 'replace-member' && isReplacementPresent(remainingWork.node))
-    await openChanges?.remove(lab);
+  if (remainingWork?.do === 'replace-member' && hasNewNode(remainingWork.node)) await openChanges?.remove(lab);
 }
 
 /** Returns the advice after a failed replacement, or null if no disk was retained. */

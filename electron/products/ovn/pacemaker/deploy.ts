@@ -43,10 +43,9 @@ import { pacemakerTlsSteps } from './tls.ts';
  * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted deploy.
  * Existing configuration is kept. The phases:
  * 1. Prepare the images and networks, and start the nodes.
- * 2. Form the Corosync cluster. A new cluster is set up on all nodes at once. An existing one is started, and the
- *    remaining nodes join it.
- * 3. Configure HAProxy if there is one, push the resources to Pacemaker, and wait for a promotion.
- * 4. Start OVN's daemons, and wait until everything works.
+ * 2. Form the Corosync cluster, or complete the existing one, and prepare Pacemaker's resources in a file.
+ * 3. Configure HAProxy if there is one, push that file (the CIB) to Pacemaker, and wait for a promotion.
+ * 4. Start OVN's daemons, wait until everything works, and test that with writes and packets.
  */
 export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
@@ -56,49 +55,27 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   );
   const members = listCorosyncNodes(lab);
   const membersWithoutConfFile = listNodesWithoutCorosyncConf(lab, members);
-  // Prefer a member that has its own corosync.conf.
+  // The node that runs the commands of pcs. It should be a member that has its own corosync.conf.
   const pcsNode =
     labNodes.find(({ node }) => members.has(node) && !membersWithoutConfFile.includes(node)) ?? labNodes[0];
   if (pcsNode === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const nonMembers = labNodes.filter(({ node }) => !members.has(node));
-  const haveNodesRunBefore = excludeBalancer(lab.resources).nodes.some(({ state }) => state !== 'created');
   const nodeNames = labNodes.map(({ node }) => node);
   const hasBalancerStarted = lab.resources.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const isNewCluster = members.size === 0;
-  const hasNodesToJoin = !isNewCluster && nonMembers.length > 0;
-  const resourceSteps = ({ isClusterRunning }: { readonly isClusterRunning: boolean }) =>
-    planResourceSteps(
-      pcsNode.node,
-      getVirtualIp(subnets, settings),
-      settings,
-      isClusterRunning,
-      isClusterRunning ? lab.view : null,
-    );
+  const setup: ClusterSetup = { lab, settings, labNodes, executingNode: pcsNode.node };
   const healthStep = pacemakerHealthStep(nodeNames, settings.demo);
   return [
+    // An existing cluster has data. The guard refuses to start it if Pacemaker would then promote an outdated replica. A
+    // deploy has no `force` that could override this.
     ...(isNewCluster ? [] : staleTakeoverGuardSteps(lab.view, nodeNames, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.hasLoadBalancer ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, labNodes),
     ...pacemakerTlsSteps(settings, nonMembers, isNewCluster),
-    ...(hasNodesToJoin ? pcsAuthSteps(pcsNode.node, nonMembers) : []),
     ...(isNewCluster
-      ? [
-          ...corosyncSetupSteps(request, pcsNode.node, labNodes, settings, haveNodesRunBefore),
-          ...resourceSteps({ isClusterRunning: false }),
-          startPacemakerStep(nodeNames),
-        ]
-      : [
-          ...copyCorosyncConfSteps(pcsNode.node, membersWithoutConfFile),
-          startPacemakerStep(nodeNames.filter((node) => members.has(node))),
-        ]),
-    clusterPropertiesStep(pcsNode.node, settings),
-    ...(isNewCluster
-      ? []
-      : [
-          ...nonMembers.map((labNode) => pacemakerJoinStep(pcsNode.node, labNode)),
-          ...resourceSteps({ isClusterRunning: true }),
-        ]),
+      ? planNewCluster(setup)
+      : planRestOfCluster(setup, { members, membersWithoutConfFile, nonMembers })),
     ...(settings.hasLoadBalancer
       ? [
           configureHaproxyStep('Configure the servers in HAProxy', nodeNames, subnets, settings, {
@@ -111,7 +88,66 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
     startOvnClientsStep(labNodes, getVirtualIp(subnets, settings), settings),
     healthStep,
     ...buildBalancerWriteSteps(pcsNode.node, getVirtualIp(subnets, settings), settings),
+    // These steps get `healthStep` so that they can report an unhealthy lab instead of a missing packet.
     ...planPacketSteps(lab, labNodes, settings.demo, healthStep),
+  ];
+}
+
+interface ClusterSetup {
+  readonly lab: OvnLab;
+  readonly settings: PacemakerSettings;
+  /** All nodes that are to be members, i.e. all but the load balancer. */
+  readonly labNodes: readonly OvnNodeAddresses[];
+  /** The node that runs the commands of pcs. */
+  readonly executingNode: string;
+}
+
+/** Which nodes an interrupted deploy has already added to Corosync's configuration. */
+interface Membership {
+  readonly members: ReadonlySet<string>;
+  /** The members to which that configuration has not been copied yet. */
+  readonly membersWithoutConfFile: readonly string[];
+  readonly nonMembers: readonly OvnNodeAddresses[];
+}
+
+/** Plans a new cluster: sets it up on all nodes at once, prepares its resources, and starts it. */
+function planNewCluster({ lab, settings, labNodes, executingNode }: ClusterSetup): readonly Step[] {
+  const haveNodesRunBefore = excludeBalancer(lab.resources).nodes.some(({ state }) => state !== 'created');
+  return [
+    ...corosyncSetupSteps(lab.request, executingNode, labNodes, settings, haveNodesRunBefore),
+    ...planResourceSteps(
+      executingNode,
+      getVirtualIp(lab.subnets, settings),
+      settings,
+      /* isClusterRunning */ false,
+      /* view */ null,
+    ),
+    startPacemakerStep(labNodes.map(({ node }) => node)),
+    clusterPropertiesStep(executingNode, settings),
+  ];
+}
+
+/**
+ * Plans the completion of an existing cluster: starts its members, joins the other nodes, and prepares any missing
+ * resources.
+ */
+function planRestOfCluster(
+  { lab, settings, labNodes, executingNode }: ClusterSetup,
+  { members, membersWithoutConfFile, nonMembers }: Membership,
+): readonly Step[] {
+  return [
+    ...(nonMembers.length > 0 ? pcsAuthSteps(executingNode, nonMembers) : []),
+    ...copyCorosyncConfSteps(executingNode, membersWithoutConfFile),
+    startPacemakerStep(labNodes.map(({ node }) => node).filter((node) => members.has(node))),
+    clusterPropertiesStep(executingNode, settings),
+    ...nonMembers.map((labNode) => pacemakerJoinStep(executingNode, labNode)),
+    ...planResourceSteps(
+      executingNode,
+      getVirtualIp(lab.subnets, settings),
+      settings,
+      /* isClusterRunning */ true,
+      lab.view,
+    ),
   ];
 }
 
@@ -146,6 +182,7 @@ function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readon
  * @throws LabError 'source/silent' if no node reports a configuration, and a running node does not respond
  */
 export function listCorosyncNodes({ resources, view }: CurrentLabState): ReadonlySet<string> {
+  // The view models Corosync as a database. A replica's `servers` are the members in that node's own configuration.
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   const configuredServers = replicas.flatMap(({ servers }) => servers);
   const members = new Set(configuredServers.flatMap(({ node }) => node ?? []));

@@ -23,28 +23,35 @@ type AddProbeResults = (
 ) => ProbedDatabase;
 
 /**
- * Starts probing each PostgreSQL server as the lab's clients would use it.
- * @returns a function that adds the probes' results to the database view
+ * Starts probing each PostgreSQL server as the lab's clients would use it. A probe runs on another node that can run
+ * clients or, if there is none, on the server's own node.
+ * @param clients how the recipe's clients connect. `clients.name` is the name of their database
+ * @returns a function to call with each new observation. It passes the observation to the probes, which run in the
+ *   background, and returns the database view with their latest results
  */
 export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientProfile): AddProbeResults {
+  // The returned function updates these three, and the probes' callbacks read them.
   let servers: readonly PostgresServerFacts[] = [];
   let primary: string | null = null;
   let isReadyToProbe = false;
   const findReport = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
-  // By default, a client can run on any node with a replica, even if its server is stopped.
+  // A recipe can say which nodes have clients, e.g. the openATTIC hosts that are set up. By default, any node with a
+  // replica has, even if its server is stopped.
   const canRunOn = (node: string) =>
     clients.canRunOn?.(node) ??
     servers.some((one) => one.node.name === node && (one.answers || one.absenceReason === 'stopped'));
-  const isOnlyClientNode = (server: string) =>
+  // Whether no other running and connected node could run the probe of this server.
+  const isProbedFromOwnNode = (server: string) =>
     !servers.some(
       ({ node: { name, state, disconnectedAddresses } }) =>
         name !== server && state === 'running' && disconnectedAddresses.length === 0 && canRunOn(name),
     );
-  const applyGenericProbes = probeClients(lab, {
+  const addProbeResults = probeClients(lab, {
+    // A server without an address is not probed.
     getAddress: ({ node, address }) => {
       if (!isReadyToProbe || address === null) return null;
-      // If no other node can run the client, it runs on the server's own node.
-      return clients.usesLoopback === true && isOnlyClientNode(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
+      // Some clients connect to `localhost` if the server is on their own node, so a probe that runs there does too.
+      return clients.usesLoopback === true && isProbedFromOwnNode(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
     },
     attempt: createClientAttempt(clients),
     explainFailure: (failure) => {
@@ -59,21 +66,22 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     servers = latestServers;
     primary = getQuorum(database).leader;
     // Probing starts once the clients' database exists, because earlier probes would put errors in the log of every new
-    // lab. It also starts once that database should exist: another node is set up, or a single server has had enough
-    // time.
+    // lab. A database that stays missing must be reported too, so probing also starts once it is overdue: another node
+    // is ready to run clients or, in a lab with one server, `databaseCreationMs` have passed.
     const databases = findReport(primary)?.databases;
     const hasClientDatabase = () => databases?.some(({ name }) => name === clients.name) === true;
-    const isOtherNodeSetUp = () => servers.some(({ node }) => node.name !== primary && canRunOn(node.name));
+    const canOtherNodeRunClients = () => servers.some(({ node }) => node.name !== primary && canRunOn(node.name));
     const isSingleServerOverdue = () => servers.length === 1 && hasPersisted('no database', databaseCreationMs);
     isReadyToProbe ||=
-      databases !== undefined && (hasClientDatabase() || isOtherNodeSetUp() || isSingleServerOverdue());
-    return deduplicateRefusals(applyGenericProbes(database), primary);
+      databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue());
+    return deduplicateRefusals(addProbeResults(database), primary);
   };
 }
 
 /**
- * Marks a primary that refuses clients, and drops the warnings of standbys that refuse with the same error as the
- * primary. Roles and databases are replicated, so these refusals have the same cause.
+ * Sets the status of a primary that refuses clients, and drops the warnings of standbys that refuse with the same error
+ * as the primary. Roles and databases are replicated, so these refusals have the same cause. A warning's `quote` is the
+ * error that the client got.
  */
 function deduplicateRefusals({ database, warnings }: ProbedDatabase, primary: string | null): ProbedDatabase {
   const primaryError = warnings.find(({ node, code }) => node === primary && code === 'client/refused')?.quote?.text;

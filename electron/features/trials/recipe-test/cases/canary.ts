@@ -11,7 +11,10 @@ import { describeNodesMissingWrite } from '../writing/judge-fault.ts';
  *
  * The client makes numbered writes. The script `write` stores a number, `has` tests for one, `list` prints all, and
  * `remove` deletes them. `prepare` sets the database up for them. `probe` and `probeFollower` test a server without
- * writing. Each client has its own series of numbers, which the messages call its drill.
+ * writing.
+ *
+ * Several clients can share a database, so each stores its numbers under its own series name. Scripts get that name as
+ * `$drill`, which is why the messages say "drill".
  */
 export const canaryCases: readonly FolderCase[] = [
   {
@@ -35,6 +38,7 @@ async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<voi
   // `failure` says what happened instead of the expected outcome, and is null if the check has passed.
   const reportCheck = (what: string, expected: string, failure: string | null) =>
     context.reportCheck(buildCheck(what, expected, failure, client.lastFailureOutput));
+  // `runUntilSuccess` returns null if the script never succeeded.
   const describeRunFailure = (successfulRun: unknown) => (successfulRun === null ? 'it fails' : null);
   if (client.scripts.prepare !== null)
     reportCheck('prepare, a second time', 'it succeeds', describeRunFailure(await client.runUntilSuccess('prepare')));
@@ -50,7 +54,6 @@ async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<voi
   // The next check must not show the output of an earlier failure.
   client.lastFailureOutput = [];
   const listedNumbers = await client.list();
-  // `list` must print the series name and the number of each write.
   reportCheck(
     'list',
     'a line DRILL N for each write',
@@ -63,6 +66,7 @@ async function checkScriptsOnHealthyLab(context: FolderCaseContext): Promise<voi
       describeRunFailure(await client.runUntilSuccess('probe', () => getProbeVariables(client))),
     );
 
+  // A second client writes to the same lab, to show that `remove` spares the writes of another series.
   const otherClient = await prepareLabWithWrite(context, getLabSizeAndSettings(context.recipe));
   reportCheck(
     'remove, twice',
@@ -135,14 +139,19 @@ async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryCl
   return (await otherClient.countAndForgetLostWrites()) === 0 ? null : 'those of another drill are gone, too';
 }
 
-/** Checks that writes and probes fail from every node while all servers are stopped. */
+/**
+ * Checks that writes and probes fail from every node while all servers are stopped. If the recipe declares services,
+ * those are stopped, and the lab is recovered afterwards. Otherwise the servers are killed, and the lab is destroyed
+ * afterwards, since nothing would restart them. After a failed check, the lab is left as it is.
+ */
 async function checkScriptsWithServersStopped(context: FolderCaseContext): Promise<void> {
   const { recipe, labFixture, reportCheck } = context;
   const client = await prepareLabWithWrite(context, getLabSizeAndSettings(recipe));
   const { lab } = client;
   const probeVariables = getProbeVariables(client);
   const services = recipe.services.map(({ name }) => name);
-  await runFaultsAndRecover(context, client, async () => {
+  // Returns whether `runFaultsAndRecover` should then recover the lab, provided that it still exists.
+  const stopServersAndCheck = async (): Promise<boolean> => {
     if (services.length > 0) await stopServices(lab, lab.usableNodes, services);
     else await killServers(context, client);
     const definedScriptNames = (['write', 'probe', 'probeFollower'] as const).filter(
@@ -150,29 +159,27 @@ async function checkScriptsWithServersStopped(context: FolderCaseContext): Promi
     );
     const checks = await Promise.all(
       definedScriptNames.flatMap((name) =>
-        lab.usableNodes.map(async (node) => {
-          const result = await client.run(
-            name,
-            node,
-            name === 'write' ? { n: client.nextWriteNumber() } : probeVariables,
-          );
-          const failure = result.exitCode === 0 ? 'it succeeds' : null;
-          return buildCheck(
-            `${name} from ${node}`,
-            'it fails',
-            failure,
-            formatScriptOutput(`canary.${name}`, node, result),
-          );
-        }),
+        lab.usableNodes.map((node) => checkScriptFails(client, name, node, probeVariables)),
       ),
     );
     for (const check of checks) reportCheck(check);
-    // After a failed check, the lab is not recovered.
-    const shouldRecover = checks.every(({ result }) => result !== 'failed');
-    // Without services, nothing would restart the killed servers, so the lab cannot be reused.
-    if (shouldRecover && services.length === 0) await labFixture.destroyLab();
-    return shouldRecover;
-  });
+    if (checks.some(({ result }) => result === 'failed')) return false;
+    if (services.length === 0) await labFixture.destroyLab();
+    return true;
+  };
+  await runFaultsAndRecover(context, client, stopServersAndCheck);
+}
+
+/** Runs a script on a node, and returns a check that passes if the script fails. */
+async function checkScriptFails(
+  client: CanaryClient,
+  name: 'write' | 'probe' | 'probeFollower',
+  node: string,
+  probeVariables: { readonly server: string },
+): Promise<ReturnType<typeof buildCheck>> {
+  const result = await client.run(name, node, name === 'write' ? { n: client.nextWriteNumber() } : probeVariables);
+  const failure = result.exitCode === 0 ? 'it succeeds' : null;
+  return buildCheck(`${name} from ${node}`, 'it fails', failure, formatScriptOutput(`canary.${name}`, node, result));
 }
 
 /** Kills the servers on all nodes, for recipes without services. Nothing restarts them afterwards. */

@@ -1,10 +1,7 @@
-/**
- * The version number of OpenFlow 1.5. ovn-controller uses this version, so every integration bridge accepts it.
- *
- * This file encodes and decodes the few messages needed to test a tunnel (OpenFlow Switch Specification 1.5.1, chapter
- * 7).
- */
+// Encodes and decodes the few OpenFlow messages that are needed to test a tunnel: one sends a packet out of a port, and
+// one reads a port's counters. See the OpenFlow Switch Specification 1.5.1, chapter 7.
 
+/** The version number of OpenFlow 1.5. ovn-controller uses this version, so every integration bridge accepts it. */
 const openFlow15Version = 6;
 const headerBytes = 8;
 
@@ -58,27 +55,56 @@ export function decodeOpenFlow(bytes: Buffer): {
   return { messages, rest };
 }
 
-/** Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. */
+/**
+ * Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. The body has
+ * three parts: a header, one output action for each port, and the frame.
+ */
 export function buildPacketOut(ports: readonly number[], etherType: number): Buffer {
+  return Buffer.concat([
+    buildPacketOutHeader(ports.length),
+    ...ports.map(buildOutputAction),
+    buildEmptyFrame(etherType),
+  ]);
+}
+
+const outputActionBytes = 16;
+
+/**
+ * Builds the header of an `ofp_packet_out`. Its fields, by offset:
+ * - 0: the id of a packet in the switch's buffer. There is none, since the frame is in this message.
+ * - 4: the length of the actions in bytes.
+ * - 8: a match, whose only field is the input port.
+ * - 16: the value of that field.
+ */
+function buildPacketOutHeader(actionCount: number): Buffer {
   const noBufferId = 'ffffffff';
-  // The zeros of the next two are placeholders, which are overwritten below.
-  const actionsLength = '00000000';
-  const inputPortMatch = '0001000c' + '80000004' + '00000000';
+  const actionsLengthPlaceholder = '00000000';
+  const matchTypeAndLength = '0001000c';
+  const inputPortFieldHeader = '80000004';
+  const inputPortPlaceholder = '00000000';
   const padding = '00000000';
-  const packetOutHeader = Buffer.from(noBufferId + actionsLength + inputPortMatch + padding, 'hex');
-  packetOutHeader.writeUInt16BE(16 * ports.length, 4);
-  packetOutHeader.writeUInt32BE(controllerPort, 16);
-  const outputs = ports.map((port) => {
-    // An `ofp_action_output`: type 0, length, port.
-    const action = Buffer.alloc(16);
-    action.writeUInt16BE(action.length, 2);
-    action.writeUInt32BE(port, 4);
-    return action;
-  });
-  // Destination, source and EtherType.
+  const header = Buffer.from(
+    noBufferId + actionsLengthPlaceholder + matchTypeAndLength + inputPortFieldHeader + inputPortPlaceholder + padding,
+    'hex',
+  );
+  header.writeUInt16BE(outputActionBytes * actionCount, 4);
+  header.writeUInt32BE(controllerPort, 16);
+  return header;
+}
+
+/** Builds an `ofp_action_output`: the type 0 (2 bytes), its length (2), the port (4), and zeros. */
+function buildOutputAction(port: number): Buffer {
+  const action = Buffer.alloc(outputActionBytes);
+  action.writeUInt16BE(action.length, 2);
+  action.writeUInt32BE(port, 4);
+  return action;
+}
+
+/** Builds a broadcast Ethernet frame without payload: the destination, an arbitrary source, and the EtherType. */
+function buildEmptyFrame(etherType: number): Buffer {
   const frame = Buffer.from('ffffffffffff' + '020000000000' + '0000', 'hex');
   frame.writeUInt16BE(etherType, 12);
-  return Buffer.concat([packetOutHeader, ...outputs, frame]);
+  return frame;
 }
 
 /** Builds the body of the request for the counters of one port. */

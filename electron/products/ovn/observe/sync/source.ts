@@ -9,8 +9,8 @@ import { parseOvsdbSyncStatus, type SyncStatus } from './status.ts';
 export interface SyncSourceOptions extends Pick<DatabaseServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
   /**
    * Called after each response, and when the server stops responding. `change` is `same` if the response repeats the
-   * last one, and `role` for any change: of the role, the upstream, the connection to it, or whether the server
-   * responds.
+   * last one. It is `role` if the server's part in the replication may have changed: its role, its upstream, the
+   * connection to that, or whether the server runs and responds.
    */
   readonly onChange: (change: 'role' | 'same') => void;
 }
@@ -32,8 +32,11 @@ const connectionCacheMs = 5000;
 
 /**
  * Observes one server of an active-backup database by polling its `sync-status`. That status has the server's role and,
- * for a backup, its *upstream*: the address that it replicates from. The status can name an upstream that is dead, so
- * this class also checks whether the server's process has a TCP connection to that address.
+ * for a backup, its *upstream*: the address that it replicates from (`status.source`). The status can name an upstream
+ * that is dead, so this class also checks whether the server's process has a TCP connection to that address.
+ *
+ * A server is *absent* if its node reports that nothing listens on its socket. It was then either stopped, or has never
+ * run on that node. If it has never responded, this class tells the two apart by looking for its database file.
  */
 export class SyncSource {
   readonly #server: DatabaseServer;
@@ -76,10 +79,14 @@ export class SyncSource {
     return this.answers || this.isAbsent;
   }
 
-  /** Whether the first response is still outstanding, and nothing has failed. */
+  /**
+   * Whether Quorate is still waiting for its first facts: the server's first response, its first status or, if it is
+   * absent, the check for its database file.
+   */
   get asking(): boolean {
-    const { asking, responds } = this.#server;
-    return asking || (responds && this.#status === null) || (this.isAbsent && !this.#isAbsenceExplained);
+    const awaitsFirstStatus = this.#server.responds && this.#status === null;
+    const awaitsFileCheck = this.isAbsent && !this.#isAbsenceExplained;
+    return this.#server.asking || awaitsFirstStatus || awaitsFileCheck;
   }
 
   /** Whether no server listens on this node. */
@@ -112,11 +119,13 @@ export class SyncSource {
     return this.#isConnectedToUpstream;
   }
 
-  /** Whether everything that can be known at present has been read. */
+  /**
+   * Whether there is a result: the server has reported its role, is absent for a known reason, or listens but does not
+   * respond.
+   */
   get settled(): boolean {
-    return (
-      this.answers || (this.isAbsent && this.#isAbsenceExplained) || (!this.isAbsent && this.#server.isUnresponsive)
-    );
+    if (this.answers) return true;
+    return this.isAbsent ? this.#isAbsenceExplained : this.#server.isUnresponsive;
   }
 
   /** The monitors of the current session, for reading the contents. Null while the server does not respond. */
@@ -125,8 +134,8 @@ export class SyncSource {
   }
 
   /**
-   * How current the server's contents are, for choosing the server to read from. An active server ranks higher than a
-   * read-only one, which may be behind.
+   * How current the server's contents are, for choosing the server to read from. 2: it is active. 0: it is a backup,
+   * which may be behind, or its role is unknown. Raft servers share this scale, and only they can have the rank 1.
    */
   get freshnessRank(): 0 | 2 {
     return this.status?.state === 'active' ? 2 : 0;
@@ -157,13 +166,17 @@ export class SyncSource {
     this.options.onChange('role');
   }
 
-  /** Whether it is known if an absent server was stopped or never existed. */
+  /**
+   * Whether nothing remains to be checked about an absent server: it has responded before, the check for its database
+   * file is done, or there is no file path to check.
+   */
   get #isAbsenceExplained(): boolean {
     return this.#status !== null || this.#hasDatabaseFile !== null || this.options.database.file === undefined;
   }
 
   /**
-   * Checks whether there is a database file. Its first bytes are enough; for a missing file the stream ends at once.
+   * Sets `#hasDatabaseFile` by opening the file as a stream. If any data arrives, the file exists. If the stream ends
+   * without data, it does not. A check that is still running is cancelled first.
    */
   #checkForDatabaseFile(): void {
     const { sockets, database, onChange } = this.options;
@@ -176,18 +189,18 @@ export class SyncSource {
       this.#hasDatabaseFile = hasFile;
       onChange('role');
     };
-    let isDone = false;
+    let isCheckOver = false;
     file.onText(() => {
-      if (isDone) return;
-      isDone = true;
+      if (isCheckOver) return;
+      isCheckOver = true;
       setHasFile(true);
       file.close();
     });
     file.onClose(() => {
-      if (!isDone) setHasFile(false);
+      if (!isCheckOver) setHasFile(false);
     });
     this.#cancelFileCheck = () => {
-      isDone = true;
+      isCheckOver = true;
       file.close();
     };
   }

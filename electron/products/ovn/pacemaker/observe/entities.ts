@@ -1,6 +1,7 @@
 import type { EntityView, EntityFact, FactId } from '../../../../../shared/model/entity.ts';
 import { formatShellLine } from '../../../../../shared/text/shell-line.ts';
 import type { Cib } from './cib.ts';
+import type { CrmMon } from './crm-mon.ts';
 import {
   groupInstancesByResource,
   listReportedRoles,
@@ -14,9 +15,10 @@ import { explainResourcePlacement } from './placement.ts';
 
 /**
  * Converts the nodes' reports into entities, the objects that Quorate displays: one for each Pacemaker resource,
- * including the virtual IP address. An entity's *facts* are labelled lines of detail.
- * @param placementInputs the configuration (CIB) and scores that explain the placement. Null while they are read again
- *   after a change
+ * including the virtual IP address. An entity's `on` lists the nodes that have it, `pending` means that it is defined
+ * but runs nowhere, and its `facts` are labelled lines of detail.
+ * @param placementInputs the configuration (CIB) and scores that explain why a resource runs where it does. Null while
+ *   they are read again after a change
  * @param lastCib the previous configuration, which supplies the IP address meanwhile
  */
 export function buildPacemakerEntities(
@@ -28,34 +30,16 @@ export function buildPacemakerEntities(
   if (clusterStatus === null) return buildEntitiesFromDisk(reports);
   const roles = listReportedRoles(reports);
   return [...groupInstancesByResource(clusterStatus.instances)].map(([resource, instances]) => {
+    // A resource that runs on several nodes is wrapped in a *clone*, and has one instance for each. All instances share
+    // the agent (the script that controls the resource) and the clone.
     const [firstInstance] = instances;
     const agent = firstInstance?.agent ?? '';
     const resourceConfig = (placementInputs?.cib ?? lastCib)?.resources.find(({ id }) => id === resource);
     const ip = resourceConfig?.parameters['ip'];
     const resourceRoles = roles.filter((role) => role.resource === resource);
-    const primaryPlacement =
-      resourceRoles.find(({ role }) => role === 'Promoted') ?? resourceRoles.find(({ role }) => role === 'Started');
-    const { cib, scores } = placementInputs ?? { cib: null, scores: null };
-    const placementExplanation =
-      primaryPlacement === undefined || cib === null || scores === null
-        ? null
-        : explainResourcePlacement(resource, primaryPlacement.node, { cib, scores, status: clusterStatus });
-    const failCountsText = clusterStatus.failureHistories
-      .filter((entry) => entry.resource === resource && entry.failCount > 0)
-      .map(
-        ({ node, failCount, hasReachedThreshold }) =>
-          `${hasReachedThreshold ? 'blocked after a failure' : failCount} on ${node}`,
-      )
-      .join(', ');
-    const failuresText = clusterStatus.failedActions
-      .filter(({ operationKey }) => operationKey.startsWith(`${resource}_`))
-      .map(({ actionName, node, result, reason, at }) => {
-        const reasonSuffix = reason === '' ? '' : ` (${reason})`;
-        return `${actionName} on ${node}: ${result}${reasonSuffix} at ${at}`;
-      })
-      .join('; ');
+    const placementExplanation = explainPlacement(resource, resourceRoles, placementInputs, clusterStatus);
     return {
-      kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
+      kind: getEntityKind(agent),
       name: resource,
       command: formatShellLine(['pcs', 'resource', 'config', resource]),
       state: getResourceState(resourceRoles),
@@ -69,13 +53,55 @@ export function buildPacemakerEntities(
         ...buildFact('Agent', agent),
         ...buildFact('Clone', firstInstance?.clone ?? undefined, 'clone'),
         ...buildExplanatoryFact('Why here', placementExplanation ?? undefined, 'placement'),
-        ...buildConstraintsFact(cib, [resource, firstInstance?.clone]),
-        ...buildExplanatoryFact('Fail count', failCountsText),
-        ...buildExplanatoryFact('Failed', failuresText),
+        ...buildConstraintsFact(placementInputs?.cib, [resource, firstInstance?.clone]),
+        ...buildExplanatoryFact('Fail count', formatFailCounts(resource, clusterStatus)),
+        ...buildExplanatoryFact('Failed', formatFailedActions(resource, clusterStatus)),
         ...(firstInstance?.managed === false ? [{ label: 'Managed', value: 'no' }] : []),
       ],
     };
   });
+}
+
+/** A resource with the agent `IPaddr2` is a virtual IP address. */
+const getEntityKind = (agent: string): string => (agent.endsWith(':IPaddr2') ? 'address' : 'resource');
+
+/**
+ * Explains why a resource is promoted on its node or, if it is promoted nowhere, why it is started there. Returns null
+ * if it is neither, or if the configuration or the scores are not known.
+ */
+function explainPlacement(
+  resource: string,
+  resourceRoles: readonly ReportedRole[],
+  placementInputs: PlacementInputs | null,
+  clusterStatus: CrmMon,
+): string | null {
+  const host =
+    resourceRoles.find(({ role }) => role === 'Promoted') ?? resourceRoles.find(({ role }) => role === 'Started');
+  const { cib, scores } = placementInputs ?? { cib: null, scores: null };
+  if (host === undefined || cib === null || scores === null) return null;
+  return explainResourcePlacement(resource, host.node, { cib, scores, status: clusterStatus });
+}
+
+/** Formats how often a resource has failed on each node, e.g. `2 on node-1, blocked after a failure on node-3`. */
+function formatFailCounts(resource: string, { failureHistories }: CrmMon): string {
+  return failureHistories
+    .filter((entry) => entry.resource === resource && entry.failCount > 0)
+    .map(
+      ({ node, failCount, hasReachedThreshold }) =>
+        `${hasReachedThreshold ? 'blocked after a failure' : failCount} on ${node}`,
+    )
+    .join(', ');
+}
+
+/** Formats the failed operations of a resource, such as a start. An operation's key begins with the resource's name. */
+function formatFailedActions(resource: string, { failedActions }: CrmMon): string {
+  return failedActions
+    .filter(({ operationKey }) => operationKey.startsWith(`${resource}_`))
+    .map(({ actionName, node, result, reason, at }) => {
+      const reasonSuffix = reason === '' ? '' : ` (${reason})`;
+      return `${actionName} on ${node}: ${result}${reasonSuffix} at ${at}`;
+    })
+    .join('; ');
 }
 
 /**
@@ -91,7 +117,7 @@ function buildEntitiesFromDisk(reports: readonly NodeReport[]): readonly EntityV
   const countEntries = ({ resources, constraints }: Cib) => resources.length + constraints.length;
   const [cib] = storedCibs.toSorted((a, b) => countEntries(b) - countEntries(a));
   return (cib?.resources ?? []).map(({ id, clone, agent, parameters }) => ({
-    kind: agent.endsWith(':IPaddr2') ? 'address' : 'resource',
+    kind: getEntityKind(agent),
     name: id,
     state: isUnresponsive ? 'unknown' : 'Stopped',
     pending: !isUnresponsive,
@@ -132,7 +158,10 @@ function buildConstraintsFact(
 const buildFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   value === undefined || value === '' ? [] : [{ ...(id === undefined ? {} : { id }), label, value }];
 
-/** Like {@link buildFact}, but marks the fact as an explanation. */
+/**
+ * Like {@link buildFact}, for a fact that says why a resource is where it is, or what went wrong. `quorate inspect`
+ * prints such facts.
+ */
 const buildExplanatoryFact = (label: string, value: string | undefined, id?: FactId): readonly EntityFact[] =>
   buildFact(label, value, id).map((fact) => ({ ...fact, explains: true }));
 
