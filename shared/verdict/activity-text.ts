@@ -65,7 +65,7 @@ export function describeBlockedCommits({
   const blockedText = `${formatList(blockedLeaders)} ${acknowledge} no write, but still ${answer} reads`;
   return acknowledgingLeaders.length === 0
     ? blockedText
-    : `${formatList(acknowledgingLeaders)} ${plural(acknowledgingLeaders.length, 'takes', 'take')} writes; ${blockedText}`;
+    : `${formatList(acknowledgingLeaders)} ${plural(acknowledgingLeaders.length, 'accepts', 'accept')} writes; ${blockedText}`;
 }
 
 /** The fields of a `StripCell`, which summarises one database, that are needed here. */

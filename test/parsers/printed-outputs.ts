@@ -50,7 +50,7 @@ export const clusterStatus: fc.Arbitrary<GeneratedOutput> = fc
       id: of,
       address: at,
       matchIndex: index,
-      lastMessage: age,
+      lastMessageAgeMs: age,
     }));
     return {
       text,
@@ -87,7 +87,16 @@ export const crmMon: fc.Arbitrary<GeneratedOutput> = fc
 `;
     const listed = nodes.map((one, index) => ({ name: one, id: String(index), online: true, isDc: index === 0 }));
     const instances = [{ id: resource, role: 'Started', managed: true, nodes: [nodes[0]] }];
-    return { text, facts: { dc: nodes[0], quorate, nodes: listed, instances, failures: [{ node: nodes[0], reason }] } };
+    return {
+      text,
+      facts: {
+        dc: nodes[0],
+        hasQuorum: quorate,
+        nodes: listed,
+        instances,
+        failedActions: [{ node: nodes[0], reason }],
+      },
+    };
   });
 
 const quoteCsvCell = (text: string) => (/[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
@@ -113,7 +122,7 @@ export const showStat: fc.Arbitrary<GeneratedOutput> = fc
       {
         name: 'nb',
         status: 'UP',
-        servers: servers.map((one) => ({ name: one.name, up: true, sessions: one.sessions })),
+        servers: servers.map((one) => ({ name: one.name, isUp: true, sessionCount: one.sessions })),
       },
     ];
     return { text, facts };

@@ -13,12 +13,20 @@ interface Released {
   readonly read: object;
 }
 
+const presentKeys: Readonly<Record<string, string>> = { where: 'filters', compare: 'comparison', not: 'isNegated' };
+
+/** A release's parsed condition, with the keys that the parser's result has today. It is never stored or printed. */
+const withPresentKeys = (read: object) =>
+  JSON.parse(
+    JSON.stringify(read).replaceAll(/"(\w+)":/g, (_, key: string) => `"${presentKeys[key] ?? key}":`),
+  ) as object;
+
 const withConditions = releases.slice(1);
 
 it.each(withConditions.flatMap((release) => readReleaseRecording<Released>(release, 'conditions')))(
   'understands $text in $recipe',
   ({ recipe, front: needs = { nodes: 5 }, text, read }) => {
-    expect(parseCheckCondition(text)).toMatchObject(read);
+    expect(parseCheckCondition(text)).toMatchObject(withPresentKeys(read));
     const front = Object.entries(needs).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
     const step = `'''bash node-1\ntrue\n'''\n\n- [ ] Done \`${text}\``;
     expect(parseSingleStepWalkthrough(step, { recipe, front: front.join('\n'), recipes }).mistakes).toEqual([]);

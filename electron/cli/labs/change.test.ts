@@ -6,7 +6,7 @@ import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
 /** Runs a command line on a lab with one node. */
 function run(line: string, state: string, attached: readonly object[] = [{ network: 'a-mgmt' }]) {
   const labels = { [labelKeys.addresses]: JSON.stringify({ 'a-mgmt': '172.28.0.11' }) };
-  const nodes = [{ node: 'node-1', state, attached, labels }];
+  const nodes = [{ node: 'node-1', state, attachedNetworks: attached, labels }];
   const call = (_method: string, { words: [node = 'node-1'] = [] }: { words?: string[] }) =>
     node === 'node-1' ? Promise.resolve({ state: 'ready' }) : Promise.reject(createNoSuchNodeError('a', node, nodes));
   const engine = { list: () => Promise.resolve({ nodes, networks: [] }) };
@@ -37,4 +37,24 @@ it.each([
   ['exec a -- hostname', 'Name it before the command: `quorate exec a NODE -- COMMAND`'],
 ])('has a fix for `%s`, which names no node', async (line, fix) => {
   expect((await run(line, 'running')).error).toMatchObject({ field: 'node', fix });
+});
+
+it.each([
+  ['member add a', 'run.undo'],
+  ['member add a --keep', 'run.keep'],
+])('after a failure, `%s` calls %s', async (line, decision) => {
+  const methods: string[] = [];
+  const failedRun = { kind: 'add-node', state: 'failed', steps: [], error: { code: 'command/failed', message: 'No.' } };
+  const client = {
+    call: (method: string) => {
+      methods.push(method);
+      return Promise.resolve({ state: 'ready', runId: '1' });
+    },
+    subscribe: (_topic: string, _input: object, onView: (view: object) => void) => {
+      for (const view of [failedRun, failedRun]) setImmediate(() => onView(view));
+      return () => {};
+    },
+  };
+  await runCommandLineInProcess({ client }, ...line.split(' '));
+  expect(methods.at(-1)).toBe(decision);
 });

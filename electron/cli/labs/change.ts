@@ -100,11 +100,11 @@ function withSnapshotHint(error: unknown, lab: string, nodeArg: string): unknown
 export async function addMember(
   cli: CliContext,
   lab: string,
-  options: ApprovalOptions & { readonly keepsFailedRun?: true },
+  options: ApprovalOptions & { readonly keep?: true },
 ): Promise<void> {
   await requireEngine(cli);
   const { runId, node } = await withApproval(cli, options, () => cli.client.call('member.add', { lab }));
-  await followRun(cli, runId, { keepsFailedRun: options.keepsFailedRun === true, printsJsonLines: false });
+  await followRun(cli, runId, { keepsFailedRun: options.keep === true, printsJsonLines: false });
   printResult(cli, 'member', { lab, node }, () => [`${lab} ${node}: added`]);
 }
 

@@ -108,7 +108,7 @@ export function addWorkVerbs(program: Command, runner: CommandRunner): void {
     .addOption(allowOption())
     .addOption(keepOption())
     .addOption(jsonOption())
-    .action((lab: string, options: WithJsonOption<{ keepsFailedRun?: true }>) =>
+    .action((lab: string, options: WithJsonOption<{ keep?: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.addMember(cli, lab, options)),
     );
   member

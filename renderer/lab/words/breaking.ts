@@ -162,7 +162,7 @@ export const breakWords = {
         return `${conjugate(databaseCount, 'loses its', 'lose their')} ${phrases.activeNoun}, and ${describeTakeover(0, phrases)}`;
       const candidates =
         standbyCount === 1 ? `the ${phrases.backupNoun}` : `one of the ${phrases.formatBackupCount(standbyCount)}`;
-      return `${conjugate(databaseCount, 'takes', 'take')} no writes until ${failoverManager === null ? 'you promote' : `${failoverManager} promotes`} ${candidates}`;
+      return `${conjugate(databaseCount, 'accepts', 'accept')} no writes until ${failoverManager === null ? 'you promote' : `${failoverManager} promotes`} ${candidates}`;
     },
     theDrill: 'the drill',
     noDatabaseAffected: 'No database loses a vote',

@@ -102,7 +102,7 @@ export function requireNodeWithAllWrites(view: LabView, databaseId: string): str
   const servers = leaders.length > 1 ? 'Several servers' : 'No server';
   throw new LabError(
     'input/invalid',
-    `${servers} of ${database?.short ?? lab} ${leaders.length > 1 ? 'take' : 'takes'} writes, so it is not known which data is current.`,
+    `${servers} of ${database?.short ?? lab} ${leaders.length > 1 ? 'accept' : 'accepts'} writes, so it is not known which data is current.`,
     { field: 'lab', fix: buildRepairFirstAdvice(lab) },
   );
 }
