@@ -79,12 +79,7 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
   // A snapshot pauses the nodes, which is no fault. So while one is being saved, use the nodes' earlier states.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
   const pastEvents = events.filter((event) => getEventTime(event) <= lab.at);
-  const faultsOfNodes = buildNodeFaults(nodes, lab.warnings, (name) => {
-    const cut = pastEvents.findLast(
-      ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name,
-    );
-    return cut === undefined ? null : getEventTime(cut);
-  });
+  const faultsOfNodes = buildNodeFaults(nodes, lab.warnings, pastEvents);
   const faultsOfLinks = buildLinkFaults(lab, pastEvents);
   const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
@@ -92,16 +87,11 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
   const unassignedWarnings = lab.warnings.filter(
     (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ warnings }) => warnings.includes(warning)),
   );
-  const isAboutDownNode = ({ node, peers = [] }: Warning) =>
-    [node ?? '', ...peers].some((one) => downNodes.includes(one));
-  const isStoppedByManager = ({ code }: Warning) => code === 'replica/stopped' && lab.databases.some(stopsAllServers);
-  // Split brain and disk faults are always faults of their own.
-  const followsFromKnownFault = (warning: Warning) =>
-    !['database/split', 'disk/fault'].includes(warning.code) &&
-    (isAboutDownNode(warning) ||
-      (nodeAndLinkFaults.length > 0 && (isLinkSymptom(warning) || isStoppedByManager(warning))));
-  const unexplainedWarnings = unassignedWarnings.filter((warning) => !followsFromKnownFault(warning));
-  const rootWarnings = findRootWarnings(unexplainedWarnings, nodeAndLinkFaults.length > 0);
+  const hasKnownFault = nodeAndLinkFaults.length > 0;
+  const unexplainedWarnings = unassignedWarnings.filter(
+    (warning) => !followsFromKnownFault(warning, { downNodes, hasKnownFault, databases: lab.databases }),
+  );
+  const rootWarnings = findRootWarnings(unexplainedWarnings, hasKnownFault);
   return {
     faults: [...nodeAndLinkFaults, ...buildWarningFaults(rootWarnings, lab, pastEvents)].toSorted(
       // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
@@ -112,11 +102,37 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
 }
 
 /**
- * Whether this is the cluster of a failover manager (Pacemaker, which the view lists as a database) that has lost its
- * quorum, and therefore stops the servers that it runs.
+ * Whether a node that is down, or a faulty link, explains a warning.
+ * - Split brain and disk faults are never explained. They are faults of their own.
+ * - A node that is down explains every warning that names it.
+ * - Any such fault explains the symptoms, and the servers that a failover manager has stopped for lack of a quorum.
  */
-const stopsAllServers = (group: DatabaseView): boolean =>
-  group.traits.needsAllLinks === true && group.withoutQuorum === undefined && getTally(group).state === 'lost';
+function followsFromKnownFault(
+  warning: Warning,
+  {
+    downNodes,
+    hasKnownFault,
+    databases,
+  }: Pick<FaultInput, 'databases'> & { readonly downNodes: readonly string[]; readonly hasKnownFault: boolean },
+): boolean {
+  const { code, node, peers = [] } = warning;
+  if (['database/split', 'disk/fault'].includes(code)) return false;
+  if ([node ?? '', ...peers].some((one) => downNodes.includes(one))) return true;
+  if (!hasKnownFault) return false;
+  return isLinkSymptom(warning) || (code === 'replica/stopped' && databases.some(stopsAllServers));
+}
+
+/**
+ * Whether a failover manager stops its servers because it has lost its quorum. The view lists the manager's own cluster
+ * (Corosync, for Pacemaker) as a database, and this tests that entry.
+ */
+function stopsAllServers(database: DatabaseView): boolean {
+  // Corosync is recognised by its need for links between all of its members.
+  const isManagerCluster = database.traits.needsAllLinks === true;
+  // `withoutQuorum` is only set if the manager keeps the servers running without a quorum.
+  const stopsServersWithoutQuorum = database.withoutQuorum === undefined;
+  return isManagerCluster && stopsServersWithoutQuorum && getTally(database).state === 'lost';
+}
 
 /**
  * Returns the warnings that no other warning explains: the causes if there are any, or else the symptoms, or else the
@@ -126,6 +142,7 @@ const stopsAllServers = (group: DatabaseView): boolean =>
 function findRootWarnings(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
   const causesAndSymptoms = warnings.filter(({ code }) => !effectCodes.includes(code));
   const causes = causesAndSymptoms.filter((warning) => !isLinkSymptom(warning));
+  const symptoms = causesAndSymptoms.filter((warning) => isLinkSymptom(warning));
   if (hasKnownFault) return causes;
   if (causes.length > 0) {
     // `status/outage` is only about the reporting server itself. So if all causes are such outages, they do not explain
@@ -135,14 +152,14 @@ function findRootWarnings(warnings: readonly Warning[], hasKnownFault: boolean):
       areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);
     return [...warnings.filter(isUnexplained), ...causes];
   }
-  // No warning is a cause. But if an unreachable server has a remedy, its problem is known (e.g. the server does not
+  // With neither causes nor symptoms, the effects themselves are the fault.
+  if (symptoms.length === 0) return warnings;
+  // One effect outranks the symptoms: if an unreachable server has a remedy, its problem is known (e.g. it does not
   // listen), and explains the symptoms that its standbys report.
   const unreachableWithRemedy = warnings.filter(
     ({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0,
   );
-  // Without symptoms, the effects themselves are the fault.
-  if (causesAndSymptoms.length === 0) return warnings;
-  return unreachableWithRemedy.length > 0 ? unreachableWithRemedy : causesAndSymptoms;
+  return unreachableWithRemedy.length > 0 ? unreachableWithRemedy : symptoms;
 }
 
 /** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
@@ -169,14 +186,11 @@ function describeNodeFault(
   return { stateText: `${is} down`, eventText: happened };
 }
 
-/**
- * Builds a fault for each member that is stopped, paused or cut. Many such members are grouped by what happened.
- * @param findCutTime returns when a node was cut, if that is known
- */
+/** Builds a fault for each member that is stopped, paused or cut. Many such members are grouped by what happened. */
 function buildNodeFaults(
   nodes: readonly NodeView[],
   warnings: readonly Warning[],
-  findCutTime: (node: string) => Millis | null,
+  events: readonly LabEvent[],
 ): readonly IncidentFault[] {
   const downNodes = nodes.filter((node) => describeNodeFault(node) !== null);
   const groups = groupBy(downNodes, (node) =>
@@ -193,11 +207,20 @@ function buildNodeFaults(
         nodes: names,
         stateText: `${formatNodeList(names)} ${description.stateText}`,
         eventText: `${formatNodeList(names)} ${description.eventText}`,
-        at: first.state === 'running' ? findCutTime(first.name) : first.since,
+        // A faulty node that is running is cut.
+        at: first.state === 'running' ? findCutTime(first.name, events) : first.since,
         warnings: warnings.filter(({ code, node }) => code === 'node/out-of-memory' && names.includes(node ?? '')),
       },
     ];
   });
+}
+
+/** Returns when a node was last cut, or null if the events do not show that. */
+function findCutTime(node: string, events: readonly LabEvent[]): Millis | null {
+  const cut = events.findLast(
+    ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === node,
+  );
+  return cut === undefined ? null : getEventTime(cut);
 }
 
 /** Builds a fault for each warning about links. All of these faults are dated by the last change of links. */

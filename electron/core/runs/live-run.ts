@@ -32,8 +32,9 @@ const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore
 /**
  * One run: executes the steps of a plan, tracks their state, and can be cancelled.
  *
- * An ordinary run starts as `running`, and ends as `done` or `failed`. After a failure the user can retry the run, undo
- * it (`undoing`, then `undone`), or keep what it has created (`kept`). A cancellation undoes the run if its kind can be
+ * An ordinary run starts as `running`, and ends as `done` or `failed`. A failure is followed by a *rollback*, which
+ * only restarts what the steps have stopped. The user can then retry the run, keep what it has created (`kept`), or
+ * *undo* it, which reverses its steps (`undoing`, then `undone`). A cancellation undoes the run if its kind can be
  * undone, and otherwise ends it as `cancelled`.
  *
  * A *conducted* run has no fixed list of steps: its plan adds steps as it goes, and restores the lab itself after a
@@ -50,6 +51,7 @@ export class LiveRun {
   #endedAt: number | null = null;
   #closedTerminalCount = 0;
   #error: LabError | null = null;
+  /** After a destroy or an undo: what was removed, what remains, and how many terminals were closed. */
   #receipt: RemovalReceipt | null = null;
   #abortController = new AbortController();
   #whenSettled = deferred();
@@ -118,8 +120,8 @@ export class LiveRun {
   async run(): Promise<void> {
     this.#recordEvent('start');
     if (this.plan.conductedRun !== undefined) return this.#conduct(this.plan.conductedRun);
-    // Terminals die with their nodes, so close and count them before the nodes are removed.
-    if (this.kind === 'destroy') this.#closedTerminalCount += this.plan.closeTerminals();
+    // Terminals die with their nodes, so close them first, while they can still be counted.
+    if (this.kind === 'destroy') this.#closeAndCountTerminals();
     try {
       await this.#steps.run(this.#abortController.signal);
       // A plan can continue with a second plan (`planNext`). The steps of the first can then no longer be undone.
@@ -133,6 +135,8 @@ export class LiveRun {
       }
       // Check that the engine has really removed all objects of a destroy. If not, `#checkRemoval` sets `#error`.
       if (this.plan.objectsToRemove !== undefined) await this.#checkRemoval(this.plan.objectsToRemove, this.startedAt);
+      // Close the terminals of the removed node. They are not counted, because this kind of run has no receipt when it
+      // succeeds.
       if (this.kind === 'remove-node') this.plan.closeTerminals();
       if (this.#error === null) await this.plan.onDone?.();
       this.#end(this.#error === null ? 'done' : 'failed');
@@ -188,7 +192,7 @@ export class LiveRun {
       const before = await takeInventory(this.deps.engine, this.lab);
       // The names of the containers and networks that the steps have created.
       const createdNames = new Set(this.record.steps.flatMap((step) => step.createdResourceNames));
-      this.#closedTerminalCount += this.plan.closeTerminals();
+      this.#closeAndCountTerminals();
       const failures = await undoExecution(this.record, this.deps, () => this.#notifyWatchers());
       // A container that the undo has recreated lacks the states of the follow-up actions, which are stored in the
       // nodes. `onNodesRunning` writes them again.
@@ -209,8 +213,8 @@ export class LiveRun {
   }
 
   /**
-   * Executes a conducted run. Its plan can add steps that a cancellation stops (`run`), and steps that cannot be
-   * cancelled (`finish`). After a failure or cancellation, the run ends as `undone` if the plan has restored the lab,
+   * Executes a conducted run. Its plan can add steps that a cancellation stops (`run`), and steps that it does not
+   * (`runUncancellable`). After a failure or cancellation, the run ends as `undone` if the plan has restored the lab,
    * and otherwise as `kept`.
    */
   async #conduct(conducted: ConductedRun): Promise<void> {
@@ -250,6 +254,11 @@ export class LiveRun {
     return new LabError(error.code, error.message, { ...toWireError(error), fix, cause: error });
   }
 
+  /** Closes the terminals that the run makes unusable, and counts them for the receipt. */
+  #closeAndCountTerminals(): void {
+    this.#closedTerminalCount += this.plan.closeTerminals();
+  }
+
   #createPlannedSteps(plan: RunPlan): PlannedSteps {
     return new PlannedSteps(plan, this.record, this.deps, {
       onChange: () => this.#notifyWatchers(),
@@ -268,7 +277,8 @@ export class LiveRun {
     const leftovers = this.plan.keepsSnapshots ? { ...after, snapshots: [] } : after;
     const comparison = compareInventories(before, leftovers, this.record);
     const remained = comparison.remained.filter(({ name }) => namesToRemove === undefined || namesToRemove.has(name));
-    this.#closedTerminalCount += this.plan.closeTerminals();
+    // The user may have opened more terminals during the removal.
+    this.#closeAndCountTerminals();
     const keptSnapshots = this.plan.keepsSnapshots ? after.snapshots : [];
     this.#receipt = {
       ...comparison,
@@ -287,9 +297,10 @@ export class LiveRun {
   #end(state: RunState): void {
     this.#endedAt = Date.now();
     this.#setState(state);
+    const wasRefused = findRunRefusal(this.#buildView()) !== null;
     this.#recordEvent('end', {
       state,
-      ...(findRunRefusal(this.#buildView()) === null ? {} : { refused: 'true' }),
+      ...(wasRefused ? { refused: 'true' } : {}),
       ...(this.#error === null ? {} : { error: this.record.secrets.mask(this.#error.message) }),
     });
   }

@@ -38,8 +38,12 @@ import { endReplacements } from './snapshots/replaced-disks.ts';
 
 /**
  * Creates the plan for each kind of run, from the lab's current objects in the engine and, where needed, a fresh view
- * of the lab. Besides its steps, a plan has hooks that the run calls. The hook `replan` plans the remaining steps
- * again, when the user retries or after a subnet conflict.
+ * of the lab. Besides its steps, a plan has `found`, the lab's nodes and networks if they are already known, and these
+ * hooks:
+ * - `replan` plans the remaining steps again, when the user retries or after a subnet conflict.
+ * - `onNodesRunning` stores data in the plan's nodes as soon as they run.
+ * - `onDone` cleans up after the last step.
+ * - `closeTerminals` closes the terminals that the run makes unusable, and returns their number.
  */
 export class RunPlanner {
   constructor(
@@ -70,6 +74,8 @@ export class RunPlanner {
     // If no subnet conflict is given, the user has asked for a retry.
     const replan = async (subnetConflict: LabError | null) => {
       const previousSubnets = this.subnets.getReserved(lab);
+      // The engine may refuse a subnet before it lists the network that has taken it. So wait for that network, which
+      // may belong to a lab with the same name.
       if (subnetConflict !== null && previousSubnets.length > 0) await this.subnets.waitUntilListed(previousSubnets);
       if (!(await this.#isEmpty(lab))) {
         // After a subnet conflict, this run has undone its own objects. So what exists then belongs to another backend
@@ -116,6 +122,7 @@ export class RunPlanner {
       steps: await planSteps(),
       replan: planSteps,
       ...followUpFields,
+      // The replacement of a node retains its old disk until the new node works. Finishing the lab ends that.
       onDone: () => endReplacements(this.deps, lab),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
@@ -162,12 +169,13 @@ export class RunPlanner {
     const { recipe, ...labState } = await readLab(this.deps, lab);
     const removal = { ...labState, ...removalRequest };
     const steps = checkRemovalAgainstCuts(labState.view, recipe.planRemoveMember(removal), removalRequest);
+    // The guard comes first if the node's replica belongs to another cluster, since this cluster lacks its writes.
     return [...foreignVoterGuardSteps(removal), ...steps];
   }
 
   /**
-   * Reads the records in which the nodes store which actions of lab files have run, because the containers that these
-   * steps create will lack them.
+   * Keeps the lab's records of which follow-ups and applied actions have run. The records are stored in the nodes, so
+   * the containers that these steps create would lack them. This reads them now.
    * @returns a function that writes the records to the new containers
    */
   async #preserveRecords(lab: string, steps: readonly Step[]): Promise<() => Promise<void>> {
@@ -192,6 +200,7 @@ export class RunPlanner {
       steps: joinSteps,
       replan: planSteps,
       onNodesRunning: await this.#preserveRecords(lab, joinSteps),
+      // If the node replaces an earlier one, the old disk that was retained can now be removed.
       onDone: () => endReplacements(this.deps, lab, node),
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
@@ -212,8 +221,9 @@ export class RunPlanner {
   }
 
   /**
-   * Plans an action of the recipe. A recovery is an action that deletes nodes to revive a cluster. If one was
-   * interrupted, the plan resumes it.
+   * Plans an action of the recipe. An action that deletes nodes to revive a cluster is a *recovery*. Its steps first
+   * store a record of the nodes that it gives up, so that a later plan can resume it after an interruption. The record
+   * is removed when the recovery is done.
    * @throws LabError 'input/*' before anything runs
    */
   async action(lab: string, input: ActionInput): Promise<RunPlan> {
@@ -252,6 +262,7 @@ export class RunPlanner {
     return {
       ...plan,
       getFailureAdvice: () => getRecoveryAdvice(this.deps, lab),
+      // `openChanges` is the store that holds the recovery's record.
       onDone: async () => this.deps.openChanges?.remove(lab),
     };
   }
@@ -296,8 +307,8 @@ export class RunPlanner {
   /** Reads everything that the plan of an action depends on, apart from the user's input. */
   async readActionContext(lab: string): Promise<LabWithRecipe & Omit<ActionRequest, 'node' | 'settings'>> {
     const labState = await readLab(this.deps, lab);
-    const { upgradeImage: nextImage, upgradedNodes } = await getLabImages(this.deps, labState.recipe, labState);
-    return { ...labState, ...(nextImage === null ? {} : { nextImage: nextImage.tag, upgradedNodes }) };
+    const { upgradeImage, upgradedNodes } = await getLabImages(this.deps, labState.recipe, labState);
+    return { ...labState, ...(upgradeImage === null ? {} : { nextImage: upgradeImage.tag, upgradedNodes }) };
   }
 
   /** Lists the ids of the actions that can be started now on a node, or on the whole lab if `node` is null. */

@@ -21,8 +21,9 @@ const fileSchema = v.object({
 });
 
 /**
- * An on-disk cache of the labs that each engine had when it last responded, with one file per engine target. It tells a
- * new process which engines to query, and lets it show the labs of unresponsive engines as unreachable.
+ * An on-disk cache of the labs that each engine had when it last responded, with one file per engine target. A new
+ * process queries the targets that have a file, even one without labs. The content lets it show the labs of
+ * unresponsive engines as unreachable.
  */
 export class LabStore {
   /** What this process last wrote, by target name. `ids` has the ids of the nodes and networks, separated by spaces. */
@@ -43,10 +44,11 @@ export class LabStore {
   }
 
   /**
-   * Replaces the cached listing of a target, in the background.
+   * Replaces the cached listing of a target, in the background. If the target has no labs, its file is removed.
    * @param requestedAt when the engine was queried. A file that another process has written since then is newer, and is
    *   left alone
-   * @param isEmptyFileNeeded whether to keep the file even if the target has no labs
+   * @param isEmptyFileNeeded whether to keep an existing file although the target has no labs, e.g. because it has
+   *   snapshots and so must still be queried
    */
   write(
     targetName: string,
@@ -59,26 +61,14 @@ export class LabStore {
     const updateFile = async () => {
       const lastWrite = this.#lastWrites.get(targetName);
       const modifiedAt = await getModifiedAt(path);
-      const isUnchanged = lastWrite?.ids === ids;
-      const hasNewerFile = modifiedAt > requestedAt && modifiedAt !== lastWrite?.modifiedAt;
-      if (isUnchanged || hasNewerFile) return;
+      const hasAlreadyWrittenIds = lastWrite?.ids === ids;
+      const hasOtherProcessWrittenSince = modifiedAt > requestedAt && modifiedAt !== lastWrite?.modifiedAt;
+      if (hasAlreadyWrittenIds || hasOtherProcessWrittenSince) return;
       const hasLabs = ids !== '';
       const hasFile = modifiedAt !== 0;
       if (!hasLabs && !hasFile) return;
-      if (!hasLabs && !(await isEmptyFileNeeded())) await new StateFile(path).remove();
-      else {
-        const file = {
-          version: 1,
-          place: targetName,
-          nodes: nodes.map(toStoredNode),
-          networks: networks.map(toStoredNetwork),
-        };
-        // `StateFile` is private to the user, which matters because labels can contain secrets from a lab's settings.
-        const stateFile = new StateFile(path);
-        const text = JSON.stringify(file);
-        // Skip the write if nothing changed, since most commands change no lab and need not wait for the disk.
-        if ((await stateFile.read()) !== text) await stateFile.write(text);
-      }
+      if (hasLabs || (await isEmptyFileNeeded())) await writeListing(path, targetName, { nodes, networks });
+      else await new StateFile(path).remove();
       this.#lastWrites.set(targetName, { ids, modifiedAt: await getModifiedAt(path) });
     };
     // Write errors are ignored: this is only a cache, and the labs are still in their engines.
@@ -136,6 +126,27 @@ export class LabStore {
       return null;
     }
   }
+}
+
+/**
+ * Writes a target's file, unless an earlier process has left the same text there. That is the usual case, since most
+ * commands change no lab, and they need not wait for the disk.
+ */
+async function writeListing(
+  path: string,
+  targetName: string,
+  { nodes, networks }: Pick<FoundResources, 'nodes' | 'networks'>,
+): Promise<void> {
+  const file = {
+    version: 1,
+    place: targetName,
+    nodes: nodes.map(toStoredNode),
+    networks: networks.map(toStoredNetwork),
+  };
+  // `StateFile` is private to the user, which matters because labels can contain secrets from a lab's settings.
+  const stateFile = new StateFile(path);
+  const text = JSON.stringify(file);
+  if ((await stateFile.read()) !== text) await stateFile.write(text);
 }
 
 /** Returns a file's modification time, or 0 if it does not exist. */

@@ -9,7 +9,10 @@ import { describeNodeLoss } from './forecast.ts';
 
 const words = labWords.break.disk;
 
-/** The disk faults that the Break menu offers. */
+/**
+ * The disk faults that the Break menu offers. They are of three kinds (`is`): `power` kills the node and loses what was
+ * not synced, `wipe` erases its data, and `bad` makes the disk slow, full or failing.
+ */
 export type DiskFaultChoice = keyof typeof faultByChoice;
 
 const faultByChoice = {
@@ -21,7 +24,13 @@ const faultByChoice = {
   wipe: { is: 'wipe' },
 } as const satisfies Readonly<Record<string, DiskFault>>;
 
-/** Lists the disk faults that the Break menu can offer for a node, and injects one after confirmation. */
+/**
+ * Lists the disk faults that the Break menu can offer for a node, and injects one after confirmation. The recipe's
+ * `disk` says which are supported:
+ * - Missing: none.
+ * - `can be wiped`: only `wipe`.
+ * - `can fail`: all, if the lab was deployed with the setting `diskFaults`, and otherwise only `wipe`.
+ */
 export class DiskTasks {
   constructor(
     private readonly shell: Shell,

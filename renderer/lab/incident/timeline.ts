@@ -28,10 +28,19 @@ const repairActions = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader
 const nodeActions = ['kill', 'stop', ...faultActions, ...repairActions];
 
 /**
- * Builds the key of a fault. A node's cut has a key of its own, because a node can be cut and stopped independently.
+ * Builds the key of a node's or a database's fault, e.g. `node node-1 false`. The last word is `true` for a node's cut,
+ * which needs a key of its own because a node can be cut and stopped independently.
  */
 const buildFaultKey = ({ type, actor_name: name }: LabEvent, { isAboutCut }: { readonly isAboutCut: boolean }) =>
   `${type} ${name} ${isAboutCut}`;
+
+/** Returns the key that pairs the start of a fault with its repair. All links share the key `link`. */
+function getFaultKey(event: LabEvent): string {
+  const isAboutCut = event.action === 'cut' || event.action === 'restore';
+  return event.type === 'link' ? event.type : buildFaultKey(event, { isAboutCut });
+}
+
+const isNodeFaultKey = (key: string): boolean => key.startsWith('node ');
 
 /**
  * Builds the incident card's timeline, oldest first. It has a numbered line for each current fault, and a few lines for
@@ -58,16 +67,16 @@ export function buildIncidentTimeline(
     .toSorted((a, b) => a.at - b.at)
     .slice(-maxOtherEntries);
   return [
-    ...faults.map(({ eventText: description, at }, index) => ({ text: description, at, faultNumber: index + 1 })),
+    ...faults.map(({ eventText, at }, index) => ({ text: eventText, at, faultNumber: index + 1 })),
     ...otherEntries.map(({ label, at }) => ({ text: label, at, faultNumber: null })),
     // Lines without a time come last. Comparing two of them gives NaN, which `|| 0` turns into a tie.
   ].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0);
 }
 
 /**
- * Replays the events to find when the current unhealthy period began. Returns Infinity if no fault is still open. Each
- * fault has a key that says what is broken. A fault event adds its key to the open faults, and a repair event with the
- * same key removes it.
+ * Returns when the current unhealthy period began, or Infinity if the lab has no fault now. It replays the events, and
+ * tracks the *open* faults: those that have started and were not repaired yet. A period begins with a fault that starts
+ * while no other is open.
  */
 function findIncidentStart(events: readonly LabEvent[]): Millis {
   const openFaults = new Set<string>();
@@ -75,15 +84,13 @@ function findIncidentStart(events: readonly LabEvent[]): Millis {
   let repairedAt = -Infinity;
   for (const event of events) {
     const { type, action } = event;
-    // A `recorder` event marks a gap in the recording. After a gap, all remaining faults of links and databases are
-    // reported again, so only the faults of nodes stay open.
+    // The flight recorder has stopped or started observing, so repairs may have been missed. Faults of links and
+    // databases that remain are reported again after such a gap, so they are forgotten here.
     if (type === 'recorder') {
-      for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
+      for (const key of openFaults) if (!isNodeFaultKey(key)) openFaults.delete(key);
     }
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
-    // All links share one key.
-    const isAboutCut = action === 'cut' || action === 'restore';
-    const key = type === 'link' ? type : buildFaultKey(event, { isAboutCut });
+    const key = getFaultKey(event);
     if (repairActions.includes(action) && openFaults.has(key)) {
       openFaults.delete(key);
       repairedAt = getEventTime(event);
@@ -126,6 +133,7 @@ function listLinkEntries(events: readonly LabEvent[], faults: readonly IncidentF
 /** Lists the promotions. Databases that moved to the same node at about the same time share one entry. */
 function listPromotions(events: readonly LabEvent[], { databases }: Lab) {
   const promotions = databases.flatMap((database) => {
+    // An `active` event says that a node has become the database's primary.
     const activations = events.filter(({ action, actor_id }) => action === 'active' && actor_id === database.id);
     return activations.flatMap((event, index) => {
       const node = event.attributes['node'] ?? '';

@@ -46,6 +46,7 @@ type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
  * Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem.
  * Membership problems are diagnosed first. If there is none, a responding server is checked for replication problems,
  * and any other server for why it is down.
+ * @param report the result of running the node's status script: the status line (its field `report`), or a `failure`
  * @param hasPersisted whether the problem with a given key has lasted for a given number of milliseconds
  */
 export function listServerWarnings(
@@ -84,13 +85,15 @@ function diagnoseMembership(
   replica: Replica,
   hasPersisted: HasPersisted,
 ): WarningDraft | null {
-  const { lab, recipeFile: recipe, database, causeMatcher } = facts;
+  const { lab, recipeFile, database, causeMatcher } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
+  // Prefer the advice to remove the member, if the recipe has it.
   const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
-  if (replica.foreign === true) {
+  const belongsToOtherCluster = replica.foreign === true;
+  if (belongsToOtherCluster) {
     const { code, message, ...advice } = buildForeignClusterWarning(lab, database, replica);
-    const canRecipeJoinNodes = recipe.join.length > 0;
+    const canRecipeJoinNodes = recipeFile.join.length > 0;
     return { code, message, ...(canRecipeJoinNodes ? advice : manualAdvice) };
   }
   // A node whose setup is known to be unfinished may not have joined yet, so it does not count as removed.
@@ -104,6 +107,7 @@ function diagnoseMembership(
       message: `${database.short} no longer counts ${node} as a member.`,
       ...replaceAdvice,
     };
+  // The kind `none` means that the node responds, but has no replica of this database.
   const hasLostReplica = hasFinishedSetup === true && replica.kind === 'none';
   if (!hasLostReplica) return null;
   // Call `collectSymptom` even before the warning is due, because it starts polling the node's logs.
@@ -122,7 +126,7 @@ function diagnoseUnresponsive(
   { name: node, failure, isCrashing }: NodeStatusResult,
   replica: Replica,
 ): WarningDraft | null {
-  const { lab, recipeFile: recipe, database, causeMatcher } = facts;
+  const { lab, recipeFile, database, causeMatcher } = facts;
   const symptom = facts.collectSymptom(node);
   if (isCrashing)
     return {
@@ -131,14 +135,15 @@ function diagnoseUnresponsive(
       ...causeMatcher.getAdvice(symptom),
     };
   if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
-  if (replica.kind !== 'stopped') return null;
+  const isServerStoppedOnRunningNode = replica.kind === 'stopped';
+  if (!isServerStoppedOnRunningNode) return null;
   const message = `${database.short} is stopped on ${node}.`;
   // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
   const servicePid = symptom.serviceReport?.services.get(symptom.service ?? '')?.pid ?? null;
   const isServiceRunning = servicePid !== null;
   const knownAdvice = isServiceRunning ? causeMatcher.findKnownAdvice(symptom) : null;
   const quote = findRelevantLogLine(symptom);
-  const startAdvice = recipe.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(recipe, node));
+  const startAdvice = recipeFile.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(recipeFile, node));
   return {
     code: 'replica/stopped',
     message,
@@ -147,11 +152,13 @@ function diagnoseUnresponsive(
 }
 
 /**
- * Diagnoses a failing status script. Either the server refuses the query, or the error has a known cause. Failing both,
- * the advice is to run the script by hand, and to restart the server if it may hang.
+ * Diagnoses a failing status script. The first of these cases applies:
+ * 1. The script's error shows that the server responded, but refused the query.
+ * 2. The error or the logs match a cause that the recipe knows, which supplies the advice.
+ * 3. The advice is to run the script by hand, and to restart the server if it may hang.
  */
 function diagnoseScriptFailure(
-  { lab, recipeFile: recipe, database, causeMatcher }: DatabaseWarningFacts,
+  { lab, recipeFile, database, causeMatcher }: DatabaseWarningFacts,
   symptom: NodeSymptom,
   failure: StatusFailure,
 ): WarningDraft {
@@ -164,23 +171,26 @@ function diagnoseScriptFailure(
       message: `${database.short} on ${node} refuses to report its state.`,
       ...knownAdvice,
     };
-  // If the script fails on all nodes, the script itself is the likelier cause.
+  // If the script works on other nodes, and exits with an error here, that error is probably the server's. If it fails
+  // on all nodes, the script itself is the likelier cause.
   const scriptWorksElsewhere = database.replicas.some(({ answers }) => answers);
   const isErrorFromServer = scriptWorksElsewhere && failure.hasExited === true && error !== null;
   const reason = isErrorFromServer ? error.text.replace(/\.$/, '') : `its status script ${failure.problem}`;
   const message = `The state of ${database.short} on ${node} is unknown: ${reason}.`;
   if (knownAdvice !== null) return { code: 'status/failed', message, ...knownAdvice };
   const runStatusScript = { do: 'type', node, command: `node-status ${database.id}` } as const;
-  const mayHang = recipe.services.length > 0 && (failure.hasTimedOut === true || scriptWorksElsewhere);
-  const restartRemedy = startRemedy(recipe, node);
+  const canRestartServer = recipeFile.services.length > 0;
+  const mayHang = failure.hasTimedOut === true || scriptWorksElsewhere;
+  const advisesRestart = canRestartServer && mayHang;
+  const restartRemedy = startRemedy(recipeFile, node);
   const quote = error ?? findRelevantLogLine(symptom);
   return {
     code: 'status/failed',
     message,
-    fix: mayHang
+    fix: advisesRestart
       ? `If the server hangs, restart it: ${quoteRemedy(lab, restartRemedy)}. To see what the script says: ${quoteRemedy(lab, runStatusScript)}`
       : `Either the server does not respond, or the script has a mistake. To run it: ${quoteRemedy(lab, runStatusScript)}`,
-    remedies: mayHang ? [restartRemedy, runStatusScript] : [runStatusScript],
+    remedies: advisesRestart ? [restartRemedy, runStatusScript] : [runStatusScript],
     ...(quote === null ? {} : { quote }),
   };
 }
@@ -207,7 +217,8 @@ function diagnoseReplication(
     if (!hasPersisted(`${code} ${node}`, delayMs)) return null;
     // A `warning` in the status line is reported separately, and already carries the advice.
     const advice = statusLine?.warning === undefined ? causeMatcher.getAdvice(symptom) : {};
-    // With an empty `peers`, the warning is hidden while this node's link to any leader is cut.
+    // The empty `peers` marks a problem between this server and others, without naming them. Such a warning is hidden
+    // while this node's link to any leader is cut, since the cut explains it.
     return { code, message, peers: [], ...advice };
   };
   if (hasElections(database) && statusLine?.role === 'learner')
@@ -225,7 +236,9 @@ function diagnoseReplication(
   }
   // A lost quorum and a cut node each have their own warning.
   if (quorumState !== 'quorum' || replica.cut === true) return null;
-  if (hasFinishedSetup === true && (statusLine?.role === 'candidate' || statusLine?.role === 'joining')) {
+  // The others have a quorum, so a member that is still holding elections or joining is outside their cluster.
+  const isSeekingCluster = statusLine?.role === 'candidate' || statusLine?.role === 'joining';
+  if (hasFinishedSetup === true && isSeekingCluster) {
     // Warn at once in a leaderless database: it forgets an absent member, so nothing else shows that the node is
     // missing.
     const delayMs = database.traits.leaderless === true ? noDelayMs : warningDelaysMs.connection;

@@ -71,52 +71,74 @@ export class FileStepPlanner {
 
   /**
    * Plans one list of steps. Each step of the recipe becomes one plan step, with one chain of commands for each node in
-   * `request.nodes`. A chain runs the script in each *target*: a node that the step's `on` selects. A step without any
+   * `request.nodes`. A step is *about* that node, but its script runs in the *targets* that its `on` selects. For
+   * example, a `join` step with `on: leader` is about the new node, and its target is the leader. A step without any
    * target is omitted.
    * @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none
    */
   plan(request: StepListRequest): readonly StepOf<'commands'>[] {
-    return request.steps.flatMap((step, index) => {
-      const [firstNode = ''] = request.nodes;
-      // A `bootstrap` step runs only once on behalf of all nodes, unless it has `on: node`.
-      const isShared = request.runOncePhase === 'bootstrap' && step.on !== 'node';
-      const nodes = isShared ? [firstNode] : request.nodes;
-      const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? firstNode : node}`;
-      const chains = nodes.map((node) =>
-        listTargetNodes(step, node, request).map((target): NodeCommand => {
-          const isOnce =
-            request.runOncePhase === 'bootstrap' || (request.runOncePhase === 'prepare' && target === node);
-          const onceName = isOnce ? `${request.runOncePhase}-${index + 1}` : null;
-          // The output to save is not known yet, so only its name can show whether it is secret. With
-          // `hasUnknownFormat`, the output is also masked later if it looks like a secret.
-          return {
-            node: target,
-            ...(step.on === 'leader' && request.isLeaderCapturedAtRunTime === true
-              ? { nodeFrom: leaderCaptureNames.leader }
-              : {}),
-            environment: this.#buildEnvironment(step, request, node, target),
-            words: this.#buildArgv(step, onceName),
-            stdin: [step.run],
-            ...(step.save === null
-              ? {}
-              : { capture: { name: getCaptureName(node), secret: isSecret(step.save, ''), hasUnknownFormat: true } }),
-          };
-        }),
-      );
-      if (step.save !== null) this.#captureNameGetters.set(step.save, getCaptureName);
-      if (chains.flat().length === 0) return [];
-      const title = request.titleSuffix === undefined ? step.title : `${step.title} (${request.titleSuffix})`;
-      return commandsStep(`${request.idPrefix}:${index + 1}`, title, chains, {
-        timeout: step.timeout * 1000,
-        ...(step.check && { isCheck: true }),
-        // A switchover cannot be undone from outside: if the step fails, its own script must roll back. So the check
-        // that a failed step had no effect is the command `true`, which always passes.
-        ...(request.isSwitchover === true && !step.check
-          ? { irreversible: { defersCancellation: true, noEffectCheck: nodeCommand(firstNode, 'true') } }
-          : {}),
-        explainFailure: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
-      });
+    return request.steps.flatMap((step, index) => this.#planStep(step, index + 1, request) ?? []);
+  }
+
+  /** Plans one step, and makes the variable that it saves known to later steps. Returns null if it has no target. */
+  #planStep(step: FileStep, stepNumber: number, request: StepListRequest): StepOf<'commands'> | null {
+    const [firstNode = ''] = request.nodes;
+    // A `bootstrap` step runs for the first node on behalf of all, unless it has `on: node`. All nodes then get the
+    // output that was saved for the first.
+    const isShared = request.runOncePhase === 'bootstrap' && step.on !== 'node';
+    const nodes = isShared ? [firstNode] : request.nodes;
+    const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? firstNode : node}`;
+    const chains = nodes.map((node) =>
+      listTargetNodes(step, node, request).map((target) =>
+        this.#buildCommand(step, request, { stepNumber, node, target, captureName: getCaptureName(node) }),
+      ),
+    );
+    if (step.save !== null) this.#captureNameGetters.set(step.save, getCaptureName);
+    if (chains.flat().length === 0) return null;
+    const title = request.titleSuffix === undefined ? step.title : `${step.title} (${request.titleSuffix})`;
+    // A step with `check` only tests a precondition.
+    const performsSwitchover = request.isSwitchover === true && !step.check;
+    return commandsStep(`${request.idPrefix}:${stepNumber}`, title, chains, {
+      timeout: step.timeout * 1000,
+      ...(step.check && { isCheck: true }),
+      // After an irreversible step has failed, `noEffectCheck` tests that it has changed nothing. A switchover's script
+      // must roll back by itself, so that test is the command `true`, which always passes.
+      ...(performsSwitchover
+        ? { irreversible: { defersCancellation: true, noEffectCheck: nodeCommand(firstNode, 'true') } }
+        : {}),
+      explainFailure: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
     });
+  }
+
+  /** Builds the command that runs a step's script in `target`, on behalf of `node`. */
+  #buildCommand(
+    step: FileStep,
+    request: StepListRequest,
+    {
+      stepNumber,
+      node,
+      target,
+      captureName,
+    }: { readonly stepNumber: number; readonly node: string; readonly target: string; readonly captureName: string },
+  ): NodeCommand {
+    // A target remembers a step by its phase and number, e.g. `prepare-2`. That name does not say for which node the step
+    // ran, so a target only remembers the `prepare` steps that are about itself.
+    const runsOnce = request.runOncePhase === 'bootstrap' || (request.runOncePhase === 'prepare' && target === node);
+    const onceName = runsOnce ? `${request.runOncePhase}-${stepNumber}` : null;
+    const isTargetPlaceholder = step.on === 'leader' && request.isLeaderCapturedAtRunTime === true;
+    return {
+      node: target,
+      // While the plan runs, `nodeFrom` replaces the placeholder by the captured leader.
+      ...(isTargetPlaceholder ? { nodeFrom: leaderCaptureNames.leader } : {}),
+      environment: this.#buildEnvironment(step, request, node, target),
+      words: this.#buildArgv(step, onceName),
+      stdin: [step.run],
+      // The output to save is not known yet, so only its name can show whether it is secret. With `hasUnknownFormat`, the
+      // output is also masked later if it looks like a secret.
+      ...(step.save === null
+        ? {}
+        : { capture: { name: captureName, secret: isSecret(step.save, ''), hasUnknownFormat: true } }),
+    };
   }
 
   /**

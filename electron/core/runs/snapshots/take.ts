@@ -50,6 +50,7 @@ export async function planTakeSnapshot(
     snapshot: name,
     steps: await planSteps(),
     replan: planSteps,
+    // The terminals stay open, so the number of closed ones is 0.
     closeTerminals: () => 0,
   };
 }
@@ -59,9 +60,9 @@ export async function planTakeSnapshot(
  * @throws LabError 'input/invalid' if a primary's files do not contain its writes
  */
 async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
-  // A restore starts every node, so the guard is run as if each node were being started. The guard only gets the check
-  // for servers that start without their data, because the other checks would write to the lab that is about to be
-  // saved.
+  // A restore starts every node, so the guard is asked as if each node were being started. It only gets the recipe's
+  // check `explainEmptyStart`, which says why a server would start without its data. The recipe's other checks would
+  // write to the lab that is about to be saved, so `fallbackComparer`, which runs nothing, stands in for them.
   const explainEmptyStart = lab.recipe.createComparer?.(lab).explainEmptyStart;
   if (explainEmptyStart === undefined) return;
   await runGuard(createUnrecordedOperator(engine, lab.resources), {
@@ -129,6 +130,7 @@ export function buildTakeSnapshotStep(
       } finally {
         await waitForAll(runningNodes.map(({ id }) => engine.nodes.unpause(id)));
       }
+      // Remove the marker, since the snapshot is complete.
       await engine.snapshots.markOperation(snapshot, null);
       const seconds = ((performance.now() - pausedAt) / 1000).toFixed(1);
       if (runningNodes.length > 0) note(`paused for ${seconds} s`);
@@ -174,36 +176,13 @@ const listVolumes = ({ labels }: FoundNode): readonly string[] =>
  * Builds the record that is stored with a snapshot of all nodes. The record has everything that a restore needs apart
  * from the disks: the specifications of the nodes and networks, the faults, and what was working.
  */
-export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
+export function buildSnapshotRecord(lab: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, resources, view } = lab;
-  // Pretend that no node was ever started. The deploy plan then creates all nodes, and so yields the specifications of
-  // the nodes, networks and volumes.
-  const unstartedNodes = resources.nodes.map((node) => ({ ...node, state: 'created' as const }));
-  const plan = recipe.planDeploy({ ...lab, image: '', resources: { ...resources, nodes: unstartedNodes }, view: null });
-  // Preserve the owner label: a recipe folder needs no approval in the user's own labs, even after they were destroyed.
-  const owner = readLabOwner(resources).owner?.name;
-  const withOwner = (network: NetworkSpec) =>
-    owner === undefined ? network : { ...network, labels: { ...network.labels, [labelKeys.owner]: owner } };
-  const specs = new Map<string, NodeSpec>();
-  const networks: NetworkSpec[] = [];
-  for (const step of plan) {
-    if (step.kind === 'nodes') for (const spec of step.nodes) specs.set(spec.node, spec);
-    if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
-  }
-  const nodes = resources.nodes.map((node): SnapshotNodeRecord => {
-    const spec = specs.get(node.node);
+  const { specsByNode, networks } = deriveSpecs(lab);
+  const nodes = resources.nodes.map((node) => {
+    const spec = specsByNode.get(node.node);
     if (spec === undefined) throw new LabError('internal', `The plan of ${request.name} does not know ${node.node}.`);
-    // Drop `staysStopped`, which marks a node that an earlier restore did not start. The next restore decides that by
-    // `state`.
-    const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.staysStopped));
-    return {
-      spec: { ...spec, labels },
-      state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',
-      // The networks that the node's labels list, but to which it is not attached now.
-      cut: [...getLabelledAddresses(node).keys()].filter(
-        (network) => !node.attachedNetworks.some((attached) => attached.network === network),
-      ),
-    };
+    return buildNodeRecord(node, spec);
   });
   // Without a view, nothing is known to work: no database with a leader, no responding server and no member.
   const workingParts = view === null ? { leading: [], answering: {}, members: {} } : captureSettledState(view);
@@ -216,5 +195,45 @@ export function buildSnapshotRecord({ recipe, ...lab }: LabWithRecipe, takenAt: 
     nodes,
     settled: workingParts,
     ...(permanentLinkFaults.length === 0 ? {} : { links: permanentLinkFaults }),
+  };
+}
+
+/**
+ * Returns the specifications from which a restore creates the nodes and networks. They are taken from a deploy plan
+ * that is never run. To make that plan create every node, it is told that none was ever started.
+ */
+function deriveSpecs({ recipe, ...lab }: LabWithRecipe): {
+  readonly specsByNode: ReadonlyMap<string, NodeSpec>;
+  readonly networks: readonly NetworkSpec[];
+} {
+  const { resources } = lab;
+  const unstartedNodes = resources.nodes.map((node) => ({ ...node, state: 'created' as const }));
+  const plan = recipe.planDeploy({ ...lab, image: '', resources: { ...resources, nodes: unstartedNodes }, view: null });
+  // The networks keep the label that says which user owns the lab, because that user need not approve the lab's recipe
+  // folder, even after the lab was destroyed.
+  const owner = readLabOwner(resources).owner?.name;
+  const withOwner = (network: NetworkSpec) =>
+    owner === undefined ? network : { ...network, labels: { ...network.labels, [labelKeys.owner]: owner } };
+  const specsByNode = new Map<string, NodeSpec>();
+  const networks: NetworkSpec[] = [];
+  for (const step of plan) {
+    if (step.kind === 'nodes') for (const spec of step.nodes) specsByNode.set(spec.node, spec);
+    if (step.kind === 'networks') networks.push(...step.networks.map(withOwner));
+  }
+  return { specsByNode, networks };
+}
+
+/** Builds the record of one node: its specification with its current labels, its state, and its cut networks. */
+function buildNodeRecord(node: FoundNode, spec: NodeSpec): SnapshotNodeRecord {
+  // Drop `staysStopped`, which marks a node that an earlier restore did not start. The next restore decides that by
+  // `state`.
+  const labels = Object.fromEntries(Object.entries(node.labels).filter(([key]) => key !== labelKeys.staysStopped));
+  return {
+    spec: { ...spec, labels },
+    state: node.state === 'running' || node.state === 'paused' ? node.state : 'stopped',
+    // The networks that the node's labels list, but to which it is not attached now.
+    cut: [...getLabelledAddresses(node).keys()].filter(
+      (network) => !node.attachedNetworks.some((attached) => attached.network === network),
+    ),
   };
 }

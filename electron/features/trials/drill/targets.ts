@@ -17,20 +17,20 @@ export function chooseDrillTarget(
   validatorsByRole: DrillWorkloads['targetValidators'] = {},
 ): string {
   const { target: selector, fault } = options;
-  const isUsable = (name: string) =>
-    view.nodes.some((node) => node.name === name && node.state === 'running' && !node.cut);
-  const { node: target, explanation: roleDescription } = resolveNode(view, selector, {
+  const { node: target, explanation } = resolveNode(view, selector, {
     database: database.id,
     errorField: 'target',
   });
-  const isSelectedByRole = roleDescription !== null;
+  // Only a role, such as `leader`, comes with an explanation of which node it stands for.
+  const isSelectedByRole = explanation !== null;
   if (isSelectedByRole && Object.hasOwn(validatorsByRole, selector)) validatorsByRole[selector]?.(view, fault);
-  if (!isUsable(target))
+  if (!isRunningAndConnected(view, target))
     throw new LabError('input/invalid', `${target} is already broken: it is not running, or is disconnected.`, {
       field: 'target',
     });
-  const hasReplica = database.replicas.some(({ node, kind }) => node === target && kind !== 'none');
-  if (fault === 'process' && !hasReplica)
+  const killsOnlyServerProcess = fault === 'process';
+  const targetHasServer = database.replicas.some((replica) => replica.node === target && hasServer(replica));
+  if (killsOnlyServerProcess && !targetHasServer)
     throw new LabError('input/invalid', `${target} has no ${database.title} server to kill.`, { field: 'target' });
   return target;
 }
@@ -49,8 +49,8 @@ export function chooseWriterNode(
   const compareFollowersFirst = (a: DatabaseView['replicas'][number], b: DatabaseView['replicas'][number]) =>
     Number(a.leads === true) - Number(b.leads === true);
   const usableReplicas = database.replicas
-    .filter(({ kind }) => kind !== 'none')
-    .filter(({ node }) => view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut))
+    .filter(hasServer)
+    .filter(({ node }) => isRunningAndConnected(view, node))
     .toSorted(compareFollowersFirst);
   const killsOnlyServerProcess = options.fault === 'process';
   const lastResort = killsOnlyServerProcess ? usableReplicas[0] : undefined;
@@ -59,8 +59,12 @@ export function chooseWriterNode(
   throw new LabError(
     'input/invalid',
     `No node other than ${target} is connected and runs with a copy of ${database.title}, so the test client has no node to write from.`,
-    {
-      field: 'target',
-    },
+    { field: 'target' },
   );
 }
+
+const isRunningAndConnected = (view: LabView, node: string): boolean =>
+  view.nodes.some(({ name, state, cut }) => name === node && state === 'running' && !cut);
+
+/** A database's `replicas` also list the nodes that have no server of it, with the kind `none`. */
+const hasServer = ({ kind }: DatabaseView['replicas'][number]): boolean => kind !== 'none';

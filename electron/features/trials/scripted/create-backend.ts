@@ -41,7 +41,15 @@ export function createRecipeTestBackend(
   };
 }
 
-/** Returns the variables that a script gets in addition to its node's environment. */
+/**
+ * Returns the variables that a script gets in addition to its node's environment. In a recipe folder, they depend on
+ * the kind of script (`variableScope`):
+ * - `node`, e.g. a status script, gets none.
+ * - `client`, a script of a test client, gets `$members` and `$addresses`.
+ * - `step` also gets `$leader` and `$leaderAddress`.
+ *
+ * The scripts of a built-in recipe always get `$node`, `$address` and the members.
+ */
 function getScriptVariables(
   file: RecipeFile | null,
   view: LabView,
@@ -50,17 +58,17 @@ function getScriptVariables(
 ): Record<string, string> {
   const getAddress = (nodeName: string | null) =>
     view.nodes.find(({ name }) => name === nodeName)?.addresses[0]?.address ?? '';
-  const describeMembers = (names: readonly string[]) =>
+  const buildVariablesOfMembers = (names: readonly string[]) =>
     buildMemberVariables(names.map((name) => [name, getAddress(name)]));
   const isBuiltInRecipe = file === null;
   if (isBuiltInRecipe) {
-    // Unlike the nodes of a recipe folder, these do not have `node` and `address` in their environment.
+    // Only the nodes of a recipe folder have `node` and `address` in their environment.
     const memberNames = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-    return { node, address: getAddress(node), ...describeMembers(memberNames) };
+    return { node, address: getAddress(node), ...buildVariablesOfMembers(memberNames) };
   }
   if (variableScope === 'node') return {};
-  const { allNodes: members, leader } = getStepMembers(file, view);
-  const memberVariables = describeMembers(members);
+  const { allNodes, leader } = getStepMembers(file, view);
+  const memberVariables = buildVariablesOfMembers(allNodes);
   return variableScope === 'client'
     ? memberVariables
     : { ...memberVariables, leader: leader ?? '', leaderAddress: getAddress(leader) };
@@ -79,6 +87,7 @@ async function runLeaveSteps(
   const resources = await engine.list(view.name);
   const subnets = deriveLabSubnets(resources, [folderLabNetwork.role]);
   if (subnets === null) throw new LabError('engine/not-found', `The network of ${view.name} is missing.`);
+  // `image` can be empty, because these steps create no node.
   const steps = planRecipeLeaveSteps(file, {
     request: view.request,
     subnets,

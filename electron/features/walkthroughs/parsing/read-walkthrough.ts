@@ -8,7 +8,7 @@ import type {
 import { normaliseLineEnds } from '../../../lib/files/decode-text.ts';
 import type { RequestContext } from '../../../core/requests/request.ts';
 import { parseStepBlocks } from './blocks.ts';
-import { nestFolds, type MarkdownContent } from './folds.ts';
+import { nestFolds } from './folds.ts';
 import { validateFindPath } from '../checks/found-nodes.ts';
 import { parseFrontMatter, type FrontMatter } from './front-matter.ts';
 import { parseInlineContent, inlineToPlainText } from './inline.ts';
@@ -57,31 +57,7 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
     if (problem !== null) problems.add(frontMatter?.findPosition('find', name), ...problem);
   }
   const sections = splitIntoSections(children.filter(({ type }) => type !== 'yaml'));
-  const takenStepIds = new Set<string>();
-  const stepsWithHeadings = sections.steps.map(({ heading, content }) => {
-    const title = inlineToPlainText(parseInlineContent(heading.children, contextOutsideSteps)).trim();
-    return { id: allocateStepId(title, takenStepIds), title, line: heading.position?.start.line ?? 1, content };
-  });
-  const introTitle = stepsWithHeadings.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
-  const parseBlocks = (contents: readonly MarkdownContent[], stepId: string) =>
-    parseStepBlocks(contents, getContext(stepId));
-  const introId = allocateStepId(introTitle, takenStepIds);
-  const intro = parseBlocks(nestFolds(sections.intro, problems), introId);
-  // An introduction of a single paragraph is only the summary. A longer one becomes a step.
-  const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
-  const introStep = {
-    id: introId,
-    title: introTitle,
-    blocks: intro,
-    line: sections.intro[0]?.position?.start.line ?? 1,
-  };
-  const steps: readonly WalkthroughStep[] = [
-    ...(isOnlySummary ? [] : [introStep]),
-    ...stepsWithHeadings.map(({ content, ...step }) => ({
-      ...step,
-      blocks: parseBlocks(nestFolds(content, problems), step.id),
-    })),
-  ];
+  const { intro, steps } = parseSections(sections, frontMatter?.title ?? '', contextOutsideSteps, getContext);
   for (const step of steps) reportUnfulfillableChecks(step, problems);
   reportUnparsedLines(contextOutsideSteps);
   if (steps.length === 0) problems.add(undefined, 'There are no steps.', 'Each step begins with a line `## Title`.');
@@ -98,6 +74,43 @@ export function readWalkthrough(fileText: string, recipes: RequestContext['recip
     ...(learningOutcomes.length === 0 ? {} : { learned: learningOutcomes }),
   };
   return { walkthrough, problems: [], warnings };
+}
+
+/**
+ * Parses the sections of the file into the blocks of the introduction, and the steps. An introduction of a single
+ * paragraph is only the summary. A longer one also becomes the first step.
+ */
+function parseSections(
+  sections: ReturnType<typeof splitIntoSections>,
+  walkthroughTitle: string,
+  contextOutsideSteps: ParseContext,
+  getContext: (stepId: string) => ParseContext,
+): { readonly intro: readonly WalkthroughBlock[]; readonly steps: readonly WalkthroughStep[] } {
+  // The headings get their IDs before the introduction does, so that each ID matches its heading's anchor.
+  const takenStepIds = new Set<string>();
+  const stepsWithHeadings = sections.steps.map(({ heading, content }) => {
+    const title = inlineToPlainText(parseInlineContent(heading.children, contextOutsideSteps)).trim();
+    return { id: allocateStepId(title, takenStepIds), title, line: heading.position?.start.line ?? 1, content };
+  });
+  const introTitle = stepsWithHeadings.length === 0 ? walkthroughTitle : 'Introduction';
+  const introId = allocateStepId(introTitle, takenStepIds);
+
+  // `nestFolds` moves the content of each `<details>` element, such as a hint, into that element.
+  const parseBlocks = (content: typeof sections.intro, stepId: string) =>
+    parseStepBlocks(nestFolds(content, contextOutsideSteps.problems), getContext(stepId));
+  const intro = parseBlocks(sections.intro, introId);
+  const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
+  const introStep = {
+    id: introId,
+    title: introTitle,
+    blocks: intro,
+    line: sections.intro[0]?.position?.start.line ?? 1,
+  };
+  const steps = [
+    ...(isOnlySummary ? [] : [introStep]),
+    ...stepsWithHeadings.map(({ content, ...step }) => ({ ...step, blocks: parseBlocks(content, step.id) })),
+  ];
+  return { intro, steps };
 }
 
 /** Returns hints for the author of a valid walkthrough. There is only one hint, for a walkthrough without commands. */
@@ -136,6 +149,7 @@ function createContextFactory(
       get recipe() {
         return recipe;
       },
+      // A walkthrough can deploy another lab on its way. Later commands are then validated against that lab.
       replaceLab: (newRecipe, nodeCount) => {
         recipe = newRecipe;
         removedNodes.clear();

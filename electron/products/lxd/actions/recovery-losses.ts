@@ -30,8 +30,10 @@ export function checkRecoveryLossesStep(
   lostNodes: readonly string[],
 ): Step {
   const { node } = actionRequest;
-  const settingsToRepeatWithForce = actionRequest.settings.containers === false ? { containers: false } : {};
-  const consent = getActionConsent('recover-quorum', actionRequest, settingsToRepeatWithForce);
+  // `consent` says whether the user has given `force`, and which command would give it. That command must repeat the
+  // user's choice to keep the containers of the lost nodes.
+  const keepsLostContainers = actionRequest.settings.containers === false;
+  const consent = getActionConsent('recover-quorum', actionRequest, keepsLostContainers ? { containers: false } : {});
   const database = findDqliteDatabase(actionRequest.view);
   if (database === undefined) throw new LabError('source/silent', 'The members of the database are unknown.');
   const labNodes = actionRequest.resources.nodes.map((container) => container.node);
@@ -43,7 +45,8 @@ export function checkRecoveryLossesStep(
   ];
   return procedureStep('compare', 'Compare the replicas of the database', async (operator) => {
     const comparison = await compareReplicas(operator, dialect, actionRequest);
-    // A node that has writes which the survivor lacks, and that is not lost.
+    // Advise recovering from another node if one that is not lost has writes which the survivor lacks. If the replicas
+    // could not be compared, `comparison` is only a sentence with the reason.
     const betterSurvivor =
       typeof comparison === 'string' ? undefined : comparison.nodesAhead.find((name) => !lostNodes.includes(name));
     const advice =
@@ -56,13 +59,16 @@ export function checkRecoveryLossesStep(
       consent,
       advice,
     });
+    // The step's note lists the losses that `force` has accepted, or says that there are none.
     return acceptedLosses ?? `No other node has an acknowledged write that ${node} lacks`;
   });
 }
 
 /**
- * Adapts a finished comparison to the interface that the guard queries for each node. Only all Raft logs together show
- * which writes were acknowledged, so the logs are compared once instead of pair by pair.
+ * Adapts a finished comparison to the two questions that the guard asks about each node:
+ * - `findMissingWrites`: does the node (`source`) have acknowledged writes that the survivor lacks? Only all Raft logs
+ *   together show which writes were acknowledged, so the answer covers all nodes at once.
+ * - `findNodeLocalData`: does it have the only copy of instances or volumes? The database's `tables` list those.
  * @param comparison the result, or the reason why the replicas cannot be compared, which the guard treats as a possible
  *   loss
  */

@@ -68,47 +68,70 @@ export class PeerReachability {
   #unreachableSinceByPeer = new Map<string, number>();
 
   /**
-   * Takes the connections of the next poll, and returns the peers that the node cannot reach. First each connection is
-   * classified as working, failing or undecided (still connecting, or retransmitting below the limit). Then each peer
-   * gets the state of its connection that changed last. A peer without any working or failing connection keeps its
-   * state.
+   * Takes the connections of the next poll, and returns the peers that the node cannot reach. A peer without any
+   * working or failing connection keeps its state.
    * @param linkDelayMs the delay of the lab's slowest link
    */
   update(connections: readonly TcpConnection[], linkDelayMs = 0): ReadonlySet<string> {
     this.#pollNumber++;
-    const connectionStates = new Map<string, { works: boolean; sincePoll: number }>();
-    // By peer: the number of the latest poll in which one of its connections started to work, and to fail. 0 means
-    // never.
-    const latestChanges = new Map<string, { workingSince: number; failingSince: number }>();
-    for (const { localAddress, peer, isEstablished, retransmissions: retransmitCount } of connections) {
-      const baseLimit = isEstablished ? retransmissionLimits.established : retransmissionLimits.connecting;
-      const fails = retransmitCount >= baseLimit + countExtraRetransmissions(linkDelayMs);
-      const works = isEstablished && retransmitCount === 0;
+    const latestChanges = this.#updateConnections(connections, linkDelayMs);
+    for (const [peer, change] of latestChanges) this.#updatePeer(peer, change);
+    return new Set(this.#unreachableSinceByPeer.keys());
+  }
+
+  /** Stores the state of each connection. Returns the latest changes of each peer with a working or failing one. */
+  #updateConnections(connections: readonly TcpConnection[], linkDelayMs: number): ReadonlyMap<string, LatestChange> {
+    const previousStates = this.#connectionStates;
+    this.#connectionStates = new Map();
+    const latestChanges = new Map<string, LatestChange>();
+    for (const connection of connections) {
+      const { localAddress, peer } = connection;
       const key = `${localAddress} ${peer}`;
-      const previous = this.#connectionStates.get(key);
-      const sincePoll = previous?.works === works ? previous.sincePoll : this.#pollNumber;
-      // An undecided connection keeps its previous state.
-      if (!works && !fails) {
-        if (previous !== undefined) connectionStates.set(key, previous);
+      const previous = previousStates.get(key);
+      const health = classifyConnection(connection, linkDelayMs);
+      // An undecided connection keeps its previous state, and says nothing about its peer.
+      if (health === 'undecided') {
+        if (previous !== undefined) this.#connectionStates.set(key, previous);
         continue;
       }
-      connectionStates.set(key, { works, sincePoll });
+      const works = health === 'working';
+      const sincePoll = previous?.works === works ? previous.sincePoll : this.#pollNumber;
+      this.#connectionStates.set(key, { works, sincePoll });
       const latestChange = latestChanges.get(peer) ?? { workingSince: 0, failingSince: 0 };
       if (works) latestChange.workingSince = Math.max(latestChange.workingSince, sincePoll);
       else latestChange.failingSince = Math.max(latestChange.failingSince, sincePoll);
       latestChanges.set(peer, latestChange);
     }
-    this.#connectionStates = connectionStates;
-    for (const [peer, { workingSince, failingSince }] of latestChanges) {
-      // If one connection starts to fail in the same poll as another starts to work, the peer counts as unreachable.
-      // The initial poll is an exception, because the failing connection may be much older.
-      const initialPollNumber = 1;
-      const isTieAfterInitialPoll = failingSince === workingSince && failingSince > initialPollNumber;
-      if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachableSinceByPeer.set(peer, failingSince);
-      else if (workingSince > (this.#unreachableSinceByPeer.get(peer) ?? 0)) this.#unreachableSinceByPeer.delete(peer);
-    }
-    return new Set(this.#unreachableSinceByPeer.keys());
+    return latestChanges;
   }
+
+  /**
+   * Marks a peer as unreachable if its latest change is a failure. It is reachable again once a connection has started
+   * to work after that failure.
+   */
+  #updatePeer(peer: string, { workingSince, failingSince }: LatestChange): void {
+    // A tie counts as a failure, except in the initial poll, where the failing connection may be much older.
+    const initialPollNumber = 1;
+    const isTieAfterInitialPoll = failingSince === workingSince && failingSince > initialPollNumber;
+    if (failingSince > workingSince || isTieAfterInitialPoll) this.#unreachableSinceByPeer.set(peer, failingSince);
+    else if (workingSince > (this.#unreachableSinceByPeer.get(peer) ?? 0)) this.#unreachableSinceByPeer.delete(peer);
+  }
+}
+
+/** The numbers of the latest polls in which one of a peer's connections started to work, and to fail. 0 means never. */
+interface LatestChange {
+  workingSince: number;
+  failingSince: number;
+}
+
+/** Classifies a connection. It is `undecided` while it is still connecting, or retransmitting below the limit. */
+function classifyConnection(
+  { isEstablished, retransmissions }: TcpConnection,
+  linkDelayMs: number,
+): 'working' | 'failing' | 'undecided' {
+  if (isEstablished && retransmissions === 0) return 'working';
+  const baseLimit = isEstablished ? retransmissionLimits.established : retransmissionLimits.connecting;
+  return retransmissions >= baseLimit + countExtraRetransmissions(linkDelayMs) ? 'failing' : 'undecided';
 }
 
 /**

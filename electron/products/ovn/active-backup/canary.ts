@@ -48,19 +48,22 @@ const readDigest = async (operator: Operator, node: string): Promise<string> =>
 /**
  * Tells drills how to write to, kill and fail over the Northbound of the active-backup recipe. The test client knows
  * all servers, and backups refuse its writes.
- * Nothing fails over automatically, so a drill runs the commands that an administrator would run: `promote` makes a
- * backup (the successor) active, and `buildRejoinCommands` later makes the lost node its backup.
+ * Nothing fails over automatically, so a drill runs the commands that an administrator would run:
+ * `buildPromoteCommands` makes a backup (the *successor*) active, and `buildRejoinCommands` later makes the lost node
+ * its backup. The *lost node* is the drill's target. With the fault `process`, it keeps running, and only its
+ * Northbound server is killed.
  */
 export const activeBackupCanary: CanarySpec = {
   database: 'nb',
-  createClient: (from) => createNorthboundClient(from, null),
+  createClient: (from) => createNorthboundClient(from, /* tls */ null),
   workloads: ovnDrillWorkloads,
   buildKillServerCommand: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
   buildStartServerCommand: startWithSavedOptionsCommand,
   manualFailover: {
     promoteActionId: 'promote',
-    // A node that is still active has split the database. The action `mend` repairs that by keeping the survivor's
-    // rows. A backup only has to change its source, the server from which it replicates.
+    // Chooses the action that makes `node` follow `survivor`, the node that stays active. If `node` is still active
+    // too, the database is split, and `mend` repairs that by keeping the survivor's rows. A backup only has to change
+    // its source, the server from which it replicates.
     chooseFollowAction: (node, survivor, isActive) =>
       isActive ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replicaOverwritingActionIds: ['mend', 'demote'],
@@ -102,24 +105,32 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
   return successor === undefined ? null : { successor, promotedDatabases };
 }
 
-/** Predicts the lab's state after the promotion, from which the promotion and rejoin commands are built. */
+/**
+ * Predicts the lab's state after a promotion, and returns builders for the commands that depend on that state. A node's
+ * roles are *saved* so that its servers have them again at their next start.
+ */
 function predictStateAfterPromotion(drill: DrillRequest, { successor, promotedDatabases }: Promotion) {
   const successorServer = getNodeWithAddresses(drill, successor);
   const activeNodes = predictActiveNodes(drill, drill.view, promotedDatabases, successorServer);
-  // northd moves to the successor if the Northbound is active there.
+  // northd moves to the successor if the Northbound is active there. It connects to the active nodes of both databases.
   const movesNorthd = activeNodes?.nb.node === successor;
-  const serversForMovedNorthd = movesNorthd ? activeNodes : null;
-  /** Builds the command that saves a node's roles for its next start. The active node has no `source`. */
-  const buildSaveRoles = (node: string, source: ActiveBackupNode | null) => {
-    const isSuccessor = source === null;
-    const newSources = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
-    return buildSaveRolesCommand(
-      node,
-      { ...getCurrentSources(drill, drill.view, node), ...newSources },
-      isSuccessor ? serversForMovedNorthd : null,
-    );
+  const northdTargets = movesNorthd ? activeNodes : null;
+  /** Returns the server from which a node replicates each database. An active server has the source null. */
+  const getSourcesAfterPromotion = (node: string, newSource: ActiveBackupNode | null) => {
+    const newSources = Object.fromEntries(promotedDatabases.map(({ id }) => [id, newSource]));
+    return { ...getCurrentSources(drill, drill.view, node), ...newSources };
   };
-  return { successorServer, serversForMovedNorthd, buildSaveRoles };
+  return {
+    successorServer,
+    movesNorthd,
+    /** Empty unless northd moves. */
+    buildStartNorthd: () =>
+      northdTargets === null ? [] : [startNorthdCommand(successor, northdTargets.nb, northdTargets.sb)],
+    buildSaveSuccessorRoles: () =>
+      buildSaveRolesCommand(successor, getSourcesAfterPromotion(successor, null), northdTargets),
+    buildSaveBackupRoles: (node: string) =>
+      buildSaveRolesCommand(node, getSourcesAfterPromotion(node, successorServer), /* northdTargets */ null),
+  };
 }
 
 /**
@@ -132,10 +143,8 @@ function buildPromotionCommands(
 ): readonly NodeCommand[] {
   const { view, nodes, target: lostNode, fault } = drill;
   const isOnlyServerKilled = fault === 'process';
-  const { successorServer, serversForMovedNorthd, buildSaveRoles } = predictStateAfterPromotion(drill, {
-    successor,
-    promotedDatabases,
-  });
+  const { successorServer, movesNorthd, buildStartNorthd, buildSaveSuccessorRoles, buildSaveBackupRoles } =
+    predictStateAfterPromotion(drill, { successor, promotedDatabases });
   // Skip nodes that are unreachable, since commands cannot run on them.
   const otherBackups = nodes.filter((node) => node !== successor && node !== lostNode && isNodeReachable(view, node));
   const stopOldNorthd = isOnlyServerKilled ? [stopNorthdCommand(lostNode)] : [];
@@ -144,13 +153,11 @@ function buildPromotionCommands(
     ...otherBackups.flatMap((node) =>
       promotedDatabases.flatMap((database) => buildRepointCommands(view, node, database, successorServer)),
     ),
-    ...(serversForMovedNorthd === null
-      ? []
-      : [...stopOldNorthd, startNorthdCommand(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)]),
-    buildSaveRoles(successor, null),
-    ...otherBackups.map((node) => buildSaveRoles(node, successorServer)),
+    ...(movesNorthd ? [...stopOldNorthd, ...buildStartNorthd()] : []),
+    buildSaveSuccessorRoles(),
+    ...otherBackups.map((node) => buildSaveBackupRoles(node)),
     // If the lost node still runs, the role for its server's next start can be saved at once.
-    ...(isOnlyServerKilled ? [buildSaveRoles(lostNode, successorServer)] : []),
+    ...(isOnlyServerKilled ? [buildSaveBackupRoles(lostNode)] : []),
   ];
 }
 
@@ -169,20 +176,13 @@ function buildRejoinCommands(
   const executedKeys = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => executedKeys.has(JSON.stringify(command));
   const alreadyPromoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
-  const { successorServer, serversForMovedNorthd, buildSaveRoles } = predictStateAfterPromotion(drill, {
-    successor,
-    promotedDatabases: alreadyPromoted,
-  });
+  const { successorServer, movesNorthd, buildStartNorthd, buildSaveSuccessorRoles, buildSaveBackupRoles } =
+    predictStateAfterPromotion(drill, { successor, promotedDatabases: alreadyPromoted });
   // Nothing remains to be done if no database was promoted, or if only the server was killed and its new role was
   // saved, so that it has started as a backup.
-  if (alreadyPromoted.length === 0 || (isOnlyServerKilled && isDone(buildSaveRoles(lostNode, successorServer))))
-    return [];
-  const movesNorthd = serversForMovedNorthd !== null;
+  if (alreadyPromoted.length === 0 || (isOnlyServerKilled && isDone(buildSaveBackupRoles(lostNode)))) return [];
   const northdPidFiles = movesNorthd ? [northdPidFile] : [];
-  const successorCommands = [
-    ...(movesNorthd ? [startNorthdCommand(successor, serversForMovedNorthd.nb, serversForMovedNorthd.sb)] : []),
-    buildSaveRoles(successor, null),
-  ];
+  const successorCommands = [...buildStartNorthd(), buildSaveSuccessorRoles()];
   return [
     // Unless only its server was killed, the lost node is still starting, so wait for its servers. If its northd has to
     // be stopped, wait for that too, because only a running northd can be stopped.
@@ -191,7 +191,7 @@ function buildRejoinCommands(
       : [nodeCommand(lostNode, 'wait-for', ...alreadyPromoted.map(getControlSocket), ...northdPidFiles)]),
     ...(movesNorthd ? [stopNorthdCommand(lostNode)] : []),
     ...alreadyPromoted.flatMap((database) => buildFollowCommands(drill.view, lostNode, database, successorServer)),
-    buildSaveRoles(lostNode, successorServer),
+    buildSaveBackupRoles(lostNode),
     ...successorCommands.filter((command) => !isDone(command)),
   ];
 }
@@ -213,6 +213,7 @@ function listCompleteBackups(view: LabView, { id }: OvnDatabase): readonly strin
  */
 export function computeNorthboundDigest(rows: OvsdbRowDigests): string {
   const lines = [...excludeTestRows(rows)].map(([uuid, { table, hash }]) => {
+    // Despite its name, `hash` is the JSON of the row's columns.
     const columns = JSON.parse(hash) as readonly (readonly [string, unknown])[];
     const clientColumns = columns.filter(([name]) => statusColumns[table]?.includes(name) !== true);
     return `${uuid} ${JSON.stringify(clientColumns)}`;

@@ -36,6 +36,7 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
   const nodeAddresses = getNodeAddresses(node, subnets);
   const peer = choosePeer(lab, node);
   const isAlreadyMember = listMicroovnMembers(lab).has(node);
+  // An earlier attempt may have left a token for this name, which is revoked first.
   const mayHaveOldToken = true;
   const rollbackCommands = [nodeCommand(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
@@ -53,10 +54,12 @@ export function planMicroovnAddMember(lab: OvnLab & { readonly node: string }): 
 }
 
 /**
- * Plans the removal of a member: runs `microovn cluster remove` on another member (the peer), and removes the
- * container. It adds `--force` if the user forces the removal, or if the member is stopped or too broken to leave.
- * MicroOVN can then leave the member's Raft servers and chassis behind, so the plan removes them with `cluster/kick`
- * and `chassis-del`.
+ * Plans the removal of a member: another member (the peer) removes it from the cluster, then its chassis and workload
+ * port are deleted from OVN, and last its container is removed.
+ *
+ * The peer runs `microovn cluster remove`, with `--force` if the user forces the removal, or if the member is stopped
+ * or too broken to leave. MicroOVN can then leave the member's Raft servers and chassis behind, so the plan removes
+ * them with `cluster/kick` and `chassis-del`.
  * @throws LabError 'input/invalid' if a database would lose its quorum or its only replica
  */
 export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly Step[] {
@@ -67,15 +70,19 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
   const isRunning = lab.resources.nodes.some((found) => found.node === node && found.state === 'running');
   const usesForce = isForcedOrTooBroken || !isRunning;
   assertNotOnlyCentral(view, node, isRunning);
-  // `cluster` is MicroOVN's own database. It keeps its quorum if another member takes over the vote.
+  // `cluster` is MicroOVN's own database. It keeps its quorum if another member takes over the vote, so it is not
+  // checked then.
   const transfersVote = !usesForce && canTransferVote(view, node);
   refuseRemovalThatLosesQuorum(view, node, transfersVote ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
   const peer = choosePeer(lab, node);
   const member = view.members.find(({ name }) => name === node);
   const removeCommand = nodeCommand(peer, 'microovn', 'cluster', 'remove', node, ...(usesForce ? ['--force'] : []));
-  // A MicroOVN daemon that responds removes its own servers from the databases, even with `--force`.
+  // Whether the member takes its own Raft servers out of the databases. A daemon that responds does so even with
+  // `--force`. Otherwise they have to be kicked.
   const leavesByItself = !usesForce || (isRunning && member?.status === 'ONLINE');
   const leaveCommands = [
+    // A leftover is a server that was replaced, but is still listed as a voter. It never votes, so with it the removal
+    // could cost the majority.
     ...buildKickLeftoverServersCommands(view),
     ...buildMicroovnKickCommands(view, node, leavesByItself),
     ...(member === undefined ? [] : [removeCommand]),
@@ -86,6 +93,39 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
       ? [nodeCommand(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', getDemoPortName(node))]
       : []),
   ];
+  const remainingNodes = lab.resources.nodes.map((found) => found.node).filter((name) => name !== node);
+  // If the node runs but does not leave by itself, its ovn-controller would register the chassis again after
+  // `chassis-del`.
+  const mustKillChassis = isRunning && !leavesByItself;
+  return [
+    ...buildLeaveSteps(node, { leaveCommands, cleanupCommands, mustKillChassis }),
+    {
+      kind: 'remove-nodes',
+      id: `remove:${node}`,
+      title: `Remove the container of ${node}`,
+      timeout: 60_000,
+      nodes: [node],
+    },
+    waitUntilRemovedStep(remainingNodes, node),
+  ];
+}
+
+/**
+ * Builds the steps that take a node out of the cluster (`leaveCommands`), and then delete its chassis and port from OVN
+ * (`cleanupCommands`). That is one step, unless the node's ovn-controller must be killed in between.
+ */
+function buildLeaveSteps(
+  node: string,
+  {
+    leaveCommands,
+    cleanupCommands,
+    mustKillChassis,
+  }: {
+    readonly leaveCommands: readonly NodeCommand[];
+    readonly cleanupCommands: readonly NodeCommand[];
+    readonly mustKillChassis: boolean;
+  },
+): readonly Step[] {
   const stepIfAnyCommands = (id: string, title: string, chain: readonly NodeCommand[]) =>
     chain.length === 0
       ? []
@@ -96,26 +136,12 @@ export function planMicroovnRemoveMember(lab: OvnLab & RemovalRequest): readonly
             explainFailure: explainMicroovnError,
           }),
         ];
-  const remainingNodes = lab.resources.nodes.map((found) => found.node).filter((name) => name !== node);
-  // If the node runs but does not leave by itself, its ovn-controller would register the chassis again after
-  // `chassis-del`.
-  const mustKillChassis = isRunning && !leavesByItself;
+  if (!mustKillChassis)
+    return stepIfAnyCommands('leave', `Remove ${node} from the cluster`, [...leaveCommands, ...cleanupCommands]);
   return [
-    ...(mustKillChassis
-      ? [
-          ...stepIfAnyCommands('leave', `Remove ${node} from the cluster`, leaveCommands),
-          killChassisStep(node),
-          ...stepIfAnyCommands('forget', `Remove ${node} from OVN`, cleanupCommands),
-        ]
-      : stepIfAnyCommands('leave', `Remove ${node} from the cluster`, [...leaveCommands, ...cleanupCommands])),
-    {
-      kind: 'remove-nodes',
-      id: `remove:${node}`,
-      title: `Remove the container of ${node}`,
-      timeout: 60_000,
-      nodes: [node],
-    },
-    waitUntilRemovedStep(remainingNodes, node),
+    ...stepIfAnyCommands('leave', `Remove ${node} from the cluster`, leaveCommands),
+    killChassisStep(node),
+    ...stepIfAnyCommands('forget', `Remove ${node} from OVN`, cleanupCommands),
   ];
 }
 

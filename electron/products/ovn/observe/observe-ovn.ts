@@ -33,9 +33,8 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
 }
 
 /**
- * Owns the parts of the observer. `reactToChange` is called after each change and drops the cached observations, and
- * `getObservations` rebuilds them. Three helpers have a method `runRound` or `evaluateWarnings`. It runs its callback
- * as one evaluation of the lab, and gives the callback a query function, such as `hasPersisted`.
+ * Owns the parts of the observer, each of which watches one aspect of the lab. `reactToChange` is called after each
+ * change and drops the cached observations, and `getObservations` rebuilds them.
  */
 class OvnWatch implements ProductWatch {
   readonly #databases: OvnDatabases;
@@ -115,6 +114,8 @@ class OvnWatch implements ProductWatch {
   }
 
   getObservations(): Observations {
+    // The two wrappers supply `hasPersisted`, which delays warnings, and `findQuote`, which searches logs. They wrap
+    // the whole build, so that they can afterwards forget the problems and logs that it has not asked about.
     this.#cachedObservations ??= this.#debouncer.runRound(this.lab.now(), (hasPersisted) =>
       this.#logQuotes.evaluateWarnings((findQuote) => this.#buildObservations(hasPersisted, findQuote)),
     );
@@ -138,8 +139,10 @@ class OvnWatch implements ProductWatch {
       .listViews()
       .map((database) => this.#clientProbes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.members ?? null;
-    // `backlog` is what northd has not processed yet.
-    const { logical, network, backlog, chassisLags, northdVersion } = this.#networkReader.read(nodeNames);
+    // `backlog` is a change that northd has not processed yet. `network` serves as the revision, since it changes with
+    // the contents of the databases.
+    const networkState = this.#networkReader.read(nodeNames);
+    const { logical, network, backlog } = networkState;
     const northd = this.#northd.evaluate(
       probedDatabases.map(({ database }) => database),
       { backlog, revision: network },
@@ -148,22 +151,10 @@ class OvnWatch implements ProductWatch {
     const { databases } = northd;
     const chassisNodes = logical.chassis.map((view) => ({ name: view.name, node: this.#findChassisNode(view) }));
     const nodesWithChassis = new Set(chassisNodes.map(({ node }) => node));
-    const southbound = databases.find(({ id }) => id === 'sb');
-    const southboundWorks = logical.sb.answers && southbound !== undefined && acceptsWrites(southbound);
-    const { tunnels = [], warnings: chassisWarnings = [] } =
-      this.#chassis?.evaluate(
-        {
-          listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
-          chassisLags,
-          northdVersion,
-          expectedSouthboundAddresses:
-            southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
-          southboundWorks,
-          isChassisEnabled: (node) =>
-            members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
-        },
-        findQuote,
-      ) ?? {};
+    const { tunnels, warnings: chassisWarnings } = this.#evaluateChassis(
+      { networkState, databases, chassisNodes, members },
+      findQuote,
+    );
     const fewRemotesWarnings = this.#faultDelays.runRound((isDue) =>
       databases.flatMap((one) => this.#checkRemotes(one, isDue)),
     );
@@ -172,10 +163,8 @@ class OvnWatch implements ProductWatch {
       ...chassisWarnings.map(({ node }) => node),
       ...probedDatabases.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
     ];
-    // While the Southbound is unresponsive, nothing shows that a chassis is missing, so the node stays listed.
-    const isListedAsChassis = (node: string) =>
-      nodesWithChassis.has(node) || !logical.sb.answers || nodes.getState(node) !== 'running';
     const northdVersions = new Map(nodeNames.map((node) => [node, this.#northd.getVersion(node)]));
+    // The nodes whose deploy was interrupted before their database servers were started.
     const unformedNodes = nodes.runningNames.filter(
       (node) => this.sources.isChassisOnly?.(node) !== true && this.#databases.isUnformed(node),
     );
@@ -186,9 +175,7 @@ class OvnWatch implements ProductWatch {
     return {
       databases,
       members: members?.map(({ member }) => member) ?? [],
-      nodesWithoutServer: nodeNames.filter(
-        (node) => this.sources.isChassisOnly?.(node) === true && isListedAsChassis(node),
-      ),
+      nodesWithoutServer: this.#listChassisOnlyMembers(nodesWithChassis, logical.sb.answers),
       tunnels,
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#markIfConnected(view)) },
       network,
@@ -213,6 +200,57 @@ class OvnWatch implements ProductWatch {
         ...fewRemotesWarnings.filter(({ node }) => !failingNodes.includes(node)),
       ],
     };
+  }
+
+  /**
+   * Compares each chassis with what the databases and the product say about it. Returns the tunnels and the warnings,
+   * which are empty if the lab has no chassis.
+   */
+  #evaluateChassis(
+    {
+      networkState,
+      databases,
+      chassisNodes,
+      members,
+    }: {
+      readonly networkState: ReturnType<NetworkReader['read']>;
+      readonly databases: readonly DatabaseView[];
+      readonly chassisNodes: readonly { readonly name: string; readonly node: string | null }[];
+      readonly members: readonly ProductMember[] | null;
+    },
+    findQuote: FindQuote,
+  ): ReturnType<ChassisWatch['evaluate']> {
+    const { logical, chassisLags, northdVersion } = networkState;
+    const southbound = databases.find(({ id }) => id === 'sb');
+    const southboundWorks = logical.sb.answers && southbound !== undefined && acceptsWrites(southbound);
+    if (this.#chassis === null) return { tunnels: [], warnings: [] };
+    return this.#chassis.evaluate(
+      {
+        listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
+        chassisLags,
+        northdVersion,
+        expectedSouthboundAddresses:
+          southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
+        southboundWorks,
+        isChassisEnabled: (node) =>
+          members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
+      },
+      findQuote,
+    );
+  }
+
+  /**
+   * Lists the nodes that have no database server by design, and belong to the cluster as a chassis. Such a node is only
+   * left out if it is running, and a responding Southbound shows that its chassis is missing.
+   */
+  #listChassisOnlyMembers(
+    nodesWithChassis: ReadonlySet<string | null>,
+    isSouthboundResponding: boolean,
+  ): readonly string[] {
+    const { nodes } = this.lab;
+    const countsAsChassis = (node: string) =>
+      nodesWithChassis.has(node) || !isSouthboundResponding || nodes.getState(node) !== 'running';
+    return nodes.names.filter((node) => this.sources.isChassisOnly?.(node) === true && countsAsChassis(node));
   }
 
   #listSchemaWarnings(database: DatabaseView): readonly Warning[] {
@@ -251,9 +289,9 @@ class OvnWatch implements ProductWatch {
         namedNodes: reachedNodes,
         completeRemotes,
       });
-      // The warning is delayed, because the settings are updated a moment after a member is added or removed.
-      const debounceKind = 'absent';
-      return warning !== null && isDue(`${node} ${id}`, debounceKind, [{ since, timeoutFactor }]) ? [warning] : [];
+      // The settings are updated a moment after a member is added or removed. So the warning has the delay of the kind
+      // `absent`, for something that is missing but may be about to appear.
+      return warning !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [warning] : [];
     });
   }
 
@@ -295,7 +333,8 @@ class OvnWatch implements ProductWatch {
   ): readonly string[] {
     const replicas = databases.flatMap((database) => database.replicas.filter((replica) => replica.node === node));
     const services: string[] = [];
-    if (replicas.some(({ answers, votes }) => answers && votes !== null)) services.push('central');
+    const runsDatabaseServer = replicas.some(({ answers, votes }) => answers && votes !== null);
+    if (runsDatabaseServer) services.push('central');
     // northd is only listed if the user starts it. In other recipes it is part of `central`, or a resource of the
     // cluster manager.
     if (this.sources.northd.startedBy === 'user' && this.#northd.isRunning(node)) services.push('northd');

@@ -71,25 +71,30 @@ function listOutdatedNodes({ view, request }: ActionRequest, part: Part): readon
 const hasOldSchema = (view: LabView | null) =>
   view?.warnings.some(({ code }) => code === 'database/old-schema') === true;
 
-/** Works out what an upgrade of one node with these settings does. */
+/**
+ * Works out what an upgrade of one node with these settings does, and which nodes are still outdated afterwards. A
+ * selected part that is already current is not installed again. `upgradesCentral` is true even then, so that repeating
+ * the upgrade can still convert the schemas.
+ */
 function decideUpgradeScope(actionRequest: NodeActionRequest) {
   const { node, settings, request } = actionRequest;
   const selectedParts = (['central', 'chassis'] as const).filter((part) =>
     ['both', part].includes(String(settings['part'])),
   );
-  const parts = selectedParts.filter((part) => listOutdatedNodes(actionRequest, part).includes(node));
-  const listStillOutdated = (part: Part) =>
-    listOutdatedNodes(actionRequest, part).filter((one) => one !== node || !parts.includes(part));
-  const [olderServers, olderControllers] = [listStillOutdated('central'), listStillOutdated('chassis')];
+  const partsToInstall = selectedParts.filter((part) => listOutdatedNodes(actionRequest, part).includes(node));
+  const listLeftOutdated = (part: Part) =>
+    listOutdatedNodes(actionRequest, part).filter((one) => one !== node || !partsToInstall.includes(part));
+  const serversLeftOutdated = listLeftOutdated('central');
+  const controllersLeftOutdated = listLeftOutdated('chassis');
   const upgradesCentral = selectedParts.includes('central') && hasRaftServers(request, node);
   const isConversionDue =
-    settings['convert'] === 'now' || (settings['convert'] === 'last' && olderServers.length === 0);
+    settings['convert'] === 'now' || (settings['convert'] === 'last' && serversLeftOutdated.length === 0);
   const convertsSchemas = upgradesCentral && isConversionDue;
   const pinsControllers = settings['part'] === 'central' && settings['pin'] === true;
   return {
-    partsToInstall: parts,
-    serversLeftOutdated: olderServers,
-    controllersLeftOutdated: olderControllers,
+    partsToInstall,
+    serversLeftOutdated,
+    controllersLeftOutdated,
     upgradesCentral,
     convertsSchemas,
     pinsControllers,
@@ -117,9 +122,27 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   const { node, view } = actionRequest;
   const { partsToInstall, controllersLeftOutdated, convertsSchemas, pinsControllers } =
     decideUpgradeScope(actionRequest);
-  const runningOutdatedControllers = controllersLeftOutdated.filter((one) =>
+  return [
+    ...(pinsControllers ? planPinSteps(view, controllersLeftOutdated) : []),
+    ...(partsToInstall.length === 0 ? [] : planInstallSteps(actionRequest, partsToInstall)),
+    ...(convertsSchemas ? planConversionSteps(node) : []),
+  ];
+}
+
+/** Plans the step that pins the controllers on those of these nodes that are running. Empty if none is. */
+function planPinSteps(view: LabView | null, nodes: readonly string[]): readonly Step[] {
+  const runningNodes = nodes.filter((one) =>
     view?.nodes.some(({ name, state }) => name === one && state === 'running'),
   );
+  const pinChains = runningNodes.map((one) => [
+    nodeCommand(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
+  ]);
+  return runningNodes.length > 0 ? [commandsStep('pin', 'Pin the older controllers to their version', pinChains)] : [];
+}
+
+/** Plans the steps that install these parts on the node, restart their daemons, and wait for the new version. */
+function planInstallSteps(actionRequest: NodeActionRequest, parts: readonly Part[]): readonly Step[] {
+  const { node } = actionRequest;
   const restartStepByPart: Readonly<Record<Part, Step>> = {
     central: commandsStep('central', `Restart the databases and ovn-northd of ${node}`, [
       [nodeCommand(node, 'sv', '-w', '30', 'restart', ...raftServices.servers, 'ovn-northd')],
@@ -129,6 +152,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
       `Restart ovn-controller of ${node}`,
       [
         [
+          // Unpin the controller, and kill it. Its supervisor then starts the new version.
           nodeCommand(node, 'ovs-vsctl', 'remove', 'open_vswitch', '.', 'external_ids', pinKey),
           nodeCommand(node, 'sv', 'kill', 'ovn-controller'),
         ],
@@ -136,9 +160,21 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
       { note: 'Its flows stay in place. ovs-vswitchd keeps the older version until the node restarts.' },
     ),
   };
-  const pinChains = runningOutdatedControllers.map((one) => [
-    nodeCommand(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
-  ]);
+  return [
+    commandsStep('install', `Install OVN ${currentVersion} on ${node}`, [[buildInstallCommand(node, parts)]], {
+      timeout: 180_000,
+    }),
+    ...parts.map((part) => restartStepByPart[part]),
+    waitForUpgradeStep(
+      actionRequest,
+      currentVersion,
+      parts.map((part) => programByPart[part]),
+    ),
+  ];
+}
+
+/** Plans the steps that convert both databases to the schemas installed on this node, and wait for ovn-northd. */
+function planConversionSteps(node: string): readonly Step[] {
   const conversionChains = raftDatabases.map((database) => [
     nodeCommand(
       node,
@@ -160,44 +196,16 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
     ),
   ]);
   return [
-    ...(pinsControllers && runningOutdatedControllers.length > 0
-      ? [commandsStep('pin', 'Pin the older controllers to their version', pinChains)]
-      : []),
-    ...(partsToInstall.length === 0
-      ? []
-      : [
-          commandsStep(
-            'install',
-            `Install OVN ${currentVersion} on ${node}`,
-            [[buildInstallCommand(node, partsToInstall)]],
-            {
-              timeout: 180_000,
-            },
-          ),
-          ...partsToInstall.map((part) => restartStepByPart[part]),
-          waitForUpgradeStep(
-            actionRequest,
-            currentVersion,
-            partsToInstall.map((part) => programByPart[part]),
-          ),
-        ]),
-    ...(convertsSchemas
-      ? [
-          commandsStep('convert', 'Convert the schemas', conversionChains, {
-            timeout: 150_000,
-            isTemporaryRefusal: hasNoLeader,
-          }),
-          commandsStep(
-            'sync',
-            'Wait until ovn-northd works with them',
-            [[nodeCommand(node, 'ovn-nbctl', '--timeout=60', '--wait=sb', 'sync')]],
-            {
-              timeout: 90_000,
-              isTemporaryRefusal: hasNoLeader,
-            },
-          ),
-        ]
-      : []),
+    commandsStep('convert', 'Convert the schemas', conversionChains, {
+      timeout: 150_000,
+      isTemporaryRefusal: hasNoLeader,
+    }),
+    commandsStep(
+      'sync',
+      'Wait until ovn-northd works with them',
+      [[nodeCommand(node, 'ovn-nbctl', '--timeout=60', '--wait=sb', 'sync')]],
+      { timeout: 90_000, isTemporaryRefusal: hasNoLeader },
+    ),
   ];
 }
 
@@ -234,7 +242,8 @@ export const ovnRaftVersions: ProductVersions = {
     hasOldSchema(actionRequest.view) && decideUpgradeScope(actionRequest).convertsSchemas,
   describeRisk: describeUpgradeRisk,
   planSteps: planUpgradeSteps,
-  // If only the schemas are outdated, upgrading one server's central part again converts them.
+  // All central parts come first, then all chassis. If only the schemas of the central part are outdated, upgrading one
+  // server again converts them.
   orderUpgrades: (actionRequest, outdatedNodes) => {
     const listUpgrades = (part: Part) =>
       outdatedNodes

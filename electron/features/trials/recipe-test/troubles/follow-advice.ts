@@ -7,8 +7,8 @@ import type { SimulatedUser } from '../../scripted/simulated-user.ts';
 import { describeClientFailure } from '../../scripted/client-works.ts';
 
 /**
- * The time that a repair gets to take effect. A remedy that appears meanwhile may only reflect a passing state, so it
- * is not followed until this time is over.
+ * The grace period: the time that a repair gets to take effect. A remedy that appears meanwhile may only reflect a
+ * passing state, so it is not followed until this time is over.
  */
 const repairGraceMs = 30_000;
 
@@ -17,7 +17,8 @@ const maxRepairs = 10;
 
 /**
  * Tests law 5: the lab's advice repairs the lab. Follows the offered remedies one after another, each at most once,
- * until the lab works as it did after its deploy or no remedy is left. Then checks that clients work.
+ * until the lab works as it did after its deploy or no remedy is left. Then checks that clients work. The views before
+ * each repair and after the last one go to `onJudgedMoment`, which can record them.
  * @param wasRepairedByHand whether the simulated user has just carried out advice that was only given as text
  * @throws LabError of a repair that fails
  */
@@ -31,9 +32,15 @@ export async function followAdvice(
   const formatRemedy = (remedy: Remedy) => formatRemedyCommand(lab.name, remedy);
   const followedCommands: string[] = [];
   const findNextRemedy = () => user.offeredRemedies.find((remedy) => !followedCommands.includes(formatRemedy(remedy)));
-  // Replaced after each repair. The first remedy only has to wait if a repair by hand came before it.
-  let skipsGracePeriod: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
   let lastRepairAt = Date.now();
+  let commandsOfferedBeforeLastRepair: readonly string[] = [];
+  const skipsGracePeriod = (remedy: Remedy) => {
+    // The first remedy only has to wait if a repair by hand came before it.
+    if (followedCommands.length === 0) return !wasRepairedByHand;
+    // These two do not reflect a passing state: adding a member to replace a removed one, and a remedy that was already
+    // offered before the last repair, such as the repair of the same fault on another node.
+    return remedy.do === 'add-member' || commandsOfferedBeforeLastRepair.includes(formatRemedy(remedy));
+  };
   const isRecovered = () => lab.isHeadlineStable && labFixture.describeDegradation(lab) === null;
   const isNextRemedyDue = () => {
     const remedy = lab.isHeadlineStable ? findNextRemedy() : undefined;
@@ -48,15 +55,10 @@ export async function followAdvice(
     if (remedy === undefined) break;
     followedCommands.push(formatRemedy(remedy));
     onJudgedMoment({ kind: 'before repair', view: lab.view, command: formatRemedy(remedy) });
-    // After this repair, two kinds of remedy skip the grace period:
-    // - Those that are already offered now, such as the repair of the same fault on another node.
-    // - Adding a member, to replace a removed one.
-    const commandsOfferedBefore = user.offeredRemedies.map(formatRemedy);
+    commandsOfferedBeforeLastRepair = user.offeredRemedies.map(formatRemedy);
     reportProgress(`law 5: ${formatRemedy(remedy)}`);
     await user.applyRemedy(remedy);
     lastRepairAt = Date.now();
-    skipsGracePeriod = (nextRemedy) =>
-      nextRemedy.do === 'add-member' || commandsOfferedBefore.includes(formatRemedy(nextRemedy));
   }
   // The check's title lists the repairs. There, `mend` stands for the repair by hand, and `LAB` for the lab's generated
   // name.

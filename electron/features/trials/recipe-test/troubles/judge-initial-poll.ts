@@ -15,6 +15,7 @@ export async function judgeInitialPoll(
   { trouble, roleAssignment, client }: TroubleInLab,
 ): Promise<CaseCheck> {
   const { lab } = client;
+  // `says` describes the warning that the trouble should cause, and `about` has the roles of the nodes that it names.
   const rolesInExpectedWarning = trouble.says?.about;
   const affectedNodes = rolesInExpectedWarning === undefined ? [] : roleAssignment.requireNodes(rolesInExpectedWarning);
   const viewBeforePoll = lab.view;
@@ -47,11 +48,13 @@ export function describeMissedTrouble(
     computeVerdict(freshView, freshView.at),
     computeVerdict(watchedView, watchedView.at),
   ];
+  // The mark `danger` is a red headline: writes fail. `run` is shown for work in progress, such as "Checking…".
   const hidesOutage = watchedHeadline.mark === 'danger' && freshHeadline.mark !== 'danger';
   const overstatesMargin = freshHeadline.margin > watchedHeadline.margin;
   const wronglyShowsProgress = freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run';
   if (overstatesMargin || hidesOutage || wronglyShowsProgress) return `it says "${freshHeadline.text}"`;
   if (freshHeadline.healthy && !watchedHeadline.healthy) return 'it calls the lab healthy';
+  // An empty expectation matches any warning about the node.
   const hasAnyWarning = (view: LabView, node: string) => hasExpectedWarning(view, {}, [node]);
   const nodesWithoutWarning = affectedNodes.filter(
     (node) => hasAnyWarning(watchedView, node) && !hasAnyWarning(freshView, node),

@@ -5,7 +5,11 @@ import { listItemNames, type ViewItem, type ViewLocation } from '../find-in-view
 /** A database as the conditions of walkthrough checks see it. */
 export type DatabaseInFacts = LabFacts['databases'][number];
 
-/** Returns the database that a location in the view belongs to. Only for fields below `databases`. */
+/**
+ * Returns the database that a field below `databases` belongs to. A field's location has its path without the names of
+ * items, e.g. `databases.replicas.leads`, and the list items along that path (`itemsOnPath`): here a database, then one
+ * of its replicas.
+ */
 export const getOwningDatabase = ({ itemsOnPath }: ViewLocation): DatabaseInFacts =>
   itemsOnPath[0] as unknown as DatabaseInFacts;
 
@@ -20,13 +24,17 @@ export function describeDatabaseName({ title, short }: DatabaseInFacts): string 
   return isCluster ? `the ${title}` : short;
 }
 
-/** Returns the product's nouns for the replica that accepts writes, and for the others. */
+/**
+ * Returns the nouns for the replica that accepts writes, and for one that only replicates. They come from the product's
+ * own words, e.g. `primary` and `standby`.
+ */
 export function getRoleNouns(database: DatabaseInFacts) {
   const { leader, leaders, follower } = database.traits.words;
+  // In a database with elections, a replica that only replicates has no vote, and is called a stand-by.
   const followerNoun = hasElections(database) ? 'stand-by' : follower;
   const isLeaderNoun = leaders !== undefined;
   // The product's word for the leader is a noun (`primary`) if it has a plural. Otherwise it is an adjective
-  // (`active`), and needs `server`.
+  // (`active`), and needs `server`. Under a failover manager such as Pacemaker, that adjective is `promoted`.
   if (isLeaderNoun) return { leaderNoun: leader, leaderNounPlural: leaders, followerNoun };
   const hasFailoverManager = database.promotedBy !== undefined;
   const leaderNoun = `${hasFailoverManager ? 'promoted' : leader} server`;

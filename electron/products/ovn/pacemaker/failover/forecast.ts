@@ -90,55 +90,93 @@ export async function forecastFailovers({
       nodes.filter((one) => onlineNodes.includes(one)).map((one) => ({ resource: id, node: one, role })),
     ),
   );
-  const simulateLoss = async (nodes: readonly string[]): Promise<SimulatedLoss> => {
-    const lostNodes = nodes.toSorted();
-    const outcome = await scheduler.simulateFailure(lostNodes);
-    if (outcome.canClientsWrite) return { lostNodes, activeNode: outcome.isTie ? null : outcome.activeNode };
-    return {
-      lostNodes,
-      obstacle: {
-        predictedAction: outcome.predictedAction,
-        ...(await findCause(scheduler, lostNodes, ({ canClientsWrite }) => canClientsWrite)),
-      },
-    };
-  };
+  // The judgement only names an active node if clients can write with the resources where they are now.
   const canWriteNow = 'activeNode' in currentPlacement;
   if (!canWriteNow)
     return {
       ...commonFields,
       activeNode: null,
-      currentObstacle: (await simulateLoss(/* lost nodes */ [])).obstacle ?? null,
+      currentObstacle: (await simulateLoss(scheduler, /* lost nodes */ [])).obstacle ?? null,
       losses: [],
       blockedBackups: [],
     };
 
   const { activeNode } = currentPlacement;
-  const losses = onlineNodes.length < 2 ? [] : await Promise.all(onlineNodes.map((one) => simulateLoss([one])));
-  // Follow the order of succession: lose the active node, then also its successor, and so on.
-  const succession = [activeNode];
-  while (succession.length < onlineNodes.length) {
-    const outcome = await scheduler.simulateFailure(succession.toSorted());
-    if (succession.length > 1) losses.push(await simulateLoss(succession));
-    if (!outcome.canClientsWrite) break;
-    succession.push(outcome.activeNode);
-  }
+  const singleLosses =
+    onlineNodes.length < 2 ? [] : await Promise.all(onlineNodes.map((one) => simulateLoss(scheduler, [one])));
+  const { succession, successiveLosses } = await simulateSuccession(scheduler, activeNode, onlineNodes.length);
+  const losses = [...singleLosses, ...successiveLosses];
   const backups = onlineNodes.filter((one) => one !== activeNode);
-  // A backup has an obstacle if Pacemaker would run no server on it, or would not promote it even as the last node.
-  const findObstacle = async (backup: string): Promise<FailoverObstacle | undefined> => {
-    const runsServerOnBackup = ({ servingNodes }: SchedulerOutcome) => servingNodes.includes(backup);
-    const hasServer = crmMon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
-    if (!hasServer && !runsServerOnBackup(await scheduler.simulateFailure([])))
-      return { predictedAction: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
-    if (succession.includes(backup)) return undefined;
-    const allOtherNodes = onlineNodes.filter((one) => one !== backup);
-    return (await simulateLoss(allOtherNodes)).obstacle;
-  };
-  const obstacles = await Promise.all(backups.map(findObstacle));
+  const obstacles = await Promise.all(
+    backups.map((backup) => findBackupObstacle(scheduler, backup, { crmMon, resource, onlineNodes, succession })),
+  );
   const blockedBackups = backups.flatMap((backup, index) => {
     const obstacle = obstacles[index];
     return obstacle === undefined ? [] : [{ node: backup, obstacle }];
   });
   return { ...commonFields, activeNode, currentObstacle: null, losses, blockedBackups };
+}
+
+/** Simulates the loss of these nodes. If clients could no longer write, it also searches for the cause. */
+async function simulateLoss(scheduler: PacemakerScheduler, nodes: readonly string[]): Promise<SimulatedLoss> {
+  const lostNodes = nodes.toSorted();
+  const outcome = await scheduler.simulateFailure(lostNodes);
+  if (outcome.canClientsWrite) return { lostNodes, activeNode: outcome.isTie ? null : outcome.activeNode };
+  return {
+    lostNodes,
+    obstacle: {
+      predictedAction: outcome.predictedAction,
+      ...(await findCause(scheduler, lostNodes, ({ canClientsWrite }) => canClientsWrite)),
+    },
+  };
+}
+
+/**
+ * Finds the *succession*: the active node, the node that takes over from it, the one that takes over from both, and so
+ * on. It ends when clients could no longer write, or when it contains all online nodes.
+ */
+async function simulateSuccession(
+  scheduler: PacemakerScheduler,
+  activeNode: string,
+  onlineNodeCount: number,
+): Promise<{ readonly succession: readonly string[]; readonly successiveLosses: readonly SimulatedLoss[] }> {
+  const succession = [activeNode];
+  const successiveLosses: SimulatedLoss[] = [];
+  while (succession.length < onlineNodeCount) {
+    const outcome = await scheduler.simulateFailure(succession.toSorted());
+    // The loss of the active node alone is already among the losses of single nodes.
+    if (succession.length > 1) successiveLosses.push(await simulateLoss(scheduler, succession));
+    if (!outcome.canClientsWrite) break;
+    succession.push(outcome.activeNode);
+  }
+  return { succession, successiveLosses };
+}
+
+/**
+ * Finds what keeps a backup from taking over: Pacemaker would run no server on it, or would not promote it even as the
+ * last node. Undefined if nothing does, which is certain for a backup that has a server and is in the succession.
+ */
+async function findBackupObstacle(
+  scheduler: PacemakerScheduler,
+  backup: string,
+  {
+    crmMon,
+    resource,
+    onlineNodes,
+    succession,
+  }: Pick<ForecastOptions, 'crmMon' | 'resource'> & {
+    readonly onlineNodes: readonly string[];
+    readonly succession: readonly string[];
+  },
+): Promise<FailoverObstacle | undefined> {
+  const runsServerOnBackup = ({ servingNodes }: SchedulerOutcome) => servingNodes.includes(backup);
+  const hasServer = crmMon.instances.some(({ id, nodes }) => id === resource && nodes.includes(backup));
+  // A simulation without lost nodes shows whether Pacemaker is about to start the missing server.
+  if (!hasServer && !runsServerOnBackup(await scheduler.simulateFailure([])))
+    return { predictedAction: 'run no server there', ...(await findCause(scheduler, [], runsServerOnBackup)) };
+  if (succession.includes(backup)) return undefined;
+  const allOtherNodes = onlineNodes.filter((one) => one !== backup);
+  return (await simulateLoss(scheduler, allOtherNodes)).obstacle;
 }
 
 /**

@@ -50,6 +50,7 @@ class PacemakerWatch implements ProductWatch {
   readonly #forecaster: FailoverForecaster;
   readonly #failureLogLines: FailureLines;
   readonly #leaderlessTimer = new LeaderlessTimer();
+  /** The CIB that was last read. It fills the gap while the CIB is read again after a change. */
   #lastCib: Cib | null = null;
 
   constructor(
@@ -78,6 +79,7 @@ class PacemakerWatch implements ProductWatch {
     // Corosync's leader is the DC. If no node responds, it is unknown whether there is one.
     if (state !== 'unknown') this.#leaderlessTimer.record(leader !== null, this.lab.now());
     const bestReport = chooseBestReport(this.#collectReports());
+    // Pacemaker's status, as its tool `crm_mon` reports it.
     const crmMon = bestReport?.clusterView?.pacemaker;
     const hasResource = crmMon?.instances.some(({ id }) => id === this.watchOptions.resource) === true;
     // While the DC's first response is outstanding, the forecast waits for it instead of using a node that has
@@ -97,7 +99,8 @@ class PacemakerWatch implements ProductWatch {
     const managedObservations = this.#getManagedObservations();
     const reports = this.#collectReports();
     const bestReport = chooseBestReport(reports);
-    // Only the best report needs the inputs from which Pacemaker decides where resources run.
+    // Only the node with the best report reads the *placement inputs*: the CIB and the scores from which Pacemaker
+    // decides where resources run.
     for (const source of this.#nodeSources.all) source.setRequestsPlacementInputs(source.node === bestReport?.node);
     const bestSource = bestReport === null ? undefined : this.#nodeSources.get(bestReport.node);
     const observed: Observed = {
@@ -112,9 +115,8 @@ class PacemakerWatch implements ProductWatch {
     const members: readonly MemberView[] =
       crmMon === null ? [] : buildPacemakerMembers(crmMon, observed, (node) => this.#getCorosyncAddress(node));
     const corosync = markOfflineReplicas(this.#buildCorosyncMembership(), reports);
-    const addressResourceNames =
-      this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.watchOptions.resource);
-    const addressResources = entities.filter(({ name }) => addressResourceNames.includes(name));
+    const addressResources = this.#selectAddressResources(entities);
+    // The forecaster holds its latest result in these two fields. Without Pacemaker's status, that result is not used.
     const failoverOutlook = crmMon === null ? { forecast: null, forecastError: null } : this.#forecaster;
     const databases = managedObservations.databases.map((database): DatabaseView => {
       const outage = crmMon === null ? null : diagnoseAddressOutage(database, addressResources);
@@ -128,27 +130,14 @@ class PacemakerWatch implements ProductWatch {
       databases: [corosync, ...databases],
       members,
       entities: { ...observed, entities },
-      services: new Map(
-        this.lab.nodes.all.map(({ node }) => [
-          node,
-          [...this.#listServices(node), ...(managedObservations.services.get(node) ?? [])],
-        ]),
-      ),
+      services: this.#mergeServices(managedObservations),
       answers: new Map(
         this.lab.nodes.all.map((node) => [
           node.node,
           this.#observeNode(node, managedObservations.answers.get(node.node)),
         ]),
       ),
-      // A node's deploy is unfinished until ovn-controller, the last of its services to start, has been started.
-      unfinishedMembers: new Set(
-        reports
-          .filter(({ clusterView }) => clusterView?.unstartedServices.includes('ovn-controller'))
-          .map(({ node }) => node)
-          // The Southbound lists a new chassis immediately, whereas the node only reports the start in its next
-          // response. So a node that is a chassis counts as finished.
-          .filter((node) => managedObservations.services.get(node)?.includes('chassis') !== true),
-      ),
+      unfinishedMembers: findUnfinishedMembers(reports, managedObservations),
       warnings: [
         ...listPacemakerWarnings(
           {
@@ -162,15 +151,38 @@ class PacemakerWatch implements ProductWatch {
             entities,
             selfReportedRoles: listSelfReportedRoles(databases),
             databaseResource: this.watchOptions.resource,
-            respondingNodes: this.lab.nodes.all
-              .filter(({ node }) => this.#nodeSources.get(node)?.answers === true)
-              .map(({ node }) => node),
+            respondingNodes: this.#listRespondingNodes(),
           },
           hasPersisted,
         ),
         ...managedObservations.warnings,
       ],
     };
+  }
+
+  /**
+   * Selects the resources that hold the clients' virtual IP address. Until the CIB is known, the usual name is assumed.
+   */
+  #selectAddressResources(entities: readonly EntityView[]): readonly EntityView[] {
+    const names =
+      this.#lastCib === null ? [virtualIpResource] : listAddressResources(this.#lastCib, this.watchOptions.resource);
+    return entities.filter(({ name }) => names.includes(name));
+  }
+
+  /** Lists the services of each node: Pacemaker or Corosync, then those that the databases' observer has found. */
+  #mergeServices(managedObservations: Observations): Observations['services'] {
+    return new Map(
+      this.lab.nodes.all.map(({ node }) => [
+        node,
+        [...this.#listServices(node), ...(managedObservations.services.get(node) ?? [])],
+      ]),
+    );
+  }
+
+  #listRespondingNodes(): readonly string[] {
+    return this.lab.nodes.all
+      .filter(({ node }) => this.#nodeSources.get(node)?.answers === true)
+      .map(({ node }) => node);
   }
 
   #collectReports(): readonly NodeReport[] {
@@ -225,6 +237,18 @@ class PacemakerWatch implements ProductWatch {
       asking: hasNeverResponded && this.#nodeSources.isAwaitingFirstResponse(node.node),
     });
   }
+}
+
+/** Finds the nodes whose deploy is unfinished, because ovn-controller, their last service to start, was not started. */
+function findUnfinishedMembers(reports: readonly NodeReport[], managedObservations: Observations): ReadonlySet<string> {
+  return new Set(
+    reports
+      .filter(({ clusterView }) => clusterView?.unstartedServices.includes('ovn-controller'))
+      .map(({ node }) => node)
+      // The Southbound lists a new chassis immediately, whereas the node only reports the start in its next
+      // response. So a node that is a chassis counts as finished.
+      .filter((node) => managedObservations.services.get(node)?.includes('chassis') !== true),
+  );
 }
 
 /**
