@@ -88,7 +88,7 @@ function diagnoseMembership(
   const { lab, recipeFile, database, causeMatcher } = facts;
   const { node } = replica;
   const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
-  // Prefer the advice to remove the member, if the recipe has it.
+  // The repair `remove-member` is offered as a replacement of the node, if the recipe can join a new one.
   const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, node) ?? manualAdvice;
   const belongsToOtherCluster = replica.foreign === true;
   if (belongsToOtherCluster) {
