@@ -110,11 +110,8 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The caller's recipes replace both the built-in recipes and the shipped recipe folders.
   const recipeOverrides = options.recipes === undefined ? {} : { builtIn: options.recipes, shippedFolder: null };
   const recipes = createRecipeStore(recipeOverrides);
-  const targets =
-    options.targets ??
-    (options.engineWatch === undefined
-      ? createUserEngineTargets()
-      : new EngineTargets({ mainWatch: options.engineWatch }));
+  const targets = options.targets ?? createEngineTargets(options.engineWatch);
+  // All engines behind one interface, which routes each call to the engine that has the lab.
   const engine = joinEngines(targets);
   const images = new Images({
     engine: targets.main,
@@ -129,21 +126,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // The records of changes that have started and not finished, e.g. because their process was killed.
   const openChanges = new OpenChanges(getStateFolder(thisHost()));
   // The services below refer to each other in cycles, so some callbacks use a service that is declared later.
-  const findChangeWarning = async (lab: string): Promise<Warning | null> => {
-    // Warn if another process is changing the lab, or if an earlier change was interrupted.
-    if (await runs.isChangedByOtherProcess(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
-    const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
-    if (openChange === null) return null;
-    const isStillRunning = await runs.isChangedByAnyProcess(lab, await engine.getForLab(lab));
-    return isStillRunning ? null : buildInterruptedChangeWarning(lab, openChange);
-  };
   const labs = new Labs({
     engine,
     recipes,
     scope: options.observedLabs,
     retainsPastViews: options.retainsPastViews,
-    findUnfinishedRunWarning: async (lab) =>
-      (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
+    findUnfinishedRunWarning: async (lab): Promise<Warning | null> =>
+      (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(engine, runs, openChanges, lab),
     findSnapshotInProgress: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
   });
@@ -151,8 +140,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     engine,
     onCommandEntered: (lab, node, text) => labs.recordEvent(lab, buildCommandEvent(node, text)),
   });
-  const closeTerminals = (lab: string, node?: string) => terminals.closeAll(lab, node);
-  const holdTerminals = (lab: string) => terminals.keepOpenDuringReplacement(lab);
+
   const runResults = new RunResults(results);
   const onRun = (run: LiveRun) => {
     recordRunInHistory(history, engine, run);
@@ -163,12 +151,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs,
     images,
     recipes,
-    closeTerminals,
-    holdTerminals,
+    closeTerminals: (lab: string, node?: string) => terminals.closeAll(lab, node),
+    holdTerminals: (lab: string) => terminals.keepOpenDuringReplacement(lab),
     openChanges,
     trials: createTrialHooks(openTrials, writingCoordinator),
     onRun,
     onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
+    // A failed run quotes a warning as its cause, but must not reveal the trouble that a challenge conceals.
     listWarnings: async (lab): Promise<readonly Warning[]> =>
       challenges.isConcealed(lab) ? [] : labs.listProductWarnings(lab),
     // An engine that the caller passes in is not shared with other processes, so it needs no lock.
@@ -223,8 +212,10 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const client = createDirectClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const challengeRecords = openChallengeRecords(getStateFolder(thisHost()));
-  // Runs a background job. `notice-challenge` waits until the fault of a challenge has been noticed.
-  // `guard-timed-links` makes link faults with a duration permanent if their end would lose data.
+  // A *job* is work that has to outlast the command that started it. `startJob` starts a detached process, whose own
+  // workbench then calls this function. There are two jobs:
+  // - `notice-challenge` waits until the fault of a challenge has a warning.
+  // - `guard-timed-links` watches link faults with a duration, and makes them permanent if their end would lose data.
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
       return targets.checkAll().then(() => challenges.waitForWarning(lab, shutdown.signal));
@@ -237,6 +228,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     );
   };
   const createJobStarter = (job: JobName) => (lab: string) => startJob(getStateFolder(thisHost()), job, lab);
+  // The changes that are applied at once instead of as a run, such as link faults.
   const directChanges = new DirectChanges({ engine, labs, images }, history, {
     refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
     guardLinks: (...args) => runs.guardLinks(...args),
@@ -297,4 +289,25 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       await targets.close();
     },
   };
+}
+
+/** Creates the user's engine targets or, for a test, a single target with the test's own engine. */
+function createEngineTargets(engineWatch: EngineWatch | undefined): EngineTargets {
+  return engineWatch === undefined ? createUserEngineTargets() : new EngineTargets({ mainWatch: engineWatch });
+}
+
+/** Returns a warning if another process is changing the lab, or if an earlier change was interrupted. */
+async function findChangeWarning(
+  engine: Engines,
+  runs: Runs,
+  openChanges: OpenChanges,
+  lab: string,
+): Promise<Warning | null> {
+  if (await runs.isChangedByOtherProcess(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
+  const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
+  if (openChange === null) return null;
+  // A change is also open while it runs, e.g. in this process. So it was only interrupted if no process is working on
+  // it.
+  const isStillRunning = await runs.isChangedByAnyProcess(lab, await engine.getForLab(lab));
+  return isStillRunning ? null : buildInterruptedChangeWarning(lab, openChange);
 }

@@ -7,8 +7,10 @@ import { getQuorum } from './quorum.ts';
 import type { Remedy } from './remedy.ts';
 
 // The single place that decides whether bringing a node back creates a second primary (split brain). Buttons,
-// confirmation dialogs and the command line all use it. Only databases without votes are at risk. A replica that is
-// down has the kind `gone` (node stopped), `frozen` (node paused) or `stopped` (node runs, server does not).
+// confirmation dialogs and the command line all use it.
+// Only databases without elections are at risk. Their primary is promoted either by hand, or by the failover manager
+// that `promotedBy` names, e.g. Pacemaker. A replica that is down has the kind `gone` (node stopped), `frozen` (node
+// paused) or `stopped` (node runs, server does not).
 
 type Lab = Pick<VerdictInput, 'nodes' | 'databases'>;
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs'>[];
@@ -46,9 +48,11 @@ export function willReturnAsPrimary({ kind, leads, startsLeading }: Replica): bo
 
 /**
  * Checks whether bringing these nodes back together would create a second primary. Returns null if it is safe. There
- * are two risks: a returning primary has been replaced meanwhile, or several returning nodes each consider themselves
- * the primary. The safe alternative is to bring back only the nodes without a risk. If there are none, it is to rejoin
- * the first risky node as a follower, or else to kill it.
+ * are two risks:
+ * - A *replaced primary* returns, although another node has been promoted meanwhile.
+ * - *Rival primaries* return together, and each considers itself the primary.
+ * The safe alternative is to bring back only the nodes without a risk. If there are none, it is to rejoin the first
+ * risky node as a follower, or else to kill it.
  * @param actions the recipe's actions
  */
 export function findSecondPrimaryRisk(
@@ -59,12 +63,13 @@ export function findSecondPrimaryRisk(
 ): SecondPrimaryRisk | null {
   const replacedPrimaryRisks = nodes.flatMap((node) => {
     const [caution] = lab.databases.flatMap(
-      (database) => describeSplitBrainRisk(lab, database, node, returnAction) ?? [],
+      (database) => describeReplacedPrimaryRisk(lab, database, node, returnAction) ?? [],
     );
     return caution === undefined ? [] : [{ nodes: [node], caution }];
   });
   const otherReturningNodes = nodes.filter((node) => !replacedPrimaryRisks.some((risk) => risk.nodes.includes(node)));
   const rivalryRisks = lab.databases.flatMap((database) => findRivalPrimaries(database, otherReturningNodes) ?? []);
+  // Rivals are reported for one database only, as is each replaced primary.
   const risks = [...replacedPrimaryRisks, ...rivalryRisks.slice(0, 1)];
   const riskyNodes = risks.flatMap((risk) => risk.nodes);
   const [firstRiskyNode] = riskyNodes;
@@ -130,20 +135,17 @@ function findKillRemedy(lab: Lab, node: string): Remedy | null {
 }
 
 /**
- * Returns the warning text if this node would come back as a primary although another has replaced it, and otherwise
- * null.
+ * Returns the caution if this node would come back as a primary although another has replaced it, and otherwise null.
  */
-function describeSplitBrainRisk(
+function describeReplacedPrimaryRisk(
   lab: Lab,
   database: DatabaseView,
   node: string,
   returnAction: ReturnAction,
 ): string | null {
   const replica = findNodeReplica(database, node);
-  const { promotedBy: failoverManager, short: databaseName } = database;
   if (hasElections(database) || replica === undefined || willReturnAsPrimary(replica) === false) return null;
   const state = getNodeState(lab, node);
-  const startsAfresh = returnAction !== 'reconnect' && state !== 'paused';
   // Each action only affects a node in a certain state, e.g. `reconnect` a running node that is cut.
   const changesNothing = {
     reconnect: state !== 'running' || replica.cut !== true || replica.kind === 'stopped',
@@ -151,10 +153,21 @@ function describeSplitBrainRisk(
     start: state === 'running',
     resume: state === 'running',
   }[returnAction];
-  // A failover manager starts every server as a follower, so a fresh start is safe under one.
-  if (changesNothing || (startsAfresh && failoverManager !== undefined)) return null;
+  if (changesNothing) return null;
+  // A failover manager starts every server as a follower. A server that is only resumed or reconnected keeps its role.
+  const startsAfresh = returnAction !== 'reconnect' && state !== 'paused';
+  if (startsAfresh && database.promotedBy !== undefined) return null;
   const successors = listSuccessors(replica, database);
-  if (successors.length === 0) return null;
+  return successors.length === 0 ? null : formatReplacedPrimaryCaution(database, replica, successors);
+}
+
+/**
+ * Words the caution about a replaced primary, e.g. "node-1 was the primary of PostgreSQL, and comes back in that role,
+ * although node-2 has replaced it. This is split brain.", followed by the consequence.
+ */
+function formatReplacedPrimaryCaution(database: DatabaseView, replica: Replica, successors: readonly string[]): string {
+  const { node } = replica;
+  const { promotedBy: failoverManager, short: databaseName } = database;
   const { thePrimary, formatActiveNodes } = getRolePhrases(database);
   const formerRole =
     willReturnAsPrimary(replica) === null
@@ -185,21 +198,20 @@ function listSuccessors(replica: Replica, database: DatabaseView): readonly stri
   const downPrimaries = database.replicas.filter(
     (other) => other !== replica && !other.answers && willReturnAsPrimary(other) !== false,
   );
-  // The fallbacks make each comparison false if a term is unknown.
-  const primariesInLaterTerm = downPrimaries.filter(
-    ({ leads, term }) => leads === true && (term ?? 0) > (replica.term ?? Infinity),
-  );
+  // Terms are only compared with replicas that were last seen as a primary, not with those whose role is unknown.
+  const observedDownPrimaries = downPrimaries.filter(({ leads }) => leads === true);
+  const primariesInLaterTerm = observedDownPrimaries.filter((other) => hasLaterTerm(other, replica));
   if (primariesInLaterTerm.length > 0) return primariesInLaterTerm.map(({ node }) => node);
-  const isReplicaInLaterTerm = downPrimaries.some(
-    ({ leads, term }) => leads === true && (term ?? Infinity) < (replica.term ?? 0),
-  );
-  if (isReplicaInLaterTerm) return [];
+  if (observedDownPrimaries.some((other) => hasLaterTerm(replica, other))) return [];
   // The nodes from which the responding followers replicate.
   const followedNodes = database.replicas.flatMap(({ answers, sync }) => (answers ? (sync?.node ?? []) : []));
   return followedNodes.includes(replica.node)
     ? []
     : downPrimaries.map(({ node }) => node).filter((node) => followedNodes.includes(node));
 }
+
+/** Whether `a` has a later term (e.g. PostgreSQL's timeline) than `b`. False if either term is unknown. */
+const hasLaterTerm = (a: Replica, b: Replica): boolean => a.term !== null && b.term !== null && a.term > b.term;
 
 /**
  * Returns a risk if several of the returning nodes would each come back as the primary, and nothing shows which was
@@ -215,6 +227,7 @@ function findRivalPrimaries(
     .map(({ node }) => node);
   if (rivals.length < 2) return null;
   const { thePrimary } = getRolePhrases(database);
+  // A follower that is started on its own shows from which of the rivals it last replicated.
   const followers = database.replicas.filter(
     (replica) => nodes.includes(replica.node) && replica.startsLeading === false,
   );

@@ -10,7 +10,10 @@ import { ErrorCollector } from '../../lib/error-collector.ts';
 import { labFileShape } from './lab-keys.ts';
 import { readRequest, type RequestContext } from './request.ts';
 
-/** A parsed lab file: as much of it as could be read, and its validation errors. */
+/**
+ * A parsed lab file. A lab file is checked in two passes: `readLabFile` checks the form of its YAML, and `readRequest`
+ * later checks the values against the recipe. This is the result of the first pass.
+ */
 export interface ParsedLabFile {
   /**
    * The deploy request, without the values that {@link errors} rejects. Null if the file names no readable recipe.
@@ -20,9 +23,9 @@ export interface ParsedLabFile {
   /** If the file belongs to another program, the lab that comes closest to what it describes. */
   readonly closestLab: RequestInput | null;
   /**
-   * Takes the errors of a later check, and adds a position in the file to each that has a field, e.g. `nodes` or
+   * Takes the errors of the second pass, and adds a position in the file to each that has a field, e.g. `nodes` or
    * `settings.tls`.
-   * @param overriddenFields the fields whose values do not come from the file
+   * @param overriddenFields the fields whose values come from the command line, and so have no position
    */
   addPositions(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly ValidationError[];
 }
@@ -45,12 +48,15 @@ export function readLabFile(text: string): ParsedLabFile {
 
 /**
  * Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked.
+ * @param values the parsed keys, whose type is that of the shape's `placeholder`. A missing or invalid key holds a
+ *   default or a stand-in, so that the check could go on
  * @param findings the errors that the check found, and the position of each value
  */
 export function buildLabFile(
   values: Partial<typeof labFileShape.placeholder> | null,
   findings: ValidationFindings,
 ): ParsedLabFile {
+  // The request gets only the valid values that the file itself contains. `then` lists the follow-ups.
   const { recipe, then, ...otherValues } = pickWrittenValues(values ?? {}, { path: [], findings });
   return {
     input: recipe === undefined ? null : { recipe, ...otherValues, ...(then && { then: [...then] }) },
@@ -95,7 +101,8 @@ export function locateRequestErrors(
 }
 
 /**
- * Returns the field by which errors are deduplicated: `then.N` for any field of an action, otherwise the field itself.
+ * Returns the field by which errors are deduplicated. A follow-up counts as one value, so all fields within the first
+ * one give `then.0`. Any other field is returned unchanged.
  */
 const getDeduplicationKey = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? field;
 

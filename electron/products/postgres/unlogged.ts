@@ -53,53 +53,76 @@ export async function findUnloggedLossOnPrimary(operator: Operator, node: string
  * Describes the unlogged tables of a server that cannot be queried, by reading its files. Returns null if there is
  * nothing to lose.
  * 1. A standby and a crashed server have nothing to lose.
- * 2. Another server, preferably a primary, lists the unlogged tables, and their files on this node are checked for
- *    content.
- * 3. If that other server is a primary too, this node's data directory is searched for further tables.
+ * 2. Another server, the *listing server*, names the unlogged tables and their files. These files are checked on this
+ *    node.
+ * 3. If the listing server is a primary too (split brain), this node may have created tables that the listing lacks. So
+ *    its data directory is searched for them.
  */
 async function describeLossFromFiles(
   operator: Operator,
   database: DatabaseView,
   { node, kind }: Replica,
 ): Promise<string | null> {
-  // Returns the content, null if the file does not exist, or undefined if it cannot be read.
-  const readDataFile = (path: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
-  const standbySignal = await readDataFile('standby.signal');
-  // A standby has no data in unlogged tables.
-  const isStandby = typeof standbySignal === 'string';
+  const standbySignal = await inspectDataFile(operator, node, 'standby.signal');
+  const isStandby = isPresent(standbySignal);
   if (isStandby) return null;
+  // `gone` means that the whole node is down, and `stopped` that only its server is.
   const isNodeDown = kind === 'gone';
   const isServerDown = isNodeDown || kind === 'stopped';
-  // A stopped server only has `postmaster.pid` after a crash, and then its unlogged tables are lost already.
-  const hasCrashed = isServerDown && typeof (await readDataFile('postmaster.pid')) === 'string';
+  // A clean shutdown removes `postmaster.pid`. After a crash, the unlogged tables are lost already.
+  const hasCrashed = isServerDown && isPresent(await inspectDataFile(operator, node, 'postmaster.pid'));
   if (hasCrashed) return null;
+
+  // A primary is preferred as the listing server.
   const [listingServer] = database.replicas
     .filter((one) => respondsWithRole(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
   if (listingServer === undefined) return `${node} may have unlogged tables, since no server can list them`;
-  const queryResult = await queryEachDatabase(operator, listingServer.node, tableFilesQuery);
+  const listedLoss = await describeListedTables(operator, node, listingServer.node);
+  if (listedLoss !== null) return listedLoss;
+
+  if (listingServer.leads !== true) return null;
+  // The search is skipped if the node is down and its files cannot be read. Such a node has to start before it can become
+  // a standby, and the action `rejoin` then queries its server for unlogged tables.
+  if (isNodeDown && standbySignal === 'unreadable') return null;
+  const unlistedLoss = await tryRead(describeUnlistedTables(operator, node));
+  const hasSearchFailed = unlistedLoss === undefined;
+  return hasSearchFailed ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
+}
+
+/**
+ * Asks the server on `listingNode` for the files of the unlogged tables, and describes those with content on `node`.
+ */
+async function describeListedTables(operator: Operator, node: string, listingNode: string): Promise<string | null> {
+  const queryResult = await queryEachDatabase(operator, listingNode, tableFilesQuery);
   const nonEmptyTables: string[] = [];
   const unreadableTables: string[] = [];
   for (const line of splitLines(queryResult)) {
     // A line is e.g. `base/16385/16390 app.sessions`.
     const [, path, name = ''] = /^((?:base|pg_tblspc)\/[\w/]+) (.*)/.exec(line) ?? [];
-    const content = path === undefined ? null : await readDataFile(path);
-    if (content === undefined) unreadableTables.push(name);
-    else if (content !== null && content !== '') nonEmptyTables.push(name);
+    if (path === undefined) continue;
+    const fileState = await inspectDataFile(operator, node, path);
+    if (fileState === 'unreadable') unreadableTables.push(name);
+    else if (fileState === 'non-empty') nonEmptyTables.push(name);
   }
-  const listedLoss =
+  return (
     describeOnlyCopy(node, nonEmptyTables) ??
     describeOnlyCopy(node, unreadableTables, 'may have') ??
-    describeFailedSearch(node, queryResult);
-  // A node that is down and unreadable has to start before it can become a standby. The action `rejoin` then queries
-  // its server, so no further search is needed here.
-  const isUnreadable = standbySignal === undefined;
-  const isCheckedLater = isNodeDown && isUnreadable;
-  if (listedLoss !== null || listingServer.leads !== true || isCheckedLater) return listedLoss;
-  // The listing server is a primary too, so this node may have created tables that the listing lacks.
-  const unlistedLoss = await tryRead(describeUnlistedTables(operator, node));
-  const hasSearchFailed = unlistedLoss === undefined;
-  return hasSearchFailed ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
+    describeFailedSearch(node, queryResult)
+  );
+}
+
+/** `unreadable` means that the engine could not tell whether the file exists. */
+type FileState = 'unreadable' | 'missing' | 'empty' | 'non-empty';
+
+const isPresent = (state: FileState): boolean => state === 'empty' || state === 'non-empty';
+
+/** Returns the state of a file in a node's data directory. */
+async function inspectDataFile(operator: Operator, node: string, path: string): Promise<FileState> {
+  const content = await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
+  if (content === undefined) return 'unreadable';
+  if (content === null) return 'missing';
+  return content === '' ? 'empty' : 'non-empty';
 }
 
 /**
@@ -108,8 +131,7 @@ async function describeLossFromFiles(
  */
 async function describeUnlistedTables(operator: Operator, node: string): Promise<string | null> {
   const listFolder = async (path: string) => (await operator.listFolder(node, `${postgresDataFolder}/${path}`)) ?? [];
-  const isEmpty = async (path: string) =>
-    (await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`)) === '';
+  const isEmpty = async (path: string) => (await inspectDataFile(operator, node, path)) === 'empty';
   for (const database of (await listFolder('base')).filter((name) => /^\d+$/.test(name)))
     for (const name of await listFolder(`base/${database}`)) {
       // Each unlogged relation has a file `…_init`. That file is empty for a table, but not for an index or a sequence.

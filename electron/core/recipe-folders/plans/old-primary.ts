@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { planIsolatedRestart } from '../../recipes/isolated-restart.ts';
@@ -14,8 +14,9 @@ import { withWritesHeld } from './hold-writes.ts';
 
 /**
  * Plans an action with `repairs: old primary`, which makes a former primary follow the new one. Usually the plan is the
- * guard and the action's steps, with the node's writes blocked meanwhile. With manual failover, a node that is down
- * gets an isolated start instead, so that no client can write to it:
+ * guard and the action's steps, with the node's writes blocked meanwhile.
+ * Without a failover manager, an old primary that is down would start as a primary again. It therefore gets an
+ * *isolated start*, so that no client can write to it:
  * 1. Start the node and its server, disconnected from the network.
  * 2. Run the guard and the action's steps.
  * 3. Wait until the node is no longer a primary, and reconnect it.
@@ -29,72 +30,105 @@ export function planOldPrimaryRejoin(
   const view = requireView(request);
   const node = request.node ?? '';
   const { promote, service } = getMainDatabase(recipeFile);
+  // A recipe only has `promote` if no failover manager promotes its followers.
   const hasManualFailover = promote !== null;
+  // The kind `stopped` means that the node runs, but its server does not.
   const isServiceStopped =
     service !== null && findReplica(findMainDatabaseView(recipeFile, view), node)?.kind === 'stopped';
-  // Has the steps that start the node while it is disconnected, and that reconnect it. Also null if the node is not
-  // down, or cannot return as a primary.
+  // `isolatedStart.wake` disconnects and starts the node, and `reconnectStep` ends the isolation. `planIsolatedRestart`
+  // returns null if the node is in service, or cannot return as a primary.
   const isolatedStart = hasManualFailover
     ? planIsolatedRestart({ ...request, node }, [findMainDatabaseView(recipeFile, view)], {
         isServerDown: isServiceStopped,
       })
     : null;
-  const requestAfterStart = isolatedStart === null ? request : { ...request, view: predictViewAfterStart(view, node) };
+  if (isolatedStart === null) {
+    const { guard, steps } = planAction(request);
+    return withWritesHeld(recipeFile, request, [...guard, ...steps]);
+  }
+
+  const requestAfterStart = { ...request, view: predictViewAfterStart(view, node) };
   const { guard, steps } = planAction(requestAfterStart);
-  if (isolatedStart === null) return withWritesHeld(recipeFile, requestAfterStart, [...guard, ...steps]);
-  const buildWaitStep = (id: string, title: string, isMet: (latestView: LabView) => boolean): StepOf<'wait'> => ({
+  const { waitForServerStep, guardUnlessFollower } = planRoleCheck(recipeFile, node, guard);
+  return [
+    ...isolatedStart.wake,
+    ...(isServiceStopped ? [startServiceStep(node, service)] : []),
+    waitForServerStep,
+    ...withWritesHeld(recipeFile, requestAfterStart, [...guardUnlessFollower, ...steps]),
+    waitForReplicaStep(recipeFile, node, {
+      id: 'demoted',
+      title: `Wait until ${node} accepts no writes`,
+      isMet: (database) => findReplica(database, node)?.leads === false,
+    }),
+    isolatedStart.reconnectStep,
+  ];
+}
+
+/**
+ * Plans the wait until the node's server responds, and makes the guard depend on the role that it then reports. The
+ * role of a node that was never seen running is unknown at planning time. If it turns out to follow the primary, it has
+ * no writes of its own, so the guard is skipped.
+ */
+function planRoleCheck(
+  recipeFile: RecipeFile,
+  node: string,
+  guard: readonly GuardStep[],
+): { readonly waitForServerStep: StepOf<'wait'>; readonly guardUnlessFollower: readonly GuardStep[] } {
+  // Set while the plan runs: at the end of the wait, and so before the guard.
+  let isFollower = false;
+  const waitForServerStep: StepOf<'wait'> = {
+    ...waitForReplicaStep(recipeFile, node, {
+      id: 'awake',
+      title: `Wait until the server of ${node} responds`,
+      isMet: (database) => respondsWithRole(database, node),
+    }),
+    // Called with the view that ends the wait.
+    describeResult: (view) => {
+      const database = findMainDatabaseView(recipeFile, view);
+      isFollower = database !== undefined && followsPrimary(database, node);
+      return findReplica(database, node)?.role ?? '';
+    },
+  };
+  const guardUnlessFollower = guard.map((step): GuardStep => ({
+    ...step,
+    run: async (operator, task) => (isFollower ? `${node} was not a primary.` : step.run(operator, task)),
+  }));
+  return { waitForServerStep, guardUnlessFollower };
+}
+
+/** Whether the node's server is a follower, and the node from which it replicates (`sync.node`) is a primary. */
+function followsPrimary(database: DatabaseView, node: string): boolean {
+  const replica = findReplica(database, node);
+  return replica?.leads === false && getTally(database).leaders.includes(replica.sync?.node ?? '');
+}
+
+/** Starts a service. If the run fails, the service is stopped again, so that no second primary is left running. */
+const startServiceStep = (node: string, service: string): Step =>
+  commandsStep('service', `Start ${service}`, [[nodeCommand(node, 'systemctl', 'start', service)]], {
+    undo: [nodeCommand(node, 'systemctl', 'stop', service)],
+    undoesWithoutAsking: true,
+  });
+
+interface ReplicaWait {
+  readonly id: string;
+  readonly title: string;
+  readonly isMet: (mainDatabase: DatabaseView | undefined) => boolean;
+}
+
+/** Waits for a state of the recipe's main database, and meanwhile shows the status of the node's replica. */
+function waitForReplicaStep(recipeFile: RecipeFile, node: string, { id, title, isMet }: ReplicaWait): StepOf<'wait'> {
+  return {
     kind: 'wait',
     id,
     title,
     timeout: 60_000,
-    unmet: (latestView) => {
-      const replica = findReplica(findMainDatabaseView(recipeFile, latestView), node);
-      return isMet(latestView) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
+    unmet: (view) => {
+      const database = findMainDatabaseView(recipeFile, view);
+      const replica = findReplica(database, node);
+      return isMet(database) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
     },
     exportedCommands: [],
-  });
-  // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
-  // primary, it has no writes of its own, so the guard is skipped.
-  let isFollower = false;
-  // Sets `isFollower` from the view in which the server first responds. The returned role is shown as the step's
-  // result.
-  const recordRole = (latestView: LabView) => {
-    const mainDatabase = findMainDatabaseView(recipeFile, latestView);
-    const replica = findReplica(mainDatabase, node);
-    isFollower =
-      mainDatabase !== undefined &&
-      replica?.leads === false &&
-      getTally(mainDatabase).leaders.includes(replica.sync?.node ?? '');
-    return replica?.role ?? '';
   };
-  const skipIfFollower = (step: GuardStep): GuardStep => ({
-    ...step,
-    run: async (operator, task) => (isFollower ? `${node} was not a primary.` : step.run(operator, task)),
-  });
-  return [
-    ...isolatedStart.wake,
-    ...(isServiceStopped
-      ? [
-          commandsStep('service', `Start ${service}`, [[nodeCommand(node, 'systemctl', 'start', service)]], {
-            undo: [nodeCommand(node, 'systemctl', 'stop', service)],
-            undoesWithoutAsking: true,
-          }),
-        ]
-      : []),
-    {
-      ...buildWaitStep('awake', `Wait until the server of ${node} responds`, (latestView) =>
-        respondsWithRole(findMainDatabaseView(recipeFile, latestView), node),
-      ),
-      describeResult: recordRole,
-    },
-    ...withWritesHeld(recipeFile, requestAfterStart, [...guard.map(skipIfFollower), ...steps]),
-    buildWaitStep(
-      'demoted',
-      `Wait until ${node} accepts no writes`,
-      (latestView) => findReplica(findMainDatabaseView(recipeFile, latestView), node)?.leads === false,
-    ),
-    isolatedStart.reconnectStep,
-  ];
 }
 
 /**

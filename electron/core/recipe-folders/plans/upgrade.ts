@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { upgradeId } from '../../../../shared/model/recipe.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { commandsStep } from '../../recipes/commands.ts';
@@ -18,12 +18,17 @@ import { isOnlyPrimary } from './refusals.ts';
 import { isCheckStep } from '../../steps/step.ts';
 
 /**
- * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`. Upgrading one
- * node runs the recipe's checks, the guard, the `install` script and the recipe's other steps, and then waits for the
- * new version. If the recipe wants the leader upgraded last, any other order gets a caution.
+ * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`. The upgrade of
+ * one node has these steps:
+ * 1. Those of the recipe's steps that only check something.
+ * 2. The guard.
+ * 3. The recipe's `install` script.
+ * 4. The recipe's other steps, which restart the servers. On a primary, they first hand its role over to a follower.
+ * 5. A wait until the node reports the new version.
  * @param oldVersionImage the name of the image with the older version
  */
 export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldVersionImage: string): ProductVersions {
+  // `leaderLast` is the recipe's reason why the leader should be upgraded last, or null if any order works.
   const { from: oldVersion, to: newVersion, leaderLast: leaderLastReason } = upgrade;
   const buildInstallCommands = (node: string) => [scriptCommand(node, upgrade.install, /* user */ null)];
   return {
@@ -33,6 +38,7 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
     secondImage: { version: 'previous', image: oldVersionImage },
     help: `Installs ${newVersion} in the running node, and restarts its servers.`,
     buildInstallCommands,
+    // Cautions the user against upgrading the leader before the other nodes.
     describeRisk: ({ view, node }, nodesWithOldVersion) => {
       const otherOldNodes = nodesWithOldVersion.filter((one) => one !== node);
       if (leaderLastReason === null || otherOldNodes.length === 0 || findMainLeader(file, view) !== node) return null;
@@ -42,17 +48,10 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
       refuseUnsafeRestart(request);
       const { node, settings } = request;
       const view = requireView(request);
-      const databasesWhereNodeIsPrimary = view.databases.filter(
-        (database) => !hasElections(database) && isOnlyPrimary(database, node),
-      );
-      // Upgrading a primary promotes a follower. If none can be promoted, the guard also checks the stop of the
-      // primary.
-      const changes = databasesWhereNodeIsPrimary.flatMap((database): readonly GuardedChange[] => [
-        { kind: 'promote', database },
-        ...(listFollowersNewestFirst(database).length === 0
-          ? [{ kind: 'stop', database, nodes: [node] } as const]
-          : []),
-      ]);
+      // In a database without elections, upgrading the primary is a switchover.
+      const switchoverDatabases = view.databases.filter((database) => isOnlyPrimary(database, node));
+      const changes = switchoverDatabases.flatMap((database) => listSwitchoverChanges(database, node));
+      // The recipe's steps see the node as a member, even if the view does not show it as one.
       const members = withMember(getStepMembers(file, view), node);
       const guardOptions = {
         changes,
@@ -65,7 +64,8 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
         nodes: [node],
         members,
         settings,
-        isSwitchover: databasesWhereNodeIsPrimary.length > 0,
+        // A switchover stops writes for a moment, so a cancellation has to wait for its end.
+        isSwitchover: switchoverDatabases.length > 0,
       });
       return [
         ...recipeSteps.filter(isCheckStep),
@@ -76,4 +76,14 @@ export function buildFolderVersions(file: RecipeFile, upgrade: FileUpgrade, oldV
       ];
     },
   };
+}
+
+/**
+ * Lists what the guard has to check before the primary on `node` is upgraded: the promotion of a follower. If no
+ * follower can take over, the server shuts down as the primary, so the guard checks that too.
+ */
+function listSwitchoverChanges(database: DatabaseView, node: string): readonly GuardedChange[] {
+  const promotion: GuardedChange = { kind: 'promote', database };
+  const canFollowerTakeOver = listFollowersNewestFirst(database).length > 0;
+  return canFollowerTakeOver ? [promotion] : [promotion, { kind: 'stop', database, nodes: [node] }];
 }

@@ -29,7 +29,10 @@ export interface LabRemains {
   readonly members: readonly string[] | null;
 }
 
-/** `LabRemains` before any node has been queried for the membership. */
+/**
+ * `LabRemains` in which `members` may be missing, because no node has been queried yet. Every node then counts as a
+ * member, so the result is the most that may have to be recreated.
+ */
 type UnqueriedRemains = Omit<LabRemains, 'members'> & Partial<Pick<LabRemains, 'members'>>;
 
 /** A container that has never run (state `created`), and its specification. */
@@ -39,19 +42,23 @@ interface UnstartedContainer {
   readonly id: string;
 }
 
-/** Lists the missing containers that should be created on top of their existing data. */
+/**
+ * Lists the containers to create: those of missing members whose volumes still exist. If there are any, and no
+ * container of the lab has run yet, the deploy's other missing nodes are listed too.
+ */
 export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpec[] {
   const { request, nodesAndNetworks, volumes, images, members } = remains;
   const existingNodes = new Set(nodesAndNetworks.nodes.map(({ node }) => node));
   const hasAnyNodeRun = nodesAndNetworks.nodes.some(({ state }) => state !== 'created');
   const isUpgrading = images.upgradedNodes.length > 0;
   const isMembershipUnknown = hasAnyNodeRun && members === null;
-  // A missing node may have been removed on purpose, unless an upgrade was replacing it.
+  // If no node can say who the members are, a missing node may have been removed on purpose, so none is recreated.
+  // During an upgrade, however, it was probably being replaced.
   if (isMembershipUnknown && !isUpgrading) return [];
   const specs = listPossibleSpecs(remains);
   const hasMemberList = hasAnyNodeRun && (members ?? []).length > 0;
-  // Without a list of members, every node counts as a member. With one, a node that is not listed was being removed,
-  // and its data was not deleted yet.
+  // A node that the cluster does not list was being removed, and only its volumes are left. Without a list of members,
+  // every node counts as one.
   const isMember = (node: string) => !hasMemberList || members?.includes(node) === true;
   const specsWithData = specs.filter(
     ({ node, volumes: nodeVolumes = [] }) =>
@@ -66,7 +73,10 @@ export function listNodesToRecreate(remains: UnqueriedRemains): readonly NodeSpe
   return [...new Set([...specsWithoutData, ...specsWithData])];
 }
 
-/** Lists the specification of every node that the lab could have, including nodes that were added after the deploy. */
+/**
+ * Lists the specification of every node that the lab could have. To include nodes that were added after the deploy, it
+ * plans the deploy of a lab of the usual maximum size.
+ */
 function listPossibleSpecs({ recipe, request, subnets, images }: UnqueriedRemains): readonly NodeSpec[] {
   const plan = recipe.planDeploy({
     ...emptyLab,
@@ -90,8 +100,8 @@ const withExistingData = (spec: NodeSpec): NodeSpec => ({
 });
 
 /**
- * Lists the existing containers of the default image that have never run. They must be replaced if the upgraded version
- * has already used their data.
+ * Lists the containers that were created from the default image, but never started. They are candidates for step 2 of
+ * {@link recreateNodes}, so the list is empty for a recipe without an upgrade.
  */
 function listUnstartedDefaultContainers(remains: UnqueriedRemains): readonly UnstartedContainer[] {
   const { nodesAndNetworks, images } = remains;
@@ -135,6 +145,8 @@ export async function recreateNodes(
   const idsToStart = new Set(listRecreatedContainers(remains).map(({ id }) => id));
   if (missingSpecs.length + unstartedContainers.length + idsToStart.size === 0) return;
   const { signal: neverAborted } = new AbortController();
+  // The containers that this call has created, and not removed again. They are started at the end, together with
+  // `idsToStart`, which are those of an interrupted recreation.
   let createdContainers: readonly UnstartedContainer[] = [];
   const createContainers = async ({ folder, tag }: NodeImage, specs: readonly NodeSpec[]) => {
     if (specs.length === 0) return;
@@ -143,6 +155,7 @@ export async function recreateNodes(
       const id = await engine.nodes.create({ ...spec, image: tag }, neverAborted);
       createdContainers = [...createdContainers, { node: spec.node, spec, id }];
     });
+    // Wait for all creations even if one fails, so that the cleanup knows every container.
     const failedCreation = (await Promise.allSettled(creations)).find((result) => result.status === 'rejected');
     if (failedCreation !== undefined) throw failedCreation.reason;
   };
@@ -176,31 +189,35 @@ export async function recreateNodes(
 }
 
 /**
- * Finds the containers whose data the upgraded version has used, so that the older version might not be able to read
+ * Finds the candidates whose data the upgraded version has used, so that the older version might not be able to read
  * it. Either of two signs is enough:
- * - The recipe names a marker (a file and a text) that the upgraded version writes, and the container has it.
- * - All other nodes are upgraded, so this node was the last one, and its upgrade was interrupted.
+ * - The recipe names a *marker*, a text that the upgraded version writes into a certain file, and the candidate has it.
+ * - All other nodes whose version is known are upgraded. So this node was the last one, and its upgrade was
+ *   interrupted.
+ * @param candidates containers of the default image that have never run
  */
 async function findContainersWithUpgradedData(
   engine: Pick<Engine, 'copyFrom'>,
   { recipe, nodesAndNetworks, images }: Pick<LabRemains, 'recipe' | 'nodesAndNetworks' | 'images'>,
-  nodes: readonly UnstartedContainer[],
+  candidates: readonly UnstartedContainer[],
 ): Promise<readonly UnstartedContainer[]> {
   const marker = recipe.upgrade?.usageMarker;
-  // A container's image gives its version. But if the recipe has a marker, the version of each of `nodes` is unknown
-  // until its marker file has been read.
-  const isVersionKnown = ({ node }: { readonly node: string }) =>
-    marker === undefined || !nodes.some((candidate) => candidate.node === node);
-  const nodesWithKnownVersion = new Set(nodesAndNetworks.nodes.filter(isVersionKnown).map(({ node }) => node));
+  // An existing node has the version of its image. A candidate's image says nothing about its data, so if the recipe has
+  // a marker, a candidate's version is only known once its marker file has been read.
+  const isJudgedByMarker = (node: string) =>
+    marker !== undefined && candidates.some((candidate) => candidate.node === node);
+  const existingNodes = nodesAndNetworks.nodes.map(({ node }) => node);
+  const nodesWithKnownVersion = new Set(existingNodes.filter((node) => !isJudgedByMarker(node)));
   const upgradedNodes = new Set(images.upgradedNodes);
   const readMarker = async ({ node, id }: UnstartedContainer) => {
-    const content = marker === undefined ? null : await engine.copyFrom(id, marker.file);
-    if (marker === undefined || content === null) return;
+    if (marker === undefined) return;
+    const content = await engine.copyFrom(id, marker.file);
+    if (content === null) return;
     nodesWithKnownVersion.add(node);
     if (Buffer.from(content).includes(marker.text)) upgradedNodes.add(node);
   };
-  await Promise.all(nodes.map(readMarker));
-  return nodes.filter(({ node }) => {
+  await Promise.all(candidates.map(readMarker));
+  return candidates.filter(({ node }) => {
     const others = [...nodesWithKnownVersion].filter((other) => other !== node);
     const areAllOthersUpgraded = others.length > 0 && others.every((other) => upgradedNodes.has(other));
     return upgradedNodes.has(node) || areAllOthersUpgraded;

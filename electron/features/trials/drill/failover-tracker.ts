@@ -10,7 +10,9 @@ import type { DrillSubject } from './subject.ts';
 
 /**
  * Tracks a lab's failover during a drill: it records the events after the fault, and reports what has not stabilised
- * yet.
+ * yet. The events come from the lab's views, and from the canary's connections.
+ * The `subject` holds the fixed facts of the drill. Its `target` is the node that is broken, and its
+ * `failoverResources` are what has to move off that node before traffic flows again, such as a gateway.
  */
 export class FailoverTracker {
   #latestView: LabView | null = null;
@@ -48,8 +50,9 @@ export class FailoverTracker {
   readonly onServerEvent: WriterOptions['onServerEvent'] = (event, { node, address }, at) => {
     const { target, parameters } = this.subject;
     if (event === 'closed') {
-      if (node === null || node === target)
-        this.eventRecorder?.add('closed', `Connection to ${node ?? address} closed`, at);
+      // An address without a node moves between nodes, so it may have been on the broken one.
+      const mayBeBrokenNode = node === null || node === target;
+      if (mayBeBrokenNode) this.eventRecorder?.add('closed', `Connection to ${node ?? address} closed`, at);
     } else if (event === 'wrote') {
       // A server that accepts a write is active, even if no observer has seen that yet.
       if (node !== null && node !== target) this.eventRecorder?.recordLeader(node, at, /* mayBeOldLeader */ false);
@@ -65,7 +68,8 @@ export class FailoverTracker {
     const [eventRecorder, view] = [this.eventRecorder, this.#latestView];
     if (eventRecorder === null || view === null) return;
     const node = view.nodes.find(({ name }) => name === this.subject.target);
-    if (node?.state !== 'running' || node.cut) eventRecorder.add('broken', this.subject.faultEventText, view.at);
+    const isFaultVisible = node?.state !== 'running' || node.cut;
+    if (isFaultVisible) eventRecorder.add('broken', this.subject.faultEventText, view.at);
     eventRecorder.recordViewChanges(view);
   }
 
@@ -103,7 +107,10 @@ export class FailoverTracker {
     return isDataPathInterrupted(pingResults) ? `Pings through the ${firstResource.kind} fail.` : null;
   }
 
-  /** Returns the broken node, whose view of the roles does not count. Null if its server restarts by itself. */
+  /**
+   * Returns the node whose idea of the roles does not count: the broken one, since it stays down until it is repaired.
+   * Null if there are no repair commands, because a supervisor restarts its server, which then takes part again.
+   */
   #getIgnoredNode(): string | null {
     const { getRepairCommands, target } = this.subject;
     const needsRepair = getRepairCommands !== null;

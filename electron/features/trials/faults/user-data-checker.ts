@@ -35,43 +35,68 @@ export class UserDataChecker {
   }
 
   /**
-   * Checks whether overwriting the replicas on `nodes` may lose data of the user.
+   * Checks whether overwriting the replicas on `nodes` may lose data of the user: data that they already have, or
+   * writes that could still reach them after the comparison.
    * @param survivor the node whose data replaces theirs, if that is known
    * @returns the risk in a sentence, or null if there is none
    */
   async describeRisk(nodes: readonly string[], survivor: string | null): Promise<string | null> {
     const { digest: initialDigest } = this.trial.record;
+    // If the recipe can block a leader's writes, none can arrive after the comparison.
     const canBlockWrites = this.trial.lab.canary.manualFailover?.buildWriteBlockCommands !== undefined;
     const writableLeaders = canBlockWrites
       ? []
       : this.trial.listLeaders(await this.stage.inspectLab()).filter((one) => nodes.includes(one));
-    let reason: string | null = null;
+    let risk: string | null = null;
     const compareDigests = async (operator: Operator) => {
-      const isUnchangedOrUnknown = await Promise.all(
-        nodes.map((node) => hasOnlyTestRows(this.digester, operator, { source: node, survivor }, initialDigest)),
-      );
-      const differs = (index: number) => isUnchangedOrUnknown[index] === false;
-      const isUnreadable = (index: number) => isUnchangedOrUnknown[index] === null;
-      const changedNodes = nodes.filter((_, index) => differs(index));
-      // Without an initial digest, a difference proves nothing.
-      const uncertainNodes = nodes.filter(
-        (_, index) => isUnreadable(index) || (differs(index) && initialDigest === null),
-      );
-      if (uncertainNodes.length > 0)
-        reason = `It is unknown whether ${formatList(uncertainNodes)} got other writes than those of the clients.`;
-      else if (changedNodes.length > 0)
-        reason = `${formatList(changedNodes)} got other writes than those of the clients.`;
-      // A leader whose writes cannot be blocked may still receive some after the comparison.
-      for (const leader of writableLeaders) {
-        if (reason !== null || survivor === null) break;
-        const risk = await explainConcurrentWriteRisk(this.digester, operator, { source: leader, survivor });
-        if (typeof risk === 'string') reason = `${risk}.`;
-      }
-      return reason ?? 'Only the rows of the clients.';
+      risk =
+        (await this.describeUserWrites(operator, nodes, survivor, initialDigest)) ??
+        (await this.describeLateWriteRisk(operator, writableLeaders, survivor));
+      return risk ?? 'Only the rows of the clients.';
     };
     await this.stage.runSteps([
       procedureStep('at-stake', `Check what was written to ${formatList(nodes)}`, compareDigests),
     ]);
-    return reason;
+    return risk;
+  }
+
+  /** Says which nodes have, or may have, writes other than those of the test clients. Null if none has. */
+  private async describeUserWrites(
+    operator: Operator,
+    nodes: readonly string[],
+    survivor: string | null,
+    initialDigest: string | null,
+  ): Promise<string | null> {
+    // For each node: true if its digest equals the initial one or the survivor's, false if not, null if it is unreadable.
+    const matches = await Promise.all(
+      nodes.map((node) => hasOnlyTestRows(this.digester, operator, { source: node, survivor }, initialDigest)),
+    );
+    const differs = (index: number) => matches[index] === false;
+    const isUnreadable = (index: number) => matches[index] === null;
+    // Without an initial digest, a difference proves nothing: it may be the survivor that has changed.
+    const uncertainNodes = nodes.filter(
+      (_, index) => isUnreadable(index) || (differs(index) && initialDigest === null),
+    );
+    if (uncertainNodes.length > 0)
+      return `It is unknown whether ${formatList(uncertainNodes)} got other writes than those of the clients.`;
+    const changedNodes = nodes.filter((_, index) => differs(index));
+    return changedNodes.length > 0 ? `${formatList(changedNodes)} got other writes than those of the clients.` : null;
+  }
+
+  /**
+   * Describes the risk that a user's write reaches one of these leaders after the comparison. It exists if a leader's
+   * digest is not the same as the survivor's, since that suggests that the user's own clients are writing.
+   */
+  private async describeLateWriteRisk(
+    operator: Operator,
+    writableLeaders: readonly string[],
+    survivor: string | null,
+  ): Promise<string | null> {
+    if (survivor === null) return null;
+    for (const leader of writableLeaders) {
+      const risk = await explainConcurrentWriteRisk(this.digester, operator, { source: leader, survivor });
+      if (risk !== null) return `${risk}.`;
+    }
+    return null;
   }
 }

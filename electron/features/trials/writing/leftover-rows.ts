@@ -15,14 +15,17 @@ import { TrialStage, workStep } from '../trial-stage.ts';
 import { listReplicaNodes, readTrialLab, findWrittenDatabase, type TrialLab } from '../trial-lab.ts';
 import { describeRollbackFailure, Trial } from '../trial.ts';
 
+// A *session* is one use of Keep writing. It is implemented as a trial without faults, whose test clients write rows
+// that carry the session's id. The trial's record stays in `OpenTrials` until these rows are removed. They are
+// *leftover* if the session has ended before that, e.g. because its process was killed.
+
 /** The time for the removal to reach all replicas. */
 const removalTimeoutMs = 5000;
 
 /**
- * Removes the rows of Keep writing: through one server in a database with votes, and otherwise on every responding
- * replica.
- * @param sessionId the session that wrote the rows
- * @throws LabError if some may remain, e.g. on a former primary that does not respond
+ * Removes the rows of a session. In a database with elections, one server does that for all replicas. In one without,
+ * several servers may have accepted writes, so each responding replica is cleaned.
+ * @throws LabError if some rows may remain
  */
 export async function removeWritingRows(
   { engine }: Pick<RunsDeps, 'engine'>,
@@ -42,6 +45,7 @@ export async function removeWritingRows(
     .removeFromNodes(neverCancelled, nodesToClean, removalTimeoutMs)
     .finally(() => clients.close());
   if (failure !== null) throw new LabError('source/silent', failure);
+  // A primary that has stopped responding was not cleaned, and would bring its rows back when it returns.
   const unreachablePrimaries = replicas.filter(
     (replica) => !hasElections(database) && !replica.answers && wasPrimary(database, replica),
   );
@@ -51,8 +55,9 @@ export async function removeWritingRows(
 }
 
 /**
- * Runs a trial of Keep writing in the background, and removes its rows afterwards. It is not a run, because that would
- * lock the lab, and users go on changing the lab meanwhile.
+ * Runs a session's trial, and removes its rows afterwards. Other trials are runs, but a run would lock the lab, and
+ * users go on changing the lab during Keep writing. So this one runs in the background.
+ * @param plan `runSchedule` does the session's writing, and `shouldRemoveRows` can skip the removal
  * @returns why rows remain, or null
  * @throws LabError
  */
@@ -68,7 +73,7 @@ export async function runBackgroundTrial(
   };
   await runTrial(new TrialStage(deps, labName, { run: executeSteps, runUncancellable: executeSteps }), trial, {
     ...plan,
-    // Keep writing injects no faults, so there is nothing to undo.
+    // There are no faults to undo, since Keep writing injects none. `true` reports success.
     endFaults: () => Promise.resolve(true),
     removeRows: async () => removeWritingRows(deps, await readTrialLab(deps, labName), record.id),
   });
@@ -76,7 +81,7 @@ export async function runBackgroundTrial(
   return failureText === '' ? null : failureText;
 }
 
-/** Whether Keep writing ended in a lab, or its process was killed, without removing its rows. */
+/** Whether a lab has the record of a session that no longer runs, and that therefore has not removed its rows. */
 export const hasLeftoverRows = async ({ labs }: RunsDeps, openTrials: OpenTrials, lab: string): Promise<boolean> =>
   (await openTrials.find(lab, () => labs.requireResources(lab)))?.isRunning === false;
 
@@ -93,7 +98,8 @@ export async function removeLeftoverRows(
   const lab = await readTrialLab(deps, labName);
   const openTrial = await openTrials.find(labName, () => Promise.resolve(lab.resources));
   if (openTrial === null || openTrial.isRunning) return null;
-  // Resume the ended session as a trial with an empty schedule, which then only removes the rows.
+  // This process takes over the session's record, and resumes the trial without writing. All that is left of it is the
+  // removal of the rows.
   const trial = new Trial(deps, lab, { ...openTrial.record, process: thisProcess() }, openTrials);
   return runBackgroundTrial(trial, { runSchedule: () => Promise.resolve() });
 }

@@ -42,45 +42,29 @@ const looksLikeNode = (word: string) =>
 
 /**
  * Parses the info string of a code fence in a walkthrough, e.g. `bash node-1 save=token`: an optional language, a node,
- * and options. Each word after the language is one of these:
- * - An option: `fails`, `volatile` or `save=NAME`.
- * - A node, either bare or as `node=…`, `on=…` or `host=…`.
- * - An unknown word, which is an error in a command.
- * - An option that Quorate does not support, such as `timeout=5`, which gets a warning.
- * - An attribute of another program, such as `title="x"`, which is skipped.
+ * and options. A fence is a *command* if it has a node or a shell language. Unknown words are only reported in a
+ * command, since other fences may be written for other programs.
  */
 export function parseFenceInfo(info: string, reportError: ReportProblem, reportWarning: ReportProblem): FenceInfo {
   const words = splitInfoString(info);
   const first = words[0] ?? '';
-  // The first word is the language, unless it is a node or an option. The languages `n3` and `quote` would pass for
-  // misspellings of `node-3` and `quorate`, so they are excepted.
-  const isFirstANode = looksLikeNode(first) && !/^(?:n\d+|quote)$/.test(first);
-  const isFirstAnOption = /^(?:node|on|save)=/.test(first);
-  const hasLanguage = !isFirstANode && !isFirstAnOption;
+  const hasLanguage = isLanguageWord(first);
   // Takes the name alone, e.g. `bash` from `.bash`.
   const language = hasLanguage ? (/^\.?([\w+#-]*)/.exec(first)?.[1] ?? '').toLowerCase() : '';
   const fence = { language, on: null as string | null, save: null as string | null, fails: false, volatile: false };
   const unknownWords: string[] = [];
   const unsupportedOptions: string[] = [];
   for (const word of words.slice(hasLanguage ? 1 : 0)) {
-    const [, key = word, value] = /^([\w-]+)=["']?(.*?)["']?$/s.exec(word) ?? [];
-    // A word is bare (`node-1`, `fails`), or has a key and a value (`node=node-1`, `save=token`).
-    const isBareWord = value === undefined;
-    const nodeOptionValue = /^(?:node|on|host)$/.test(key) ? (value ?? '') : '';
-    const isNodeOption = nodeOptionValue !== '';
-    const node = isBareWord ? word : nodeOptionValue;
-    const isUnknownOption = isBareWord
-      ? !foreignAttributePattern.test(word) || punctuatedOptionPattern.test(word)
-      : looksLikeOptionKey(key);
-    if (word === 'fails' || word === 'volatile') fence[word] = true;
-    else if (key === 'save' && /^[A-Za-z_]\w*$/.test(value ?? '')) {
+    const meaning = classifyWord(word);
+    if (meaning.kind === 'flag') fence[meaning.flag] = true;
+    else if (meaning.kind === 'save') {
       if (fence.save !== null) reportWarning('Only the last `save` of a command counts.');
-      fence.save = value ?? null;
-    } else if (looksLikeNode(node) || isNodeOption) {
-      if (fence.on !== null) reportError('A command runs on one node.', `Write another fence for ${node}.`);
-      fence.on ??= node;
-    } else if (isUnknownOption) unknownWords.push(word);
-    else if (/^(?:user|as|timeout|cwd|dir|env|wait|retry|expect)$/.test(key)) unsupportedOptions.push(word);
+      fence.save = meaning.variable;
+    } else if (meaning.kind === 'node') {
+      if (fence.on !== null) reportError('A command runs on one node.', `Write another fence for ${meaning.node}.`);
+      fence.on ??= meaning.node;
+    } else if (meaning.kind === 'unknown') unknownWords.push(word);
+    else if (meaning.kind === 'unsupported') unsupportedOptions.push(word);
   }
   // In a shell fence without a node, the first unknown word, e.g. `leader` or `all`, is most likely meant as the node.
   if (fence.on === null && isShellLanguage(language) && /^[\w-]+$/.test(unknownWords[0] ?? ''))
@@ -92,6 +76,51 @@ export function parseFenceInfo(info: string, reportError: ReportProblem, reportW
   if (fence.on !== null)
     for (const word of unsupportedOptions) reportWarning(`"${word}" has no effect.`, 'Write it into the command.');
   return fence;
+}
+
+/** Whether the first word of an info string is its language. It is, unless it is a node or an option. */
+function isLanguageWord(word: string): boolean {
+  // The languages `n3` and `quote` would pass for misspellings of `node-3` and `quorate`, so they are excepted.
+  const isNode = looksLikeNode(word) && !/^(?:n\d+|quote)$/.test(word);
+  const isOption = /^(?:node|on|save)=/.test(word);
+  return !isNode && !isOption;
+}
+
+/** What a word after the language stands for. */
+type WordMeaning =
+  | { readonly kind: 'flag'; readonly flag: 'fails' | 'volatile' }
+  /** `save=NAME`. */
+  | { readonly kind: 'save'; readonly variable: string }
+  /** A node, either bare or as `node=`, `on=` or `host=`. */
+  | { readonly kind: 'node'; readonly node: string }
+  /** An option that authors may expect, but that Quorate does not have, such as `timeout=5`. */
+  | { readonly kind: 'unsupported' }
+  /** An attribute of another program, such as `title="x"`. It is ignored. */
+  | { readonly kind: 'foreign' }
+  /** Probably a mistake, such as `saveAs=token`. */
+  | { readonly kind: 'unknown' };
+
+/** Classifies a word, which is either bare (`node-1`, `fails`) or has a key and a value (`save=token`). */
+function classifyWord(word: string): WordMeaning {
+  const [, key = '', value] = /^([\w-]+)=["']?(.*?)["']?$/s.exec(word) ?? [];
+  return value === undefined ? classifyBareWord(word) : classifyKeyAndValue(key, value);
+}
+
+/** A bare word is unknown, unless it is recognised. */
+function classifyBareWord(word: string): WordMeaning {
+  if (word === 'fails' || word === 'volatile') return { kind: 'flag', flag: word };
+  if (looksLikeNode(word)) return { kind: 'node', node: word };
+  const isForeign = foreignAttributePattern.test(word) && !punctuatedOptionPattern.test(word);
+  return isForeign ? { kind: 'foreign' } : { kind: 'unknown' };
+}
+
+/** A word with a key is foreign, unless its key is recognised. */
+function classifyKeyAndValue(key: string, value: string): WordMeaning {
+  if (key === 'save' && /^[A-Za-z_]\w*$/.test(value)) return { kind: 'save', variable: value };
+  if (/^(?:node|on|host)$/.test(key) && value !== '') return { kind: 'node', node: value };
+  if (looksLikeOptionKey(key)) return { kind: 'unknown' };
+  if (/^(?:user|as|timeout|cwd|dir|env|wait|retry|expect)$/.test(key)) return { kind: 'unsupported' };
+  return { kind: 'foreign' };
 }
 
 /**

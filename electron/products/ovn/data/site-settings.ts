@@ -72,6 +72,7 @@ export function replaceSiteSettings(fileContents: OvsdbContents, labContents: Ov
   // These columns report what the real site's chassis have bound. ovn-northd sets them again.
   fileContents.editRows('Logical_Switch_Port', (row) => omitColumns(row, ['up']));
   fileContents.editRows('Logical_Router_Port', (row) => omitColumns(row, ['status']));
+  // Insert the lab's own listeners and TLS configuration, in place of the removed ones.
   for (const table of ['Connection', 'SSL'])
     for (const [uuid, row] of labContents.rows(table)) fileContents.rows(table).set(uuid, row);
   fileContents.dropDanglingReferences();
@@ -79,11 +80,12 @@ export function replaceSiteSettings(fileContents: OvsdbContents, labContents: Ov
 }
 
 /**
- * Replaces the file's NB_Global row with the lab's, except for the {@link networkOptions}. Returns what was left out.
+ * Replaces the file's NB_Global row with the lab's. Only the {@link networkOptions}, and `mac_prefix` if it is needed,
+ * keep the file's values. Returns what was left out.
  */
 function replaceGlobalRow(fileContents: OvsdbContents, labContents: OvsdbContents): readonly OmittedData[] {
-  // NB_Global has at most one row. A missing row counts as empty. If the lab has none, the new row gets the file's
-  // UUID.
+  // NB_Global has at most one row, and a missing row counts as empty. The new row gets the UUID of the lab's row, or
+  // else that of the file's. If neither has a row, none is created.
   const [fileEntry] = fileContents.rows('NB_Global');
   const [labEntry] = labContents.rows('NB_Global');
   const [fileRowId, fileGlobal] = fileEntry ?? [null, {} as OvsdbRow];
@@ -101,10 +103,18 @@ function replaceGlobalRow(fileContents: OvsdbContents, labContents: OvsdbContent
     ...[...fileOptions].filter(([key]) => isTakenFromFile(key)),
   ];
   fileContents.removeRows('NB_Global');
+  // The marker in `external_ids` tells Quorate later that this network came from a file, and is not its demo network.
   if (newRowId !== null)
     fileContents.rows('NB_Global').set(newRowId, addLoadedMarker({ ...labGlobal, options: ['map', options] }));
+  return listOmittedGlobalSettings(fileGlobal, labGlobal, isTakenFromFile);
+}
 
-  // Report the file's settings that differ from the lab's, and so were left out.
+/** Reports the settings of the file's NB_Global row that were left out, and that differ from the lab's. */
+function listOmittedGlobalSettings(
+  fileGlobal: OvsdbRow,
+  labGlobal: OvsdbRow,
+  isTakenFromFile: (optionKey: string) => boolean,
+): readonly OmittedData[] {
   const listDifferingKeys = (column: string) =>
     [...readMapColumn(fileGlobal[column])]
       .filter(([key, value]) => readMapColumn(labGlobal[column]).get(key) !== value)

@@ -24,9 +24,13 @@ const oneTunnelDown: TroubleClaim = {
 };
 
 /**
- * Troubles of the Raft recipe with partitions and slow links. They check the headline, and the effect of a membership
- * change in that state. Nodes are named by their role in the Northbound: `leader`, and the two followers `follower` and
- * `other`.
+ * Troubles of the Raft recipe with partitions and slow links. Nodes are named by their role in the Northbound:
+ * `leader`, and the two followers `follower` and `other`. For each trouble, a recipe test does this:
+ * 1. It runs the steps in `stage`.
+ * 2. It waits until the headline contains `headline`, in which `*` is a wildcard, the `claims` hold, and the lab has
+ *    exactly the `warnings` (by default `link/cut`). Those in `symptoms` may come and go. All this must then stay true
+ *    for some seconds (`stableMs`).
+ * 3. Instead of a repair, it runs the steps in `sequel`, which test whether the headline was true.
  */
 export const ovnRaftLinkTroubles: readonly Trouble[] = [
   exactTrouble({
@@ -35,7 +39,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     stage: [cutLinks('follower', 'other', { port: 6643 })],
     headline: 'Can lose only',
     claims: [canLose('followers')],
-    // Tests the headline: after the leader is killed, writes must fail.
+    // After the leader is killed, writes must fail, because the followers cannot elect a new one.
     sequel: [{ kill: 'leader', survives: false }],
   }),
   exactTrouble({
@@ -53,6 +57,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     sequel: [
       // Writes must succeed on the followers, and fail on the leader.
       { writeOn: ['followers'], failOn: ['leader'] },
+      // Quorate must refuse these two changes, with a message that contains the text in `refused`.
       { on: 'all', remedy: 'add-member', refused: 'while links are cut' },
       { on: 'leader', remedy: 'remove-member', refused: 'keep it from a quorum' },
       { on: 'leader', remedy: 'remove-member', force: true },
@@ -82,6 +87,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     headline: 'Can lose any 1 node',
     claims: [oneTunnelDown],
     sequel: [
+      // Pings between the two nodes' workloads must be lost. `node-2` has the workload `vm2`, at 10.0.0.2.
       {
         on: 'leader',
         run: '{ ping -c 2 -W 1 -I "vm${leader#node-}" "10.0.0.${follower#node-}" || :; } | grep "100% packet loss"',
@@ -98,6 +104,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     warnings: ['link/slow'],
     symptoms: ['replica/half-connected'],
     stableMs: 24_000,
+    // The factor for the test client's timeouts.
     slowdown: 6,
   }),
   exactTrouble({
@@ -105,6 +112,7 @@ export const ovnRaftLinkTroubles: readonly Trouble[] = [
     title: 'Five nodes only reach their two neighbours',
     nodes: 5,
     stage: [{ on: 'all', partition: 'ring' }],
+    // Matches both "Can lose" and "Cannot lose".
     headline: 'Can* lose',
     claims: [cannotLose('leader')],
     sequel: [{ kill: 'leader', survives: false }],

@@ -1,7 +1,9 @@
 /*
- * Commands that send and await single frames on the interfaces of workloads. They use packet sockets (packet(7))
- * instead of `ping`, which would never leave the kernel between two workloads of one node. Packet sockets also need no
- * address or server. The programs are in Perl, because every Debian has it.
+ * Commands that send and await single frames on the interfaces of workloads. Each is a shell script that finds the
+ * interface, and then replaces itself with a Perl program in the interface's network namespace. If the script reaches
+ * its end, there is no such interface.
+ * The programs use packet sockets (packet(7)) instead of `ping`, which would never leave the kernel between two
+ * workloads of one node. Packet sockets also need no address or server. Perl is used because every Debian has it.
  */
 
 /** The exit codes of these commands, other than 0. */
@@ -61,11 +63,14 @@ anywhere() { for space in - $(ls /run/netns 2>/dev/null); do try "$space" "$@"; 
 key=$1 program=$2 line=; shift 2; words=$*`;
 
 /**
- * The script that finds the interface of the logical port `$key`. If that is a veth, `$pair` is its line from
- * `ip link`, e.g. `7: a@if6: … link-netns vm1`. The three cases are:
- * 1. A veth whose other end is in an unnamed namespace. That cannot be entered, so nothing is found.
- * 2. Any other veth. Its other end is used.
- * 3. No veth. An internal port of Open vSwitch is searched for in all namespaces.
+ * The script that finds the workload's interface for the logical port `$key`. Open vSwitch knows the port as the
+ * interface `$name`. If that is one end of a veth pair, `$pair` is its line from `ip link`, e.g.
+ * `7: a@if6: … link-netns vm1`, and the workload has the other end. The three cases are:
+ * 1. The other end is in an unnamed namespace (`link-netnsid`). That cannot be entered, so nothing is found.
+ * 2. The other end is in the namespace after `link-netns` (`vm1`), or else in the node's own. The file `iflink` has its
+ *    index (6), so `$line` selects the line that starts with `6:`.
+ * 3. It is no veth. If it is an internal port of Open vSwitch, the workload uses it directly, so all namespaces are
+ *    searched for its name.
  */
 const findPortInterfaceScript = `found=$(ovs-vsctl --timeout=10 --bare --columns=name find interface "external_ids:iface-id=$key")
 name=\${found%%[[:space:]]*}
@@ -83,6 +88,7 @@ function buildArgvOnInterface(
   program: string,
   args: readonly string[],
 ): readonly string[] {
+  // A port's name is quoted, because `ovs-vsctl` parses it as an OVSDB string.
   const [findScript, key] =
     'port' in selector
       ? [findPortInterfaceScript, JSON.stringify(selector.port)]
@@ -91,6 +97,7 @@ function buildArgvOnInterface(
     'sh',
     '-ec',
     [scriptPrelude, findScript, `exit ${frameExitCodes.noInterface}`].join('\n'),
+    // The script's `$0`, followed by the arguments that `scriptPrelude` reads.
     'sh',
     key,
     program,

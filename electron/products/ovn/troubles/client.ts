@@ -1,6 +1,10 @@
 import type { ClientScripts } from '../../../core/recipes/troubles/trouble.ts';
 import { clientTimeoutExpression } from '../../../core/recipes/troubles/common.ts';
 
+// The shell scripts with which a recipe test uses an OVN lab as a client would. A script runs on one node, and gets
+// that node's name as `$node`, its address as `$address`, and the addresses of all members as `$addresses`.
+// `clientTimeoutExpression(4)` stands for 4 seconds, or for more under a trouble that slows writes down.
+
 /** The row of one test write, which is named after its series (`$drill`) and its number (`$n`). */
 const testRow = 'Address_Set name="q.$drill.$n"';
 
@@ -14,19 +18,24 @@ const listWritesArgs = "--bare --columns=name list Address_Set | sed -n 's/^q[.]
 const buildWriteScript = (timeoutSeconds: number) =>
   `ovn-nbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} --wait=sb create ${testRow} && [ -n "$(ovn-sbctl --timeout=${clientTimeoutExpression(timeoutSeconds)} find ${testRow})" ]`;
 
+/** Returns a script that checks whether the node's own server has the test write. */
+const buildLocalReadScript = (runFolder: string) =>
+  `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${testRow})" ]`;
+
 /**
- * The scripts with which troubles test a lab as a client would, using `ovn-nbctl` as it is set up on a chassis.
+ * The client scripts for a lab in which `ovn-nbctl` on a chassis is already set up to find the server that accepts
+ * writes.
  * @param runFolder the folder with the sockets
+ * @param failoverSeconds the time within which writes work again after the leader is lost
  */
 export const chassisClient = (runFolder: string, failoverSeconds: number): ClientScripts => ({
   database: 'nb',
   failover: failoverSeconds,
   write: buildWriteScript(4),
-  // Checks that the node's own server has the test write.
-  has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${testRow})" ]`,
+  has: buildLocalReadScript(runFolder),
   list: `ovn-nbctl --timeout=${clientTimeoutExpression(4)} ${listWritesArgs}`,
-  // Waits until all chassis are up to date, then pings the other nodes' workloads from this node's workload. The node
-  // with the address x.x.x.(10 + N) has the workload `vmN` with the address 10.0.0.N.
+  // `works` checks the rest of a healthy lab: it waits until all chassis are up to date, then pings the other nodes'
+  // workloads from this node's. `node-2`, at x.x.x.12, has the workload `vm2` with the address 10.0.0.2.
   works: `ovn-nbctl --timeout=6 --wait=hv sync
 for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });
@@ -36,7 +45,8 @@ for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\$
  * server, their own node's first.
  */
 export function activeBackupClient(runFolder: string): ClientScripts {
-  // Only the active server gets as far as the `abort` of this test transaction. A backup refuses the insert.
+  // Wraps a script in a loop that finds the active server by a test transaction, which inserts a row and then aborts. A
+  // backup refuses the insert, so only the active server responds with `aborted`.
   const runOnActiveServer = (script: string) => `for server in $address \${addresses/$address/}; do
   export OVN_NB_DB=tcp:$server:6641 OVN_SB_DB=tcp:$server:6642
   ovsdb-client --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
@@ -44,13 +54,11 @@ export function activeBackupClient(runFolder: string): ClientScripts {
   exit
 done
 echo 'No server is active.' >&2 && exit 1`;
-  // Only these two fields are shared, so the failover time of 0 is never used.
-  const { database, has: checkLocalReplica } = chassisClient(runFolder, 0);
   return {
-    database,
+    database: 'nb',
     failover: 15,
     write: runOnActiveServer(buildWriteScript(3)),
-    has: checkLocalReplica,
+    has: buildLocalReadScript(runFolder),
     list: runOnActiveServer(`ovn-nbctl --timeout=4 ${listWritesArgs}`),
   };
 }

@@ -67,6 +67,8 @@ export const replayAction = nodeAction({
         fix: 'Choose a standby.',
       });
     const shouldPause = actionRequest.settings['paused'] === true;
+    // A standby is *blocked* if a setting such as `max_connections` is lower than on its primary. Resuming its replay
+    // would shut it down.
     if (!shouldPause) assertStandbyNotBlocked(replica);
     return [
       commandsStep('replay', `${shouldPause ? 'Pause' : 'Resume'} replay on ${node}`, [

@@ -54,49 +54,86 @@ export function assignArrowLanes(
 }
 
 /**
- * Routes the arrows of all replication links. In a tree they go from left to right, unless the user has dragged a
- * replica elsewhere. Otherwise they run above the nodes.
+ * Routes the arrows of all replication links. If the nodes are laid out as a tree, an arrow goes from left to right. If
+ * they are in a row, or the user has dragged a replica out of its place in the tree, it runs above the nodes.
+ * @param positions the centres of the nodes
  * @param nodeSize the size of a node as currently drawn, in world units
  */
 export function routeReplicationArrows<Link extends ReplicationEnds>(
   links: readonly Link[],
   positions: ReadonlyMap<string, WorldPoint>,
   nodeSize: BoxSize,
-  { shape, labelClearance, linkOffsetX }: LinkRouting,
+  routing: LinkRouting,
 ): readonly ReplicationArrow<Link>[] {
   const lanes = assignArrowLanes(links, positions);
   const halfNode = { x: nodeSize.width / 2, y: nodeSize.height / 2 };
-  const startOffsetX = Math.min(linkOffsetX, halfNode.x - 4);
   return links.flatMap((link): ReplicationArrow<Link>[] => {
     const from = link.from === null ? undefined : positions.get(link.from);
     const to = positions.get(link.to);
     if (to === undefined) return [];
-    // In a tree, the arrow runs right to a vertical trunk, along the trunk, and then right into the replica.
-    if (shape === 'tree' && from !== undefined && to.x - from.x >= nodeSize.width + treeGap / 2) {
-      const tip = { x: to.x - halfNode.x, y: to.y };
-      const trunkX = Math.max(from.x + halfNode.x + 16, tip.x - treeGap + 16);
-      const points = [{ x: from.x + halfNode.x, y: from.y }, { x: trunkX, y: from.y }, { x: trunkX, y: to.y }, tip];
-      return [{ link, points, label: { x: trunkX + 4, y: to.y, width: tip.x - trunkX - 16, placement: 'across' } }];
-    }
-    // The databases of a node can have different sources, so several arrows can share the node's upper edge.
+    const isRightOfSource = from !== undefined && to.x - from.x >= nodeSize.width + treeGap / 2;
+    if (routing.shape === 'tree' && isRightOfSource) return [{ link, ...routeThroughTree(from, to, halfNode) }];
+    // The databases of a node can have different sources, so several arrows can end at one node.
     const incoming = links.filter((other) => other.to === link.to);
-    const widthPerArrow = (startOffsetX + halfNode.x - 10) / incoming.length;
-    const tip = { x: to.x - halfNode.x + 10 + incoming.indexOf(link) * widthPerArrow, y: to.y - halfNode.y };
-    const label = {
-      x: tip.x + 6,
-      y: tip.y - labelClearance - arrowLabelSpace / 2 + 2,
-      width: widthPerArrow - 9,
-      placement: 'beside',
-    } as const;
-    // Without a known source, draw a short arrow that comes from above.
-    if (from === undefined)
-      return [{ link, points: [{ x: tip.x, y: tip.y - labelClearance - arrowLabelHeightPx }, tip], label }];
-    // The arrow runs up from the source to its lane, along the lane, and then down into the replica.
-    const start = { x: from.x + startOffsetX, y: from.y - halfNode.y };
-    const lane = lanes.get(link.from ?? '') ?? 0;
-    const laneY = Math.min(start.y, tip.y) - labelClearance - arrowLabelSpace - lane * laneGap;
-    return [{ link, points: [start, { x: start.x, y: laneY }, { x: tip.x, y: laneY }, tip], label }];
+    const slot = {
+      lane: lanes.get(link.from ?? '') ?? 0,
+      incomingIndex: incoming.indexOf(link),
+      incomingCount: incoming.length,
+    };
+    return [{ link, ...routeAboveNodes(from, to, halfNode, slot, routing) }];
   });
+}
+
+type ArrowRoute = Omit<ReplicationArrow<unknown>, 'link'>;
+
+/**
+ * Routes an arrow right to a vertical trunk, along the trunk, and then right into the replica. The label is on the last
+ * segment. The small numbers are paddings.
+ */
+function routeThroughTree(from: WorldPoint, to: WorldPoint, halfNode: WorldPoint): ArrowRoute {
+  const start = { x: from.x + halfNode.x, y: from.y };
+  const tip = { x: to.x - halfNode.x, y: to.y };
+  const trunkX = Math.max(start.x + 16, tip.x - treeGap + 16);
+  return {
+    points: [start, { x: trunkX, y: from.y }, { x: trunkX, y: to.y }, tip],
+    label: { x: trunkX + 4, y: to.y, width: tip.x - trunkX - 16, placement: 'across' },
+  };
+}
+
+/** What keeps an arrow above the nodes apart from others: its lane, and its place among those into the same replica. */
+interface ArrowSlot {
+  readonly lane: number;
+  readonly incomingIndex: number;
+  readonly incomingCount: number;
+}
+
+/**
+ * Routes an arrow up from the source to its lane, along the lane, and then down into the replica. The label is beside
+ * the last segment, `labelClearance` above the node. The small numbers are paddings.
+ * @param from undefined if the source is unknown, in which case a short arrow comes from above
+ */
+function routeAboveNodes(
+  from: WorldPoint | undefined,
+  to: WorldPoint,
+  halfNode: WorldPoint,
+  { lane, incomingIndex, incomingCount }: ArrowSlot,
+  { labelClearance, linkOffsetX }: LinkRouting,
+): ArrowRoute {
+  // Outgoing arrows start on a node's upper edge, `linkOffsetX` from its centre. Incoming arrows share the part of that
+  // edge which is left of this point.
+  const startOffsetX = Math.min(linkOffsetX, halfNode.x - 4);
+  const widthPerArrow = (startOffsetX + halfNode.x - 10) / incomingCount;
+  const tip = { x: to.x - halfNode.x + 10 + incomingIndex * widthPerArrow, y: to.y - halfNode.y };
+  const label = {
+    x: tip.x + 6,
+    y: tip.y - labelClearance - arrowLabelSpace / 2 + 2,
+    width: widthPerArrow - 9,
+    placement: 'beside',
+  } as const;
+  if (from === undefined) return { points: [{ x: tip.x, y: tip.y - labelClearance - arrowLabelHeightPx }, tip], label };
+  const start = { x: from.x + startOffsetX, y: from.y - halfNode.y };
+  const laneY = Math.min(start.y, tip.y) - labelClearance - arrowLabelSpace - lane * laneGap;
+  return { points: [start, { x: start.x, y: laneY }, { x: tip.x, y: laneY }, tip], label };
 }
 
 /** Returns the SVG paths of an arrow's line and head. @param headSize in world units */
@@ -105,6 +142,7 @@ export function buildArrowPaths(
   headSize: number,
 ): { line: string; head: string } {
   const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
+  // An arrow in a tree, whose label is `across`, ends pointing right. All others end pointing down.
   const pointsRight = label.placement === 'across';
   const [dx, dy] = pointsRight ? [headSize, 0] : [0, headSize];
   const headBase = { x: x - dx, y: y - dy };

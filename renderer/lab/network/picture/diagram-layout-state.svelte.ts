@@ -7,32 +7,39 @@ import { buildDiagramLayout, buildDiagramLayoutInput, type LaidOutDiagram, type 
 interface LayoutRequest {
   readonly diagram: NetworkDiagram;
   readonly plan: DiagramLayoutInput;
-  /** The serialised plan. Diagrams with the same plan have the same layout. */
+  /** The serialised `input`. Diagrams with the same input have the same layout. */
   readonly planKey: string;
-  /** The serialised `plan.graph`, which is the part that ELK lays out. */
+  /** The serialised `input.graph`, which is the part that ELK lays out. */
   readonly graphKey: string;
 }
 
 /**
- * Keeps the layout of the Network view's diagram up to date as the diagram changes. A layout is computed from the
- * diagram's *plan* in two steps:
- * 1. The layout engine ELK lays out `plan.graph`: the connected boxes (switches and routers) and their lines.
+ * Keeps the layout of the Network view's diagram up to date as the diagram changes. A layout is computed in two steps
+ * from the diagram's *input*, which has its boxes and lines, but not their status:
+ * 1. The layout engine ELK asynchronously lays out `input.graph`: the connected boxes (switches and routers) and their
+ *    lines.
  * 2. `buildDiagramLayout` adds the unconnected boxes.
- * A step is skipped if its input is unchanged, e.g. if only a status has changed.
+ * A step is skipped if its part of the input is unchanged, e.g. if only a status has changed.
  */
 export class DiagramLayoutState {
+  /** The request for the diagram as it is now, or null if there is no diagram. Reactive. */
   readonly #currentRequest: LayoutRequest | null;
-  /** The graph that ELK laid out last, and the newest request for which that graph is valid. */
+  /** The result of step 1: the graph that ELK laid out last, and the newest request for which that graph is valid. */
   #elkResult = $state.raw<{ readonly request: LayoutRequest; readonly graph: DiagramLayoutInput['graph'] } | null>(
     null,
   );
   #errorMessage = $state.raw<string | null>(null);
+  /**
+   * What `#layOutWantedRequest` works towards. It is `#currentRequest`, except that it is null after a failure and once
+   * the view is closed, which stops the work.
+   */
   #wantedRequest: LayoutRequest | null = null;
   #isRunning = false;
-  readonly #laidOutPlanKey = $derived(this.#elkResult?.request.planKey);
-  // Depend only on the plan's key, so that a new diagram with the same plan reuses the layout.
+  readonly #laidOutInputKey = $derived(this.#elkResult?.request.planKey);
+  // Step 2. `#elkResult` changes with every new diagram, so it is read with `untrack`, and the layout is only rebuilt
+  // when the key changes.
   readonly #layout = $derived(
-    this.#laidOutPlanKey === undefined
+    this.#laidOutInputKey === undefined
       ? null
       : untrack(() => this.#elkResult && buildDiagramLayout(this.#elkResult.request.plan, this.#elkResult.graph)),
   );
@@ -50,13 +57,13 @@ export class DiagramLayoutState {
     this.#currentRequest = $derived.by(() => {
       const diagram = getDiagram();
       if (diagram === null) return null;
-      const plan = buildDiagramLayoutInput(diagram);
-      const graphKey = JSON.stringify(plan.graph);
+      const input = buildDiagramLayoutInput(diagram);
+      const graphKey = JSON.stringify(input.graph);
       return {
         diagram,
-        plan,
+        plan: input,
         graphKey,
-        planKey: graphKey + JSON.stringify([plan.unconnectedBoxes, plan.reversedLineIds]),
+        planKey: graphKey + JSON.stringify([input.unconnectedBoxes, input.reversedLineIds]),
       };
     });
   }
@@ -71,10 +78,15 @@ export class DiagramLayoutState {
     this.#errorMessage = null;
   }
 
-  /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
+  /**
+   * Starts a layout whenever the diagram changes. Pass it to `$effect`. The returned cleanup ends the work when the
+   * view is closed.
+   */
   readonly trackDiagram = (): (() => void) => {
     this.#wantedRequest = this.#errorMessage === null ? this.#currentRequest : null;
     if (this.#currentRequest === null) this.#elkResult = null;
+    // A running layout picks up the new request by itself. `untrack` keeps its result from triggering this effect
+    // again.
     if (!this.#isRunning) untrack(() => void this.#layOutWantedRequest());
     return () => (this.#wantedRequest = null);
   };

@@ -23,9 +23,9 @@ export async function runSequel(
 }
 
 /**
- * Kills nodes, and checks that writes survive or stop as the step expects and as the headline predicted. A step with no
- * expectation only runs if the headline promises that writes survive. With `skipsSlowKills`, a kill that is expected to
- * stop writes is done but not watched.
+ * Kills nodes, and compares what happens to writes with the headline's promise and with the step's `survives`:
+ * - Without `survives`, only the promise is tested. So the kill is left out if the headline promises nothing.
+ * - With `survives`, both the writes and the headline must agree with it.
  */
 async function tryKill(
   context: CaseContext,
@@ -38,7 +38,12 @@ async function tryKill(
     victimRole === 'leader' && roles.leader !== null ? [roles.leader] : roleAssignment.requireNodes(victimRole);
   const isSurvivalPromised = canWrite(lab.view, nodes).canWrite;
   const areAllUsable = nodes.every((node) => lab.usableNodes.includes(node));
-  if (shouldWritesSurvive === undefined && !(isSurvivalPromised && areAllUsable)) return;
+  if (shouldWritesSurvive === undefined) {
+    // `testNodeLoss` kills the nodes while a client writes, and itself reports whether the headline was right.
+    if (isSurvivalPromised && areAllUsable) await testNodeLoss(context, client, 'kill', nodes);
+    return;
+  }
+  // Confirming that writes stop is slow, since it means waiting for a failover that never comes.
   if (shouldWritesSurvive === false && !isSurvivalPromised && context.skipsSlowKills) {
     context.reportCheck({
       what: `kill the ${victimRole}`,
@@ -49,7 +54,7 @@ async function tryKill(
     return lab.actOnNodes('kill', nodes);
   }
   const haveWritesSurvived = await testNodeLoss(context, client, 'kill', nodes);
-  if (shouldWritesSurvive === undefined) return;
+  // A failure completes the check's claim, e.g. "writes go on", but "they do not".
   let failure: string | null = null;
   if (haveWritesSurvived !== shouldWritesSurvive) failure = 'they do not';
   else if (isSurvivalPromised !== shouldWritesSurvive) failure = 'the headline has not said so';
@@ -73,13 +78,16 @@ async function tryWritesFromNodes(
   const resolveNodes = (roles: readonly NodeSelector[]) => roles.flatMap((role) => roleAssignment.requireNodes(role));
   const writers = resolveNodes(writeOn);
   for (const node of writers) {
-    const failure = (await client.write([node])) === null ? 'it fails' : null;
+    const isAcknowledged = (await client.write([node])) !== null;
+    const failure = isAcknowledged ? null : 'it fails';
     reportCheck(buildCheck(`write on ${node}`, 'it works', failure, client.lastFailureOutput));
   }
+  // The first law says that no acknowledged write is lost, so list the rows from these nodes.
   if (writers.length > 0) {
     const lossFailure = await client.describeLostWrites([...client.expectedWrites], writers);
     reportCheck(buildCheck('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailureOutput));
   }
+  // These nodes get a single attempt each, whereas `client.write` above retries until its timeout.
   const pendingChecks = resolveNodes(failOn).map(async (node) => {
     const { exitCode } = await client.run('write', node, { n: client.nextWriteNumber() });
     return buildCheck(`write on ${node}`, 'it fails', exitCode === 0 ? 'it works' : null);

@@ -12,9 +12,9 @@ import { listShellVariables } from '../../variables.ts';
 import { findNeededRecipe } from '../../needed-recipe.ts';
 
 /**
- * Parses a `quorate` command of a walkthrough into an action, and validates it against the lab as it is at that point.
- * Added and removed nodes are recorded in `context` for the later commands. Returns null if the command cannot be
- * parsed.
+ * Parses a `quorate` command of a walkthrough into an action, and validates it. No lab runs at this time, so `context`
+ * holds the lab as the earlier commands would have left it, and this command updates it for the later ones. Returns
+ * null if the command cannot be parsed.
  */
 export function parseQuorateCommand(
   { text, fails: isMeantToFail }: Pick<CommandBlock, 'text' | 'fails'>,
@@ -27,33 +27,45 @@ export function parseQuorateCommand(
     report(action);
     return null;
   }
-  const { recipe, nodes, removedNodes } = context;
   for (const name of listShellVariables(text))
     if (context.savedVariables.has(name)) report(`Commands of Quorate cannot use saved outputs such as $${name}.`);
   if (action.verb === 'deploy') return applyDeploy(action.input, context, report);
+  validateAction(action, context, report);
+  recordMemberChange(action, isMeantToFail, context);
+  return action;
+}
+
+/** Reports an action that the recipe does not offer, or that names a node or role which the lab does not have. */
+function validateAction(action: LabAction, context: ParseContext, report: ReportProblem): void {
+  const { recipe, removedNodes } = context;
   const changesMembers = action.verb.endsWith('-member');
   if (recipe?.canResize === false && changesMembers)
     report(`Nodes cannot be added to or removed from ${recipe.title}.`);
-  // `nodes` lists every node that the lab has had so far, including the `removedNodes`.
-  if (action.verb === 'add-member') {
-    // A new member gets the first free name.
-    const addedNode = listNumberedNodeNames(nodeLimits.max).find(
-      (name) => !nodes.includes(name) || removedNodes.has(name),
-    );
-    if (addedNode !== undefined) {
-      // A node that returns is already in `nodes`.
-      const wasRemoved = removedNodes.delete(addedNode);
-      if (!wasRemoved) nodes.push(addedNode);
-    }
-  } else if (action.verb === 'replace-member' && removedNodes.has(action.node)) {
-    removedNodes.delete(action.node);
-  } else if (action.verb === 'do') {
+  if (action.verb === 'do') {
     if (recipe !== null) validateRecipeAction(action, context, recipe, report);
-  } else
-    for (const nodeOrRole of listTargets(action))
-      if (!isAuxiliaryName(nodeOrRole, context)) reportUnknownNodeOrRole(nodeOrRole, context, report);
+    return;
+  }
+  // `replace-member` may name a removed node, since it brings that node back.
+  if (action.verb === 'replace-member' && removedNodes.has(action.node)) return;
+  for (const nodeOrRole of listTargets(action))
+    if (!isAuxiliaryName(nodeOrRole, context)) reportUnknownNodeOrRole(nodeOrRole, context, report);
+}
+
+/**
+ * Records the node that an action adds, replaces or removes. `nodes` lists every node that the lab has had so far, so a
+ * removed node stays in it, and is also put into `removedNodes`.
+ */
+function recordMemberChange(action: LabAction, isMeantToFail: boolean, { nodes, removedNodes }: ParseContext): void {
   if (action.verb === 'remove-member' && !isMeantToFail) removedNodes.add(action.node);
-  return action;
+  if (action.verb === 'replace-member') removedNodes.delete(action.node);
+  if (action.verb !== 'add-member') return;
+  // A new member gets the first free name, which can be that of a removed node.
+  const addedNode = listNumberedNodeNames(nodeLimits.max).find(
+    (name) => !nodes.includes(name) || removedNodes.has(name),
+  );
+  if (addedNode === undefined) return;
+  const wasRemoved = removedNodes.delete(addedNode);
+  if (!wasRemoved) nodes.push(addedNode);
 }
 
 /** Returns the nodes and roles that an action names. */
@@ -70,9 +82,11 @@ function listTargets(action: LabAction): readonly string[] {
 function applyDeploy(input: RequestInput, context: ParseContext, report: ReportProblem): LabAction | null {
   try {
     const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, takenNames: [] });
+    // A recipe that is given by its path is identified by its version too.
     const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
     const recipeInfo = findNeededRecipe(context.recipes, recipeReference);
     if (recipeInfo !== undefined) context.replaceLab(recipeInfo, nodes);
+    // The action `needs` only the settings that the command names, with their parsed values, and not the defaults.
     const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
     return {
       verb: 'deploy',

@@ -36,8 +36,9 @@ export interface ChassisRegistry {
 }
 
 /**
- * Observes the chassis of a lab and the tunnels between them. It monitors each node's Open vSwitch, polls its daemons,
- * and tests the tunnels with packets.
+ * Observes the chassis of a lab and the tunnels between them. Each node has two sources: a `SwitchSource` monitors the
+ * database of Open vSwitch, which has the chassis's settings and tunnel ends, and a `ChassisSource` polls its daemons.
+ * A tunnel can look configured and still be broken, so the `TunnelProbe` tests it with packets.
  */
 export class ChassisWatch implements ObserverPart {
   readonly switches: NodeSources<SwitchSource>;
@@ -117,25 +118,7 @@ export class ChassisWatch implements ObserverPart {
     findLogQuote: FindQuote,
   ): { readonly tunnels: readonly TunnelView[]; readonly warnings: readonly Warning[] } {
     const { nodes, request } = this.lab;
-    const tunnelEndsByNode = nodes.all.map((node) => {
-      const source = this.switches.get(node.node);
-      return {
-        node: node.node,
-        isRunning: node.state === 'running',
-        detachedAddresses: listDetachedAddresses(node),
-        answers: source?.answers === true,
-        tunnelEnds: source?.tunnelEnds ?? [],
-      };
-    });
-    const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
-    const pairs = listTunnelPairs(tunnelEndsByNode, (address) => nodes.findNameByAddress(address));
-    const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, nodesByName));
-    if (!this.#isClosed) this.#probe.setTunnels(probedTunnels.filter((tunnel) => tunnel !== null));
-    const tunnels = pairs.map((pair, index) => {
-      const isCut = this.#isCut(pair.from.node, pair.to.node);
-      const passesPackets = isCut ? false : this.#passesPackets(probedTunnels[index] ?? null);
-      return buildTunnelView(pair, passesPackets);
-    });
+    const tunnels = this.#evaluateTunnels();
     const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
     const { southboundWorks, northdVersion, expectedSouthboundAddresses } = registry;
     // Tunnels over a link with injected packet loss are left out, because link faults have warnings of their own.
@@ -152,6 +135,7 @@ export class ChassisWatch implements ObserverPart {
       southboundRemotes: expectedSouthboundAddresses,
       findQuote: findLogQuote,
     };
+    // `isDue` tells whether a problem has lasted long enough for a warning.
     return { tunnels, warnings: this.#warningDebouncer.runRound((isDue) => listChassisWarnings(warningInputs, isDue)) };
   }
 
@@ -161,6 +145,31 @@ export class ChassisWatch implements ObserverPart {
     this.#warningDebouncer.close();
     this.#chassisSources.close();
     this.switches.close();
+  }
+
+  /** Tells the probe which tunnels to test from now on, and returns all tunnels with the results so far. */
+  #evaluateTunnels(): readonly TunnelView[] {
+    const { nodes } = this.lab;
+    const tunnelEndsByNode = nodes.all.map((node) => {
+      const source = this.switches.get(node.node);
+      return {
+        node: node.node,
+        isRunning: node.state === 'running',
+        detachedAddresses: listDetachedAddresses(node),
+        answers: source?.answers === true,
+        tunnelEnds: source?.tunnelEnds ?? [],
+      };
+    });
+    const nodesByName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
+    // A pair is two nodes of which at least one has a tunnel end towards the other.
+    const pairs = listTunnelPairs(tunnelEndsByNode, (address) => nodes.findNameByAddress(address));
+    const probedTunnels = pairs.map((pair) => this.#buildProbedTunnel(pair, nodesByName));
+    if (!this.#isClosed) this.#probe.setTunnels(probedTunnels.filter((tunnel) => tunnel !== null));
+    return pairs.map((pair, index) => {
+      const isCut = this.#isCut(pair.from.node, pair.to.node);
+      const passesPackets = isCut ? false : this.#passesPackets(probedTunnels[index] ?? null);
+      return buildTunnelView(pair, passesPackets);
+    });
   }
 
   /**
@@ -174,6 +183,7 @@ export class ChassisWatch implements ObserverPart {
     const { node, state, since, timeoutFactor = 1 } = foundNode;
     const settings = this.switches.get(node)?.settings ?? null;
     const listedNames = listChassisNames(node);
+    // A node is a chassis if the Southbound lists it, or if it is configured to connect to one (`ovn-remote`).
     const isChassis = isChassisEnabled(node) && (listedNames.length > 0 || settings?.has('ovn-remote') === true);
     const shouldPoll = isChassis && state === 'running' && listDetachedAddresses(foundNode).length === 0;
     const source = this.#chassisSources.get(node);
@@ -210,22 +220,25 @@ export class ChassisWatch implements ObserverPart {
   }
 
   /**
-   * Returns the tunnel to test for a pair of nodes. Returns null if the tunnel's state is known without a test, or if
-   * an end has no port to send from.
+   * Returns what the probe needs to test the tunnel between a pair of nodes. Returns null if no test is needed or
+   * possible.
+   * @param nodes the lab's nodes by name, each with its `index` in the lab's list
    */
   #buildProbedTunnel(
     pair: TunnelPair,
     nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>,
   ): ProbedTunnel | null {
-    const isUpIfPacketsCross = buildTunnelView(pair, true).state === 'up';
+    // A test is pointless if even a successful one would not make the tunnel `up`, e.g. because a node is stopped.
+    const isUpIfPacketsCross = buildTunnelView(pair, /* carriesPackets */ true).state === 'up';
     if (!isUpIfPacketsCross || this.#isCut(pair.from.node, pair.to.node)) return null;
     const [firstEnd, secondEnd] = pair.ends.flatMap(({ reportingNode, openFlowPort, remoteAddress }) => {
       const node = nodes.get(reportingNode);
       const bridge = this.#chassisSources.get(reportingNode)?.bridge;
       if (node === undefined || bridge === undefined || openFlowPort === null) return [];
-      return [
-        { ...node, bridge, port: openFlowPort, key: [node.id, node.since, openFlowPort, remoteAddress].join(' ') },
-      ];
+      // The probe stores its results under the keys of both ends. A key changes when the node is replaced or restarted
+      // (`since`), or when the end is reconfigured, so that an outdated result is not used.
+      const key = [node.id, node.since, openFlowPort, remoteAddress].join(' ');
+      return [{ ...node, bridge, port: openFlowPort, key }];
     });
     if (firstEnd === undefined || secondEnd === undefined) return null;
     // Tunnels with a lower rank are tested first. Those between nodes that are adjacent in the lab's list have the

@@ -15,8 +15,11 @@ import type { HaproxyBackend, BalancerFacts } from './facts.ts';
 import { listBalancerWarnings } from './warnings.ts';
 
 export interface BalancerWatchOptions {
-  /** The name of the balancer's node, which is also its role (`auxiliaryRole`). */
+  /**
+   * The name of the balancer's node. An auxiliary node is named after its role, so its role label has this value too.
+   */
   readonly node: string;
+  /** Each backend is the group of servers to which HAProxy forwards the clients of one database. */
   readonly backends: readonly HaproxyBackend[];
   /** The Pacemaker resource of the databases. HAProxy must only send clients to the node on which it is promoted. */
   readonly resource: string;
@@ -25,14 +28,19 @@ export interface BalancerWatchOptions {
 }
 
 /**
- * Observes a lab behind a load balancer. It wraps the observer of the cluster, and adds HAProxy's backends, its
- * warnings, and the outages that it causes.
+ * Observes a lab whose clients reach a Pacemaker cluster through HAProxy, which runs on a node of its own. The
+ * cluster's usual observer watches all other nodes. To its observations, this one adds:
+ * - an `outage` of each database that works, but to which HAProxy does not lead the clients;
+ * - HAProxy's backends, as entities;
+ * - the balancer's node, in the maps of each node's `services` and of whether it `answers`;
+ * - warnings about HAProxy. `hasPersisted` holds a warning back until its problem has lasted for a while.
  */
 export function watchBalancer(
   lab: ObservedLab,
   { node, backends, resource, openClusterWatch }: BalancerWatchOptions,
 ): ProductWatch {
   const isBalancer = ({ labels }: FoundNode) => getAuxiliaryRole(labels) === node;
+  // The only source polls HAProxy's statistics on the balancer's node.
   const sources = lab.openSources((options) => new BalancerSource(options), isBalancer);
   const observeCluster = lab.nestWatch(openClusterWatch, (foundNode) => !isBalancer(foundNode));
   return {
@@ -40,13 +48,8 @@ export function watchBalancer(
       const cluster = observeCluster();
       const balancer = collectFacts(node, sources);
       const balancerObservation = toObserved('show stat of HAProxy', balancer);
-      const databases = cluster.databases.map((database) => {
-        const backend = backends.find((one) => one.database === database.id);
-        const outage =
-          backend === undefined ? null : diagnoseBalancerOutage(balancer, backend, getQuorum(database).leader);
-        return outage === null ? database : { ...database, outage };
-      });
-      const promoted = listPromotedNodes(cluster, resource);
+      const databases = cluster.databases.map((database) => withBalancerOutage(database, balancer, backends));
+      const promotedNodes = listPromotedNodes(cluster, resource);
       return {
         ...cluster,
         databases,
@@ -57,13 +60,22 @@ export function watchBalancer(
         ),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
         answers: new Map([...cluster.answers, [node, balancerObservation]]),
-        warnings: [
-          ...listBalancerWarnings({ balancer, backends, promotedNodes: promoted }, hasPersisted),
-          ...cluster.warnings,
-        ],
+        warnings: [...listBalancerWarnings({ balancer, backends, promotedNodes }, hasPersisted), ...cluster.warnings],
       };
     },
   };
+}
+
+/** Adds an outage to a database if the balancer keeps clients from its active server. */
+function withBalancerOutage(
+  database: Observations['databases'][number],
+  balancer: BalancerFacts,
+  backends: readonly HaproxyBackend[],
+): Observations['databases'][number] {
+  const backend = backends.find((one) => one.database === database.id);
+  if (backend === undefined) return database;
+  const outage = diagnoseBalancerOutage(balancer, backend, getQuorum(database).leader);
+  return outage === null ? database : { ...database, outage };
 }
 
 /** Collects the state of the balancer's container from the engine, and that of HAProxy from its source. */
@@ -77,6 +89,7 @@ function collectFacts(node: string, sources: NodeSources<BalancerSource>): Balan
     state: balancerNode?.state ?? null,
     cut: disconnectedAddresses.length > 0,
     answers: isRunning && source?.answers === true,
+    // A late response counts like an outstanding first one, because HAProxy may only be slow.
     asking: sources.isAwaitingFirstResponse(node) || (isRunning && source?.isResponseLate === true),
     isHaproxyStopped: source?.isHaproxyStopped === true,
     lastAnswerAt: source?.lastAnswerAt ?? null,

@@ -19,13 +19,12 @@ const PENDING_TIMEOUT_MS = 60_000;
 /**
  * The heartbeat of the MicroOVN cluster, which keeps the members' database roles (voter, stand-by, spare) up to date.
  * It runs on the member whose server leads the cluster database.
- *
- * Each *round* probes all members, removes Raft servers that must not vote, and then records the new roles and deletes
- * expired tokens. A *regular* round runs every 10 s. An extra round runs when a member joins, starts or leaves. Only
- * regular rounds count towards a member's missed rounds.
- *
- * A member's `assignment` is the role that it should have. Its `role` is the one in effect, which is `PENDING` for a
- * new member. Each member applies its own assignment, and then updates its `role`.
+ * A member's *assignment* (`assignedRole`, stored in the column `assignment`) is the role that it should have. Its
+ * `role` is the one in effect, which is `PENDING` for a new member. Usually the leader only records the assignment. The
+ * member then applies it, and updates its own `role`.
+ * Each *round* probes all members, removes the Raft servers that must not vote, and records the new assignments. A
+ * *regular* round runs every 10 s, and an extra one when a member joins, starts or leaves. Only regular rounds count
+ * towards a member's missed rounds.
  */
 export class Heartbeat {
   readonly #missedRoundsByMember = new Map<string, number>();
@@ -66,7 +65,7 @@ export class Heartbeat {
     void this.#requestRound(/* isRegularRound */ false);
   }
 
-  /** Runs a round. If one is already running, the new one follows it. */
+  /** Runs a round. If one is already running, the new one follows it, with the `isRegularRound` of the running one. */
   async #requestRound(isRegularRound: boolean): Promise<void> {
     this.#isRoundRequested = true;
     if (this.#isRoundRunning) return;
@@ -84,24 +83,24 @@ export class Heartbeat {
 
   async #runRound(isRegularRound: boolean): Promise<void> {
     const { database, identity } = this.localMember;
-    const initialSnapshot = database.contents;
-    if (!database.isLeader || initialSnapshot === null) return;
+    const initialContents = database.contents;
+    if (!database.isLeader || initialContents === null) return;
     const respondingNames = new Set<string>();
     await Promise.all(
-      initialSnapshot.members.map(async (other) => {
+      initialContents.members.map(async (other) => {
         if (await this.localMember.isResponsive(other, PROBE_TIMEOUT_MS)) respondingNames.add(other.name);
       }),
     );
-    for (const { name } of initialSnapshot.members) {
+    for (const { name } of initialContents.members) {
       if (respondingNames.has(name)) this.#missedRoundsByMember.delete(name);
       else if (isRegularRound) this.#missedRoundsByMember.set(name, (this.#missedRoundsByMember.get(name) ?? 0) + 1);
     }
     if (this.#isStopped || !database.isLeader) return;
-    await this.#removeServers(database.contents ?? initialSnapshot, respondingNames, isRegularRound);
-    await database.transactOnContents((snapshot) => this.#planUpdates(snapshot, respondingNames, identity.name));
+    await this.#removeServers(database.contents ?? initialContents, respondingNames, isRegularRound);
+    await database.transactOnContents((contents) => this.#planUpdates(contents, respondingNames, identity.name));
     // On a busy machine, a joining member can miss its first round. It should not have to wait for the next
     // regular one.
-    const hasUnresponsiveNewMember = initialSnapshot.members.some(
+    const hasUnresponsiveNewMember = initialContents.members.some(
       ({ name, role }) => role === 'PENDING' && !respondingNames.has(name),
     );
     if (hasUnresponsiveNewMember) this.#scheduleRetry();
@@ -123,15 +122,16 @@ export class Heartbeat {
   }
 
   /**
-   * Computes the role that each member should have. A member that is leaving and still responds is treated as already
-   * gone. While such a member exists, another member only counts as online if it responded in this round.
+   * Computes the role that each member should have. A leaving member that still responds is left out, so that its vote
+   * goes to another member before it leaves. That vote must go to a member that works now, so no missed round is
+   * tolerated meanwhile.
    */
   #computeAssignments(
-    snapshot: ClusterContents,
+    contents: ClusterContents,
     respondingNames: ReadonlySet<string>,
   ): ReadonlyMap<string, AssignedMemberRole> {
-    const stayingMembers = snapshot.members.filter(({ name, isLeaving }) => !isLeaving || !respondingNames.has(name));
-    const isMemberLeaving = stayingMembers.length < snapshot.members.length;
+    const stayingMembers = contents.members.filter(({ name, isLeaving }) => !isLeaving || !respondingNames.has(name));
+    const isMemberLeaving = stayingMembers.length < contents.members.length;
     const candidates = stayingMembers.map((member): RoleCandidate => ({
       name: member.name,
       // A new member that is still applying its first assignment counts as having that role.
@@ -142,17 +142,17 @@ export class Heartbeat {
   }
 
   /**
-   * Returns the database operations that record the result of a round: the heartbeat times, the new assignments, and
-   * the deletion of new members that never responded.
+   * Returns the database operations that record the result of a round: the heartbeat times and the new assignments.
+   * They also delete expired join tokens, and new members that never responded.
    */
   #planUpdates(
-    snapshot: ClusterContents,
+    contents: ClusterContents,
     respondingNames: ReadonlySet<string>,
     ownName: string,
   ): readonly OvsdbOperation[] {
     const now = Date.now();
-    const assignments = this.#computeAssignments(snapshot, respondingNames);
-    const updates = snapshot.members.flatMap((member) => {
+    const assignments = this.#computeAssignments(contents, respondingNames);
+    const updates = contents.members.flatMap((member) => {
       const hasJoinTimedOut =
         member.role === 'PENDING' && !respondingNames.has(member.name) && member.joinedAtMs < now - PENDING_TIMEOUT_MS;
       if (hasJoinTimedOut) return [deleteMember(member.name)];
@@ -160,14 +160,11 @@ export class Heartbeat {
       const changedColumns: { [column: string]: string | number } = {};
       if (respondingNames.has(member.name)) changedColumns['last_heartbeat'] = now;
       if (assignment !== undefined && assignment !== member.assignedRole) changedColumns['assignment'] = assignment;
-      // In three cases the role takes effect without any action by the member.
-      const isLeaderThatAlreadyVotes = assignment === 'voter' && member.name === ownName;
-      const isNewSpareWithoutReplica =
-        assignment === 'spare' && member.role === 'PENDING' && member.assignedRole === null;
-      const isVoterRemovedFromRaft =
-        assignment !== 'voter' && member.role === 'voter' && !respondingNames.has(member.name);
-      const takesEffectAtOnce = isLeaderThatAlreadyVotes || isNewSpareWithoutReplica || isVoterRemovedFromRaft;
-      if (assignment !== undefined && takesEffectAtOnce && member.role !== assignment)
+      if (
+        assignment !== undefined &&
+        member.role !== assignment &&
+        takesEffectAtOnce(member, assignment, respondingNames, ownName)
+      )
         changedColumns['role'] = assignment;
       return Object.keys(changedColumns).length === 0 ? [] : [updateMember(member.name, changedColumns)];
     });
@@ -175,17 +172,17 @@ export class Heartbeat {
   }
 
   /**
-   * Removes the Raft servers of offline members that lose their vote. A regular round also reconciles Raft's servers
-   * with the voters.
+   * Removes from Raft the servers of unresponsive members that lose their vote, since they cannot leave by themselves.
+   * A regular round also repairs differences between Raft's servers and the voters in the members' table.
    */
   async #removeServers(
-    snapshot: ClusterContents,
+    contents: ClusterContents,
     respondingNames: ReadonlySet<string>,
     isRegularRound: boolean,
   ): Promise<void> {
     const { server, database } = this.localMember;
-    const assignments = this.#computeAssignments(snapshot, respondingNames);
-    for (const other of snapshot.members) {
+    const assignments = this.#computeAssignments(contents, respondingNames);
+    for (const other of contents.members) {
       const losesVote = other.role === 'voter' && assignments.get(other.name) !== 'voter';
       if (losesVote && !respondingNames.has(other.name)) {
         writeDaemonLog(`heartbeat: ${other.name} is offline and loses its vote`);
@@ -194,16 +191,8 @@ export class Heartbeat {
     }
     if (!isRegularRound) return;
     const serverAddresses = await server.listRaftAddresses();
-    const voters = snapshot.members.filter((other) => other.assignedRole === 'voter' || other.role === 'voter');
-    const voterAddresses = new Set(voters.map((other) => toRaftAddress(other.address)));
-    const strayAddresses = serverAddresses.filter((address) => !voterAddresses.has(address));
-    // Remove a server that belongs to no voter only when it is seen in two rounds in a row.
-    for (const address of strayAddresses) {
-      if (!this.#previousStrayAddresses.has(address)) continue;
-      writeDaemonLog(`heartbeat: ${address} belongs to no voter and is removed`);
-      await server.kickServer(address);
-    }
-    this.#previousStrayAddresses = new Set(strayAddresses);
+    const voters = contents.members.filter((other) => other.assignedRole === 'voter' || other.role === 'voter');
+    await this.#removeStrayServers(serverAddresses, voters);
     const votersWithoutServer = voters.filter(
       ({ name, role, address }) =>
         role === 'voter' && assignments.get(name) === 'voter' && !serverAddresses.includes(toRaftAddress(address)),
@@ -215,4 +204,30 @@ export class Heartbeat {
         votersWithoutServer.map((other) => updateMember(other.name, { role: 'spare' })),
       );
   }
+
+  /** Removes each *stray* Raft server, which belongs to no voter, once it is seen in two regular rounds in a row. */
+  async #removeStrayServers(serverAddresses: readonly string[], voters: readonly ClusterMemberRow[]): Promise<void> {
+    const voterAddresses = new Set(voters.map((voter) => toRaftAddress(voter.address)));
+    const strayAddresses = serverAddresses.filter((address) => !voterAddresses.has(address));
+    for (const address of strayAddresses) {
+      if (!this.#previousStrayAddresses.has(address)) continue;
+      writeDaemonLog(`heartbeat: ${address} belongs to no voter and is removed`);
+      await this.localMember.server.kickServer(address);
+    }
+    this.#previousStrayAddresses = new Set(strayAddresses);
+  }
+}
+
+/** Whether an assignment needs no action by the member, so that the leader records it as the member's `role` too. */
+function takesEffectAtOnce(
+  member: ClusterMemberRow,
+  assignment: AssignedMemberRole,
+  respondingNames: ReadonlySet<string>,
+  leaderName: string,
+): boolean {
+  const isLeaderThatAlreadyVotes = assignment === 'voter' && member.name === leaderName;
+  const isNewSpareWithoutReplica = assignment === 'spare' && member.role === 'PENDING' && member.assignedRole === null;
+  // The leader has removed this member's server earlier in the round.
+  const isVoterRemovedFromRaft = assignment !== 'voter' && member.role === 'voter' && !respondingNames.has(member.name);
+  return isLeaderThatAlreadyVotes || isNewSpareWithoutReplica || isVoterRemovedFromRaft;
 }
