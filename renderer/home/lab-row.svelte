@@ -164,6 +164,8 @@
     background: var(--sunken) radial-gradient(var(--grid) 1px, transparent 1.4px) 0 0/12px 12px;
   }
   .card .name {
+    flex-wrap: wrap;
+    row-gap: 0;
     padding-top: calc(var(--inside) - 6px);
   }
   .card .state {

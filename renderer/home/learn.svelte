@@ -168,6 +168,11 @@
     border-radius: 2px;
     background: var(--line-2);
   }
+  @media (max-width: 1199px) {
+    i {
+      width: 6px;
+    }
+  }
   .done {
     background: var(--accent);
   }
