@@ -107,7 +107,7 @@ describe('recovery', () => {
     ],
     ['the majority has no leader', ['voter', 'voter', 'dead'], 'node-1', 'There is still a majority (2 of 3'],
     ['the node is stopped', lost, 'node-1', 'node-1 is not running'],
-    ['the node has no replica of the database', ['voter', 'dead', 'dead', 'spare'], 'node-4', 'has no copy'],
+    ['the node has no replica of the database', ['voter', 'dead', 'dead', 'spare'], 'node-4', 'has no replica'],
   ])('is not possible if %s', (_what, roles, node, says) => {
     const error = getLxdActionRefusal('recover-quorum', { roles, node });
     expect(error).toMatchObject({ code: 'input/invalid', field: 'node', fix: expect.any(String) as string });
