@@ -9,43 +9,62 @@ import { isNodeRemoval, type Remedy } from '../verdict/remedy.ts';
 
 /**
  * Describes, in whole sentences, the harm that a repair can do in this lab. Null if the repair is safe, although the
- * guard can still refuse it.
+ * guard can still refuse it. A remedy can bring its own text, a `caution`. Otherwise only a forced removal of a node
+ * and an action of the recipe can do harm.
  */
 export function describeRepairCost(lab: VerdictInput, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
   if (isNodeRemoval(remedy))
     return remedy.force === true ? `Removes ${remedy.node} with its data, even if no other node has it.` : null;
   if (remedy.do !== 'action') return null;
-  const { node, settings = {} } = remedy;
-  const { promotes, loses: declaredLoss, repairs } = actions.find(({ id }) => id === remedy.action) ?? {};
-  const isPromotion = promotes !== undefined;
-  const rejoinsOldPrimary = repairs === 'old primary';
-  if (isPromotion && node !== undefined) {
-    const nodesBeyondPartition = lab.databases.flatMap(
-      ({ replicas }) => replicas.find((replica) => replica.node === node)?.cutFrom ?? [],
-    );
-    const forecast = forecastPromotion(lab.databases, {
-      node,
-      promotes,
-      settings,
-      nodesBeyondPartition,
-    });
-    if (forecast?.splitBrainWarning != null) return forecast.splitBrainWarning;
-    if (forecast !== null && forecast.leftBehindSentences.length > 0) {
-      const lagSentences = new Set(lab.databases.flatMap((database) => describeLag(database, node)));
-      return [...forecast.leftBehindSentences, ...lagSentences].join(' ');
-    }
-  }
-  const lossSentence = declaredLoss === undefined ? null : `What is lost: ${declaredLoss}`;
+  const action = actions.find(({ id }) => id === remedy.action);
+  return describePromotionRisk(lab, remedy, action) ?? describeActionLoss(lab, remedy, action);
+}
+
+type ActionRemedy = Extract<Remedy, { readonly do: 'action' }>;
+
+/**
+ * Describes the risk of a promotion: a split brain, or else lost writes of an old primary that does not respond. Null
+ * if there is neither, or the action is not a promotion.
+ */
+function describePromotionRisk(
+  { databases }: VerdictInput,
+  { node, settings = {} }: ActionRemedy,
+  action: ActionInfo | undefined,
+): string | null {
+  const promotes = action?.promotes;
+  if (promotes === undefined || node === undefined) return null;
+  const nodesBeyondPartition = databases.flatMap(
+    ({ replicas }) => replicas.find((replica) => replica.node === node)?.cutFrom ?? [],
+  );
+  const forecast = forecastPromotion(databases, { node, promotes, settings, nodesBeyondPartition });
+  if (forecast === null) return null;
+  if (forecast.splitBrainWarning !== null) return forecast.splitBrainWarning;
+  // There is one such sentence for each unresponsive old primary, whose last writes the promoted node may lack.
+  if (forecast.leftBehindSentences.length === 0) return null;
+  const lagSentences = new Set(databases.flatMap((database) => describeLag(database, node)));
+  return [...forecast.leftBehindSentences, ...lagSentences].join(' ');
+}
+
+/**
+ * Returns the loss that an action declares (`loses`), if any. The exception is an unforced *rejoin*, which brings an
+ * old primary back as a standby. It compares the replicas first, and is refused if it would lose the user's data.
+ */
+function describeActionLoss(
+  { databases }: VerdictInput,
+  { node, settings = {}, backAs: roleAfterRejoin }: ActionRemedy,
+  action: ActionInfo | undefined,
+): string | null {
+  const lossSentence = action?.loses === undefined ? null : `What is lost: ${action.loses}`;
   // A setting that was parsed from a command line is a string.
-  if (String(settings['force']) === 'true')
-    return lossSentence ?? 'It goes on even if that erases acknowledged writes.';
-  if (rejoinsOldPrimary && lab.databases.some((database) => getTally(database).state === 'split'))
+  const isForced = String(settings['force']) === 'true';
+  if (isForced) return lossSentence ?? 'It goes on even if that erases acknowledged writes.';
+  const isRejoinAction = action?.repairs === 'old primary';
+  // In a split brain, the old primary may have test writes of its own, which the comparison does not protect.
+  if (isRejoinAction && databases.some((database) => getTally(database).state === 'split'))
     return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
-  // A rejoin compares the replicas first, and is refused if it would lose anything.
-  const { backAs: roleAfterRejoin } = remedy;
-  const isRejoin = roleAfterRejoin !== undefined || rejoinsOldPrimary;
-  return isRejoin ? null : lossSentence;
+  // Another action can serve as a rejoin too. The remedy then names the node's new role.
+  return isRejoinAction || roleAfterRejoin !== undefined ? null : lossSentence;
 }
 
 /**
@@ -70,7 +89,8 @@ function describeLag(database: DatabaseView, node: string): readonly string[] {
 /**
  * Returns the promotion that an administrator might consider when a standby is cut off from the primary. No warning
  * advises that promotion, since it causes split brain. The list has at most one entry, and only for a database with
- * manual promotion and exactly one primary.
+ * manual promotion and exactly one primary. A standby that is cut off on its own, while the others still reach each
+ * other, is left out, because its promotion would be refused.
  */
 export function listPromotionsBeyondCut(
   { databases }: VerdictInput,

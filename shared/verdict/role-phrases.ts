@@ -19,14 +19,15 @@ export interface RolePhrases {
   readonly activeNoun: string;
   /** `the active server`, `the primary` */
   readonly thePrimary: string;
-  /** `backupNoun`, `standby` */
+  /** The noun that names a backup, e.g. "backup" or "standby". */
   readonly backupNoun: string;
 }
 
 /** Builds the phrases from the product's role names. */
 export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhrases {
   const { leader: activeRole, leaders: activeRolePlural, follower: backupRole } = traits.words;
-  // The role is a noun (`primary`) if it has a plural, and otherwise an adjective (`formatActiveCount`).
+  // A product only declares a plural if the role is a noun ("primary", "primaries"). An adjective ("active") has none,
+  // and needs a noun after it in some phrases.
   const isNoun = activeRolePlural !== undefined;
   return {
     formatActiveCount: (count) => `${count} ${plural(count, activeRole, activeRolePlural ?? activeRole)}`,
@@ -45,6 +46,7 @@ export function getRolePhrases({ traits }: Pick<Replication, 'traits'>): RolePhr
  * while unknown.
  */
 export function formatReplicationLag({ behind: rowsBehind, lag }: ReplicaSync): string | null {
+  // `lag` is missing if the product counts rows instead, and null if the log has not been measured yet.
   const isMeasuredInLog = lag !== undefined;
   if (isMeasuredInLog) return lag === null ? null : formatLag(lag);
   return rowsBehind === null ? null : `${rowsBehind} ${plural(rowsBehind, 'row', 'rows')}`;

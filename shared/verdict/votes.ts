@@ -7,51 +7,27 @@ export const getMajority = (numberOfVoters: number): number => Math.floor(number
 /**
  * Counts the votes of a quorum-based database: who the voters are, which of them work together, and who leads. Servers
  * are polled at different times and can contradict each other, so this reconciles their reports with what the engine
- * knows about nodes and links.
+ * knows about nodes and links. It distinguishes three sets of voters:
+ * - A *self-reported* voter says that it has a vote. A server that was removed from its cluster still says so.
+ * - A *listed* voter is in the cluster's member list. Only these count towards the quorum.
+ * - A *working* voter is a listed one that responds, is not impaired, and is linked to the others of its group.
  */
 export function countVotes(database: DatabaseView): Tally {
-  const isLeaderless = database.traits.leaderless === true;
-  const selfReportedVoters = database.replicas.filter((replica) => replica.votes === true);
-  const respondingVoters = selfReportedVoters.filter((replica) => replica.answers);
-  const attachedVoters = respondingVoters.filter(isNodeAttached);
-  const possibleLeaders = attachedVoters.length > 0 ? attachedVoters : respondingVoters;
-  // If no voter responds, a server without a vote still knows who the voters are.
-  const listSourceCandidates =
-    respondingVoters.length > 0
-      ? respondingVoters
-      : database.replicas.filter(({ answers, foreign: isInOtherCluster }) => answers && !isInOtherCluster);
-  const listSource = findMemberListSource(listSourceCandidates, findLeader(possibleLeaders));
-  const { areVotersKnown, voterCount, listedVoters, voterNodes } = identifyVoters(
-    database,
-    listSource,
-    selfReportedVoters,
-  );
-  // A removed server still considers itself a voter, and its term keeps growing. So only listed voters count.
+  const membership = identifyVoters(database);
+  const { voterCount, listedVoters, voterNodes } = membership;
   const respondingListedVoters = listedVoters.filter((replica) => replica.answers);
+  // A product can set another quorum than the majority, e.g. Corosync with `two_node`.
   const quorumSize = database.needed ?? getMajority(voterCount);
   // A leader that is cut off from the majority only notices after its election timeout, so its claim is ignored here.
   const isCutFromMajority = (voter: Replica) =>
     voter.cutFrom !== undefined &&
     respondingListedVoters.filter((other) => !isCutFrom(voter, other.node)).length < quorumSize;
-  const leader = findLeader(possibleLeaders.filter((voter) => !isCutFromMajority(voter)));
-  // In a leaderless database, a `candidate` is a server that takes no part in the quorum.
-  const participants = isLeaderless
-    ? respondingListedVoters.filter(({ kind }) => kind !== 'candidate')
-    : respondingListedVoters;
-  const workingVoters = findVotingGroup(participants, leader, database.traits).filter(
-    ({ impaired }) => impaired === undefined,
-  );
+  const leader = findLeader(listPossibleLeaders(database).filter((voter) => !isCutFromMajority(voter)));
+  const workingVoters = listWorkingVoters(respondingListedVoters, leader, database.traits);
   const hasMajority = workingVoters.length >= quorumSize;
-  const seesTooFewPeers = ({ peers: peerIds, serverId }: Replica) =>
-    peerIds !== undefined && new Set([serverId, ...peerIds]).size < quorumSize;
-  // A server of a leaderless database can report itself connected without a majority. If every responding voter sees
-  // too few peers, there is no need to wait for the other voters.
-  const isMajorityRuledOut = isLeaderless && respondingVoters.every(seesTooFewPeers);
-  const mustWaitForVoters =
-    !isMajorityRuledOut && isTooEarlyToJudge(respondingListedVoters, listedVoters, leader, hasMajority);
-  const isKnown =
-    respondingVoters.length > 0 ? areVotersKnown && !mustWaitForVoters : areAllDown(listedVoters, voterCount, database);
-  const state = deriveState(isKnown, hasMajority, leader !== null || isLeaderless);
+  const isKnown = isStateKnown(database, membership, quorumSize, leader, hasMajority);
+  // In a leaderless database, every voter of the majority accepts writes, so no leader is needed.
+  const state = deriveState(isKnown, hasMajority, leader !== null || database.traits.leaderless === true);
   const dissenters = listDissenters(respondingListedVoters, leader);
   return {
     state,
@@ -72,13 +48,66 @@ export function countVotes(database: DatabaseView): Tally {
   };
 }
 
-/** Identifies the voters from the member list of `listSource`. Without a list, each server's own report counts. */
-function identifyVoters(
+/** Who the voters of a database are. */
+interface Membership {
+  /** False while the product's member list is still awaited. */
+  readonly areVotersKnown: boolean;
+  /** The number of voters in the member list, including those for which the lab has no replica. */
+  readonly voterCount: number;
+  readonly listedVoters: readonly Replica[];
+  readonly voterNodes: readonly string[];
+}
+
+const listRespondingSelfReportedVoters = ({ replicas }: DatabaseView): readonly Replica[] =>
+  replicas.filter(({ votes, answers }) => votes === true && answers);
+
+/** Lists the servers whose claim to lead is considered. A disconnected one only is if all of them are disconnected. */
+function listPossibleLeaders(database: DatabaseView): readonly Replica[] {
+  const voters = listRespondingSelfReportedVoters(database);
+  const attachedVoters = voters.filter(isNodeAttached);
+  return attachedVoters.length > 0 ? attachedVoters : voters;
+}
+
+function listWorkingVoters(
+  respondingListedVoters: readonly Replica[],
+  leader: Replica | null,
+  traits: ReplicationTraits,
+): readonly Replica[] {
+  // A leaderless database has no elections. There, the kind `candidate` marks a voter outside the majority.
+  const participants =
+    traits.leaderless === true
+      ? respondingListedVoters.filter(({ kind }) => kind !== 'candidate')
+      : respondingListedVoters;
+  return findVotingGroup(participants, leader, traits).filter(({ impaired }) => impaired === undefined);
+}
+
+/** Whether enough has been observed to report a state other than `unknown`. */
+function isStateKnown(
   database: DatabaseView,
-  listSource: Replica | undefined,
-  selfReportedVoters: readonly Replica[],
-) {
-  const listedServers = (listSource?.servers ?? []).filter(({ role }) => role === undefined || role === 'voter');
+  { areVotersKnown, voterCount, listedVoters }: Membership,
+  quorumSize: number,
+  leader: Replica | null,
+  hasMajority: boolean,
+): boolean {
+  const respondingVoters = listRespondingSelfReportedVoters(database);
+  if (respondingVoters.length === 0) return areAllDown(listedVoters, voterCount, database);
+  if (!areVotersKnown) return false;
+  // A server of a leaderless database can report itself connected without a majority. If every responding voter sees
+  // too few peers, there is no need to wait for the other voters.
+  const seesTooFewPeers = ({ peers: peerIds, serverId }: Replica) =>
+    peerIds !== undefined && new Set([serverId, ...peerIds]).size < quorumSize;
+  if (database.traits.leaderless === true && respondingVoters.every(seesTooFewPeers)) return true;
+  return !isTooEarlyToJudge(listedVoters, leader, hasMajority);
+}
+
+/**
+ * Identifies the voters from the most reliable member list. Without a list, the self-reported voters count as listed.
+ */
+function identifyVoters(database: DatabaseView): Membership {
+  const selfReportedVoters = database.replicas.filter((replica) => replica.votes === true);
+  // Each replica has its own copy of the member list, in `servers`. A list without roles has only voters.
+  const memberList = findBestInformedReplica(database)?.servers ?? [];
+  const listedServers = memberList.filter(({ role }) => role === undefined || role === 'voter');
   if (listedServers.length === 0)
     return {
       // If the product lists its voters, wait for that list. Counting the servers that responded first would be a
@@ -104,6 +133,7 @@ function identifyVoters(
  * node runs, the user has simply stopped the lab, and the state is unknown.
  */
 function areAllDown(listedVoters: readonly Replica[], numberOfVoters: number, { replicas }: DatabaseView): boolean {
+  // The kind `gone` means that the node is stopped, and `frozen` that it is paused.
   const isNodeDown = ({ kind }: Replica) => kind === 'gone' || kind === 'frozen';
   const isOnlyServerStopped = ({ kind }: Replica) => kind === 'stopped';
   const isDown = (replica: Replica) => isNodeDown(replica) || isOnlyServerStopped(replica);
@@ -119,16 +149,13 @@ function areAllDown(listedVoters: readonly Replica[], numberOfVoters: number, { 
  * - No majority is visible, but a responding voter reports that it reaches a majority.
  * - A majority is visible but no leader is, and a responding voter names an unread voter as its leader.
  */
-function isTooEarlyToJudge(
-  respondingVoters: readonly Replica[],
-  listedVoters: readonly Replica[],
-  leader: Replica | null,
-  hasMajority: boolean,
-): boolean {
-  const unreadVoters = listedVoters.filter(({ kind, observedAt, mayVote: hasFailingStatusScript }) => {
-    const hasNeverResponded = observedAt === null;
-    return kind === 'unknown' && (hasNeverResponded || hasFailingStatusScript);
-  });
+function isTooEarlyToJudge(listedVoters: readonly Replica[], leader: Replica | null, hasMajority: boolean): boolean {
+  const respondingVoters = listedVoters.filter((replica) => replica.answers);
+  // A status is unread if the server has never responded, or if the status script of a recipe folder keeps failing.
+  // The latter sets `mayVote`, because the server itself may well be working.
+  const unreadVoters = listedVoters.filter(
+    ({ kind, observedAt, mayVote }) => kind === 'unknown' && (observedAt === null || mayVote),
+  );
   if (unreadVoters.length === 0 || (hasMajority && leader !== null)) return false;
   // A server that does not report whether it reaches a majority is assumed to, if it names a leader.
   if (!hasMajority) return respondingVoters.some((replica) => replica.connected ?? replica.leader !== null);
@@ -136,7 +163,8 @@ function isTooEarlyToJudge(
 }
 
 /**
- * Returns the replica on `node` if its server id is still unknown and it may be a voter. Otherwise the list is empty.
+ * Matches an entry of the member list by node instead of by server id. Returns the replica on `node` if its id is still
+ * unknown and it may be a voter. Otherwise the list is empty.
  */
 function findUnidentifiedReplica(database: DatabaseView, node: string | null): readonly Replica[] {
   const isNonVoter = ({ kind, votes, foreign: isInOtherCluster }: Replica) =>
@@ -171,9 +199,17 @@ function outranks(a: Replica, b: Replica): boolean {
  * Returns the replica with the most reliable list of servers: the leader, then one that reaches a majority, then the
  * one with the longest log.
  */
-function findMemberListSource(replicas: readonly Replica[], leader: Replica | null): Replica | undefined {
-  const replicasWithList = replicas.filter((replica) => replica.servers.length > 0);
-  if (leader !== null && leader.servers.length > 0) return leader;
+function findBestInformedReplica(database: DatabaseView): Replica | undefined {
+  // Any claim to lead will do here. Whether that server reaches a majority can only be checked once the list is known.
+  const claimedLeader = findLeader(listPossibleLeaders(database));
+  if (claimedLeader !== null && claimedLeader.servers.length > 0) return claimedLeader;
+  const respondingVoters = listRespondingSelfReportedVoters(database);
+  // If no voter responds, a server without a vote still knows who the voters are.
+  const informants =
+    respondingVoters.length > 0
+      ? respondingVoters
+      : database.replicas.filter(({ answers, foreign: isInOtherCluster }) => answers && !isInOtherCluster);
+  const replicasWithList = informants.filter((replica) => replica.servers.length > 0);
   const rankByMajority = ({ connected: reachesMajority }: Replica) => Number(reachesMajority === true);
   const rankByLog = ({ index: logIndex }: Replica) => logIndex ?? 0;
   return replicasWithList.sort((a, b) => rankByMajority(b) - rankByMajority(a) || rankByLog(b) - rankByLog(a))[0];
@@ -192,6 +228,7 @@ function findVotingGroup(
   const buildGroup = (centre: Replica) => {
     const neighbours = replicas.filter((replica) => replica === centre || areLinked(replica, centre));
     if (!hasCuts) return neighbours;
+    // Some products only form a cluster of members that all reach each other.
     if (traits.needsAllLinks === true) return findFullyConnected(neighbours, centre);
     // Unless the centre is the leader, it would have to win an election. Servers whose log is newer than the centre's
     // would not vote for it.
@@ -200,8 +237,8 @@ function findVotingGroup(
       : neighbours.filter(({ index: logIndex }) => (logIndex ?? 0) <= (centre.index ?? Infinity));
   };
   if (leader !== null && replicas.includes(leader))
-    // Right after an election, followers still report that they reach no majority. So that report is ignored, and only
-    // candidates are left out.
+    // `role` is the server's own word for its role. A candidate does not follow the leader, so it is left out. A
+    // follower counts even if it reports that it reaches no majority, as it does right after an election.
     return buildGroup(leader).filter((replica) => replica.role !== 'candidate');
   return replicas
     .map(buildGroup)

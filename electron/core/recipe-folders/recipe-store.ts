@@ -64,12 +64,14 @@ export class RecipeStore implements Catalogue {
   /** The node images of recipe folders. */
   readonly images: ExternalImageSources = {
     findBuildSource: (name) => findRecipeImageSource(name, (...args) => this.#approvals.getFilesToBuild(...args)),
-    // An image is current if its recipe is in the catalogue, or if it belongs to a recipe's last approved version.
-    // Each has a companion with the product's previous release, which is current too.
+    // Lists the images that are still of use: those of the recipe folders in the catalogue, and that of each recipe's
+    // last approved version. Each has a companion with the product's previous release, which is listed too.
     listCurrentNames: () => {
       const { approvals } = this.#versions.approvalStore.readRecords();
-      // The last approval of each recipe overwrites the earlier ones in the map.
+      // The last approval of each recipe overwrites the earlier ones in the map. `build` is the digest of the files
+      // from which the image is built.
       const lastApprovedImages = new Map(approvals.map(({ name, build }) => [name, getRecipeImageName(name, build)]));
+      // Built-in recipes have no version.
       const folderRecipes = this.values().filter(({ version }) => Boolean(version));
       const folderImages = folderRecipes.flatMap(({ image }) => image);
       return [...folderImages, ...lastApprovedImages.values()].flatMap((name) => [name, getPreviousImageName(name)]);
@@ -119,21 +121,26 @@ export class RecipeStore implements Catalogue {
     if (recipe.version === undefined) return undefined;
     const labVersion = this.#requireByHash(recipe.version);
     const { name } = labVersion.file;
+    // `folder` is the user's folder from which the version was read. It is missing for a shipped recipe, and for one
+    // that is only known from the labels of a lab (the origin `lab`).
     const { origin, folder } = this.#versions.describe(labVersion);
     const keepsVersionText = `This lab keeps version ${shortenHash(labVersion.hash)}.`;
-    const versionForNewLabs = this.#versions.findByName(name);
-    // A shipped recipe that merely has the same name does not replace a version from the user's own folder.
-    const hasOtherVersion = versionForNewLabs !== undefined && versionForNewLabs !== labVersion;
-    const isFromUserFolder = Boolean(folder);
-    const isShippedNamesake = hasOtherVersion && isFromUserFolder && this.#versions.isShipped(versionForNewLabs);
-    const isReplaced = hasOtherVersion && !isShippedNamesake;
-    if (isReplaced) return `New labs of ${name} get another version of the recipe. ${keepsVersionText}`;
-    const isOnlyInLabLabels = origin === 'lab';
+    if (this.#isReplacedForNewLabs(labVersion, folder))
+      return `New labs of ${name} get another version of the recipe. ${keepsVersionText}`;
     if (folder === undefined)
-      return isOnlyInLabLabels ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
+      return origin === 'lab' ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
     const folderHash = this.#versions.hashFolder(folder);
     if (folderHash === null) return `The folder ${folder} is gone. ${keepsVersionText}`;
     return folderHash === labVersion.hash ? undefined : `The recipe in ${folder} has changed. ${keepsVersionText}`;
+  }
+
+  /** Whether the catalogue now has a successor of a lab's version under the same name. */
+  #isReplacedForNewLabs(labVersion: CompiledVersion, userFolder: string | undefined): boolean {
+    const versionForNewLabs = this.#versions.findByName(labVersion.file.name);
+    if (versionForNewLabs === undefined || versionForNewLabs === labVersion) return false;
+    // If the lab is from the user's own folder, a shipped recipe that merely has the same name is no successor.
+    const isShippedNamesake = Boolean(userFolder) && this.#versions.isShipped(versionForNewLabs);
+    return !isShippedNamesake;
   }
 
   /**

@@ -14,9 +14,9 @@ import { PacketDecoder } from './decode/decoder.ts';
 import type { CapturedMessage } from './decode/tcp-flow.ts';
 import { buildSequenceDiagram } from './sequence.ts';
 
-/** The approximate size of the part of the pcap file that one response carries. */
-const filePartBytes = 2 ** 20;
-/** Messages need their own limit, because one packet can contain many. */
+/** The approximate size of a chunk: the piece of the pcap file that one response carries. */
+const chunkBytes = 2 ** 20;
+/** Further messages of a service are dropped. They need a limit of their own, because one packet can contain many. */
 const maxMessagesPerService = 400_000;
 
 /**
@@ -28,7 +28,8 @@ export class CaptureStore {
   readonly startedAt = Date.now();
   /** Resolves when the capture has ended and all its packets have been read. */
   readonly ended: Promise<void>;
-  readonly #fileChunks: Buffer[] = [buildPcapHeader()];
+  /** The pcap file: its header, and then one buffer for each batch of packets. */
+  readonly #fileBuffers: Buffer[] = [buildPcapHeader()];
   readonly #rows: PacketRow[] = [];
   /** The protocol messages by service name, oldest first. */
   readonly #messagesByService = new Map<string, CapturedMessage[]>();
@@ -54,7 +55,7 @@ export class CaptureStore {
   /** Stores and decodes the packets until the capture ends, and returns why it ended. */
   async #readUntilEnd(): Promise<CaptureEnd> {
     for await (const batch of this.capture.batches()) {
-      this.#fileChunks.push(buildPcapRecords(batch));
+      this.#fileBuffers.push(buildPcapRecords(batch));
       for (const packet of batch) {
         const { row, messages } = this.#decoder.decode(packet);
         this.#rows.push(row);
@@ -62,6 +63,7 @@ export class CaptureStore {
       }
       this.#notifyChange();
     }
+    // The capture has already ended here. `stop` is called for its result, which is the reason.
     return this.capture.stop();
   }
 
@@ -91,6 +93,7 @@ export class CaptureStore {
       firstMicros: this.#rows[0]?.micros ?? null,
       notes: [...this.description.notes],
       conversations: this.#decoder.conversations,
+      // The services that have messages, and so a sequence diagram.
       decoded: serviceNames.filter((service) => this.#messagesByService.has(service)),
       revision: this.#revision,
     };
@@ -107,22 +110,22 @@ export class CaptureStore {
   }
 
   /**
-   * Returns the next part of the pcap file, which ends at a packet boundary.
-   * @param startIndex 0 for the first part, and then `nextOffsetBytes` of the previous part
+   * Returns one chunk of the pcap file. It consists of whole buffers, so it ends at a packet boundary.
+   * @param startIndex the index of its first buffer: 0 at first, and then `nextCursor` of the previous chunk
    */
   readFilePart(startIndex: number): PcapChunk {
     let endIndex = startIndex;
     let sizeBytes = 0;
-    while (endIndex < this.#fileChunks.length && sizeBytes < filePartBytes) {
-      sizeBytes += this.#fileChunks[endIndex]?.length ?? 0;
+    while (endIndex < this.#fileBuffers.length && sizeBytes < chunkBytes) {
+      sizeBytes += this.#fileBuffers[endIndex]?.length ?? 0;
       endIndex++;
     }
-    const base64 = Buffer.concat(this.#fileChunks.slice(startIndex, endIndex)).toString('base64');
-    return { base64, nextOffsetBytes: endIndex < this.#fileChunks.length ? endIndex : null };
+    const base64 = Buffer.concat(this.#fileBuffers.slice(startIndex, endIndex)).toString('base64');
+    return { base64, nextOffsetBytes: endIndex < this.#fileBuffers.length ? endIndex : null };
   }
 
   get wholeFile(): Buffer {
-    return Buffer.concat(this.#fileChunks);
+    return Buffer.concat(this.#fileBuffers);
   }
 
   async stop(): Promise<void> {

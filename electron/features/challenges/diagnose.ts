@@ -13,8 +13,11 @@ import { hasExpectedWarning, findMatchingWarnings } from '../trials/scripted/jud
 import type { StagedTrouble, LabRedundancy } from './record.ts';
 import { describeLostRedundancy } from './redundancy.ts';
 
-// Builds the symptom report and the hints of a challenge, from its trouble's definition and from the lab's warnings. A
-// trouble refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these roles to nodes.
+// Builds the symptom report and the hints of a challenge. A challenge has three hints: `where` to look, the `line` with
+// the evidence, and the `repair`. When it ends, it shows the `cause`, with a copy of the repair.
+// The hints are built in two passes: first from the trouble's definition alone, and again once the lab shows a warning
+// about it. A definition has the warning to expect (`says`), the steps of a manual repair (`mend`), and optionally its
+// own texts (`challenge`). It refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these to nodes.
 
 type Actions = RecipeInfo['actions'];
 
@@ -33,11 +36,7 @@ export const findTroubleWarnings = (
         ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
       );
 
-/**
- * Builds a challenge's hints for a trouble that was just staged, from its definition alone, before any warning has
- * appeared. The three hints are `where` to look, the `line` with the evidence, and the `repair`. The `cause` is shown
- * when the challenge ends.
- */
+/** The first pass: builds the hints for a trouble that was just staged. They stay as they are if no warning appears. */
 export function buildInitialHints(
   view: LabView,
   trouble: Trouble,
@@ -54,6 +53,7 @@ export function buildInitialHints(
       : `Look at ${formatList(affectedNodes)}.`;
   return {
     cause: { name, title, warning: '', repair: manualRepair },
+    // `about` and `mend` are not hints, but inputs for the second pass. That extends `repair`, and leaves `mend` as it is.
     about: affectedNodes,
     mend: manualRepair,
     where: substituteVariables(customWhereHint ?? defaultWhereHint, roles.scriptVariables),
@@ -63,8 +63,8 @@ export function buildInitialHints(
 }
 
 /**
- * Adds the hints that come from the trouble's warning: the log line, and the repair. Returns null while the lab does
- * not show that warning, or while no repair is known.
+ * The second pass: adds the log to read, the evidence and the remedies from the trouble's warning. Returns null while
+ * the lab does not show that warning, or while no repair is known.
  */
 export function addHintsFromWarning(
   view: LabView,
@@ -154,7 +154,8 @@ export function buildSymptomReport(
 
 /**
  * Translates a step of a trouble's manual repair into the commands that a user would type. A step is a script (`run`),
- * a change of a node's state (`act`), or an action of the recipe (`do`).
+ * an action of the recipe (`do`), or a change of a node's state (`act`). For each node that the step is `on`, it is
+ * expressed as a remedy, because remedies can be formatted as commands.
  */
 function toUserCommands(
   { name: labName, nodes }: LabView,
@@ -170,13 +171,14 @@ function toUserCommands(
         step.user == null ? script : formatShellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
       return [{ do: 'type', node, command }];
     }
+    if ('do' in step) {
+      const actionNeedsNode = actions.some(({ id, on }) => id === step.do && on === 'node');
+      return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(actionNeedsNode ? { node } : {}) }];
+    }
     // Stopping, pausing and cutting a node have no remedy that could be shown as a command.
-    if (!('do' in step))
-      return 'act' in step && step.act !== 'stop' && step.act !== 'pause' && step.act !== 'cut'
-        ? [{ do: step.act, nodes: [node] }]
-        : [];
-    const actionNeedsNode = actions.some(({ id, on }) => id === step.do && on === 'node');
-    return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(actionNeedsNode ? { node } : {}) }];
+    if ('act' in step && step.act !== 'stop' && step.act !== 'pause' && step.act !== 'cut')
+      return [{ do: step.act, nodes: [node] }];
+    return [];
   };
   return roles
     .requireNodes(step.on)

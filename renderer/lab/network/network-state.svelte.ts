@@ -27,11 +27,15 @@ export class NetworkState {
   #isRequested = $state(false);
   #unindexedLive = $state.raw<LogicalNetwork | null>(null);
   /**
-   * Set when the backend has ended the subscription, e.g. because the lab was replaced. `view` is the lab's view at
-   * that moment. When a newer view arrives, `watch` subscribes again.
+   * Set when the backend has ended the subscription to the network, e.g. because the lab was replaced. `view` is the
+   * lab's view at that moment. Subscribing again at once could fail in a loop, so `watch` waits for a newer view.
    */
-  #subscriptionEnd = $state.raw<{ readonly view: LabView | null; readonly error: WireError | null } | null>(null);
+  #networkSubscriptionEnd = $state.raw<{ readonly view: LabView | null; readonly error: WireError | null } | null>(
+    null,
+  );
+  /** The latest response for a past time. Null while the live network is shown. */
   #recorded = $state.raw<RecordedNetwork | null>(null);
+  /** The time whose network is to be shown. Null in the present, and while the canvas does not show the network. */
   #wantedPastTime: number | null = null;
   #isFetching = false;
   readonly #shouldSubscribe: boolean;
@@ -54,10 +58,10 @@ export class NetworkState {
     private readonly dock: DockState,
   ) {
     this.trace = new TraceState(lab, () => this.live);
-    // After the subscription has ended, wait until the lab has a newer view than it had at that moment.
-    this.#shouldSubscribe = $derived(
-      this.#isRequested && lab.subscriptionEnd === null && this.#subscriptionEnd?.view !== lab.liveView,
-    );
+    // The lab's views have a subscription of their own, which ends if the lab was destroyed or does not exist.
+    const isLabGone = () => lab.subscriptionEnd !== null;
+    const awaitsNewerView = () => this.#networkSubscriptionEnd?.view === lab.liveView;
+    this.#shouldSubscribe = $derived(this.#isRequested && !isLabGone() && !awaitsNewerView());
     this.shown = $derived.by(() => {
       if (this.#recorded === null) return this.live;
       return this.#recorded.network === null ? null : indexNetwork(this.#recorded.network);
@@ -72,7 +76,7 @@ export class NetworkState {
 
   /** The error that explains why there is no network to show, or null. */
   get error(): WireError | null {
-    return (this.#recorded ?? this.#subscriptionEnd)?.error ?? null;
+    return (this.#recorded ?? this.#networkSubscriptionEnd)?.error ?? null;
   }
 
   /** Starts loading the network. Each component that needs it calls this. */
@@ -89,9 +93,9 @@ export class NetworkState {
       { lab: name },
       (network) => {
         this.#unindexedLive = network;
-        this.#subscriptionEnd = null;
+        this.#networkSubscriptionEnd = null;
       },
-      (error) => (this.#subscriptionEnd = { view: this.lab.liveView, error }),
+      (error) => (this.#networkSubscriptionEnd = { view: this.lab.liveView, error }),
     );
     return () => {
       unsubscribe();

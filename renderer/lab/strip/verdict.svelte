@@ -20,27 +20,34 @@
 
   const lab = getLab();
   const words = labWords.strip;
+  /** The time that the flight recorder shows, or null in the present. */
   const pastTime = $derived(lab.pastViews.shownTime);
+  /** The status symbol. Without a headline, it is a spinner (`run`) in the present, and a dot (`todo`) in the past. */
   const mark = $derived(verdict?.mark ?? (pastTime === null ? 'run' : 'todo'));
   const title = $derived(verdict?.text ?? (pastTime === null ? words.connecting : labWords.past.notRecorded));
   const severity = $derived(verdict === null ? 'none' : getVerdictSeverity(verdict));
-  /** The line below the headline. If the headline has no detail of its own, the line counts the responding members. */
+  /** A headline without a detail of its own gets the count of responding members instead. */
+  const showsMemberCount = $derived(verdict?.detail === '');
+  /**
+   * The line below the headline: why there is no headline, or its own detail, or else the count of responding members.
+   */
   const detail = $derived.by(() => {
     const view = lab.view;
     if (verdict === null || view === null)
       return pastTime === null ? words.awaitingFirstResponse : lab.pastViews.noViewReason;
-    if (verdict.detail !== '') return verdict.detail;
+    if (!showsMemberCount) return verdict.detail;
+    // A node is `outside` the cluster if it has not joined yet, or was removed.
     const members = view.nodes.filter(({ outside }) => outside !== true);
     return words.respondingCount(members.filter((node) => node.answers.answers).length, members.length);
   });
-  /** Follows the count of members if the headline covers several databases. `databaseCells` has one entry for each. */
+  /** The text after the count of members, if the lab has several databases. `databaseCells` has one entry for each. */
   const databasesNote = $derived(
-    verdict === null || verdict.detail !== '' || verdict.databaseCells.length < 2
+    verdict === null || !showsMemberCount || verdict.databaseCells.length < 2
       ? ''
       : words.inDatabases(verdict.databaseCells.length),
   );
   // In a past view, a narrow strip has no room for both the time and the count of members, so it keeps the time.
-  const isDetailOptional = $derived(pastTime !== null && verdict !== null && verdict.detail === '');
+  const hidesDetailWhenNarrow = $derived(pastTime !== null && showsMemberCount);
   const timePrefix = $derived(pastTime === null || verdict === null ? '' : labWords.past.atTime(pastTime));
 </script>
 
@@ -48,9 +55,11 @@
   <span class="mark {mark}"><Mark kind={mark} size={severity === 'none' ? 20 : 28} /></span>
   <div class="grow">
     <h1><Unbroken text={title} /></h1>
-    <!-- The class `wide-only` hides a text when the strip is narrow. -->
+    <!--
+      The line reads "TIME: DETAIL" in the past, and only "DETAIL" in the present. A narrow strip hides `wide-only`.
+    -->
     <p class="sub t12">
-      {timePrefix}{#if isDetailOptional}<span class="wide-only">: {detail}{databasesNote}</span>
+      {timePrefix}{#if hidesDetailWhenNarrow}<span class="wide-only">: {detail}{databasesNote}</span>
       {:else if timePrefix !== ''}: <Unbroken text={detail} />
       {:else}<Unbroken text={detail} /><span class="wide-only">{databasesNote}</span>{/if}
     </p>

@@ -5,25 +5,32 @@ import { advise } from '../../../../shared/verdict/remedy.ts';
 import type { FoundResources, FoundNode } from '../../../engines/found-resources.ts';
 import { createLabRecordFiles, type LabRecords } from '../../../lib/state/lab-records.ts';
 
+// Some changes cannot be undone after a certain point, so `quorate finish` must complete them if they are interrupted:
+// - The replacement of a node, once its old container is removed.
+// - A *quorum recovery*, an action that rebuilds a cluster from one surviving node and abandons the others.
+// - The loading of data.
+//
+// Such a change stores a record beforehand. The record *applies* only while the lab's containers are those that it
+// expects. Otherwise the change never reached that point, or the user has changed the lab since.
+//
+// For example, replacing `node-3` records the containers of `node-1` and `node-2`. While the old container of `node-3`
+// exists, the lab has one too many, so the record does not apply. The new container of `node-3` is allowed as an extra.
+
 const stringList = v.pipe(v.array(v.string()), v.readonly());
 
 const openChangeSchema = v.object({
   /** The title of the change's run. */
   title: v.string(),
-  /**
-   * The ids of the containers that the lab has once the change is past its point of no return, apart from those of
-   * {@link isExemptFromComparison}. With any other set of containers, the record does not apply: either the change
-   * never got that far, or the user has changed the lab since.
-   */
+  /** The sorted ids of the containers that the change leaves in place. */
   containers: stringList,
   /**
-   * The containers that a quorum recovery deletes last, each with its {@link getNodeChangeTime} as `since`. If that
-   * time changes, the container may have new writes, which invalidates the record.
+   * The containers of the nodes that a quorum recovery abandons. They exist until its last step deletes them. `since`
+   * is each one's {@link getNodeChangeTime}: if that changes, the container has run again and may have new writes.
    */
   retained: v.optional(v.array(v.object({ id: v.string(), since: v.nullable(v.number()) }))),
   /** What remains to be done. */
   rest: v.variant('do', [
-    /** Replaces a node. `old` is the id of the container that is being replaced. */
+    /** Replaces a node. `old` is the id of its old container, and is missing if it had none. */
     v.object({ do: v.literal('replace-member'), node: v.string(), old: v.optional(v.string()) }),
     v.object({
       do: v.literal('action'),
@@ -37,10 +44,7 @@ const openChangeSchema = v.object({
   ]),
 });
 
-/**
- * The record of an open (unfinished) change that cannot be undone after a certain point. If the change is interrupted
- * after that point, `quorate finish` must complete it.
- */
+/** The record of an open (unfinished) change. */
 export type OpenChange = v.InferOutput<typeof openChangeSchema>;
 
 /** Lists the sorted ids of a lab's containers. */
@@ -53,12 +57,11 @@ export const listContainerIds = (
 export const getNodeChangeTime = ({ since, lastStartedAt }: FoundNode): number | null => since ?? lastStartedAt ?? null;
 
 /**
- * Whether a container is left out when the lab's containers are compared with the record's `containers`. There are two
- * cases:
- * - The new container of a node that is being replaced.
- * - A container that a quorum recovery has yet to delete, unless it was started or stopped in the meantime.
+ * Whether a container may exist in addition to the record's `containers`, because the change itself accounts for it:
+ * - In a replacement, the node's new container.
+ * - In a quorum recovery, an abandoned container that is still to be deleted, and has not been started or stopped.
  */
-function isExemptFromComparison({ retained = [], rest: remainingWork }: OpenChange, found: FoundNode): boolean {
+function isAllowedExtraContainer({ retained = [], rest: remainingWork }: OpenChange, found: FoundNode): boolean {
   const { id, node } = found;
   if (remainingWork.do === 'replace-member') {
     const { node: replacedNode, old: oldContainerId } = remainingWork;
@@ -86,7 +89,7 @@ export class OpenChanges {
   }
 
   /**
-   * Returns the lab's unfinished change if it is past its point of no return, otherwise null.
+   * Returns the record of a lab if it applies, which means that the change must be completed. Otherwise returns null.
    * @param findNodes is called only if there is a record
    */
   async findApplicable(
@@ -95,7 +98,7 @@ export class OpenChanges {
   ): Promise<OpenChange | null> {
     const change = await this.readStored(lab);
     if (change === null) return null;
-    const nodes = (await findNodes()).nodes.filter((node) => !isExemptFromComparison(change, node));
+    const nodes = (await findNodes()).nodes.filter((node) => !isAllowedExtraContainer(change, node));
     return listContainerIds({ nodes }).join() === change.containers.join() ? change : null;
   }
 

@@ -40,8 +40,9 @@ const maxConcurrentNodes = 10;
  * Implements link faults for Docker and Podman. A node with faults has one sidecar container, which applies the faults
  * and records them in its labels. Labels are immutable, so changing the faults replaces the sidecar. For a stopped
  * node, an *isolated* sidecar stores the faults: it is outside the node's network namespace, and is never started.
- * Every change takes the lab's lock, reads the current faults, plans which sidecars to replace, and replaces them. The
- * caller describes the change as `edit`, a pure function from the lab's current list of faults to the desired list.
+ * Every change takes the lab's lock, reads the lab's *state* (its nodes, networks and sidecars), plans which sidecars
+ * to replace, and replaces them. The caller describes the change as `edit`, a pure function from the lab's current list
+ * of faults to the desired list. One fault is a `LabLink`, so a field named `links` is a list of faults.
  */
 export class SidecarLinks implements EngineLinks {
   constructor(
@@ -56,18 +57,19 @@ export class SidecarLinks implements EngineLinks {
     // Get the sidecar's image before taking the lock, since a build can take minutes.
     const image = addsFaults(edit) ? await options.ensureImage?.() : undefined;
     return withLinksLock(lab, options.signal, async () => {
-      const faultsBefore = await this.#readLabFaults(lab);
-      const desiredFaults = normaliseLinks(edit(listLabFaults(faultsBefore)));
+      const stateBefore = await this.#readLabState(lab);
+      const desiredFaults = normaliseLinks(edit(listLabFaults(stateBefore)));
       try {
-        await this.#replaceAll(planSidecarReplacements(faultsBefore, desiredFaults, image), options.onCommand);
+        await this.#replaceAll(planSidecarReplacements(stateBefore, desiredFaults, image), options.onCommand);
       } catch (error) {
         // Roll back, because a half-applied partition is a different fault from the requested one. If the rollback
         // fails too, the labels still tell which faults are in effect.
         const rollBack = async () =>
           this.#replaceAll(
-            planSidecarReplacements(await this.#readLabFaults(lab), listLabFaults(faultsBefore), image),
+            planSidecarReplacements(await this.#readLabState(lab), listLabFaults(stateBefore), image),
             options.onCommand,
           );
+        // The exception is a failed attempt to heal everything: a rollback would bring the healed faults back.
         const healsEverything = desiredFaults.length === 0;
         if (!healsEverything) await rollBack().catch(() => undefined);
         throw error;
@@ -77,9 +79,9 @@ export class SidecarLinks implements EngineLinks {
   };
 
   readonly previewCommands: EngineLinks['previewCommands'] = async (lab, edit, image) => {
-    const faultsBefore = await this.#readLabFaults(lab);
+    const stateBefore = await this.#readLabState(lab);
     const { cli } = this.getTraits();
-    return planSidecarReplacements(faultsBefore, normaliseLinks(edit(listLabFaults(faultsBefore))), image).flatMap(
+    return planSidecarReplacements(stateBefore, normaliseLinks(edit(listLabFaults(stateBefore))), image).flatMap(
       ({ newSidecar, obsoleteSidecars }) => [
         ...(newSidecar === null ? [] : [formatSidecarCommand(cli, newSidecar)]),
         ...obsoleteSidecars.map(({ name }) => formatStopCommand(cli, name)),
@@ -96,14 +98,15 @@ export class SidecarLinks implements EngineLinks {
     if (node === null) return start();
     await withLinksLock(node.lab, /* signal */ null, async () => {
       // Read the faults first, because the sidecar that stores them becomes stale once the node starts.
-      const nodeFaults = findNodeFaults(await this.#readLabFaults(node.lab), node.node);
+      const nodeFaults = findNodeFaults(await this.#readLabState(node.lab), node.node);
       await start();
-      const faultsAfterStart = await this.#readLabFaults(node.lab);
+      const stateAfterStart = await this.#readLabState(node.lab);
+      const desiredFaults = filterUnexpiredLinks(nodeFaults?.links ?? []);
       const replacements = planSidecarReplacements(
-        faultsAfterStart,
-        filterUnexpiredLinks(nodeFaults?.links ?? []),
+        stateAfterStart,
+        desiredFaults,
         nodeFaults?.image,
-        node.node,
+        /* onlyNode */ node.node,
       );
       await this.#replaceAll(replacements, onCommand);
     });
@@ -119,17 +122,22 @@ export class SidecarLinks implements EngineLinks {
     if (node === null) return;
     await withLinksLock(node.lab, /* signal */ null, async () => {
       const nodeSidecars = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
-      const labFaults = keepsFaults ? await this.#readLabFaults(node.lab) : null;
-      const nodeFaults = labFaults === null ? undefined : findNodeFaults(labFaults, node.node);
-      const links = filterUnexpiredLinks(nodeFaults?.links ?? []);
-      if (labFaults !== null && nodeFaults !== undefined && links.length > 0)
-        await createSidecar(this.api, this.engineKind, {
-          ...buildLinkSidecar(labFaults, node, links, nodeFaults.image),
-          isIsolated: true,
-        });
+      if (keepsFaults) await this.#storeFaultsInIsolatedSidecar(node);
       // Kill the node first, or its servers would briefly reach the other side of a cut.
       if (node.state === 'running') await killDockerNode(this.api, id);
       await waitForAll(nodeSidecars.map((sidecar) => removeSidecar(this.api, sidecar.id)));
+    });
+  }
+
+  /** Copies a node's unexpired faults, if it has any, to a new isolated sidecar, which outlives its container. */
+  async #storeFaultsInIsolatedSidecar(node: FoundNode): Promise<void> {
+    const state = await this.#readLabState(node.lab);
+    const nodeFaults = findNodeFaults(state, node.node);
+    const unexpiredFaults = filterUnexpiredLinks(nodeFaults?.links ?? []);
+    if (nodeFaults === undefined || unexpiredFaults.length === 0) return;
+    await createSidecar(this.api, this.engineKind, {
+      ...buildLinkSidecar(state, node, unexpiredFaults, nodeFaults.image),
+      isIsolated: true,
     });
   }
 
@@ -145,7 +153,7 @@ export class SidecarLinks implements EngineLinks {
       : null;
   }
 
-  async #readLabFaults(lab: string): Promise<LabFaults> {
+  async #readLabState(lab: string): Promise<LabFaults> {
     const { api } = this;
     const [nodes, networks, allSidecars] = await Promise.all([
       listNodes(api, lab),
@@ -169,6 +177,7 @@ export class SidecarLinks implements EngineLinks {
     onCommand?: LinkChangeOptions['onCommand'],
   ): Promise<void> {
     const traits = this.getTraits();
+    // Refuse before anything changes if a new sidecar needs a feature that this engine lacks.
     assertEngineSupports(
       { traits },
       replacements.flatMap(({ newSidecar }) => newSidecar?.needs ?? []),
@@ -192,14 +201,14 @@ export class SidecarLinks implements EngineLinks {
   }
 
   /** Starts a sidecar and waits until it has applied its faults. An isolated sidecar is only created. */
-  async #launchSidecar(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
+  async #launchSidecar(spec: NamedSidecar, faults: readonly LabLink[]): Promise<void> {
     if (spec.isIsolated === true) {
       await createSidecar(this.api, this.engineKind, spec);
       return;
     }
     const sidecar = await startSidecar(this.api, this.engineKind, spec);
     try {
-      await waitForLinkProgram(sidecar.attached, spec.node.node, links);
+      await waitForLinkProgram(sidecar.attached, spec.node.node, faults);
     } catch (error) {
       await sidecar.attached.kill();
       throw error;

@@ -15,14 +15,17 @@ import type { LxdSources } from './sources.ts';
 const peerProbeTimeoutMs = 8000;
 
 /**
- * Adds the results of the network probes to the database view, and returns that view with the probes' warnings. The
- * observer calls it for every observation.
+ * Adds the latest results of the network probes to the database view, and returns that view with the probes' warnings.
+ * The observer calls it for every observation.
+ * @param evidence what the observer has read from the members, such as their certificates
  */
 export type MemberProbe = (database: DatabaseView, evidence: ClusterEvidence, leader: string | null) => ProbedDatabase;
 
 /**
- * Starts the network probes of an LXD lab: test writes from a client to the voters, and connections between the
- * followers. They only run from nodes whose certificates the cluster accepts.
+ * Starts the two network probes of an LXD lab, which repeat in the background:
+ * - The client probe tries a write on each voter, as a client on another node would.
+ * - The peer probe connects from follower to follower, since a blocked route there can break the next election.
+ * Both only run from nodes whose certificates the cluster accepts. From any other node they would always fail.
  */
 export function createMemberProbe(
   lab: ObservedLab,
@@ -32,18 +35,24 @@ export function createMemberProbe(
   // The returned function updates these two with each observation, and the probes read them in the background.
   let nodesWithAcceptedCertificates: readonly string[] = [];
   let listKnownFailureCauses: (node: string) => ReturnType<typeof listLxdKnownCauses> = () => [];
-  const isServing = (node: string) => daemons.get(node)?.isServing === true;
+  const isApiResponding = (node: string) => daemons.get(node)?.isServing === true;
   const addClientResults = probeClients(lab, {
-    getAddress: ({ node, address }) =>
-      isServing(node) && address !== null ? getClientUrl(daemons.get(node)?.clientAddress ?? null, address) : null,
+    getAddress: ({ node, address: clusterAddress }) => {
+      if (!isApiResponding(node) || clusterAddress === null) return null;
+      // Clients use the address in the setting `core.https_address`, or else the one that the other members use.
+      const httpsAddressSetting = daemons.get(node)?.clientAddress ?? null;
+      return getClientUrl(httpsAddressSetting, clusterAddress);
+    },
     attempt: (attempt) => tryLxdWrite(attempt, sources),
     explainFailure: ({ node, quote, error }) => explainError(quote, listKnownFailureCauses(node), error.reason),
     canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const addPeerResults = probePeers(lab, {
     code: 'member/no-link',
+    // Each test is a whole HTTPS request, so it is repeated only rarely.
     isCheap: false,
-    includesNode: (node) => nodesWithAcceptedCertificates.includes(node) && isServing(node),
+    includesNode: (node) => nodesWithAcceptedCertificates.includes(node) && isApiResponding(node),
+    // Returns the error message if the route to `address` is blocked, and otherwise null.
     findBlockage: async ({ address }, sockets) => {
       try {
         await tryToReachDaemon(
@@ -53,8 +62,9 @@ export function createMemberProbe(
         return null;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
-        // An error response still shows that the daemon can be reached.
-        return error.code === 'source/silent' ? error.message : null;
+        // Only silence means a blocked route. An error response still shows that the daemon can be reached.
+        const gotNoResponse = error.code === 'source/silent';
+        return gotNoResponse ? error.message : null;
       }
     },
   });
@@ -62,6 +72,7 @@ export function createMemberProbe(
     nodesWithAcceptedCertificates = listNodesWithAcceptedCertificates(evidence, leader);
     listKnownFailureCauses = (node) => listLxdKnownCauses({ labName: lab.request.name, evidence, leader }, node);
     const withClientResults = addClientResults(database);
+    // The peer probe takes and returns a list of databases, which here has only one entry.
     const { databases, warnings } = addPeerResults({
       databases: [withClientResults.database],
       warnings: withClientResults.warnings,

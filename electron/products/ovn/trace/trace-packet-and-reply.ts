@@ -1,24 +1,31 @@
 import type { TunnelView } from '../../../../shared/model/lab-network.ts';
 import type { LogicalNetwork } from '../../../../shared/network/network.ts';
 import { findStoppingHop, type TraceHop, type PacketTrace } from '../../../../shared/network/trace.ts';
-import { buildReplyProbe, checkReplyPassesNat, createReplyUncertaintyCheck, createNatReversal } from './reply.ts';
+import {
+  buildReplyProbe,
+  checkReplyPassesNat,
+  createReplyUncertaintyCheck,
+  createNatReversal,
+  type ForwardPath,
+} from './reply.ts';
 import { explainBlockedArp } from './arp.ts';
 import { listTracedBackends, validateForcedBackendPath } from './backends.ts';
 import { finaliseHops } from './draft.ts';
 import { buildTraceHops } from './hops.ts';
 import type { TraceProbe } from './probe.ts';
 import { appendTraceRun, emulateGatewayDnat, simulatePacket, type OvnTrace, type SimulatedPath } from './simulate.ts';
-import { parseRouterReply, parseUnparsedFlows, type DatapathTraversal } from './trace-output.ts';
+import { parseRouterReply, parseUnparsedFlows, type DatapathTraversal, type UnparsedFlow } from './trace-output.ts';
 
 /**
  * What ovn-trace and the state of the lab show about a packet and its reply. `hops` is the path of the packet, and
- * `answer` is that of the reply. `simulation` is the raw output of ovn-trace.
+ * `answer` is that of the reply. `simulation` is the raw output of ovn-trace. `rulesMayDiffer` says that the packet
+ * might get further if only the logical rules counted, e.g. because it has stopped at a port that is not bound.
  */
 export type PacketTraceResult = Pick<
   PacketTrace,
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
 > & {
-  /** The flows that the packet matched in each switch or router. */
+  /** The packet's way through each switch or router, with the logical flows that it matched there. */
   readonly traversals: readonly DatapathTraversal[];
 };
 
@@ -26,10 +33,10 @@ export type PacketTraceResult = Pick<
 const maxBackends = 8;
 
 /**
- * Traces a packet and its reply through the logical network, and judges whether they arrive. ovn-trace would pick a
- * load balancer's backend at random, so it is run once without forcing a backend, and then once for each backend. If
- * the backends have different verdicts, the overall verdict is `unknown`.
- * @param tunnels the state of the tunnels, or null to judge by the rules alone
+ * Traces a packet and its reply through the logical network, and judges whether they arrive. ovn-trace picks a load
+ * balancer's backend at random. So a first, *unforced* run finds the backends, and one more run is *forced* to each of
+ * them. If the backends have different verdicts, the overall verdict is `unknown`.
+ * @param tunnels the state of the tunnels. With null, the whole state of the lab is ignored, and only the rules count
  * @param probe the packet to trace
  */
 export async function tracePacketAndReply(
@@ -38,6 +45,7 @@ export async function tracePacketAndReply(
   probe: TraceProbe,
   ovnTrace: OvnTrace,
 ): Promise<PacketTraceResult> {
+  // ovn-trace stops before the DNAT stage of a gateway router, so that stage is emulated.
   const simulateForward = (runOvnTrace: OvnTrace) =>
     simulatePacket(network, probe, runOvnTrace, (...args) => emulateGatewayDnat(network, ...args));
   const unforcedPath = await simulateForward(ovnTrace);
@@ -48,26 +56,31 @@ export async function tracePacketAndReply(
       unforcedPath,
       await simulateForward((traceArgs) => ovnTrace([`--lb-dst=${backend}`, ...traceArgs])),
     );
-    // ovn-trace cannot be forced to a backend faithfully on this path, so the remaining backends are skipped.
+    // Forcing a backend has distorted the path, e.g. other ACLs now match. So the remaining backends are skipped too.
     if (forcedPath === null) break;
     backendResults.push({ ...(await evaluateSimulatedPath(network, tunnels, probe, forcedPath, ovnTrace)), backend });
   }
-  const workingResults = backendResults.filter(({ verdict }) => verdict === 'works');
+  const coverageNote = describeCoverage(backendResults.length, backends.length);
   // Show the first backend that does not work, if there is one.
   const shownResult = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
-  // If no backend was traced on its own, the unforced path is the result.
-  const { backend, ...result } = shownResult ?? {
-    ...(await evaluateSimulatedPath(network, tunnels, probe, unforcedPath, ovnTrace)),
-    backend: '',
-  };
-  // The unforced path also leads to one backend.
-  const tracedCount = Math.max(backendResults.length, 1);
-  const coverageNote =
-    backendResults.length < backends.length ? ` (followed to ${tracedCount} of ${backends.length} backends)` : '';
+  if (shownResult === undefined) {
+    // The path has no load balancer, or no backend could be forced.
+    const unforcedResult = await evaluateSimulatedPath(network, tunnels, probe, unforcedPath, ovnTrace);
+    return { ...unforcedResult, headline: `${unforcedResult.headline}${coverageNote}` };
+  }
+  const { backend, ...result } = shownResult;
   if (backendResults.every(({ verdict }) => verdict === result.verdict))
     return { ...result, headline: `${result.headline}${coverageNote}` };
+  const workingResults = backendResults.filter(({ verdict }) => verdict === 'works');
   const headline = `Works for ${workingResults.length} of ${backendResults.length} backends${coverageNote}. For ${backend}: ${result.headline}`;
   return { ...result, verdict: 'unknown', headline };
+}
+
+/** Returns a note for the headline if some backends were not traced, and otherwise an empty text. */
+function describeCoverage(forcedCount: number, backendCount: number): string {
+  // Even if no backend was forced, the unforced path leads to one.
+  const tracedCount = Math.max(forcedCount, 1);
+  return forcedCount < backendCount ? ` (followed to ${tracedCount} of ${backendCount} backends)` : '';
 }
 
 /** Turns the simulated forward path into hops, traces the reply if the packet arrives, and judges both. */
@@ -78,27 +91,14 @@ async function evaluateSimulatedPath(
   { traversals, simulation }: SimulatedPath,
   ovnTrace: OvnTrace,
 ): Promise<PacketTraceResult> {
+  // ovn-trace ignores the flows that it cannot parse. Each hop lists the rules that this affects.
   const unparsedFlows = parseUnparsedFlows(simulation?.output ?? '');
-  // A packet that nothing drops may still never be sent, if an ACL drops the sender's ARP request. The hop of the
-  // sender's switch is then marked as uncertain.
-  const markBlockedArp = async (packet: TraceProbe, pathHops: readonly TraceHop[]) => {
-    const isDelivered = findStoppingHop(pathHops) === undefined;
-    const blockedArpText = isDelivered ? await explainBlockedArp(network, packet, ovnTrace) : null;
-    if (blockedArpText === null) return pathHops;
-    const senderSwitchIndex = 1;
-    return finaliseHops(
-      pathHops.map((hop, index) =>
-        index === senderSwitchIndex
-          ? { ...hop, text: blockedArpText, stopsPacket: 'maybe' }
-          : { ...hop, stopsPacket: false },
-      ),
-    );
-  };
   const hopsBeforeArpCheck = buildTraceHops(network, tunnels, probe, traversals, { unparsed: unparsedFlows });
-  const hops = await markBlockedArp(probe, hopsBeforeArpCheck);
+  const hops = await markBlockedArp(network, probe, hopsBeforeArpCheck, ovnTrace);
   const forwardPath = { probe, passages: traversals, hops };
-  const replyProbe = findStoppingHop(hops) === undefined ? buildReplyProbe(network, forwardPath) : null;
-  // A trace without the state of the tunnels goes by the rules alone, and also ignores the state of ports and gateways.
+  const isDelivered = findStoppingHop(hops) === undefined;
+  const replyProbe = isDelivered ? buildReplyProbe(network, forwardPath) : null;
+  // Without the state of the lab, would the packet stop somewhere else?
   const rulesOnlyHops = buildTraceHops(network, /* tunnels */ null, probe, traversals);
   const rulesMayDiffer = findStoppingHop(hopsBeforeArpCheck)?.text !== findStoppingHop(rulesOnlyHops)?.text;
   const buildResult = (replyHops: readonly TraceHop[]) => ({
@@ -108,43 +108,91 @@ async function evaluateSimulatedPath(
     rulesMayDiffer,
     ...deriveVerdict(probe, hops, replyHops, /* isRulesOnly */ tunnels === null),
   });
+  // There is no reply if the packet is not sent, does not arrive, or has no single receiver.
   if (replyProbe === null || simulation === null) return { ...buildResult([]), simulation };
-  // If a router is pinged, the output already shows the reply's way through that router. If the reply is dropped, or
-  // leaves by another port than the ping came in on, the trace ends there.
-  const lastHop = hops.at(-1);
-  const routerReply =
-    lastHop?.kind === 'router' ? parseRouterReply(simulation.output, lastHop.inPort ?? '') : undefined;
-  if (routerReply !== undefined && !routerReply.outputPorts.includes(routerReply.inPort)) {
-    const isDroppedByRouter = routerReply.outputPorts.length === 0;
-    const explainUncertainty = () => (isDroppedByRouter ? null : 'It sends its answer another way than the ping came');
-    return {
-      ...buildResult(
-        buildTraceHops(network, tunnels, replyProbe, [routerReply], {
-          unparsed: unparsedFlows,
-          explainUncertainty,
-        }),
-      ),
-      simulation,
-    };
-  }
-  // Trace the reply from the receiver, with the NAT of the forward path undone.
-  const replySimulation = await simulatePacket(network, replyProbe, ovnTrace, createNatReversal(network, forwardPath));
-  const explainUncertainty = createReplyUncertaintyCheck(network, forwardPath, replySimulation.traversals);
-  const replyHops = checkReplyPassesNat(
+  const replyContext: ReplyContext = { network, tunnels, forwardPath, replyProbe, unparsedFlows };
+  const hopsEndingInRouter = findReplyEndingInRouter(replyContext, simulation.output);
+  if (hopsEndingInRouter !== null) return { ...buildResult(hopsEndingInRouter), simulation };
+  const reply = await traceReply(replyContext, ovnTrace);
+  return {
+    ...buildResult(reply.hops),
+    simulation: reply.simulation === null ? simulation : appendTraceRun(simulation, 'The answer', reply.simulation),
+  };
+}
+
+/** What is needed to follow the reply to a delivered packet. */
+interface ReplyContext {
+  readonly network: LogicalNetwork;
+  readonly tunnels: readonly TunnelView[] | null;
+  readonly forwardPath: ForwardPath;
+  /** The packet that the receiver sends back. */
+  readonly replyProbe: TraceProbe;
+  readonly unparsedFlows: readonly UnparsedFlow[];
+}
+
+/**
+ * Returns the hops of a pinged router's reply if its trace ends in that router: the router drops it, or sends it out by
+ * another port than the ping came in on. Otherwise returns null. This needs no further run of ovn-trace, because the
+ * output for the ping already shows the reply's way through the router.
+ */
+function findReplyEndingInRouter(
+  { network, tunnels, forwardPath, replyProbe, unparsedFlows }: ReplyContext,
+  forwardOutput: string,
+): readonly TraceHop[] | null {
+  const lastHop = forwardPath.hops.at(-1);
+  const routerReply = lastHop?.kind === 'router' ? parseRouterReply(forwardOutput, lastHop.inPort ?? '') : undefined;
+  if (routerReply === undefined || routerReply.outputPorts.includes(routerReply.inPort)) return null;
+  const isDroppedByRouter = routerReply.outputPorts.length === 0;
+  const explainUncertainty = () => (isDroppedByRouter ? null : 'It sends its answer another way than the ping came');
+  return buildTraceHops(network, tunnels, replyProbe, [routerReply], { unparsed: unparsedFlows, explainUncertainty });
+}
+
+/**
+ * Runs ovn-trace for the reply, starting at the receiver. ovn-trace knows nothing of the forward path. So that path's
+ * NAT is undone here, and hops that depend on connection tracking can be uncertain.
+ */
+async function traceReply(
+  { network, tunnels, forwardPath, replyProbe, unparsedFlows }: ReplyContext,
+  ovnTrace: OvnTrace,
+): Promise<Pick<PacketTrace, 'hops' | 'simulation'>> {
+  const { traversals, simulation } = await simulatePacket(
+    network,
+    replyProbe,
+    ovnTrace,
+    createNatReversal(network, forwardPath),
+  );
+  const explainUncertainty = createReplyUncertaintyCheck(network, forwardPath, traversals);
+  const hopsBeforeArpCheck = checkReplyPassesNat(
     network,
     forwardPath,
-    buildTraceHops(network, tunnels, replyProbe, replySimulation.traversals, {
-      unparsed: unparsedFlows,
-      explainUncertainty,
-    }),
+    buildTraceHops(network, tunnels, replyProbe, traversals, { unparsed: unparsedFlows, explainUncertainty }),
   );
-  return {
-    ...buildResult(await markBlockedArp(replyProbe, replyHops)),
-    simulation:
-      replySimulation.simulation === null
-        ? simulation
-        : appendTraceRun(simulation, 'The answer', replySimulation.simulation),
-  };
+  return { hops: await markBlockedArp(network, replyProbe, hopsBeforeArpCheck, ovnTrace), simulation };
+}
+
+/**
+ * Marks the hop of the sender's switch as uncertain if an ACL drops the sender's ARP request. A packet that nothing
+ * drops may then still never be sent. Any other path is returned unchanged.
+ */
+async function markBlockedArp(
+  network: LogicalNetwork,
+  probe: TraceProbe,
+  hops: readonly TraceHop[],
+  ovnTrace: OvnTrace,
+): Promise<readonly TraceHop[]> {
+  const isDelivered = findStoppingHop(hops) === undefined;
+  const blockedArpText = isDelivered ? await explainBlockedArp(network, probe, ovnTrace) : null;
+  if (blockedArpText === null) return hops;
+  // The first hop is the sender itself.
+  const senderSwitchIndex = 1;
+  // `finaliseHops` turns `stopsPacket` into each hop's state, and marks the hops after a stop as not reached.
+  return finaliseHops(
+    hops.map((hop, index) =>
+      index === senderSwitchIndex
+        ? { ...hop, text: blockedArpText, stopsPacket: 'maybe' }
+        : { ...hop, stopsPacket: false },
+    ),
+  );
 }
 
 /** Derives the verdict and headline of a trace from where the packet and its reply stop. */

@@ -48,6 +48,7 @@ export const promoteAction = nodeAction({
     help: 'Makes a standby the primary, on a new timeline, and lets the other servers follow it. Refused if another running node has commits that it lacks. A running primary is stopped first, or killed if it hangs, and started again if the promotion fails. Servers beyond a partition are left as they are, so a primary there causes split brain.',
     group: 'Roles',
     whichNode: 'The standby to promote.',
+    // For the forecast of a promotion: it ends the role of an old primary in any of these states; see `fenceSteps`.
     promotes: { ends: ['responding', 'hung', 'paused'] },
     parameters: [
       {
@@ -67,69 +68,85 @@ export const promoteAction = nodeAction({
 
 /**
  * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate, and lets the other
- * servers follow it. {@link PromotionParticipants} describes the groups into which the other nodes fall.
+ * servers follow it. {@link classifyParticipants} decides which node gets which treatment.
  */
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
-  const {
-    candidate,
-    oldPrimaries,
-    standbys,
-    futureFollowers,
-    unresponsiveNodes,
-    partitionedNodes,
-    partitionedStandbys,
-    demotedPrimaries,
-    database,
-  } = promotion;
+  const { candidate, futureFollowers, partitionedNodes, database } = promotion;
   const candidateHost = getNodeHostAddress(actionRequest, candidate);
+  const partitionedPrimaries = getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one));
+  return [
+    ...unreachableNodesSteps(candidate, partitionedNodes, partitionedPrimaries),
+    ...(hasReplicasToCompare(promotion) ? [checkCandidateStep(promotion)] : []),
+    ...fenceSteps(promotion),
+    promoteStep(candidate),
+    ...withoutEmptySteps(followStep(promotion, candidateHost)),
+    // Creates the followers' replication slots, and rewinds each standby whose WAL has diverged.
+    ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
+    waitUntilSettledStep(promotion),
+  ];
+}
+
+/** Whether any other replica could have commits that the candidate lacks. */
+function hasReplicasToCompare(promotion: PromotionParticipants): boolean {
+  const { demotedPrimaries, standbys, unresponsiveNodes, partitionedStandbys } = promotion;
+  return demotedPrimaries.length + standbys.length + unresponsiveNodes.length + partitionedStandbys.length > 0;
+}
+
+/** Returns the step that promotes the candidate. Once it has taken effect, the run cannot be rolled back. */
+function promoteStep(candidate: string): Step {
+  return commandsStep('promote', `Promote ${candidate}`, [[promotePostgresCommand(candidate)]], {
+    timeout: 70_000,
+    // The rollback restarts the server, which ends a promotion that is still in progress. If `standby.signal` still
+    // exists after that, the promotion had no effect. Otherwise it cannot be rolled back, and the run must finish.
+    undo: [restartPostgresImmediatelyCommand(candidate)],
+    undoesWithoutAsking: true,
+    irreversible: {
+      noEffectCheck: asPostgres(candidate, 'test', '-e', `${postgresDataFolder}/standby.signal`),
+      defersCancellation: true,
+    },
+  });
+}
+
+/**
+ * Returns the step that points the standbys at the new primary. The old primaries that can reach it are rewound
+ * (`pg_rewind`) and started as standbys.
+ */
+function followStep(promotion: PromotionParticipants, candidateHost: string): Step {
+  const { candidate, oldPrimaries, standbys, futureFollowers } = promotion;
   const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
+  return commandsStep(
+    'follow',
+    `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${candidate}`,
+    [
+      ...standbys.map((one) => [followPrimaryCommand(one, candidateHost)]),
+      ...primariesToRewind.map((one) => [rewindCommand(one, candidateHost), startPostgresCommand(one)]),
+    ],
+  );
+}
+
+/** Returns the last step, which waits until the candidate is a primary and its followers replicate. */
+function waitUntilSettledStep({ candidate, futureFollowers, partitionedNodes, database }: PromotionParticipants): Step {
   // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
   const replayPausedFollowers = futureFollowers.filter((one) => findReplica(database, one)?.sync?.paused === true);
   const awaitedFollowers = futureFollowers.filter((one) => !replayPausedFollowers.includes(one));
-  const partitionedPrimaries = getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one));
-  const hasNothingToCompare =
-    demotedPrimaries.length + standbys.length + unresponsiveNodes.length + partitionedStandbys.length === 0;
-  return [
-    ...unreachableNodesSteps(candidate, partitionedNodes, partitionedPrimaries),
-    ...(hasNothingToCompare ? [] : [checkCandidateStep(promotion)]),
-    ...fenceSteps(promotion),
-    commandsStep('promote', `Promote ${candidate}`, [[promotePostgresCommand(candidate)]], {
-      timeout: 70_000,
-      // The rollback restarts the server, which ends a promotion that is still in progress. If `standby.signal` still
-      // exists after that, the promotion had no effect. Otherwise it cannot be rolled back, and the run must finish.
-      undo: [restartPostgresImmediatelyCommand(candidate)],
-      undoesWithoutAsking: true,
-      irreversible: {
-        noEffectCheck: asPostgres(candidate, 'test', '-e', `${postgresDataFolder}/standby.signal`),
-        defersCancellation: true,
-      },
-    }),
-    ...withoutEmptySteps(
-      commandsStep('follow', `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${candidate}`, [
-        ...standbys.map((one) => [followPrimaryCommand(one, candidateHost)]),
-        ...primariesToRewind.map((one) => [rewindCommand(one, candidateHost), startPostgresCommand(one)]),
-      ]),
-    ),
-    ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
-    {
-      kind: 'wait',
-      id: 'settled',
-      title:
-        awaitedFollowers.length === 0
-          ? `Wait until ${candidate} accepts writes`
-          : `Wait until the others follow ${candidate}`,
-      node: candidate,
-      timeout: 60_000,
-      unmet: (view) => findUnmetCondition(view, candidate, awaitedFollowers),
-      describeResult: (view) =>
-        [
-          describePromotionResult(view, candidate, partitionedNodes),
-          ...replayPausedFollowers.map((one) => `${one} follows when its replay is resumed.`),
-        ].join(' '),
-      exportedCommands: [replicationStatusCommand(candidate)],
-    },
-  ];
+  return {
+    kind: 'wait',
+    id: 'settled',
+    title:
+      awaitedFollowers.length === 0
+        ? `Wait until ${candidate} accepts writes`
+        : `Wait until the others follow ${candidate}`,
+    node: candidate,
+    timeout: 60_000,
+    unmet: (view) => findUnmetCondition(view, candidate, awaitedFollowers),
+    describeResult: (view) =>
+      [
+        describePromotionResult(view, candidate, partitionedNodes),
+        ...replayPausedFollowers.map((one) => `${one} follows when its replay is resumed.`),
+      ].join(' '),
+    exportedCommands: [replicationStatusCommand(candidate)],
+  };
 }
 
 /**
@@ -163,6 +180,7 @@ function fenceSteps(promotion: PromotionParticipants): readonly Step[] {
       ),
       killHungServersStep,
     ),
+    // These primaries accepted writes until now, so the candidate is compared with them once more.
     ...(oldPrimaries.length + hungPrimaries.length === 0 ? [] : [recheckCandidateStep(promotion)]),
     ...(pausedPrimaries.length === 0 ? [] : [killPausedNodesStep]),
   ];
@@ -174,7 +192,12 @@ const isNodePaused = ({ kind }: Replica) => kind === 'frozen';
 const isServerHung = ({ kind }: Replica) => kind === 'unknown';
 
 /**
- * Classifies the other nodes for the promotion of `node`.
+ * Checks that the requested node, the *candidate*, can be promoted, and sorts the other nodes into groups:
+ * - Nodes beyond a partition are left as they are.
+ * - On the candidate's side, a server that responds is an old primary or a standby.
+ * - A primary there that does not respond is hung, paused or stopped.
+ * A replica's `cut` means that its node is disconnected from its network, whereas `isCutFrom` tests one link. Neither
+ * is a partition, because commands still reach such a node.
  * @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary
  */
 function classifyParticipants(actionRequest: NodeActionRequest): PromotionParticipants {
@@ -186,7 +209,9 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
       field: 'node',
       fix: 'If another node does not follow it, make that node a standby.',
     });
+  // A blocked standby cannot replay more WAL, because a setting such as `max_connections` is too low.
   assertStandbyNotBlocked(candidate);
+  // If the user does not let the others follow, all groups stay empty, and only the candidate changes.
   const includesOtherNodes = actionRequest.settings['others'] === true;
   const otherReplicas = includesOtherNodes ? database.replicas.filter((one) => one.node !== node) : [];
   if (otherReplicas.length > 0) refuseIsolatedCandidate(actionRequest.request.name, database, node);
@@ -213,15 +238,23 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
   // primary responds and a standby replicates from it.
   const isPrimary = ({ node: name, leads }: Replica) =>
     leads ?? (oldPrimaries.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
+  // Whether a primary loses its role. A stopped one only does if no other primary responds. Otherwise its data stays as
+  // it is, until the action `rejoin` compares it.
+  const isDemoted = (replica: Replica) => {
+    if (responding.includes(replica)) return replica.leads === true;
+    const isStopped = isNodeDown(replica) || replica.kind === 'stopped';
+    return isStopped ? oldPrimaries.length === 0 && wasPrimary(database, replica) : isPrimary(replica);
+  };
   return {
     actionRequest,
     database,
     candidate: node,
     oldPrimaries,
     standbys: toNodeNames(responding.filter(({ leads }) => leads === false)),
+    // The old primaries and standbys that can reach the candidate.
     futureFollowers: toNodeNames(connected.filter((one) => !isCutFrom(one, node))),
     partitionedNodes: toNodeNames(partitioned),
-    // The standbys beyond the partition that have lost their primary too.
+    // The standbys beyond the partition that have lost their primary too. One of them may be ahead of the candidate.
     partitionedStandbys: toNodeNames(
       partitioned.filter(
         (one) => one.answers && one.leads === false && !listReplicatingStandbys(database).includes(one),
@@ -230,15 +263,8 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
     unresponsiveNodes: toNodeNames(unresponsive),
     hungPrimaries: toNodeNames(unresponsive.filter((one) => isServerHung(one) && isPrimary(one))),
     pausedPrimaries: toNodeNames(replicasOnSameSide.filter((one) => isNodePaused(one) && isPrimary(one))),
-    demotedPrimaries: toNodeNames(
-      replicasOnSameSide.filter((one) => {
-        if (responding.includes(one)) return one.leads === true;
-        // A stopped primary is demoted only if no other primary responds. Otherwise its data stays as it is, until the
-        // action `rejoin` compares it.
-        const isStopped = isNodeDown(one) || one.kind === 'stopped';
-        return isStopped ? oldPrimaries.length === 0 && wasPrimary(database, one) : isPrimary(one);
-      }),
-    ),
+    // All primaries whose writes the candidate must have, whether they respond or not.
+    demotedPrimaries: toNodeNames(replicasOnSameSide.filter(isDemoted)),
   };
 }
 
@@ -248,6 +274,7 @@ function classifyParticipants(actionRequest: NodeActionRequest): PromotionPartic
  */
 function dropUnresponsiveStandbysCommands({ actionRequest, database }: PromotionParticipants, primary: string) {
   const isPrimaryCut = findReplica(database, primary)?.cut === true;
+  // A standby confirms nothing if it is unresponsive, cannot replicate (`impaired`), or has no route to the primary.
   const cannotConfirm = (standby: Replica) =>
     isPrimaryCut || !standby.answers || standby.cut || standby.impaired || isCutFrom(standby, primary);
   const quotedHosts = database.replicas

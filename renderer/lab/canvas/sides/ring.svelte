@@ -26,6 +26,7 @@
     const allPairs = members.flatMap((a, index) => members.slice(0, index).map((b) => [a, b]));
     return allPairs.filter(([a, b]) => !cutPairKeys.has(`${a} ${b}`));
   });
+  /** Returns the SVG path data of a straight line between two nodes. */
   function buildLine(pair: readonly string[]): string {
     const ends = pair.flatMap((node) => canvas.positions.get(node) ?? []);
     return `M${ends.map(({ x, y }) => `${x} ${y}`).join('L')}`;
@@ -39,15 +40,18 @@
    * ring.
    */
   const maxForecastMembers = 9;
+  /** Says from which nodes a client can write right now. Empty if there is no forecast. */
   const forecastText = $derived.by(() => {
     const { view } = lab;
     const database = view === null ? undefined : findForecastDatabase(view, lab.recipe?.drills?.database);
     if (view === null || database === undefined || members.length > maxForecastMembers) return '';
+    // A ring has no sides, because each member reaches different nodes. So each is forecast as a side of its own.
     const writeForecasts = members.map((node) => forecastPartitionSide(view, database, [node]).writes);
-    const isUnknown = writeForecasts.some(({ mark }) => mark === 'todo');
-    if (isUnknown) return '';
+    // A forecast's `mark` is its status symbol: `todo` if the database's state is unknown, and `danger` if writes fail.
+    if (writeForecasts.some(({ mark }) => mark === 'todo')) return '';
     const writableNodes = members.filter((_node, index) => {
       const writesFail = writeForecasts[index]?.mark === 'danger';
+      // For example, only after an election.
       const writesWorkOnlyLater = writeForecasts[index]?.isDelayed === true;
       return !writesFail && !writesWorkOnlyLater;
     });

@@ -20,8 +20,8 @@ export interface DatabaseOnNode {
 }
 
 /**
- * A guard step for actions that make servers replicate from `survivor`. It refuses if that would erase writes, unless
- * the user has consented.
+ * A guard step for actions that make servers replicate from `survivor`, the node whose rows are kept. It refuses if
+ * that would erase writes, unless the user has consented.
  * @param replacedServers the servers whose rows will be replaced or deleted
  */
 export function compareRowsStep(
@@ -33,16 +33,9 @@ export function compareRowsStep(
 ): Step {
   const partitionedNodes = listNodesBeyondCut(view, survivor);
   const changes = replacedServers.flatMap(({ node, database }): readonly GuardedChange[] => {
-    // Ignore other active servers that a partition separates from the survivor.
-    const activeNodes = listActiveNodes(view, database).filter(
-      (one) => !partitionedNodes.includes(one) || one === node,
-    );
     const databaseView = findOvnDatabaseView(view, database);
-    // A backup only has rows that it received from the active server, so it needs no comparison. An active server that
-    // Quorate has made read-only looks like a backup, but must be compared.
-    const isBackup =
-      activeNodes.length > 0 && !activeNodes.includes(node) && !isHeldReadOnly(findReplica(databaseView, node));
-    if (databaseView === undefined || isBackup) return [];
+    if (databaseView === undefined || !mayHaveOwnRows(view, { node, database }, partitionedNodes)) return [];
+    // The guard checks that `survivor` has every write of `source`, the replica that is replaced.
     return [{ kind: 'replace', database: databaseView, source: node, survivor }];
   });
   const replacedNodeNames = formatList([...new Set(replacedServers.map(({ node }) => node))]);
@@ -59,8 +52,28 @@ export function compareRowsStep(
 }
 
 /**
- * Returns the commands that make an active server refuse writes (`hold`) and accept them again (`release`). Holding
- * makes it a backup of a source that does not exist: it keeps its rows, and still serves its own backups.
+ * Whether a server may have rows that no other server has, and so must be compared before it is replaced. An ordinary
+ * backup does not, because the active server has all its rows. That leaves three cases:
+ * - The server is active itself.
+ * - No server is active on the survivor's side of a partition, or at all.
+ * - The server only looks like a backup: it was active until Quorate held it; see {@link buildHoldCommands}.
+ * @param partitionedNodes the nodes that a partition separates from the survivor
+ */
+function mayHaveOwnRows(
+  view: LabView,
+  { node, database }: DatabaseOnNode,
+  partitionedNodes: readonly string[],
+): boolean {
+  const activeNodes = listActiveNodes(view, database);
+  if (activeNodes.includes(node)) return true;
+  const hasActiveOnSurvivorSide = activeNodes.some((one) => !partitionedNodes.includes(one));
+  return !hasActiveOnSurvivorSide || isHeldReadOnly(findReplica(findOvnDatabaseView(view, database), node));
+}
+
+/**
+ * Returns the commands that make an active server refuse writes (`block`) and accept them again (`unblock`). In
+ * between, the server is *held*: it is told to replicate from a socket that does not exist. That makes it a read-only
+ * backup, which keeps its rows and still serves its own backups.
  */
 export const buildHoldCommands = ({ node, database }: DatabaseOnNode) => ({
   block: [
@@ -82,6 +95,7 @@ export function holdWritesStep(servers: readonly DatabaseOnNode[]): StepOf<'comm
       note: 'A backup whose source does not exist can only be read.',
       undo: servers.flatMap((server) => buildHoldCommands(server).unblock),
       undoesWithoutAsking: true,
+      // Report every failure of the undo, since the server would go on refusing writes.
       isUndoFailureHarmless: () => false,
     },
   );
