@@ -121,7 +121,12 @@ async function findEngineOfNode(routing: Routing, nodeId: string): Promise<Conne
   return labIndex.findByNode(nodeId) ?? preferred;
 }
 
-/** Subscribes to the events of all ready engines. The whole subscription ends when that of any engine does. */
+/**
+ * Subscribes to the events of all ready engines. The whole subscription ends with `onEnd` when that of any engine ends,
+ * or when another engine becomes available. The caller should then subscribe again, and list everything. Aborting
+ * `signal` ends it without `onEnd`.
+ * @throws the first error, if subscribing fails on every engine
+ */
 async function subscribeToEvents(
   { targets, labIndex }: Routing,
   onEvent: (event: EngineEvent) => void,

@@ -36,7 +36,7 @@ export const findTroubleWarnings = (
         ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
       );
 
-/** The first pass: builds the hints for a trouble that was just staged. They stay as they are if no warning appears. */
+/** The first pass: builds the hints for a trouble that was just staged, before any warning has appeared. */
 export function buildInitialHints(
   view: LabView,
   trouble: Trouble,
@@ -53,7 +53,8 @@ export function buildInitialHints(
       : `Look at ${formatList(affectedNodes)}.`;
   return {
     cause: { name, title, warning: '', repair: manualRepair },
-    // `about` and `mend` are not hints, but inputs for the second pass. That extends `repair`, and leaves `mend` as it is.
+    // `about` and `mend` are not hints, but inputs for the second pass. That extends `repair`, and leaves `mend` as it
+    // is.
     about: affectedNodes,
     mend: manualRepair,
     where: substituteVariables(customWhereHint ?? defaultWhereHint, roles.scriptVariables),

@@ -193,11 +193,11 @@ const isServerHung = ({ kind }: Replica) => kind === 'unknown';
 
 /**
  * Checks that the requested node, the *candidate*, can be promoted, and sorts the other nodes into groups:
- * - Nodes beyond a partition are left as they are.
+ * - Nodes beyond a partition are left as they are. No route leads to them, not even through other nodes.
  * - On the candidate's side, a server that responds is an old primary or a standby.
  * - A primary there that does not respond is hung, paused or stopped.
- * A replica's `cut` means that its node is disconnected from its network, whereas `isCutFrom` tests one link. Neither
- * is a partition, because commands still reach such a node.
+ * Even on the candidate's side, a server may be unable to replicate from it: if its node is disconnected from the
+ * network (`cut`), or if the direct link between the two is cut (`isCutFrom`).
  * @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary
  */
 function classifyParticipants(actionRequest: NodeActionRequest): PromotionParticipants {
