@@ -6,34 +6,24 @@ const withoutBackground = (cells: readonly StripCell[]) =>
   cells.map((cell): StripCell => ({ ...cell, severityColour: 'none' }));
 
 /**
- * Adjusts a verdict for a lab that is not fully formed, since counting votes does not reveal that. An interrupted
- * deploy gets a warning colour. A cluster that the user is still forming by hand gets none, although it cannot lose a
- * node yet.
- * @param verdict its `mark` is the status icon
+ * Adjusts the headline (`verdict`) of a lab that is not fully formed, since counting votes does not reveal that.
+ * - An interrupted deploy gets the warning icon (`mark`) and colour, unless the headline already shows a danger.
+ * - A cluster that the user is still forming by hand loses its warning colour, although it cannot lose a node yet.
+ * - In any other lab, an empty second line (`detail`) names the running nodes that are not members.
  */
 export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput, verdict: Verdict): Verdict {
   const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
-  const nonMemberNames = nonMembers.length > 3 ? `${nonMembers.length} nodes` : formatList(nonMembers);
-  const nonMemberNote =
-    nonMembers.length === 0
-      ? ''
-      : `${nonMemberNames} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
+  const nonMemberNote = describeNonMembers(nonMembers);
   const detail = verdict.detail || nonMemberNote;
-  if (state === 'incomplete' && verdict.mark !== 'danger') {
-    const intendedMembers = nodes.filter(({ auxiliary }) => auxiliary === undefined);
-    const hasNoMembers = nonMembers.length === intendedMembers.length;
-    const isUnfinished =
-      hasNoMembers ||
-      nodes.some((node) => node.state === 'created') ||
-      warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
-    if (isUnfinished)
-      return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', background: 'warn' };
-  }
+  if (state === 'incomplete' && verdict.mark !== 'danger' && wasDeployInterrupted(nodes, warnings, nonMembers.length))
+    return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', background: 'warn' };
+  // A `complete` lab only has non-members if it was deployed without a cluster (`form=false`).
   const isBeingFormedByHand =
     state === 'complete' && nonMembers.length > 0 && verdict.databaseCells.every(isCellHealthy);
+  // Only a headline that merely warns, or is fine anyway, may be toned down.
   const isAtWorstAWarning = verdict.background === 'warn' || verdict.mark === 'ok';
   if (!isBeingFormedByHand || !isAtWorstAWarning) return { ...verdict, detail };
-  // The lab is being formed by hand, so the warning icon becomes the neutral `todo` icon.
+  // The warning icon becomes the neutral `todo` icon.
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
   return {
     ...verdict,
@@ -42,6 +32,29 @@ export function adjustForLabState({ state, nodes, warnings = [] }: VerdictInput,
     background: 'none',
     databaseCells: withoutBackground(verdict.databaseCells),
   };
+}
+
+/** Returns e.g. `node-2 and node-3 are not members`, or an empty string if there are no such nodes. */
+function describeNonMembers(nonMembers: readonly string[]): string {
+  if (nonMembers.length === 0) return '';
+  const subject = nonMembers.length > 3 ? `${nonMembers.length} nodes` : formatList(nonMembers);
+  return `${subject} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
+}
+
+/**
+ * Whether an `incomplete` lab still lacks a part of its deploy. The state alone does not show that, because a lab is
+ * also `incomplete` if one of its nodes has left the cluster later.
+ */
+function wasDeployInterrupted(
+  nodes: VerdictInput['nodes'],
+  warnings: NonNullable<VerdictInput['warnings']>,
+  nonMemberCount: number,
+): boolean {
+  const intendedMembers = nodes.filter(({ auxiliary }) => auxiliary === undefined);
+  const hasNoMembers = nonMemberCount === intendedMembers.length;
+  const hasNeverStartedNode = nodes.some((node) => node.state === 'created');
+  const isFinishAdvised = warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
+  return hasNoMembers || hasNeverStartedNode || isFinishAdvised;
 }
 
 /**

@@ -6,9 +6,18 @@ import type { Tally } from '../model/quorum.ts';
 import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
+// This file tells the headline how link faults limit which nodes a lab can lose. Its results are *requirements* for
+// writes, each of the form "at least `minSurvivors` of these `nodes` must survive".
+//
+// These fields of a replica describe its links. Each is missing if there is no such fault.
+// - `cut`: its whole node is disconnected from the network.
+// - `cutFrom`: the peers to which its link is cut.
+// - `farFrom`: the peers to which its link is too slow or lossy for an election.
+// - `reachedBy`: the other nodes whose clients still reach it, if some do not.
+
 /**
- * Lists the voters that could vote in the next election: those that count towards the quorum now, and the healthy ones
- * that only a cut link keeps from counting.
+ * Lists the voters that could vote in the next election: those that count towards the quorum now (`voting`), and the
+ * healthy ones that only a cut link keeps from counting.
  */
 function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
   const isHealthyVoter = ({ node, answers, votes, cut, impaired }: Replica) =>
@@ -18,8 +27,8 @@ function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader
 }
 
 /**
- * Returns the group of voters that `centre` could lead: those that it reaches directly, apart from the `excluded`
- * nodes.
+ * Returns the group that the voter `centre` could lead: itself and the voters that it reaches directly, apart from the
+ * `excluded` nodes.
  */
 function buildVoterGroup(centre: Replica, voters: readonly Replica[], excluded: readonly string[] = []): VoterGroup {
   const nodes = voters.map(({ node }) => node).filter((node) => !isCutFrom(centre, node) && !excluded.includes(node));
@@ -38,7 +47,10 @@ const dependsOnLinks = ({ replicas, traits }: DatabaseView, { state }: Tally): b
 /**
  * Returns the quorum requirements of a database whose links have faults, or null if the links do not matter.
  * A leader has to reach a majority directly, so counting voters is not enough. A majority must survive within one
- * group, which is a possible leader with the voters that it reaches.
+ * *group*, which is a possible leader with the voters that it reaches. There are two requirements:
+ * - The certain one considers only cut links. If it is not met, writes fail.
+ * - The uncertain one is stricter: it also leaves out slow links, and leaders that would not be elected. If only this
+ *   one is not met, writes may or may not work.
  */
 export function listLinkedQuorumRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] | null {
   if (!dependsOnLinks(database, tally)) return null;
@@ -109,7 +121,6 @@ export function describeClientReach(database: DatabaseView, { node, reachedBy = 
   return `${describeReachingNodes(reachedBy)} ${role}, ${node}`;
 }
 
-/** `reachedBy` lists the nodes whose clients reach a replica. It is only set if some clients do not. */
 const isReachedByAllClients = ({ reachedBy }: Replica): boolean => reachedBy === undefined;
 const isReachedByNoClient = ({ reachedBy }: Replica): boolean => reachedBy?.length === 0;
 
@@ -119,40 +130,55 @@ const describeReachingNodes = (nodes: readonly string[]) =>
     : `Only ${formatList(nodes)} ${plural(nodes.length, 'reaches', 'reach')}`;
 
 /**
- * Returns the requirements for clients to reach a database despite link faults. Each requirement is a set of nodes, of
- * which `minSurvivors` must survive.
- * Clients run on the lab's nodes. So a surviving node has to reach the server that accepts writes, both now and after a
- * failover.
+ * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
+ * surviving node has to reach a server that accepts writes, both now and after a failover.
  */
 export function listReachabilityRequirements(database: DatabaseView, tally: Tally): readonly WriteRequirement[] {
-  const { replicas, traits, short } = database;
-  const { leader, voting, votes: hasElections } = tally;
+  const { replicas, traits } = database;
   if (replicas.every(isReachedByAllClients)) return [];
-  // If every voter accepts writes, it is enough that one voter survives which some client reaches.
-  if (traits.forwardsWrites === true || traits.leaderless === true) {
-    const reachableVoters = replicas.filter((one) => voting.includes(one.node) && !isReachedByNoClient(one));
-    const why = `No other node reaches a server of ${short}`;
-    return reachableVoters.length === voting.length
-      ? []
-      : [{ cause: 'outage', why, nodes: reachableVoters.map(({ node }) => node), minSurvivors: 1 }];
-  }
-  const leaderReplica = replicas.find(({ node }) => node === leader);
-  if (leaderReplica === undefined) return [];
+  // If every voter accepts writes, it does not matter which one leads.
+  if (traits.forwardsWrites === true || traits.leaderless === true) return listAnyVoterRequirements(database, tally);
+  const leaderReplica = replicas.find(({ node }) => node === tally.leader);
+  return leaderReplica === undefined ? [] : listLeaderRequirements(database, tally, leaderReplica);
+}
+
+/** For a database whose voters all accept writes: one voter that some client reaches must survive. */
+function listAnyVoterRequirements({ replicas, short }: DatabaseView, { voting }: Tally): readonly WriteRequirement[] {
+  const reachableVoters = replicas.filter((one) => voting.includes(one.node) && !isReachedByNoClient(one));
+  const why = `No other node reaches a server of ${short}`;
+  return reachableVoters.length === voting.length
+    ? []
+    : [{ cause: 'outage', why, nodes: reachableVoters.map(({ node }) => node), minSurvivors: 1 }];
+}
+
+/** Lists the *bad successors*: the replicas that could take over automatically, but that some clients do not reach. */
+function listBadSuccessors(database: DatabaseView, tally: Tally, leaderReplica: Replica): readonly Replica[] {
+  const { voting, votes: hasElections } = tally;
+  // Any working voter can be elected. Without elections, only a failover manager promotes a standby by itself.
   const hasFailoverManager = database.promotedBy !== undefined;
-  const listAutomaticSuccessors = () => (hasFailoverManager ? listFailoverReadyNodes(database) : []);
-  const candidates = hasElections ? voting : listAutomaticSuccessors();
+  const listPromotableStandbys = () => (hasFailoverManager ? listFailoverReadyNodes(database) : []);
+  const successors = hasElections ? voting : listPromotableStandbys();
+  const clientNodes = database.replicas.filter(({ answers, cut }) => answers && cut !== true).map(({ node }) => node);
+  const isUnreachableFrom = (server: Replica, clientNode: string) => {
+    // A node that is also cut from the server as a peer would not elect it, so its client does not matter.
+    const wouldNotElect = hasElections && isCutFrom(server, clientNode);
+    return clientNode !== server.node && server.reachedBy?.includes(clientNode) === false && !wouldNotElect;
+  };
+  return database.replicas
+    .filter((one) => one !== leaderReplica && successors.includes(one.node))
+    .filter((one) => clientNodes.some((clientNode) => isUnreachableFrom(one, clientNode)));
+}
+
+/** For a database in which only the leader accepts writes: clients must reach it, and whichever replica succeeds it. */
+function listLeaderRequirements(
+  database: DatabaseView,
+  tally: Tally,
+  leaderReplica: Replica,
+): readonly WriteRequirement[] {
+  const { short } = database;
+  const { voting, votes: hasElections } = tally;
+  const badSuccessors = listBadSuccessors(database, tally, leaderReplica);
   const hasMissingVoters = hasElections && voting.length < tally.voters;
-  const connectedReplicas = replicas.filter(({ answers, cut }) => answers && cut !== true);
-  // Whether some connected node could not reach this server as a client. In a database with elections, a node that is
-  // also cut from the server as a peer is ignored, because it would not elect the server.
-  const isUnreachableForSome = (one: Replica) =>
-    connectedReplicas.some(
-      ({ node }) =>
-        node !== one.node && one.reachedBy?.includes(node) === false && !(hasElections && isCutFrom(one, node)),
-    );
-  const unreachableCandidates = replicas.filter(
-    (one) => one !== leaderReplica && candidates.includes(one.node) && isUnreachableForSome(one),
-  );
   const isOutageAlreadyReported = isReachedByNoClient(leaderReplica) && database.outage !== undefined;
   const buildBadSuccessorObstacle = ({ node, reachedBy = [] }: Replica): WriteObstacle => ({
     cause: 'bad-successor',
@@ -160,7 +186,8 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     isUncertain: true,
   });
   const requirements: WriteRequirement[] = [];
-  // While the leader runs, some node whose client reaches the leader must survive.
+  // While the leader runs, some node whose client reaches it must survive. If there is none even now, and the view
+  // already reports an outage, that is not repeated.
   if (leaderReplica.reachedBy !== undefined && !isOutageAlreadyReported) {
     requirements.push({
       cause: 'outage',
@@ -171,21 +198,21 @@ export function listReachabilityRequirements(database: DatabaseView, tally: Tall
     });
   }
   // Once the leader is lost, some node must survive whose client reaches the successor.
-  for (const candidate of unreachableCandidates) {
+  for (const successor of badSuccessors) {
     requirements.push({
-      ...buildBadSuccessorObstacle(candidate),
-      nodes: candidate.reachedBy ?? [],
+      ...buildBadSuccessorObstacle(successor),
+      nodes: successor.reachedBy ?? [],
       minSurvivors: 1,
       appliesOnlyIfLost: [leaderReplica.node],
-      appliesUnlessLost: candidate.node,
+      appliesUnlessLost: successor.node,
     });
   }
-  // If voters are already missing, the leader could lose its majority, and an unreachable candidate could replace it
-  // while it still runs. So enough of the leader's voters must survive.
-  const [exampleCandidate] = unreachableCandidates;
-  if (hasMissingVoters && exampleCandidate !== undefined) {
+  // If voters are already missing, the leader could lose its majority, and a bad successor could replace it while it
+  // still runs. So enough other voters must survive to make a majority with the leader.
+  const [exampleSuccessor] = badSuccessors;
+  if (hasMissingVoters && exampleSuccessor !== undefined) {
     requirements.push({
-      ...buildBadSuccessorObstacle(exampleCandidate),
+      ...buildBadSuccessorObstacle(exampleSuccessor),
       nodes: voting.filter((node) => node !== leaderReplica.node),
       minSurvivors: Math.max(1, tally.needed - 1),
       appliesUnlessLost: leaderReplica.node,

@@ -12,33 +12,30 @@ import { pendingMemberRole } from '../../../shared/model/members.ts';
 const joinGraceMs = 10_000;
 
 /**
- * Returns the names of the cluster's members, or null while they are unknown.
- * - If the product has a member list, that list decides. Nodes that may be members count too.
- * - Otherwise the members are the databases' voters, the nodes that need no database server (e.g. a chassis), and the
- *   members that no list of voters names (e.g. a learner).
+ * Returns the names of the cluster's members, or null while they are unknown. The first case that applies decides:
+ * 1. The product keeps a list of members, and an entry of it is current. The members are the listed ones. The list may
+ *    have gaps, so the unresponsive nodes that the observer presumes to be members (`possibleMembers`) count too.
+ * 2. Every node responds that it has no replica. No cluster has been formed, so there are no members.
+ * 3. The product's list is out of date, or the voters of a database are unknown. So are the members.
+ * 4. There is no list. The members are the databases' voters, the nodes that need no database server (e.g. a chassis),
+ *    and the members without a vote (`otherMembers`, e.g. a learner).
  */
 export function findMemberNodes(observations: Observations): ReadonlySet<string> | null {
-  const {
-    members: memberList = [],
-    databases,
-    nodesWithoutServer = [],
-    otherMembers: unlistedMembers = [],
-    possibleMembers = [],
-  } = observations;
-  const isMemberListCurrent = memberList.some((member) => member.answers);
-  if (isMemberListCurrent)
-    return new Set([
-      ...memberList.filter(({ role }) => role !== pendingMemberRole).map(({ name }) => name),
-      ...possibleMembers,
-    ]);
-  // If every server responds and none has a replica, there are no members.
+  const { members = [], databases, nodesWithoutServer = [], otherMembers = [], possibleMembers = [] } = observations;
+  const isMemberListCurrent = members.some((member) => member.answers);
+  if (isMemberListCurrent) {
+    // An entry that the product has not given a role yet is not a member.
+    const membersWithRole = members.filter(({ role }) => role !== pendingMemberRole);
+    return new Set([...membersWithRole.map(({ name }) => name), ...possibleMembers]);
+  }
   const allReplicas = databases.flatMap(({ replicas }) => replicas);
-  if (allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
+  const isUnformed = allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none');
+  if (isUnformed) return new Set();
   const quorums = databases.map(getQuorum);
-  const hasStaleMemberList = memberList.length > 0;
+  const hasStaleMemberList = members.length > 0;
   const areQuorumsUnknown = quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown');
   if (hasStaleMemberList || areQuorumsUnknown) return null;
-  return new Set([...quorums.flatMap((quorum) => quorum.members), ...nodesWithoutServer, ...unlistedMembers]);
+  return new Set([...quorums.flatMap((quorum) => quorum.members), ...nodesWithoutServer, ...otherMembers]);
 }
 
 /**
@@ -73,15 +70,15 @@ export function listNonMemberWarnings(
 ): readonly Warning[] {
   const memberNames = findMemberNodes(observations);
   if (memberNames === null || memberNames.size === 0) return [];
-  const listedOrWarned = new Set([
-    ...(observations.members ?? []).map(({ name }) => name),
-    ...observations.warnings.flatMap(({ code, node }) => (isNonMemberCode(code) ? (node ?? []) : [])),
-  ]);
+  // A node that is in the member list without a role is not a member yet, but it is about to be one.
+  const listedNames = new Set((observations.members ?? []).map(({ name }) => name));
+  const alreadyWarnedNodes = new Set(
+    observations.warnings.flatMap(({ code, node }) => (isNonMemberCode(code) ? (node ?? []) : [])),
+  );
+  const hasHadTimeToJoin = ({ since }: FoundNode) => now - (since ?? 0) >= joinGraceMs;
   return nodes
-    .filter(({ node }) => !memberNames.has(node) && !listedOrWarned.has(node))
-    .filter(({ state, since: startedAt, labels }) => {
-      return state === 'running' && getAuxiliaryRole(labels) === null && now - (startedAt ?? 0) >= joinGraceMs;
-    })
+    .filter(({ node }) => !memberNames.has(node) && !listedNames.has(node) && !alreadyWarnedNodes.has(node))
+    .filter((one) => one.state === 'running' && getAuxiliaryRole(one.labels) === null && hasHadTimeToJoin(one))
     .map(({ node }) => ({
       code: 'node/not-a-member',
       message: `${node} is running but is not a member.`,

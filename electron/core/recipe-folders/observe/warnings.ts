@@ -36,6 +36,8 @@ export const listUnfinishedNodeWarnings = (lab: string, unfinishedNodes: Readonl
 /**
  * Lists all warnings about one database of a recipe folder's lab: about its quorum or primary, about what its status
  * scripts report, and about each of its servers.
+ * @param facts its `reports` has one entry for each node of the lab, whose field `report` is that node's last status
+ *   line
  */
 export function listFolderDatabaseWarnings(
   facts: DatabaseWarningFacts,
@@ -54,11 +56,15 @@ export function listFolderDatabaseWarnings(
   ].map((warning) => ({ ...warning, database: database.id }));
 }
 
-/** Describes the consequence of a lost quorum. */
+/**
+ * Describes the consequence of a lost quorum. Normally writes fail. But a database that only serves a failover manager
+ * can have `withoutQuorum` in its view, which means that writes continue and only promotions stop.
+ */
 function describeQuorumLoss({ recipeFile, database }: DatabaseWarningFacts): string {
   const keepsAcceptingWrites = database.withoutQuorum !== undefined;
   if (!keepsAcceptingWrites) return 'Writes fail.';
-  // If the recipe does not declare that writes continue, the reason is the failover manager's failsafe mode.
+  // The view has that field for one of two reasons: the recipe declares it, or the failover manager is in failsafe
+  // mode, in which the primary keeps accepting writes as long as it reaches every node.
   const isDeclaredByRecipe = recipeFile.databases.some(
     ({ id, withoutQuorum }) => id === database.id && withoutQuorum !== null,
   );
@@ -70,56 +76,86 @@ function describeQuorumLoss({ recipeFile, database }: DatabaseWarningFacts): str
  * number of voters is even, or a server needs the votes of all voters.
  */
 function listQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
-  const { lab, database, reports } = facts;
+  return [
+    ...listLostQuorumWarnings(facts, hasPersisted),
+    ...listMissingContainerWarnings(facts, hasPersisted),
+    // The number of voters is only judged once it is final.
+    ...(areAllNodesMembers(facts) ? [...listEvenVoterWarnings(facts), ...listAllVotesNeededWarnings(facts)] : []),
+  ];
+}
+
+/** Whether every node is a voter, apart from those that are still being set up. */
+function areAllNodesMembers({ database, reports }: DatabaseWarningFacts): boolean {
+  const { members } = getQuorum(database);
+  return reports.every(({ name, hasFinishedSetup }) => hasFinishedSetup === false || members.includes(name));
+}
+
+function listLostQuorumWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+  const { database } = facts;
   const quorum = getQuorum(database);
-  const { state, voters: voterCount, answering: respondingVoters, needed: neededVotes, members } = quorum;
-  const { short: shortTitle } = database;
-  const warnings: Warning[] = [];
-  if (state === 'lost' && hasPersisted('lost', warningDelaysMs.role)) {
-    const votingPhrase =
-      database.traits.leaderless === true
-        ? `${plural(respondingVoters, 'is', 'are')} in a group`
-        : plural(respondingVoters, 'votes', 'vote');
-    warnings.push({
+  const { state, voters, answering, needed } = quorum;
+  if (state !== 'lost' || !hasPersisted('lost', warningDelaysMs.role)) return [];
+  // E.g. `1 of 3 votes`, or `1 of 3 is in a group` if the database has no leader to vote for.
+  const votingPhrase =
+    database.traits.leaderless === true
+      ? `${plural(answering, 'is', 'are')} in a group`
+      : plural(answering, 'votes', 'vote');
+  return [
+    {
       code: 'database/no-quorum',
-      message: `${shortTitle} has no quorum. ${respondingVoters} of ${voterCount} ${votingPhrase}, ${neededVotes} are needed. ${describeQuorumLoss(facts)}`,
+      message: `${database.short} has no quorum. ${answering} of ${voters} ${votingPhrase}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
       ...buildQuorumAdvice(facts, describeMissingVoterRepairs(database, quorum)),
-    });
-  }
-  for (const node of new Set(members))
-    if (!reports.some(({ name }) => name === node) && hasPersisted(`gone ${node}`, warningDelaysMs.server))
-      warnings.push({
-        code: 'member/no-container',
-        message: `${shortTitle} counts ${node} as a member, but its container is gone.`,
-        ...(state === 'lost'
-          ? { fix: 'It can be replaced once there is a quorum.' }
-          : adviseReplaceOrRemove(lab, node)),
-        node,
-        unfinished: true,
-      });
-  // A node that is still being set up need not be a member yet.
-  const areAllNodesMembers = reports.every(
-    ({ name, hasFinishedSetup }) => hasFinishedSetup === false || members.includes(name),
-  );
-  const hasEvenVoters = voterCount > 0 && voterCount % 2 === 0;
-  const needsPlainMajority = neededVotes === voterCount / 2 + 1;
-  if (state !== 'unknown' && areAllNodesMembers && hasEvenVoters && needsPlainMajority)
-    warnings.push({
+    },
+  ];
+}
+
+/** Warns about each voter that the database still lists, although the lab no longer has its node. */
+function listMissingContainerWarnings(
+  { lab, database, reports }: DatabaseWarningFacts,
+  hasPersisted: HasPersisted,
+): readonly Warning[] {
+  const { state, members } = getQuorum(database);
+  const hasContainer = (node: string) => reports.some(({ name }) => name === node);
+  return [...new Set(members)]
+    .filter((node) => !hasContainer(node) && hasPersisted(`gone ${node}`, warningDelaysMs.server))
+    .map((node): Warning => ({
+      code: 'member/no-container',
+      message: `${database.short} counts ${node} as a member, but its container is gone.`,
+      ...(state === 'lost' ? { fix: 'It can be replaced once there is a quorum.' } : adviseReplaceOrRemove(lab, node)),
+      node,
+      // This hides the warning while the cluster is being formed.
+      unfinished: true,
+    }));
+}
+
+function listEvenVoterWarnings({ database }: DatabaseWarningFacts): readonly Warning[] {
+  const { state, voters, needed } = getQuorum(database);
+  const hasEvenVoters = voters > 0 && voters % 2 === 0;
+  // The message is only true for a plain majority, and a status line can set another quorum.
+  const needsPlainMajority = needed === voters / 2 + 1;
+  if (state === 'unknown' || !hasEvenVoters || !needsPlainMajority) return [];
+  return [
+    {
       code: 'database/even-voters',
-      message: `${shortTitle} has ${voterCount} voters and can lose ${voterCount / 2 - 1}, the same as with ${voterCount - 1}. An even number adds no fault tolerance.`,
+      message: `${database.short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
-    });
-  const nodesNeedingAllVotes = reports
-    .filter(({ answers, report: statusLine }) => answers && statusLine?.needed === voterCount)
-    .map(({ name }) => name);
-  if (areAllNodesMembers && voterCount > 2 && nodesNeedingAllVotes[0] !== undefined)
-    warnings.push({
+    },
+  ];
+}
+
+/** Warns about servers whose configured quorum (`needed`) is all voters. With one or two voters, that is normal. */
+function listAllVotesNeededWarnings({ database, reports }: DatabaseWarningFacts): readonly Warning[] {
+  const { voters } = getQuorum(database);
+  const nodes = reports.filter(({ answers, report }) => answers && report?.needed === voters).map(({ name }) => name);
+  if (voters <= 2 || nodes[0] === undefined) return [];
+  return [
+    {
       code: 'lab/at-risk',
-      message: `${shortTitle} on ${formatList(nodesNeedingAllVotes)} needs all ${voterCount} votes.`,
+      message: `${database.short} on ${formatList(nodes)} needs all ${voters} votes.`,
       fix: 'Lower the quorum there, or add a node.',
-      ...(nodesNeedingAllVotes.length === 1 ? { node: nodesNeedingAllVotes[0] } : {}),
-    });
-  return warnings;
+      ...(nodes.length === 1 ? { node: nodes[0] } : {}),
+    },
+  ];
 }
 
 /**
@@ -160,60 +196,71 @@ function listIgnoredFieldWarnings({ recipeFile, database, reports }: DatabaseWar
   return [{ code: 'status/ignored', message, fix: 'Remove that from the recipe, or change its kind.' }];
 }
 
-/** Lists the warnings about a `primary` database that has several primaries, or no reachable one. */
-function listPrimaryWarnings(
-  { lab, recipeFile, database, reports }: DatabaseWarningFacts,
-  hasPersisted: HasPersisted,
-): readonly Warning[] {
-  const { state, leaders: primaries } = getQuorum(database);
-  const { short: shortTitle, promotedBy: failoverManager, replicas } = database;
+/** Lists the warnings about a `primary` database that has several primaries, or none that other nodes reach. */
+function listPrimaryWarnings(facts: DatabaseWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
+  const { state } = getQuorum(facts.database);
+  if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) return [buildSplitWarning(facts)];
+  if (state === 'no-leader' && hasPersisted('none', warningDelaysMs.role)) return [buildNoPrimaryWarning(facts)];
+  return [];
+}
+
+/** Builds the warning about a split brain. It offers the recipe's action that demotes a primary, if there is one. */
+function buildSplitWarning({ lab, recipeFile, database, reports }: DatabaseWarningFacts): Warning {
+  const primaries = getQuorum(database).leaders;
+  const demoteActionId = recipeFile.actions.find(({ repairs }) => repairs === 'old primary')?.id;
+  // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
+  // status line, and the action is offered only for that node. Otherwise it is offered for each primary.
+  const losingPrimaries = primaries.filter((node) =>
+    reports.some(({ name, report }) => name === node && report?.repair === demoteActionId),
+  );
+  const nodesToDemote = losingPrimaries.length > 0 ? losingPrimaries : primaries;
+  const commands =
+    demoteActionId === undefined
+      ? []
+      : nodesToDemote.map((node) => quoteRemedy(lab, actionRemedy(demoteActionId, node)));
+  return {
+    code: 'database/split',
+    message: `${database.short} is split: ${formatList(primaries)} accept writes.`,
+    fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
+  };
+}
+
+/** Builds the warning for the state `no-leader`: there is no primary, or the only one is cut off from the others. */
+function buildNoPrimaryWarning(facts: DatabaseWarningFacts): Warning {
+  const { database } = facts;
+  const [cutOffPrimary] = getQuorum(database).leaders;
   const rolePhrases = getRolePhrases(database);
-  if (state === 'split' && hasPersisted('split', warningDelaysMs.role)) {
-    const demoteActionId = recipeFile.actions.find(({ repairs }) => repairs === 'old primary')?.id;
-    // A failover manager may already have chosen a side. The losing primary then names the demoting action in its
-    // status line, and the action is offered only for that node. Otherwise it is offered for each primary.
-    const losingPrimaries = primaries.filter((node) =>
-      reports.some(({ name, report: statusLine }) => name === node && statusLine?.repair === demoteActionId),
-    );
-    const nodesToDemote = losingPrimaries.length > 0 ? losingPrimaries : primaries;
-    const commands =
-      demoteActionId === undefined
-        ? []
-        : nodesToDemote.map((node) => quoteRemedy(lab, actionRemedy(demoteActionId, node)));
-    return [
-      {
-        code: 'database/split',
-        message: `${shortTitle} is split: ${formatList(primaries)} accept writes.`,
-        fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
-      },
-    ];
-  }
-  if (state !== 'no-leader' || !hasPersisted('none', warningDelaysMs.role)) return [];
+  const message =
+    cutOffPrimary === undefined
+      ? `${database.short} has no ${rolePhrases.activeNoun}, so writes fail.`
+      : `${cutOffPrimary} is ${rolePhrases.thePrimary} of ${database.short}, but is cut off, so writes from other nodes fail.`;
+  return {
+    code: 'database/no-active',
+    message,
+    ...advisePromotion(facts),
+    // `leaderlessSince` is only set once a primary has been lost. Without it, the lab may still be being set up.
+    ...(database.leaderlessSince === undefined ? { unfinished: true } : {}),
+  };
+}
+
+/**
+ * Advises promoting the newest reachable standby, if the recipe has an action for that. Otherwise it points to the
+ * failover manager, if there is one.
+ */
+function advisePromotion({ lab, recipeFile, database }: DatabaseWarningFacts): Advice {
+  const { promotedBy: failoverManager, replicas } = database;
+  const rolePhrases = getRolePhrases(database);
   const promoteActionId = recipeFile.databases.find(({ id }) => id === database.id)?.promote ?? null;
   const reachableStandbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
   const [newestStandby] = reachableStandbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
-  let advice: Advice = {};
   if (promoteActionId !== null && newestStandby !== undefined)
-    advice = advise(
+    return advise(
       lab,
       `Bring ${rolePhrases.thePrimary} back, or promote a ${rolePhrases.backupNoun}`,
       actionRemedy(promoteActionId, newestStandby.node),
     );
-  else if (failoverManager !== undefined)
-    advice = { fix: `${failoverManager} has not promoted a ${rolePhrases.backupNoun} yet.` };
-  const message =
-    primaries[0] === undefined
-      ? `${shortTitle} has no ${rolePhrases.activeNoun}, so writes fail.`
-      : `${primaries[0]} is ${rolePhrases.thePrimary} of ${shortTitle}, but is cut off, so writes from other nodes fail.`;
-  return [
-    {
-      code: 'database/no-active',
-      message,
-      ...advice,
-      // If no primary has ever been seen, the lab may still be being set up.
-      ...(database.leaderlessSince === undefined ? { unfinished: true } : {}),
-    },
-  ];
+  if (failoverManager === undefined) return {};
+  return { fix: `${failoverManager} has not promoted a ${rolePhrases.backupNoun} yet.` };
 }
 
 /**

@@ -51,12 +51,14 @@ export class FolderReplicaComparer implements ReplicaComparer {
   readonly explainEmptyStart?: NonNullable<ReplicaComparer['explainEmptyStart']>;
   /** Says why the failover manager is about to replace a primary. Only set if the recipe has a `givenUp` script. */
   readonly explainPendingFailover?: NonNullable<ReplicaComparer['explainPendingFailover']>;
+  /** Set if the recipe has no `onDisk`, so that it is unknown whether a restarted server still has its writes. */
   readonly isPersistenceUnknown?: true;
   readonly #catchUpSeconds: number;
 
   /**
-   * @param trustsReplicatingFollower whether a replicating follower counts as up to date if the recipe offers no way to
-   *   compare it
+   * @param trustsReplicatingFollower whether a replicating follower counts as up to date if neither an index nor a test
+   *   write can show that. It is set for actions whose `effect` the recipe does not declare, and which therefore may
+   *   promote nothing at all
    */
   constructor(
     private readonly file: RecipeFile,
@@ -65,6 +67,7 @@ export class FolderReplicaComparer implements ReplicaComparer {
   ) {
     // Emulated virtual machines are slow.
     this.#catchUpSeconds = baseCatchUpSeconds * (usesVirtualMachines(lab.request) ? 10 : 1);
+    // Only a recipe with `onDisk` tells how to find out whether a server would start without its data.
     if (canStartEmpty(file))
       this.explainEmptyStart = (operator, database, node) =>
         explainMissingPersistence(operator, this.#getDatabaseDefinition(database), database, node);
@@ -142,21 +145,26 @@ export class FolderReplicaComparer implements ReplicaComparer {
     const { database, source, survivor } = pair;
     const isReplicating = listReplicatingStandbys(database).some(({ node }) => node === survivor);
     const sourceIndex = await this.#queryIndex(operator, database, source);
-    if (sourceIndex !== null && isReplicating) await this.#awaitIndex(operator, pair, sourceIndex);
-    const survivorIndex = sourceIndex === null ? null : await this.#queryIndex(operator, database, survivor);
-    if (sourceIndex !== null && survivorIndex !== null)
-      return survivorIndex >= sourceIndex ? null : this.#describeGap(pair, Math.max(0, survivorIndex), sourceIndex);
-    const hasTestWriteArrived = isReplicating
-      ? await this.#createTestWrite(database)?.isReplicated(operator, source, survivor, this.#catchUpSeconds)
-      : null;
-    if (hasTestWriteArrived === false)
-      return `${survivor} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
-    if (
-      hasTestWriteArrived === true ||
-      (isReplicating && this.trustsReplicatingFollower) ||
-      (await this.#haveSameDigest(operator, pair))
-    )
-      return null;
+    if (sourceIndex !== null) {
+      if (isReplicating) await this.#awaitIndex(operator, pair, sourceIndex);
+      const survivorIndex = await this.#queryIndex(operator, database, survivor);
+      // A status line may give -1 as the index, which the message shows as 0.
+      if (survivorIndex !== null)
+        return survivorIndex >= sourceIndex ? null : this.#describeGap(pair, Math.max(0, survivorIndex), sourceIndex);
+    }
+
+    if (isReplicating) {
+      // Writes replicate in order, so a follower that gets a new write has all earlier ones.
+      const testWrite = this.#createTestWrite(database);
+      const hasArrived = await testWrite?.isReplicated(operator, source, survivor, this.#catchUpSeconds);
+      if (hasArrived === true) return null;
+      if (hasArrived === false)
+        return `${survivor} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
+      // No test write was possible.
+      if (this.trustsReplicatingFollower) return null;
+    }
+
+    if (await this.#haveSameDigest(operator, pair)) return null;
     return `It is unknown which writes of ${source} are missing on ${survivor}, because the status of ${database.short} has no \`index\``;
   }
 
@@ -220,9 +228,11 @@ export class FolderReplicaComparer implements ReplicaComparer {
   async #haveSameDigest(operator: Operator, { database, source, survivor }: ReplicaPair): Promise<boolean> {
     const readDigest = database.id === this.file.canary?.database ? createCanaryDigester(this.file) : undefined;
     if (readDigest === undefined) return false;
+    // Without an earlier digest, `hasOnlyTestRows` just tests whether the digests of the two replicas are equal.
     return (await hasOnlyTestRows(readDigest, operator, { source, survivor }, /* digestBeforeFault */ null)) === true;
   }
 
+  /** Prepares a write with the recipe's `canary` scripts. Undefined if the canary does not write to this database. */
   #createTestWrite({ id }: DatabaseView): TestWrite | undefined {
     const { canary } = this.file;
     return canary?.database === id ? new TestWrite(canary, this.lab) : undefined;

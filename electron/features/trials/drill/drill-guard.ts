@@ -8,21 +8,27 @@ import { requireConsentForLosses } from '../../../core/recipes/guard/accept.ts';
 import type { GuardedChange } from '../../../core/recipes/guard/changes.ts';
 import { runGuard } from '../../../core/recipes/guard/guard.ts';
 import { ignoringTestRows, tryReadDigest } from '../../../core/recipes/guard/test-rows.ts';
-import { hasForceParameter } from '../../../core/recipes/losses.ts';
-import type { CanarySpec, DrillRequest, Recipe } from '../../../core/recipes/recipe.ts';
+import { hasForceParameter, type LossConsent } from '../../../core/recipes/losses.ts';
+import type { CanarySpec, DrillRequest, ManualFailover, Recipe } from '../../../core/recipes/recipe.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 
 /**
- * Protects the user's data during a drill on a primary. It compares the replicas twice: before the fault, and before
- * the old primary is made to follow the promoted node. It refuses a step that would lose writes, unless the user forces
- * it.
+ * Protects the user's data during a drill whose target is a primary. It refuses a step that would lose writes, unless
+ * the user forces it.
+ * 1. {@link checkBeforeFault}: the standby that takes over must have all of the user's writes.
+ * 2. {@link checkBeforeRejoin}: if the drill has promoted a standby itself (a manual failover), its repair makes the
+ *    old primary follow that node. This erases whatever only the old primary has, which must be nothing but the drill's
+ *    own test rows. Digests tell the two apart, since they leave out the test rows.
  */
 export class DrillGuard {
   /** The node that the drill promotes. Null if the drill promotes none itself. */
   readonly #promotionCandidate: string | null;
   readonly #changes: readonly GuardedChange[];
-  /** A hash of the user's data on the primary before the fault, without the test rows. Null if unknown. */
+  /**
+   * The digest of the primary before the fault. If it is unchanged at the rejoin, the primary has got only test rows
+   * since. Null if unknown.
+   */
   digestBeforeFault: string | null = null;
 
   constructor(
@@ -49,21 +55,8 @@ export class DrillGuard {
     const { recipe, canary, drill, parameters } = this;
     const digester = this.#promotionCandidate === null ? undefined : canary.manualFailover?.digester;
     const digestBeforeFault = digester === undefined ? null : await tryReadDigest(digester, operator, drill.target);
-    const forcedDrillArgv = [
-      'quorate',
-      'drill',
-      drill.request.name,
-      '--fault',
-      parameters.fault,
-      '--target',
-      parameters.target,
-      ...(parameters.restore ? ['--restore'] : []),
-      '--force',
-    ];
-    const consent = {
-      force: parameters.force === true,
-      howToForce: `\`${formatShellLine(forcedDrillArgv)}\` in a shell`,
-    };
+    const consent = this.#buildFaultConsent();
+    // Describes what a forced drill will lose. Without `force`, a loss throws instead.
     let acceptedLoss = await runGuard(operator, {
       changes: this.#changes,
       comparer: recipe.createComparer?.(drill),
@@ -71,12 +64,14 @@ export class DrillGuard {
     });
     const willRejoinAfterPromotion =
       parameters.restore && this.#promotionCandidate !== null && canary.manualFailover !== undefined;
+    // Without digests, the check before the rejoin could not tell the user's writes from the test rows. That counts as
+    // a possible loss too, and needs consent now, unless the user has already accepted one.
     if (willRejoinAfterPromotion && digester === undefined) {
       const description = `${drill.target} would come back as a primary, and the recipe cannot tell which writes it gets before it follows (\`canary.digest\`)`;
       acceptedLoss ??= requireConsentForLosses(
         [{ description, advice: 'Run the drill without the repair.' }],
         consent,
-        null,
+        /* overridingAdvice */ null,
       );
     }
     this.digestBeforeFault = digestBeforeFault;
@@ -85,10 +80,11 @@ export class DrillGuard {
 
   /**
    * Checks that making the old primary follow erases none of the user's data. It may have received writes that the
-   * promoted node is missing, even while it was disconnected.
+   * promoted node is missing, even while it was disconnected. After a `cut`, this runs twice: while the node is still
+   * disconnected, and again after the fault has ended. After other faults, only the second check runs.
    * @param waitForView returns a view in which the old primary's server responds
-   * @param isFinalCheck true if no later check follows. The old primary is then made to refuse writes, which is undone
-   *   if the check fails
+   * @param isFinalCheck true for the check after the fault has ended. Clients reach the old primary again by then, so
+   *   it is made read-only first, even in a forced drill. That is undone if the check fails
    * @returns the result as text for the step
    * @throws LabError 'input/invalid'
    */
@@ -113,24 +109,54 @@ export class DrillGuard {
     const database = view.databases.find(({ id }) => id === canary.database);
     const comparer = recipe.createComparer?.({ ...drill, view });
     if (database === undefined || comparer === undefined) return notComparedText;
-    // This action is not run here. If the guard refuses the change, it names this action as the way to force it.
-    const followAction = manualFailover.chooseFollowAction(drill.target, promotedNode, /* acceptsWrites */ true);
+    const consent = this.#buildRejoinConsent(view.name, manualFailover, promotedNode);
     const canBlockWrites = manualFailover.buildWriteBlockCommands !== undefined;
-    const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
-    const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
     await runGuard(operator, {
       changes: [{ kind: 'replace', database, source: drill.target, survivor: promotedNode }],
       comparer:
         manualFailover.digester === undefined
           ? comparer
           : ignoringTestRows(comparer, manualFailover.digester, this.digestBeforeFault, canBlockWrites),
-      consent: { force: false, howToForce: quoteRemedy(view.name, { do: 'action', ...followAction, settings }) },
+      consent,
       advice: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of unblockCommands) await operator.run(command);
       throw error;
     });
     return "Only the drill's own rows.";
+  }
+
+  /** Returns whether the drill is forced, and the command that a refusal suggests: the same drill with `--force`. */
+  #buildFaultConsent(): LossConsent {
+    const { drill, parameters } = this;
+    const forcedDrillArgv = [
+      'quorate',
+      'drill',
+      drill.request.name,
+      '--fault',
+      parameters.fault,
+      '--target',
+      parameters.target,
+      ...(parameters.restore ? ['--restore'] : []),
+      '--force',
+    ];
+    return {
+      force: parameters.force === true,
+      howToForce: `\`${formatShellLine(forcedDrillArgv)}\` in a shell`,
+    };
+  }
+
+  /**
+   * Returns the missing consent for the rejoin of a drill that is not forced. The fault is over by then, so a refusal
+   * does not suggest repeating the drill. It suggests the recipe's action that makes the old primary follow.
+   */
+  #buildRejoinConsent(lab: string, manualFailover: ManualFailover, promotedNode: string): LossConsent {
+    const { recipe, drill } = this;
+    // The action must suit a node that is still a primary itself (`acceptsWrites`).
+    const followAction = manualFailover.chooseFollowAction(drill.target, promotedNode, /* acceptsWrites */ true);
+    const canForce = recipe.info.actions.some((one) => one.id === followAction.action && hasForceParameter(one));
+    const settings = { ...followAction.settings, ...(canForce ? { force: true } : {}) };
+    return { force: false, howToForce: quoteRemedy(lab, { do: 'action', ...followAction, settings }) };
   }
 }
 
@@ -143,6 +169,7 @@ function listPlannedChanges(
   { view, target, fault }: DrillRequest,
   candidate: string | null,
 ): readonly GuardedChange[] {
+  // Another node takes over if the drill promotes one, or if writes would go on without the target anyway.
   const hasSuccessor = candidate !== null || canWrite(view, /* lost */ [target]).canWrite;
   return view.databases
     .filter((database) => !hasElections(database) && getTally(database).leader === target)
@@ -151,9 +178,11 @@ function listPlannedChanges(
       // The fault `process` kills only the server of the canary's database. Another database is only affected if a
       // failover manager moves them all together.
       if (fault === 'process' && database.id !== canary.database && !hasFailoverManager) return [];
-      // The target comes back as the primary if no other node takes its place.
+      // The target comes back as the primary if no other node takes its place. That is also assumed if only its server
+      // is killed and the drill promotes nobody, since the server may restart before any failover.
       const restartsInOldRole = !hasSuccessor || (fault === 'process' && candidate === null);
       return [
+        // A failover manager may promote any standby, so this change names no candidate. The next is the drill's own.
         ...(hasFailoverManager ? [{ kind: 'promote', database } as const] : []),
         ...(candidate === null ? [] : [{ kind: 'promote', database, candidate } as const]),
         ...(fault === 'kill' || fault === 'process'

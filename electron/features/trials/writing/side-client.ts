@@ -19,7 +19,7 @@ const connectTimeoutMs = 1500;
  */
 const failureHoldBackMs = 1000;
 
-/** The factor on the write interval of a client that starts a process for each write. */
+/** A client that starts a process for each write is costly, so it waits this many times as long between writes. */
 const costlyIntervalFactor = 2.5;
 
 /** The number of writes that stay in the history, for estimating the round-trip time. */
@@ -30,9 +30,13 @@ let clientCount = 0;
 type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took'>;
 
 /**
- * The Keep writing client on one side of a partition, or in the whole lab if there is no partition. It wraps a
- * `SeriesWriter` and passes its results to the `WriteLedger`, which counts and tracks writes. It then drops those
- * results, to bound its memory.
+ * The Keep writing client on one side of a partition, or in the whole lab if there is no partition. Three objects share
+ * the work:
+ * - `writer` sends the numbered writes, and keeps their results in its history.
+ * - `batches` spreads the writes over many short series, so that old ones can be removed while the client continues. It
+ *   also notes which server acknowledged or refused a write.
+ * - The `WriteLedger` (here *the ledger*, which is not the command history) counts the writes of all clients and their
+ *   pauses. {@link flushResults} passes the results on to it, and then drops them from the history to bound its memory.
  */
 export class SideClient {
   readonly writer: SeriesWriter;
@@ -79,11 +83,14 @@ export class SideClient {
     return this.batches.listSeriesSince(this.#lastFlushedWriteNumber + 1);
   }
 
-  /** Connects, and then starts writing if {@link setWriting} has enabled that. */
+  /**
+   * Connects, and then starts writing if {@link setWriting} has enabled that. In that case it first *registers* its
+   * series: it stores the marker row without which a server accepts no write of that series.
+   */
   async open(): Promise<void> {
     const { writer, batches, clients } = this;
     writer.open();
-    // A failure is ignored here, because it shows again in the first write.
+    // Registering is retried while it throws. If it never works, the failure shows again in the first write.
     const registerSeries = async () => {
       if (!this.#shouldWrite) return false;
       return writer.query((connection) => connection.registerSeries(batches.currentSeries));
@@ -101,7 +108,11 @@ export class SideClient {
     else this.writer.stopWriting();
   }
 
-  /** Passes the results so far to the ledger, in the order of their writes. */
+  /**
+   * Passes the results so far to the ledger, in the order of their writes. A write that is pending or has only just
+   * failed is held back until a later flush (see {@link failureHoldBackMs}). The last flush holds nothing back, and it
+   * discards the failures if the client's own node is down.
+   */
   flushResults(
     ledger: WriteLedger,
     options: {
@@ -118,21 +129,14 @@ export class SideClient {
     const isLastFlush = nodeStateAtClose !== undefined;
     const countsFailures = nodeStateAtClose !== 'away';
     for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWriteNumber)) {
-      const { n, sentAt, endedAt, result } = write;
+      const { n, endedAt, result } = write;
       const isAcknowledged = result === 'acknowledged' && endedAt !== null;
       const isPendingOrRecent = endedAt === null || Date.now() - endedAt < failureHoldBackMs;
       // Results are passed on in order, so a write that is held back also holds back the later ones.
       if (!isAcknowledged && !isLastFlush && isPendingOrRecent) break;
       this.#lastFlushedWriteNumber = n;
       if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime, leader);
-      else if (countsFailures && result !== null) {
-        // Prefer a server's own message, if it has refused this write or a later one.
-        const { lastRefusal } = this.batches;
-        const error = lastRefusal !== null && lastRefusal.writeNumber >= n ? lastRefusal.message : write.failureReason;
-        this.lastWrite = { ...this.lastWrite, writes: 'failed', error };
-        ledger.recordFailed(this.writeCounts, this.placement.lane, sentAt);
-        if (tracksDowntime) ledger.pauses.recordFailed(sentAt);
-      }
+      else if (countsFailures && result !== null) this.#recordFailed(ledger, write, tracksDowntime);
     }
     history.forgetUpTo(this.#lastFlushedWriteNumber - retainedWriteCount);
   }
@@ -153,11 +157,13 @@ export class SideClient {
   ): void {
     const { n, sentAt, endedAt: acknowledgedAt } = write;
     const { batches, writeCounts, placement, writer } = this;
-    const acceptingNode = batches.takeServer(n);
-    // A client that only connects to its own node cannot tell which server committed the write.
-    const server = (this.connectsOnlyToOwnNode ? null : acceptingNode) ?? leader;
+    // The node whose server acknowledged the write. Null if the client used an address that moves between nodes.
+    const acknowledgingNode = batches.takeServer(n);
+    // The node that committed the write. That is the same one, unless the client only connects to its own node, whose
+    // server may have forwarded the write. If it is unknown, the leader of this side is assumed.
+    const server = (this.connectsOnlyToOwnNode ? null : acknowledgingNode) ?? leader;
     const series = batches.getSeries(n);
-    // The writes of one client to one server replicate in order.
+    // The writes of one client to one server replicate in order, so they form one stream.
     const stream = `${this.#name} ${server}`;
     ledger.recordAcknowledged({
       series,
@@ -166,12 +172,22 @@ export class SideClient {
       lane: placement.lane,
       clientCounts: writeCounts,
       stream,
-      replicaNodes: new Set(acceptingNode === null ? [] : [acceptingNode]),
+      replicaNodes: new Set(acknowledgingNode === null ? [] : [acknowledgingNode]),
     });
     this.lastWrite = { writes: 'acknowledged', error: null, server, took: Math.round(acknowledgedAt - sentAt) };
     if (!tracksDowntime) return;
     // A very slow write counts as a pause too.
     if (acknowledgedAt - sentAt > getPauseThresholdMs(writer.history)) ledger.pauses.recordFailed(sentAt);
     ledger.pauses.recordAcknowledged(acknowledgedAt);
+  }
+
+  /** Adds a failed write to the ledger. */
+  #recordFailed(ledger: WriteLedger, { n, sentAt, failureReason }: ClientWrite, tracksDowntime: boolean): void {
+    // Prefer a server's own message, if it has refused this write or a later one.
+    const { lastRefusal } = this.batches;
+    const error = lastRefusal !== null && lastRefusal.writeNumber >= n ? lastRefusal.message : failureReason;
+    this.lastWrite = { ...this.lastWrite, writes: 'failed', error };
+    ledger.recordFailed(this.writeCounts, this.placement.lane, sentAt);
+    if (tracksDowntime) ledger.pauses.recordFailed(sentAt);
   }
 }

@@ -70,42 +70,9 @@ export async function importKillercoda(
   ];
   const markdownBlocks: string[] = [];
   for (const [pageIndex, page] of pages.entries()) {
-    const stepTitle = (page.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${pageIndex + 1}`;
-    markdownBlocks.push(`## ${stepTitle}`);
-    const setupScriptFiles = [page.background ?? page.courseData, page.foreground ?? page.code];
-    for (const scriptFile of setupScriptFiles) {
-      const scriptText = await readScenarioFile(folder, scriptFile);
-      const hasMoreThanComments = /^\s*[^#\s]/m.test(scriptText);
-      if (hasMoreThanComments)
-        markdownBlocks.push('First prepare the node:', wrapInFence('bash node-1', wrapInOwnShell(scriptText)));
-    }
-    const pageText = await readScenarioFile(folder, page.text);
-    const stepText = convertKillercodaMarkdown(pageText);
-    for (const { pattern, note } of unsupportedFeatures)
-      if (pattern.test(pageText)) notes.push(`"${stepTitle}" ${note}`);
-    markdownBlocks.push(stepText);
-    const verifyScript = await readScenarioFile(folder, page.verify);
-    if (verifyScript === '') continue;
-    const verifyCodeLines = verifyScript.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
-    // A check's command must be one line without backticks, so any other script is embedded in base64.
-    const isOneLiner = verifyCodeLines.length === 1 && !verifyScript.includes('`');
-    const command = isOneLiner
-      ? verifyCodeLines.join('').trim()
-      : `bash <(base64 -d <<< ${Buffer.from(verifyScript).toString('base64')})`;
-    const check = `- [ ] The step is done \`node-1$ ${command}\``;
-    // A check is only valid after a command that fulfils it. A command is a code block that names a node.
-    const hasCommand = /[`~]{3}[\w-]+ node-1$/m.test(stepText);
-    if (hasCommand)
-      markdownBlocks.push(
-        ...(isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verifyScript)]),
-        check,
-      );
-    else {
-      markdownBlocks.push(`<!--\n${check.replaceAll('-->', '-- >')}\n-->`);
-      notes.push(
-        `"${stepTitle}" has no command that fulfils its check, so the check is in a comment. Add a solution, then remove the comment.`,
-      );
-    }
+    const step = await convertPage(folder, page, pageIndex + 1);
+    markdownBlocks.push(...step.markdownBlocks);
+    notes.push(...step.notes);
   }
   const frontMatter = {
     title,
@@ -115,6 +82,69 @@ export async function importKillercoda(
     ...(description ? { summary: description } : {}),
   };
   return { text: `---\n${serialiseYaml(frontMatter)}---\n\n${markdownBlocks.join('\n\n')}\n`, notes };
+}
+
+/** A part of the walkthrough, with notes on what its author has to do by hand. */
+interface Conversion {
+  readonly markdownBlocks: readonly string[];
+  readonly notes: readonly string[];
+}
+
+type Page = v.InferOutput<typeof pageSchema>;
+
+/** Converts one page to a step: a heading, the set-up commands, the page's text, and a check if it has `verify`. */
+async function convertPage(folder: string, page: Page, stepNumber: number): Promise<Conversion> {
+  const stepTitle = (page.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${stepNumber}`;
+  const setupBlocks = await convertSetupScripts(folder, page);
+  const pageText = await readScenarioFile(folder, page.text);
+  const stepText = convertKillercodaMarkdown(pageText);
+  const featureNotes = unsupportedFeatures
+    .filter(({ pattern }) => pattern.test(pageText))
+    .map(({ note }) => `"${stepTitle}" ${note}`);
+  const check = convertVerifyScript(await readScenarioFile(folder, page.verify), stepTitle, stepText);
+  return {
+    markdownBlocks: [`## ${stepTitle}`, ...setupBlocks, stepText, ...check.markdownBlocks],
+    notes: [...featureNotes, ...check.notes],
+  };
+}
+
+/** Converts the scripts that Killercoda runs when a page opens to commands that the learner runs on node-1. */
+async function convertSetupScripts(folder: string, page: Page): Promise<readonly string[]> {
+  const markdownBlocks: string[] = [];
+  for (const scriptFile of [page.background ?? page.courseData, page.foreground ?? page.code]) {
+    const scriptText = await readScenarioFile(folder, scriptFile);
+    const hasMoreThanComments = /^\s*[^#\s]/m.test(scriptText);
+    if (hasMoreThanComments)
+      markdownBlocks.push('First prepare the node:', wrapInFence('bash node-1', wrapInOwnShell(scriptText)));
+  }
+  return markdownBlocks;
+}
+
+/**
+ * Converts a `verify` script to a check. A walkthrough only allows a check after a command that fulfils it, so in a
+ * step without any command, the check is put into an HTML comment.
+ */
+function convertVerifyScript(verifyScript: string, stepTitle: string, stepText: string): Conversion {
+  if (verifyScript === '') return { markdownBlocks: [], notes: [] };
+  const codeLines = verifyScript.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
+  // A check's command must be one line without backticks. Any other script is embedded in base64, and is also shown
+  // as text so that it can be read.
+  const isOneLiner = codeLines.length === 1 && !verifyScript.includes('`');
+  const command = isOneLiner
+    ? codeLines.join('').trim()
+    : `bash <(base64 -d <<< ${Buffer.from(verifyScript).toString('base64')})`;
+  const check = `- [ ] The step is done \`node-1$ ${command}\``;
+  // In a walkthrough, a command is a code block whose opening fence names a node.
+  const stepHasCommand = /[`~]{3}[\w-]+ node-1$/m.test(stepText);
+  if (!stepHasCommand)
+    return {
+      markdownBlocks: [`<!--\n${check.replaceAll('-->', '-- >')}\n-->`],
+      notes: [
+        `"${stepTitle}" has no command that fulfils its check, so the check is in a comment. Add a solution, then remove the comment.`,
+      ],
+    };
+  const readableScript = isOneLiner ? [] : ['This script checks the step:', wrapInFence('text', verifyScript)];
+  return { markdownBlocks: [...readableScript, check], notes: [] };
 }
 
 /** Wraps a script so that it runs in its own shell, where `exit` does not close the learner's terminal. */

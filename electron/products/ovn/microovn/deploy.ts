@@ -209,27 +209,17 @@ export function microovnNodeKind(request: LabRequest, image: string): NodeKind {
 }
 
 /**
- * Returns the names of the members in the cluster's own list. A node that died during its join does not count: it
- * leaves the cluster when it starts again, before its daemon is ready.
- * @throws LabError 'source/silent' if no members are known and a node that has run before does not respond, since that
- *   node may be a member
+ * Returns the names of the members in the cluster's own list. An entry that is still marked as `joining` does not
+ * count. It is from a node that died during its join, and such a node leaves the cluster when it starts again.
+ * @throws LabError 'source/silent' if it is unknown whether there is a cluster: no members are known, but a node that
+ *   has run before does not respond, and may be one
  */
 export function listMicroovnMembers({ resources, view }: CurrentLabState): ReadonlySet<string> {
   const startedNodes = resources.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node);
   const unresponsiveNodes = (view?.nodes ?? [])
-    .filter(({ name, answers: observation }) => startedNodes.includes(name) && !observation.answers)
+    .filter((node) => startedNodes.includes(node.name) && !isResponding(node))
     .map(({ name }) => name);
-  const hasJoined = (node: string) =>
-    view?.databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
-  // Unresponsive nodes are no obstacle if there is clearly no cluster: every node runs, and has either never responded
-  // or not joined. No database listens before the join, so a node that has never responded is probably not a member. If
-  // that is wrong, `cluster bootstrap` fails by itself.
-  const isClearlyUnformed = view?.nodes.every(({ name, state, answers: observation }) => {
-    const hasNeverResponded = observation.observedAt === null;
-    return state === 'running' && (hasNeverResponded || (observation.answers && !hasJoined(name)));
-  });
-  const areNoMembersKnown = view?.members.length === 0;
-  if (unresponsiveNodes.length > 0 && areNoMembersKnown && isClearlyUnformed !== true) {
+  if (unresponsiveNodes.length > 0 && view?.members.length === 0 && !seemsUnformed(view)) {
     throw new LabError(
       'source/silent',
       `${unresponsiveNodes.join(', ')} did not respond, so it is unknown whether there is a cluster.`,
@@ -239,4 +229,21 @@ export function listMicroovnMembers({ resources, view }: CurrentLabState): Reado
     );
   }
   return new Set((view?.members ?? []).filter(({ joining }) => joining !== true).map(({ name }) => name));
+}
+
+/** A node's `answers` is the result of polling it: whether it responds now, and when it last did (`observedAt`). */
+const isResponding = (node: LabView['nodes'][number]): boolean => node.answers.answers;
+
+/**
+ * Whether it is safe to assume that there is no cluster, even if some nodes do not respond. Every node must run, and
+ * either report that it has no replica, or never have responded. No database listens before the join, so the latter is
+ * normal for a node that is not a member. If the assumption is wrong, `cluster bootstrap` fails by itself.
+ */
+function seemsUnformed({ nodes, databases }: LabView): boolean {
+  const hasReplica = (node: string) =>
+    databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind !== 'none'));
+  return nodes.every((node) => {
+    const hasNeverResponded = node.answers.observedAt === null;
+    return node.state === 'running' && (hasNeverResponded || (isResponding(node) && !hasReplica(node.name)));
+  });
 }

@@ -22,7 +22,11 @@ export interface StoppedServerFacts {
   readonly findQuote: FindQuote;
 }
 
-/** Returns the warnings about servers of a Raft database whose runit service is stopped or keeps crashing. */
+/**
+ * Returns the warnings about servers of a Raft database that are down although their node runs. The state of the
+ * server's service in runit, the node's supervisor, decides: the server either keeps crashing, or its service is turned
+ * off.
+ */
 export function listStoppedServerWarnings(
   { lab, database, serverDefinition, serviceStates, findQuote }: StoppedServerFacts,
   hasPersisted: HasPersisted,
@@ -31,7 +35,11 @@ export function listStoppedServerWarnings(
   const { service, log } = serverDefinition;
   if (service === undefined || log === undefined) return [];
   return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
-    if (kind !== 'stopped' || impaired !== undefined) return [];
+    // A stopped server is marked as `impaired` if its log says that it cannot open its database. That diagnosis has a
+    // more precise warning of its own.
+    const isAlreadyDiagnosed = impaired !== undefined;
+    if (kind !== 'stopped' || isAlreadyDiagnosed) return [];
+    // This starts polling runit on the node, so the state is undefined at first.
     const serviceState = serviceStates.requestReport(node)?.services.get(service.name);
     if (!hasPersisted(`${id} stopped ${node}`, debounceMs) || serviceState === undefined) return [];
     const subject = { node, database: id };
@@ -39,7 +47,7 @@ export function listStoppedServerWarnings(
       const advice = explainError(findQuote(node, log, exitLogPatterns), listCrashCauses(lab, node));
       return [{ code: 'replica/crashing', message: `${short} keeps crashing on ${node}.`, ...advice, ...subject }];
     }
-    // runit is about to start the server.
+    // runit is meant to keep the service up, so it is about to start the server.
     if (serviceState.isWantedUp) return [];
     const startAdvice = advise(lab, 'Start it', { do: 'type', node, command: service.startCommand });
     return [
@@ -48,6 +56,7 @@ export function listStoppedServerWarnings(
         message: `${short} is stopped on ${node}.`,
         ...startAdvice,
         ...subject,
+        // Services are off until the deploy starts them. This flag hides the warning while the cluster is being formed.
         unfinished: true,
       },
     ];

@@ -12,7 +12,10 @@ export interface TraversalExplanation {
   readonly matched: readonly string[];
 }
 
-/** A matched flow that stems from one of the user's rows: an ACL, route, policy, NAT rule or load balancer. */
+/**
+ * The explanation of one matched flow by the user's row that it stems from: an ACL, route, policy, NAT rule or load
+ * balancer. `rowId` is null if the flow has no such row, as for a route that OVN adds by itself.
+ */
 interface Finding {
   readonly rowId: string | null;
   readonly stage: string;
@@ -127,41 +130,61 @@ function explainAclFlow(
 /** Finds the route, policy or NAT rule of a router behind a flow. */
 function explainRouterFlow(
   router: LogicalRouter,
-  { stage, priority, match, actions }: MatchedFlow,
+  flow: MatchedFlow,
   getPortTitle: (port: string) => string,
 ): Finding | null {
-  const drops = /^drop;$/m.test(actions);
-  // First case, a route. Its flow matches e.g. `ip4.dst == 10.0.0.0/24`, and sets `outport = "lrp0";`.
+  return explainRoute(router, flow, getPortTitle) ?? explainPolicy(router, flow) ?? explainNatRule(router, flow);
+}
+
+const hasDropAction = (actions: string): boolean => /^drop;$/m.test(actions);
+
+/** Finds the route behind a flow. Such a flow matches e.g. `ip4.dst == 10.0.0.0/24`, and sets `outport = "lrp0";`. */
+function explainRoute(
+  router: LogicalRouter,
+  { stage, match, actions }: MatchedFlow,
+  getPortTitle: (port: string) => string,
+): Finding | null {
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
-  if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
-    // A route's prefix without a length stands for a single address.
-    const toSubnet = (routePrefix: string) =>
-      getSubnet(routePrefix) ?? `${routePrefix}/${routePrefix.includes(':') ? 128 : 32}`;
-    const route = router.routes.find((one) => toSubnet(one.prefix) === getSubnet(prefix));
-    const [, port] = /^outport = "(.*)";$/m.exec(actions) ?? [];
-    const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
-    const text = drops
-      ? `The route for ${prefix} discards the packet`
-      : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : getPortTitle(port)}${via}`;
-    return { rowId: route?.id ?? null, stage, text, drops };
-  }
-  // Second case, a policy. Its flow has the policy's own priority and match.
-  const policy = router.policies.find(
-    (one) => stage === 'lr_in_policy' && one.priority === priority && one.match === match,
-  );
-  if (policy !== undefined) {
-    let effect = 'allows the packet';
-    if (drops) effect = 'drops the packet';
-    else if (policy.action === 'reroute') effect = `sends it to ${policy.nextHops.join(' or ')}`;
-    return { rowId: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
-  }
-  // Third case, a NAT rule. Its action is e.g. `ct_snat(172.16.0.1);` or `ct_dnat_in_czone(10.0.0.5);`.
+  if (stage !== 'lr_in_ip_routing' || prefix === undefined) return null;
+  // A route's prefix without a length stands for a single address.
+  const toSubnet = (routePrefix: string) =>
+    getSubnet(routePrefix) ?? `${routePrefix}/${routePrefix.includes(':') ? 128 : 32}`;
+  const route = router.routes.find((one) => toSubnet(one.prefix) === getSubnet(prefix));
+  const [, port] = /^outport = "(.*)";$/m.exec(actions) ?? [];
+  const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
+  const drops = hasDropAction(actions);
+  const text = drops
+    ? `The route for ${prefix} discards the packet`
+    : `Routes ${prefix} to ${port === undefined ? 'one of several next hops' : getPortTitle(port)}${via}`;
+  return { rowId: route?.id ?? null, stage, text, drops };
+}
+
+/** Finds the routing policy behind a flow. Such a flow has the policy's own priority and match. */
+function explainPolicy(router: LogicalRouter, { stage, priority, match, actions }: MatchedFlow): Finding | null {
+  if (stage !== 'lr_in_policy') return null;
+  const policy = router.policies.find((one) => one.priority === priority && one.match === match);
+  if (policy === undefined) return null;
+  const drops = hasDropAction(actions);
+  let effect = 'allows the packet';
+  if (drops) effect = 'drops the packet';
+  else if (policy.action === 'reroute') effect = `sends it to ${policy.nextHops.join(' or ')}`;
+  return { rowId: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
+}
+
+/**
+ * Finds the NAT rule behind a flow. The flow matches one side of the rule, and its action names the other:
+ * - SNAT matches the rule's `logicalIp` as the source, and changes it to `externalIp`, e.g. `ct_snat(172.16.0.1);`.
+ * - DNAT matches `externalIp` as the destination, and changes it to `logicalIp`, e.g. `ct_dnat_in_czone(10.0.0.5);`.
+ */
+function explainNatRule(router: LogicalRouter, { stage, match, actions }: MatchedFlow): Finding | null {
   const [, natKind, translatedAddress] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
   if (translatedAddress === undefined) return null;
+  // A rule's address may have a prefix length. Without one, `subnetContains` tests whether the addresses are equal.
+  const isTranslatedTo = (ruleAddress: string) => subnetContains(ruleAddress, translatedAddress);
   const rule = router.nat.find(({ externalIp, logicalIp }) =>
     natKind === 'snat'
-      ? subnetContains(externalIp, translatedAddress) && match.includes(`.src == ${logicalIp} `)
-      : subnetContains(logicalIp, translatedAddress) && match.includes(`.dst == ${externalIp}`),
+      ? isTranslatedTo(externalIp) && match.includes(`.src == ${logicalIp} `)
+      : isTranslatedTo(logicalIp) && match.includes(`.dst == ${externalIp}`),
   );
   return {
     rowId: rule?.id ?? null,

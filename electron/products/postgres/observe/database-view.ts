@@ -1,4 +1,10 @@
-import { createReplica, type Impairment, type Replica, type ReplicaKind } from '../../../../shared/model/database.ts';
+import {
+  createReplica,
+  type Impairment,
+  type Replica,
+  type ReplicaKind,
+  type ReplicaSync,
+} from '../../../../shared/model/database.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
@@ -19,7 +25,7 @@ export interface PostgresServerFacts {
   readonly asking: boolean;
   /** Why it does not respond. */
   readonly absenceReason: ServerAbsence;
-  /** The role of a server that does not respond, according to its files. */
+  /** Whether the server would start as a primary, according to its files. Only read while it does not respond. */
   readonly startsAsPrimary?: boolean | null;
   /** The error with which a running server refuses sessions. */
   readonly sessionRefusal: string | null;
@@ -56,7 +62,7 @@ export function buildPostgresReplicas(
   return servers.map((facts) => buildReplica(facts, servers, addressBook));
 }
 
-/** Builds the replica of one server. */
+/** Builds the replica of one server. A standby's *upstream* is the server that it is configured to replicate from. */
 function buildReplica(
   facts: PostgresServerFacts,
   servers: readonly PostgresServerFacts[],
@@ -64,14 +70,16 @@ function buildReplica(
 ): Replica {
   const { node, report, asking } = facts;
   const kind = classifyReplica(facts);
+  // The files of a server that is down are more recent than its last report. Null if neither is known.
   const isPrimary = facts.startsAsPrimary ?? (report === null ? null : isPrimaryReport(report));
   const knownRole = isPrimary ? 'primary' : 'standby';
   const impaired = kind === 'standby' ? findImpairment(facts, servers) : null;
-  const sourceHost = report?.primary ?? null;
-  const sourceNode = sourceHost === null ? null : addressBook.findNodeByHost(sourceHost);
+  const upstreamHost = report?.primary ?? null;
+  const upstreamNode = upstreamHost === null ? null : addressBook.findNodeByHost(upstreamHost);
   const address = addressBook.findNodeAddress(node.name);
   const isReportingStandby = isPrimary === false && report !== null;
   const isNodeCut = node.disconnectedAddresses.length > 0;
+  // A node without a data directory has no server to respond. Its files have answered that it has no replica.
   const hasNoServer = kind === 'none';
   return createReplica({
     node: node.name,
@@ -82,29 +90,14 @@ function buildReplica(
     // PostgreSQL has no elections, so a server that has reported is known to have no vote.
     votes: report === null ? null : false,
     term: report?.timeline ?? null,
-    leader: isPrimary === true ? node.name : sourceNode,
+    leader: isPrimary === true ? node.name : upstreamNode,
     clusterId: report?.system ?? null,
     ...(isNodeCut ? { cut: true as const } : {}),
     address: address === null ? null : `${address}:5432`,
     log: report?.position ?? null,
-    ...(isReportingStandby
-      ? {
-          // The state of the standby's replication.
-          sync: {
-            from: sourceHost ?? 'no primary',
-            ...(sourceHost === null ? { unset: true as const } : {}),
-            node: sourceNode,
-            connected: report.receiver === 'streaming',
-            behind: null,
-            exclude: [],
-            // The source may itself be a standby.
-            cascades: true as const,
-            ...readStreamStatus(facts, sourceNode, servers, addressBook.findNodeByHost),
-            ...(report.paused ? { paused: true as const } : {}),
-          },
-        }
-      : {}),
+    ...(isReportingStandby ? { sync: buildReplicationState(facts, report, upstreamNode, servers, addressBook) } : {}),
     ...(impaired === null ? {} : { impaired }),
+    // Where these values were read, for display.
     source: 'pg_stat_replication and pg_stat_wal_receiver',
     observedAt: facts.lastAnswerAt,
     answers: node.state === 'running' && (facts.answers || hasNoServer),
@@ -112,38 +105,77 @@ function buildReplica(
   });
 }
 
+/** Describes how a standby replicates from its upstream. */
+function buildReplicationState(
+  standby: PostgresServerFacts,
+  report: ServerReport,
+  upstreamNode: string | null,
+  servers: readonly PostgresServerFacts[],
+  addressBook: AddressBook,
+): ReplicaSync {
+  return {
+    from: report.primary ?? 'no primary',
+    ...(report.primary == null ? { unset: true as const } : {}),
+    node: upstreamNode,
+    connected: report.receiver === 'streaming',
+    // These two are for databases that count their lag in rows, and can exclude tables. PostgreSQL does neither.
+    behind: null,
+    exclude: [],
+    // The upstream may itself be a standby.
+    cascades: true as const,
+    // The lag and the synchronous mode, which only the upstream knows.
+    ...readStreamStatus(standby, upstreamNode, servers, addressBook.findNodeByHost),
+    ...(report.paused ? { paused: true as const } : {}),
+  };
+}
+
 /** Whether a report is from a primary. PostgreSQL calls a standby "in recovery". */
 const isPrimaryReport = (report: ServerReport) => !report.recovery;
 
 /**
- * Returns why a standby that responds cannot take over, or null if it can. The reasons are limits such as
- * `max_connections` that are lower than the primary's, a stall, or a full disk.
+ * Returns why a standby that responds cannot take over, or null if it can. The reasons, in order of precedence: limits
+ * such as `max_connections` that are lower than the primary's, a stall, and a full disk.
  */
 function findImpairment(
   { node, report, isStalled, lowDisk }: PostgresServerFacts,
   servers: readonly PostgresServerFacts[],
 ): Impairment | null {
+  const tooLowLimits = listTooLowLimits(report, servers);
+  if (tooLowLimits.length > 0) return tooLowLimitsImpairment(node.name, report, tooLowLimits);
+  if (isStalled === true) return stalledImpairment(node.name);
+  return lowDisk == null ? null : fullDiskImpairment(node.name, lowDisk);
+}
+
+/**
+ * Lists the limits that are too low on a standby, each with the value that it needs. That is the primary's value, or a
+ * higher one if the standby's log has demanded it (`requiredSettings`). In a split brain it is unclear which primary
+ * applies, so only the log counts.
+ */
+function listTooLowLimits(report: ServerReport | null, servers: readonly PostgresServerFacts[]): [string, number][] {
   const primaryReports = servers.flatMap((server) =>
     server.answers && server.report !== null && isPrimaryReport(server.report) ? [server.report] : [],
   );
-  // A standby needs at least the primary's limits, or higher ones if its own log has asked for them. In a split brain,
-  // only the log counts, because the primary on the other side does not apply.
   const neededLimits = { ...(primaryReports.length === 1 ? primaryReports[0]?.limits : {}) };
   for (const [name, value] of Object.entries(report?.requiredSettings ?? {}))
     neededLimits[name] = Math.max(neededLimits[name] ?? 0, value);
-  const tooLowLimits = Object.entries(neededLimits).filter(([name, neededValue]) => {
+  return Object.entries(neededLimits).filter(([name, neededValue]) => {
     const actualValue = report?.limits[name];
     return actualValue !== undefined && actualValue < neededValue;
   });
-  if (tooLowLimits.length === 0 && isStalled === true) return stalledImpairment(node.name);
-  if (tooLowLimits.length === 0) return lowDisk == null ? null : fullDiskImpairment(node.name, lowDisk);
+}
+
+function tooLowLimitsImpairment(
+  node: string,
+  report: ServerReport | null,
+  tooLowLimits: readonly [string, number][],
+): Impairment {
   const differences = tooLowLimits.map(
     ([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`,
   );
   return {
     cause: 'blocked',
-    message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
-    ...adviseShellCommand('Raise the setting', node.name, formatSetAndRestart(...tooLowLimits)),
+    message: `The standby on ${node} cannot take over, and replays nothing: ${differences.join('; ')}`,
+    ...adviseShellCommand('Raise the setting', node, formatSetAndRestart(...tooLowLimits)),
     ...(report?.settingTooLowQuote == null ? {} : { quote: report.settingTooLowQuote }),
   };
 }

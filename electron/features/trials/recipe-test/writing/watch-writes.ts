@@ -6,7 +6,7 @@ import { areWritesWorking } from '../../checks/writes-work.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { ConcurrentWrites } from '../../scripted/concurrent-writes.ts';
 
-/** The interval between two writes. They count as working if the headline says so, or if they do work. */
+/** The interval between two writes. The shorter one applies if writes work, or if the headline says that they do. */
 const writeIntervalsMs = { whileWorking: 500, whileFailing: 1000 } as const;
 
 /** The extra time, after the recipe's failover time, in which the headline and the writes can still come to agree. */
@@ -25,12 +25,13 @@ export interface ObservedWrites {
 }
 
 /**
- * Writes from each usable node in turn after a fault, until it is clear whether writes work.
+ * Writes from each usable node in turn after a fault, until it is clear whether writes work. They *work* once they have
+ * been acknowledged for a while without a pause (`areWritesWorking`), so one acknowledged write is not enough.
  * 1. It writes until writes work and the headline says so, for at most the recipe's failover time.
  * 2. If that time runs out, it writes for a grace period, until the headline matches the writes, whether they work or
  *    not.
- * @param mayStopLater if true, only writes in the last third of the failover time are conclusive, because a server can
- *   continue for a while after it has lost its quorum
+ * @param mayStopLater if true, the first phase cannot end before the last third of the failover time, because a server
+ *   can continue for a while after it has lost its quorum
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<ObservedWrites> {
@@ -42,41 +43,36 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   const listAcknowledgedBetween = (from: Millis, to = Number.POSITIVE_INFINITY) =>
     writer.history.listAcknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
   const areWritesWorkingNow = () => areWritesWorking(writer.history, startedAt, Date.now());
-  /**
-   * Whether the headline is stable and known, and agrees with whether the writes work. A split brain agrees with either
-   * result, since some writes work.
-   */
-  const headlineAgrees = (doWritesWork: boolean) => {
-    const writability = canWrite(lab.view, []);
-    if (!lab.isHeadlineStable) return false;
-    if (writability.canWrite) return doWritesWork;
-    return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWritesWork);
-  };
+  // Keeps writing until `isMet` holds, and resolves to false on a timeout.
   const writeUntil = (timeoutMs: number, isMet: () => boolean) =>
     lab.waitUntil(timeoutMs, () => {
-      const shouldWritesWork = canWrite(lab.view, []).canWrite || areWritesWorkingNow();
-      writer.sendIfDue(shouldWritesWork ? writeIntervalsMs.whileWorking : writeIntervalsMs.whileFailing);
+      const expectsSuccess = canWrite(lab.view, []).canWrite || areWritesWorkingNow();
+      writer.sendIfDue(expectsSuccess ? writeIntervalsMs.whileWorking : writeIntervalsMs.whileFailing);
       return isMet();
     });
   try {
+    // Phase 1: the failover time.
     const hasWaitedLongEnough = () => !mayStopLater || Date.now() >= lastThirdAt;
-    const didWorkInTime = await writeUntil(
+    const wasConfirmedInTime = await writeUntil(
       failoverTimeoutMs,
-      () => hasWaitedLongEnough() && areWritesWorkingNow() && headlineAgrees(true),
+      () => hasWaitedLongEnough() && areWritesWorkingNow() && headlineAgrees(lab, /* doWritesWork */ true),
     );
     const deadlineAt = Date.now();
-    // Writes that have only just begun need some more time to count as working.
+    // Writes that have only just resumed do not count as working yet, but must not be taken for stopped either.
     const areWritesJustStarting = () =>
       !areWritesWorkingNow() && listAcknowledgedBetween(Date.now() - getPauseThresholdMs(writer.history)).length > 0;
-    if (!didWorkInTime)
+    // Phase 2: the grace period.
+    if (!wasConfirmedInTime)
       await writeUntil(
         catchUpGraceMs * lab.timeoutFactor,
-        () => !areWritesJustStarting() && headlineAgrees(areWritesWorkingNow()),
+        () => !areWritesJustStarting() && headlineAgrees(lab, areWritesWorkingNow()),
       );
     const hasWrittenInLastThird = listAcknowledgedBetween(lastThirdAt, deadlineAt).length > 0;
     const classifyWrites = (): ObservedWrites['writeOutcome'] => {
-      if (didWorkInTime) return 'work';
+      if (wasConfirmedInTime) return 'work';
       if (!areWritesWorkingNow()) return 'stop';
+      // Writes that had resumed by the deadline are in time, even if it took the grace period to confirm them or for
+      // the headline to agree.
       return hasWrittenInLastThird ? 'work' : 'late';
     };
     return {
@@ -88,4 +84,15 @@ export async function watchWrites(client: CanaryClient, mayStopLater: boolean): 
   } finally {
     await writer.stop();
   }
+}
+
+/**
+ * Whether the headline is stable and known, and agrees with whether the writes work. A split brain agrees with either
+ * result, since some writes work.
+ */
+function headlineAgrees(lab: CanaryClient['lab'], doWritesWork: boolean): boolean {
+  const writability = canWrite(lab.view, /* lost */ []);
+  if (!lab.isHeadlineStable) return false;
+  if (writability.canWrite) return doWritesWork;
+  return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWritesWork);
 }

@@ -32,45 +32,67 @@ export interface ChassisWarningInputs extends ChassisContext {
  * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
  */
 export function listChassisWarnings(inputs: ChassisWarningInputs, isDue: IsDue): readonly Warning[] {
-  const { allChassis, tunnels, southboundWorks } = inputs;
-  // The chassis that have no problem, are only briefly behind, or only suffer from an outage of the Southbound.
-  const workingChassis = new Map<string, ChassisFacts>();
-  const warnings = allChassis.flatMap((facts): readonly Warning[] => {
-    const problem = findProblem(inputs, facts);
-    const dependsOnSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.kind ?? '');
-    if (problem === null || (dependsOnSouthbound && !southboundWorks)) {
-      workingChassis.set(facts.node, facts);
-      return [];
-    }
-    const debounceKind = getDebounceKind(problem);
-    // A chassis that is `behind` has not applied the latest configuration. The debounce key has the sequence number
-    // that it has confirmed, so a chassis that is slow but makes progress restarts the delay.
-    const debounceKey = `${facts.node} ${problem.kind === 'behind' ? problem.confirmedCfg : debounceKind}`;
-    const isBehind = problem.kind === 'behind';
-    if (!isDue(debounceKey, debounceKind, [facts], isBehind)) {
-      if (isBehind) workingChassis.set(facts.node, facts);
-      return [];
-    }
-    // With `peers: []`, the warning is suppressed while the node's link to any leader is cut, since the cut explains
-    // it.
-    const suppressionByCut = dependsOnSouthbound ? { peers: [] } : {};
-    return [
-      { code: 'chassis/not-working', ...explainChassis(inputs, facts, problem), node: facts.node, ...suppressionByCut },
-    ];
-  });
-  const brokenTunnels = tunnels.filter(({ from, to, state }) => {
-    const workingEnds = [workingChassis.get(from), workingChassis.get(to)].filter((end) => end !== undefined);
+  const assessments = inputs.allChassis.map((chassis) => ({ chassis, ...assessChassis(inputs, chassis, isDue) }));
+  const workingChassis = assessments.filter(({ isWorking }) => isWorking).map(({ chassis }) => chassis);
+  return [
+    ...assessments.flatMap(({ warning }) => warning ?? []),
+    ...listTunnelWarnings(inputs, listBrokenTunnels(inputs, workingChassis, isDue)),
+  ];
+}
+
+interface ChassisAssessment {
+  /** Whether its tunnels should work: it has no problem, is only briefly behind, or only misses the Southbound. */
+  readonly isWorking: boolean;
+  /** Null if it works, or if its problem has not persisted long enough. */
+  readonly warning: Warning | null;
+}
+
+function assessChassis(inputs: ChassisWarningInputs, chassis: ChassisFacts, isDue: IsDue): ChassisAssessment {
+  const problem = findProblem(inputs, chassis);
+  if (problem === null) return { isWorking: true, warning: null };
+  const dependsOnSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem.kind);
+  if (dependsOnSouthbound && !inputs.southboundWorks) return { isWorking: true, warning: null };
+
+  // A chassis that is `behind` has not applied the latest configuration, which is normal for a moment. Its key has the
+  // sequence number that it has confirmed, so a chassis that is slow but makes progress restarts the delay.
+  const isBehind = problem.kind === 'behind';
+  const debounceKind = getDebounceKind(problem);
+  const debounceKey = `${chassis.node} ${isBehind ? problem.confirmedCfg : debounceKind}`;
+  // A backlog that was due stays due, even if an election hides it for a while.
+  if (!isDue(debounceKey, debounceKind, [chassis], /* isBacklog */ isBehind))
+    return { isWorking: isBehind, warning: null };
+
+  const warning: Warning = {
+    code: 'chassis/not-working',
+    ...explainChassis(inputs, chassis, problem),
+    node: chassis.node,
+    // An empty `peers` hides the warning while the node's link to any leader is cut, since the cut explains it.
+    ...(dependsOnSouthbound ? { peers: [] } : {}),
+  };
+  return { isWorking: false, warning };
+}
+
+/** Lists the tunnels between two working chassis that have been broken for long enough to be reported. */
+function listBrokenTunnels(
+  { tunnels, southboundWorks }: ChassisWarningInputs,
+  workingChassis: readonly ChassisFacts[],
+  isDue: IsDue,
+): readonly TunnelView[] {
+  const workingChassisByNode = new Map(workingChassis.map((chassis) => [chassis.node, chassis]));
+  return tunnels.filter(({ from, to, state }) => {
+    const workingEnds = [from, to].flatMap((node) => workingChassisByNode.get(node) ?? []);
     // A `half` tunnel exists at one end only. That is to be expected while the Southbound does not work.
     const isBroken = state === 'down' || (state === 'half' && southboundWorks);
     if (workingEnds.length < 2 || !isBroken) return false;
+    // `down` and `half` each have a delay of the same name.
     return isDue(`${from} ${to} ${state}`, state, workingEnds);
   });
-  return [...warnings, ...listTunnelWarnings(inputs, brokenTunnels)];
 }
 
 /** Returns the most fundamental problem of a chassis, or null if it works. */
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, isRegistered, laggingCfg, settings } = chassis;
+  // A fault of the chassis's daemons, such as `stopped` or `disconnected`, comes before any of its configuration.
   if (fault !== null) return fault;
   const mismatchLine = findVersionMismatchLine(context, chassis);
   if (mismatchLine !== null) return { kind: 'other-version', quote: mismatchLine };

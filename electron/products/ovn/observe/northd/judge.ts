@@ -64,34 +64,43 @@ export interface NorthdJudgement {
 }
 
 /**
- * Determines on which nodes ovn-northd works or could take over, and why it does not on the others. Only the northd
- * that holds a lock in the Southbound is active, and the others are standbys. If only standbys work and none gets the
- * lock, northd counts as working nowhere.
- * @param hasPersisted tells whether a fault has lasted long enough to be reported
+ * Determines on which nodes ovn-northd works or could take over, and why it does not on the others.
+ * 1. Each instance is classified by itself (see {@link InstanceHealth}).
+ * 2. Only the northd that holds a lock in the Southbound is active, and the others are standbys. If only standbys work
+ *    and none gets the lock, they are *blocked*, and northd counts as working nowhere.
+ * 3. If it works somewhere, the node losses that would stop it are predicted.
+ * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
  */
-export function judgeNorthd(inputs: NorthdInputs, hasPersisted: IsDue): NorthdJudgement {
+export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement {
   const { instances, databases } = inputs;
   // While clients cannot use a database, neither can northd. That outage has its own warning, so northd's connection
   // faults are not reported.
   const areDatabasesUsable = databaseIds.every(
     (id) => getQuorum(databases[id]).state === 'quorum' && databases[id].outage === undefined,
   );
-  const { working, faulty, isUndecided, isDebouncingFault } = classifyInstances(
-    inputs,
-    hasPersisted,
-    areDatabasesUsable,
-  );
+  const classified = instances.map((instance) => ({
+    instance,
+    health: classifyInstance(instance, inputs, isDue, areDatabasesUsable),
+  }));
+  const working = classified
+    .filter(({ health }) => health === 'working' || health === 'may-recover')
+    .map(({ instance }) => instance);
+  const faulty = classified.flatMap(({ health }) => (typeof health === 'string' ? [] : [health]));
+  const isUndecided = classified.some(({ health }) => health === 'undecided');
+  const mayAnyRecover = classified.some(({ health }) => health === 'may-recover');
 
   const standbys = working.filter(({ state }) => typeof state === 'object' && state?.role === 'standby');
-  const isStable = areDatabasesUsable && !isDebouncingFault && !isUndecided;
+  // The lock is only judged while nothing else is in flux.
+  const isStable = areDatabasesUsable && !mayAnyRecover && !isUndecided;
   const hasOnlyStandbys = isStable && standbys.length > 0 && standbys.length === working.length;
   const hasStuckInstance = faulty.some(({ fault }) => fault.kind === 'stuck');
-  // An active northd that is stuck keeps the lock, so no standby can take over.
-  const isBlocked = hasOnlyStandbys && (hasStuckInstance || hasPersisted('lock', 'stalled', standbys));
+  // A stuck northd keeps the lock, so the standbys are blocked at once. Otherwise they get some time to obtain it.
+  const isBlocked = hasOnlyStandbys && (hasStuckInstance || isDue('lock', 'stalled', standbys));
   const workingNodes = isBlocked ? [] : working.map(({ node }) => node);
   const faultSummary = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
   const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
   const canPredict = !isUndecided && workingNodes.length > 0;
+  // With a single working northd, `dependency` already says that its node must not be lost.
   const hasSpareInstance = workingNodes.length >= 2;
   const isWaitingForLock = isBlocked && !hasStuckInstance;
   return {
@@ -99,8 +108,8 @@ export function judgeNorthd(inputs: NorthdInputs, hasPersisted: IsDue): NorthdJu
       name: 'northd',
       nodes: workingNodes,
       ...(faultSummary === '' ? {} : { why: faultSummary }),
-      // `asking` means that the result is not known yet. Two working instances already survive a loss, whatever the
-      // others do.
+      // `asking` tells the headline that the result is not known yet. That is unnecessary once two instances work (or
+      // all, if there are fewer), because undecided ones would add nothing to surviving the loss of one node.
       ...(isUndecided && workingNodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
     },
     predictions: canPredict
@@ -114,41 +123,31 @@ export function judgeNorthd(inputs: NorthdInputs, hasPersisted: IsDue): NorthdJu
   };
 }
 
-/** Sorts the instances into working and faulty ones. An instance that cannot be judged yet is in neither list. */
-function classifyInstances(inputs: NorthdInputs, hasPersisted: IsDue, areDatabasesUsable: boolean) {
-  const { instances, databases } = inputs;
-  const working: NorthdFacts[] = [];
-  const faulty: FaultyNorthd[] = [];
-  let isUndecided = false;
-  let isDebouncingFault = false;
-  for (const instance of instances) {
-    const { node, state, isExpected, hasRun } = instance;
-    const hasBeenPolled = state !== null;
-    if (!hasBeenPolled) {
-      isUndecided ||= isExpected;
-      continue;
-    }
-    const fault = findFault(instance, state, inputs, areDatabasesUsable);
-    if (fault === null) {
-      working.push(instance);
-      continue;
-    }
-    if (fault.kind === 'stopped' && !isExpected) continue;
-    const debounceKey = `${node} ${getDebounceKey(fault)}`;
-    const affectedNodes = [instance];
-    // The age of a backlog is remembered while an election hides that backlog.
-    const isBacklog = fault.kind === 'stuck';
-    if (hasPersisted(debounceKey, getDebounceKind(fault, hasRun), affectedNodes, isBacklog)) {
-      faulty.push({ node, fault, description: describeFault(fault, databases) });
-      continue;
-    }
-    isDebouncingFault = true;
-    // northd may recover by itself, e.g. after an election. It then counts as working until the fault has persisted.
-    const mayRecover = hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.kind);
-    if (mayRecover) working.push(instance);
-    else isUndecided = true;
-  }
-  return { working, faulty, isUndecided, isDebouncingFault };
+/**
+ * The health of one northd. It is a {@link FaultyNorthd} if a fault is due, and otherwise one of these:
+ * - `working`: it has no fault.
+ * - `may-recover`: its fault is not due yet, and may pass by itself, e.g. after an election. It counts as working.
+ * - `undecided`: it has not been polled, or has another fault that is not due yet. It counts as neither.
+ * - `not-needed`: the recipe runs no northd on this node, and none was found.
+ */
+type InstanceHealth = FaultyNorthd | 'working' | 'may-recover' | 'undecided' | 'not-needed';
+
+function classifyInstance(
+  instance: NorthdFacts,
+  inputs: NorthdInputs,
+  isDue: IsDue,
+  areDatabasesUsable: boolean,
+): InstanceHealth {
+  const { node, state, isExpected, hasRun } = instance;
+  if (state === null) return isExpected ? 'undecided' : 'not-needed';
+  const fault = findFault(instance, state, inputs, areDatabasesUsable);
+  if (fault === null) return 'working';
+  if (fault.kind === 'stopped' && !isExpected) return 'not-needed';
+  // A backlog cannot be observed during an election. If it was due before, this flag makes it due again right after.
+  const isBacklog = fault.kind === 'stuck';
+  if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [instance], isBacklog))
+    return { node, fault, description: describeFault(fault, inputs.databases) };
+  return hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.kind) ? 'may-recover' : 'undecided';
 }
 
 /**
@@ -174,8 +173,9 @@ function findFault(
 }
 
 /**
- * Returns the key by which a fault is debounced. `failing` has the key of `stopped`, because a daemon that keeps
- * crashing is sometimes found stopped.
+ * Returns the key that identifies a fault from one poll to the next; a new key restarts its delay. A `stuck` northd is
+ * identified by the change that it has not applied, so progress restarts the delay. `failing` has the key of `stopped`,
+ * because a daemon that keeps crashing is sometimes found stopped.
  */
 const getDebounceKey = (fault: NorthdFault) => {
   if (fault.kind === 'stuck') return fault.backlog.changeId;
@@ -183,8 +183,12 @@ const getDebounceKey = (fault: NorthdFault) => {
 };
 
 /**
- * Selects how long a fault must persist before it is reported. Each result names a delay in `debounceMs`
- * (daemons/delays.ts).
+ * Selects how long a fault must persist before it is reported. The results are names of delays (daemons/delays.ts),
+ * which northd shares with other daemons:
+ * - `certain`: no delay, since the state is never transient.
+ * - `ended`: a short one, for a stopped or misconfigured daemon that an action may just be restarting.
+ * - `absent` and `stalled`: longer ones, for a daemon that may yet start, or yet make progress.
+ * - `busy` and `slow`: the longest, for a daemon that may yet respond, or yet reconnect after an election.
  */
 function getDebounceKind({ kind }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
   if (kind === 'paused' || kind === 'frozen') return 'certain';

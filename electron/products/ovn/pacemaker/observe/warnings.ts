@@ -21,7 +21,9 @@ import type { PacemakerWarningFacts } from './warning-facts.ts';
 const debounceMs = { roleMismatch: 6000, nonMember: 5000, unresponsivePacemaker: 5000, missingAddress: 3000 };
 
 /**
- * Returns all warnings about a Pacemaker cluster.
+ * Returns all warnings about a Pacemaker cluster. Each node reports its own view of the cluster (`reports`). Where one
+ * view has to stand for all, `chooseBestReport` picks it, preferring the side with the quorum. It returns null if
+ * Pacemaker responds nowhere.
  * @param hasPersisted tells whether the problem with a given key has existed for a given time
  */
 export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted: HasPersisted): readonly Warning[] {
@@ -31,6 +33,7 @@ export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted
     ...listUnresponsiveWarnings(facts, hasPersisted),
     ...disagreementWarnings(facts.corosync, hasPersisted),
     ...listSplitBrainWarnings(facts),
+    ...listDuplicateAddressWarnings(facts),
     // Causes come before their effects.
     ...resourceWarnings.map(({ warning }) => warning),
     ...listMissingAddressWarnings(facts, hasPersisted),
@@ -70,39 +73,40 @@ function listRoleMismatchWarnings(
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const pacemakerRoles = listReportedRoles(reports).filter((one) => one.resource === databaseResource);
+  // `pcs` restarts a resource that runs on several nodes by the name of the clone that wraps it.
   const cloneResource =
     placementInputs?.cib?.resources.find(({ id }) => id === databaseResource)?.clone ?? databaseResource;
-  return selfReportedRoles.flatMap(
-    ({ database, databaseShortName: databaseName, node, state, sourceStatusLine: statusLine }) => {
-      const role = pacemakerRoles.find((one) => one.node === node)?.role;
-      if (role !== 'Promoted' && role !== 'Unpromoted') return [];
-      const expectedState = role === 'Promoted' ? 'active' : 'backup';
-      const matchesPacemaker = state === expectedState;
-      const isActiveOrReplicating = state === 'active' || statusLine?.startsWith('replicating: ') === true;
-      if (matchesPacemaker && isActiveOrReplicating) return [];
-      if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.roleMismatch)) return [];
-      const problem = matchesPacemaker
-        ? `replicates nothing, and Pacemaker does not notice. Its status is \`${statusLine ?? state}\``
-        : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${databaseResource} there as ${role}`;
-      return [
-        {
-          code: 'resource/role-differs',
-          message: `${databaseName} on ${node} ${problem}.`,
-          ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
-          node,
-          // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
-          // in that case.
-          ...(matchesPacemaker ? { peers: [] } : {}),
-          database,
-        },
-      ];
-    },
-  );
+  return selfReportedRoles.flatMap(({ database, databaseShortName, node, state, sourceStatusLine }) => {
+    const role = pacemakerRoles.find((one) => one.node === node)?.role;
+    if (role !== 'Promoted' && role !== 'Unpromoted') return [];
+    const expectedState = role === 'Promoted' ? 'active' : 'backup';
+    const matchesPacemaker = state === expectedState;
+    // `sourceStatusLine` is what a backup prints about its replication. It starts like this while that works.
+    const isActiveOrReplicating = state === 'active' || sourceStatusLine?.startsWith('replicating: ') === true;
+    if (matchesPacemaker && isActiveOrReplicating) return [];
+    if (!hasPersisted(`${database} ${node} ${role} ${state}`, debounceMs.roleMismatch)) return [];
+    const problem = matchesPacemaker
+      ? `replicates nothing, and Pacemaker does not notice. Its status is \`${sourceStatusLine ?? state}\``
+      : `is ${state === 'active' ? 'active' : 'a backup'}, but Pacemaker lists ${databaseResource} there as ${role}`;
+    return [
+      {
+        code: 'resource/role-differs',
+        message: `${databaseShortName} on ${node} ${problem}.`,
+        ...adviseCommand(`pcs resource restart ${cloneResource} ${node}`),
+        node,
+        // A cut link to the leader would explain why nothing is replicated. The empty `peers` list hides this warning
+        // in that case.
+        ...(matchesPacemaker ? { peers: [] } : {}),
+        database,
+      },
+    ];
+  });
 }
 
 /**
- * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. If Pacemaker
- * believes that the address is on some node, a refresh helps. Otherwise `listForecastWarnings` gives the cause.
+ * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. An address's
+ * `on` lists where Pacemaker believes it to be, and `listEntityHolders` where it really is. If Pacemaker wrongly
+ * believes that it is on some node, a refresh helps. Otherwise `listForecastWarnings` gives the cause.
  */
 function listMissingAddressWarnings(
   { addressResources, reports, databases }: PacemakerWarningFacts,
@@ -147,8 +151,8 @@ function listNonMemberWarnings(
 }
 
 /**
- * Warns once about each node that responds but is offline in Pacemaker. Other impairments are left to the warnings
- * about each database.
+ * Warns about each node that responds but is offline in Pacemaker. Every database has the same warning about such a
+ * node, so only the first is kept. Other impairments are left to the warnings about each database.
  */
 function listOfflineWarnings({ corosync, databases }: PacemakerWarningFacts): readonly Warning[] {
   const warnings = [corosync, ...databases]
@@ -181,10 +185,10 @@ function listQuorumWarnings({ corosync, reports }: PacemakerWarningFacts): reado
 }
 
 /**
- * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Only what a node
- * reports about itself counts.
+ * Warns about each resource that is promoted on several nodes at once, which is a split brain. Only what a node reports
+ * about itself counts, since its view of the other side of a partition is out of date.
  */
-function listSplitBrainWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
+function listSplitBrainWarnings({ reports, corosync }: PacemakerWarningFacts): readonly Warning[] {
   const promotedNodesByResource = new Map<string, readonly string[]>();
   for (const { resource, role, node, reportedBy } of listReportedRoles(reports))
     if (role === 'Promoted' && node === reportedBy)
@@ -192,32 +196,31 @@ function listSplitBrainWarnings({ reports, entities, corosync }: PacemakerWarnin
   const isOnline = (node: string) =>
     chooseBestReport(reports)?.clusterView?.pacemaker?.nodes.some(({ name, online }) => name === node && online) ===
     true;
-  const addressHolders = entities
-    .filter(({ kind }) => kind === 'address')
-    .map((address) => ({
-      name: address.name,
-      nodes: listEntityHolders(address).filter((node) => reports.some((one) => one.node === node && one.answers)),
+  return [...promotedNodesByResource]
+    .filter(([, nodes]) => nodes.length > 1)
+    .map(([resource, nodes]): Warning => ({
+      code: 'resource/two-promoted',
+      ...describeTwoPromoted(
+        `${resource} is promoted on ${formatList(nodes)} at the same time, and both accept writes`,
+        nodes.every(isOnline),
+      ),
+      database: corosync.id,
     }));
-  return [
-    ...[...promotedNodesByResource]
-      .filter(([, nodes]) => nodes.length > 1)
-      .map(([resource, nodes]): Warning => ({
-        code: 'resource/two-promoted',
-        ...describeTwoPromoted(
-          `${resource} is promoted on ${formatList(nodes)} at the same time, and both accept writes`,
-          nodes.every(isOnline),
-        ),
-        database: corosync.id,
-      })),
-    ...addressHolders
-      .filter(({ nodes }) => nodes.length > 1)
-      .map(({ name, nodes }): Warning => ({
-        code: 'address/twice',
-        message: `${formatList(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
-        fix: 'Reconnect them.',
-        database: corosync.id,
-      })),
-  ];
+}
+
+/** Warns about each virtual IP address that several responding nodes have at once, as they do in a split brain. */
+function listDuplicateAddressWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
+  const isResponding = (node: string) => reports.some((one) => one.node === node && one.answers);
+  return entities
+    .filter(({ kind }) => kind === 'address')
+    .map((address) => ({ name: address.name, nodes: listEntityHolders(address).filter(isResponding) }))
+    .filter(({ nodes }) => nodes.length > 1)
+    .map(({ name, nodes }): Warning => ({
+      code: 'address/twice',
+      message: `${formatList(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
+      fix: 'Reconnect them.',
+      database: corosync.id,
+    }));
 }
 
 /**
