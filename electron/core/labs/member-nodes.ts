@@ -16,7 +16,7 @@ const joinGraceMs = 10_000;
  * 1. The product keeps a list of members, and an entry of it is current. The members are the listed ones. The list may
  *    have gaps, so the unresponsive nodes that the observer presumes to be members (`possibleMembers`) count too.
  * 2. Every node responds that it has no replica. No cluster has been formed, so there are no members.
- * 3. The product's list is out of date, or the voters of a database are unknown. So are the members.
+ * 3. The product's list is out of date, or the voters of a database are unknown. The result is null.
  * 4. There is no list. The members are the databases' voters, the nodes that need no database server (e.g. a chassis),
  *    and the members without a vote (`otherMembers`, e.g. a learner).
  */

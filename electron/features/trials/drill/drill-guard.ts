@@ -84,7 +84,7 @@ export class DrillGuard {
    * disconnected, and again after the fault has ended. After other faults, only the second check runs.
    * @param waitForView returns a view in which the old primary's server responds
    * @param isFinalCheck true for the check after the fault has ended. Clients reach the old primary again by then, so
-   *   it is made read-only first, even in a forced drill. That is undone if the check fails
+   *   it is first made read-only if the recipe can do that, even in a forced drill. That is undone if the check fails
    * @returns the result as text for the step
    * @throws LabError 'input/invalid'
    */
@@ -147,8 +147,8 @@ export class DrillGuard {
   }
 
   /**
-   * Returns the missing consent for the rejoin of a drill that is not forced. The fault is over by then, so a refusal
-   * does not suggest repeating the drill. It suggests the recipe's action that makes the old primary follow.
+   * Returns the consent for the rejoin, which is only checked if the drill is not forced. The failover has happened by
+   * then, so a refusal does not suggest repeating the drill, but the recipe's action that makes the old primary follow.
    */
   #buildRejoinConsent(lab: string, manualFailover: ManualFailover, promotedNode: string): LossConsent {
     const { recipe, drill } = this;
