@@ -16,20 +16,21 @@ export interface PlannedStepsDependencies extends ExecutionDeps {
 }
 
 /**
- * Executes the steps of a plan on behalf of a `LiveRun`, and then the follow-up actions of a deploy. Each follow-up
- * action is planned only when the previous one is done. The progress of the follow-up actions is stored in the nodes,
- * so that a later run can continue if the backend is killed.
+ * Executes the steps of a plan on behalf of a `LiveRun`, and then the follow-up actions of a deploy. `record` lists the
+ * run's steps with their states. Each follow-up action is planned, and its steps are appended to `record`, only when
+ * the previous one is done. The progress of the follow-up actions is stored in the nodes, so that a later run can
+ * continue if the backend is killed.
  */
 export class PlannedSteps {
   /**
-   * The lab's nodes and networks at planning time, if known. They are used only once, because the first step may change
-   * them.
+   * The lab's nodes and networks at planning time, if known. They save the first execution from listing them again.
+   * Later executions do not get them, because steps may have changed the lab by then.
    */
   #resourcesAtPlanning: FoundResources | undefined;
   /** The number of follow-up actions that this run has completed. */
   #completedFollowUpCount = 0;
-  /** Whether the steps of the current follow-up action have been appended to `record`, which lists the run's steps. */
-  #isFollowUpInRecord = false;
+  /** Whether a follow-up action is under way: its steps are in `record`, and it has not been counted as completed. */
+  #isFollowUpUnderWay = false;
   /** The promise of the plan's `onNodesRunning` hook. Null until the hook has been called. */
   #nodesRunningHookResult: Promise<void> | null = null;
 
@@ -47,22 +48,24 @@ export class PlannedSteps {
     await this.#runPlanSteps(signal);
     const followUps = this.plan.followUps;
     if (followUps === undefined) return;
+    // Each round completes the follow-up action whose steps have just run, if any, and then runs the steps of the next.
     for (;;) {
-      // If a follow-up action is in the record, its steps have just finished. Count it before storing its state: if
-      // storing fails, a retry must continue with the next action.
-      if (this.#isFollowUpInRecord) {
-        const completedIndex = this.#completedFollowUpCount;
-        this.#completedFollowUpCount++;
-        this.#isFollowUpInRecord = false;
-        await followUps.storeState(completedIndex, 'done');
-      }
+      if (this.#isFollowUpUnderWay) await this.#completeFollowUp(followUps);
       const steps = await followUps.planNext(this.#completedFollowUpCount);
       if (steps === null) return;
       await followUps.storeState(this.#completedFollowUpCount, 'begun');
       this.record.append(steps);
-      this.#isFollowUpInRecord = true;
+      this.#isFollowUpUnderWay = true;
       await this.#runPendingSteps(signal);
     }
+  }
+
+  /** Counts the action before storing its state, so that a retry continues with the next one even if storing fails. */
+  async #completeFollowUp(followUps: NonNullable<RunPlan['followUps']>): Promise<void> {
+    const completedIndex = this.#completedFollowUpCount;
+    this.#completedFollowUpCount++;
+    this.#isFollowUpUnderWay = false;
+    await followUps.storeState(completedIndex, 'done');
   }
 
   /**
@@ -80,8 +83,8 @@ export class PlannedSteps {
   }
 
   /**
-   * After a failure, restarts whatever the steps from `firstStepIndex` on have stopped. It runs only the undo commands
-   * of steps that set `undoesWithoutAsking`.
+   * After a failure, runs the undo commands that must not wait for the user's decision (`undoesWithoutAsking`), e.g. to
+   * restart a server that a step has stopped. Only the steps from `firstStepIndex` on are undone.
    * @returns `error`, or an error that also reports the failure of the rollback
    */
   async rollBack<E>(error: E, firstStepIndex = 0): Promise<E | LabError> {
@@ -89,7 +92,7 @@ export class PlannedSteps {
       this.record,
       this.deps,
       this.hooks.onChange,
-      'at once',
+      /* scope */ 'at once',
       firstStepIndex,
     ).catch((thrown: unknown) => [{ why: toWireError(thrown).message }]);
     if (undoFailure === undefined) return error;
@@ -97,11 +100,17 @@ export class PlannedSteps {
     return new LabError('command/failed', message, { ...toWireError(error), cause: error });
   }
 
-  /** Plans the remaining steps again from the lab's current state. @throws LabError */
+  /**
+   * Prepares a retry: plans the remaining steps again from the lab's current state. A follow-up action that was under
+   * way is planned again when its turn comes.
+   * @throws LabError
+   */
   async replan(): Promise<void> {
+    // Let the hook run again, in case it has failed or the nodes are created anew.
     this.#nodesRunningHookResult = null;
-    const steps = await this.plan.replan(/* error that forces a new plan */ null);
-    this.#isFollowUpInRecord = false;
+    // Null steps mean that the plan stays the same.
+    const steps = await this.plan.replan(/* cause */ null);
+    this.#isFollowUpUnderWay = false;
     if (steps !== null) this.record.replan(steps);
   }
 
@@ -138,7 +147,8 @@ export class PlannedSteps {
       onStepEnded: (stepRecord) => {
         this.hooks.onStepEnded(stepRecord);
         const { step, state } = stepRecord;
-        const isBeforeFollowUps = this.#completedFollowUpCount === 0 && !this.#isFollowUpInRecord;
+        const isBeforeFollowUps = this.#completedFollowUpCount === 0 && !this.#isFollowUpUnderWay;
+        // A step of the kind `nodes` creates and starts the nodes.
         const areNodesRunning = step.kind === 'nodes' && (state === 'done' || state === 'skipped');
         if (isBeforeFollowUps && areNodesRunning) this.#startNodesRunningHook();
       },

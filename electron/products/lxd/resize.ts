@@ -31,7 +31,7 @@ import { memberConfigStep } from './member-config.ts';
 
 /**
  * Plans adding a node to an LXD or Incus lab: creates its container and joins it with a token. In a lab that does not
- * form a cluster, the node only starts.
+ * form a cluster, the node only starts. In a retry, the node may already exist, and may even have joined.
  */
 export function planLxdMemberAddition(
   dialect: LxdDialect,
@@ -61,46 +61,40 @@ export function planLxdMemberAddition(
     createNodeStep,
     // Reset a node that has run before, because a daemon that hangs in a join would never become ready.
     hasRunBefore && !hasJoined ? resetUnjoinedStep(dialect, [addresses], peer) : daemonsReadyStep(dialect, [addresses]),
-    ...(hasJoined ? [] : [memberOnlineStep(dialect, peer)]),
     ...(hasJoined
       ? []
-      : lxdJoinSteps(dialect, getNodeAddresses(peer, subnets), addresses, { ...settings, joinPreseed }, undoCommands)),
+      : [
+          // LXD only creates a join token while a member is Online.
+          memberOnlineStep(dialect, peer),
+          ...lxdJoinSteps(
+            dialect,
+            getNodeAddresses(peer, subnets),
+            addresses,
+            { ...settings, joinPreseed },
+            undoCommands,
+          ),
+        ]),
     memberJoinedStep(dialect, [...new Set([...members, node])].toSorted(), node),
     memberConfigStep(dialect, peer, node),
   ];
 }
 
 /**
- * Plans removing a node. Each case first guards the node's instances and volumes, and also removes its container:
- * - A member is removed with `cluster remove`, by force if it is not running.
- * - The last member with the older version during an upgrade is deleted from the database directly.
- * - For a node that is not a member, only the remains of an unfinished join are removed from the cluster.
- * - In a lab without a cluster, nothing else is needed.
+ * Plans removing a node. Every plan first guards the node's instances and volumes, and later removes its container.
+ * What happens in between depends on the case:
+ * 1. During an upgrade, the last member with the older version is deleted from the database directly.
+ * 2. In a lab without a cluster, nothing is needed.
+ * 3. Otherwise the node leaves the cluster; see {@link buildLeaveStep}.
  * @throws LabError 'input/invalid' if the database would lose its quorum
  */
 export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & RemovalRequest): readonly Step[] {
   const { request, subnets, node } = lab;
   const force = needsForcedRemoval(lab);
   const view = requireView(lab);
-  const removeContainerStep: Step = {
-    kind: 'remove-nodes',
-    id: `remove:${node}`,
-    title: `Remove the container of ${node}`,
-    timeout: 60_000,
-    nodes: [node],
-  };
-  const buildWaitForRemovalStep = (peer: string): Step => ({
-    kind: 'wait',
-    id: `without:${node}`,
-    title: `Wait until ${node} is removed from all lists`,
-    // The members update their own lists of database servers with the next heartbeat, every ten seconds.
-    timeout: 60_000,
-    unmet: (currentView) => describeUnmetRemoval(currentView, node),
-    exportedCommands: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
-  });
+  // Upgraded members serve no requests while they wait for the rest. This list is empty unless no member other than
+  // `node` serves requests, in which case no peer could run `cluster remove`.
   const upgradedNodes = listNodesAwaitingUpgrade(view, node);
   const [upgradedPeer] = upgradedNodes;
-  // The node is the last one with the older version. The upgraded nodes serve no requests while they wait for it.
   if (upgradedPeer !== undefined)
     return [
       ...guardLocalData(dialect, lab, /* inventory */ 'unknown'),
@@ -109,52 +103,91 @@ export function planLxdMemberRemoval(dialect: LxdDialect, lab: LabContext & Remo
         upgradedNodes,
         force,
       }),
-      removeContainerStep,
-      buildWaitForRemovalStep(upgradedPeer),
+      removeContainerStep(node),
+      waitForRemovalStep(dialect, upgradedPeer, node),
     ];
+
   // Members that wait for the upgrade of others serve no clients, but they still vote.
   const viewWithAllVotes = { ...view, databases: view.databases.map(withBlockedVoters) };
-  // Without quorum, no daemon lists the members, so an empty list does not mean that there is no cluster.
+  const refuseIfQuorumIsLost = () => refuseRemovalThatLosesQuorum(viewWithAllVotes, node, ['dqlite']);
+  // Without quorum, no daemon lists the members. Check for that first, or it could be taken for a lab without a
+  // cluster.
   const isClusterWithoutMemberList =
     view.members.length === 0 && viewWithAllVotes.databases.some((database) => getQuorum(database).members.length > 1);
-  if (isClusterWithoutMemberList) refuseRemovalThatLosesQuorum(viewWithAllVotes, node, ['dqlite']);
+  if (isClusterWithoutMemberList) refuseIfQuorumIsLost();
+
   const members = listLxdMemberNodes(lab);
   const isLabWithoutCluster = !readLxdSettings(dialect, request).formsCluster && members.size === 0;
-  if (isLabWithoutCluster) return [...guardLocalData(dialect, lab, /* inventory */ 'unknown'), removeContainerStep];
+  if (isLabWithoutCluster)
+    return [...guardLocalData(dialect, lab, /* inventory */ 'unknown'), removeContainerStep(node)];
+
   const isMember = members.has(node);
-  const isLastNode = view.nodes.length <= 1;
-  if (isMember || isLastNode) refuseRemovalThatLosesQuorum(viewWithAllVotes, node, ['dqlite']);
+  // The same check refuses to remove a lab's only node, even if that is not a member.
+  if (isMember || view.nodes.length <= 1) refuseIfQuorumIsLost();
   const isRunning = lab.resources.nodes.some((found) => found.node === node && found.state === 'running');
   const peer = requirePeer(lab, members, node);
-  const leaveCommands: readonly NodeCommand[] = isMember
-    ? [buildRemoveMemberCommand(dialect, peer, getMemberName(view, node), force || !isRunning)]
-    : [
-        buildDeletePendingJoinCommand(dialect, peer, node),
-        ...listLeftoverAddresses(view, node).map((address) => buildRemoveRaftServerCommand(dialect, peer, address)),
-      ];
-  // Only for a member does the cluster's database list the node's instances and volumes.
+  // The cluster's database only lists the instances and volumes of members. With `unknown`, the guard inspects the
+  // node's files instead.
   const inventory = isMember ? 'known' : 'unknown';
   return [
     ...guardLocalData(dialect, lab, inventory),
-    commandsStep(
-      `leave:${node}`,
-      isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`,
-      [leaveCommands],
-      {
-        timeout: 90_000,
-        prepareRetry: retryOnLeaderLoss(dialect, peer),
-        isTemporaryRefusal: isDatabaseLocked,
-        explainFailure: createLxdErrorExplainer(dialect),
-      },
-    ),
-    removeContainerStep,
-    buildWaitForRemovalStep(peer),
+    buildLeaveStep(dialect, view, { node, peer, isMember, force: force || !isRunning }),
+    removeContainerStep(node),
+    waitForRemovalStep(dialect, peer, node),
   ];
 }
 
 /**
- * Returns the Raft address of a node that is in the Raft configuration but is not a cluster member. Returns an empty
- * list for any other node.
+ * Builds the step in which the member `peer` removes `node` from the cluster. A member is removed with
+ * `cluster remove`, and `force` does that without its cooperation. Of any other node, only the remains of an unfinished
+ * join are removed.
+ */
+function buildLeaveStep(
+  dialect: LxdDialect,
+  view: LabView,
+  {
+    node,
+    peer,
+    isMember,
+    force,
+  }: { readonly node: string; readonly peer: string; readonly isMember: boolean; readonly force: boolean },
+): Step {
+  const leaveCommands: readonly NodeCommand[] = isMember
+    ? [buildRemoveMemberCommand(dialect, peer, getMemberName(view, node), force)]
+    : [
+        buildDeletePendingJoinCommand(dialect, peer, node),
+        ...listLeftoverAddresses(view, node).map((address) => buildRemoveRaftServerCommand(dialect, peer, address)),
+      ];
+  const title = isMember ? `Remove ${node} from the cluster` : `Remove the unfinished join of ${node}`;
+  return commandsStep(`leave:${node}`, title, [leaveCommands], {
+    timeout: 90_000,
+    prepareRetry: retryOnLeaderLoss(dialect, peer),
+    isTemporaryRefusal: isDatabaseLocked,
+    explainFailure: createLxdErrorExplainer(dialect),
+  });
+}
+
+const removeContainerStep = (node: string): Step => ({
+  kind: 'remove-nodes',
+  id: `remove:${node}`,
+  title: `Remove the container of ${node}`,
+  timeout: 60_000,
+  nodes: [node],
+});
+
+const waitForRemovalStep = (dialect: LxdDialect, peer: string, node: string): Step => ({
+  kind: 'wait',
+  id: `without:${node}`,
+  title: `Wait until ${node} is removed from all lists`,
+  // The members update their own lists of database servers with the next heartbeat, every ten seconds.
+  timeout: 60_000,
+  unmet: (view) => describeUnmetRemoval(view, node),
+  exportedCommands: [lxdClientCommand(dialect, peer, 'cluster', 'list')],
+});
+
+/**
+ * Returns the node's Raft address if the node is a *leftover*: it is in the Raft configuration, but is not a cluster
+ * member. Returns an empty list for any other node.
  */
 function listLeftoverAddresses({ databases }: LabView, node: string): readonly string[] {
   const replicas = databases.flatMap((database) => database.replicas);

@@ -50,6 +50,7 @@
   const isLabelFitting = (from: number, to: number): boolean =>
     (timeWindow.toFraction(to) - timeWindow.toFraction(from)) * timeWindow.widthPx > minLabelWidthPx;
   const isVisible = (from: number, to = from): boolean => to >= timeWindow.from && from <= timeWindow.to;
+  /** The past time that the lab screen shows, or null while it is live. */
   const cursor = $derived(lab.pastViews.cursor);
 
   /** Moves the cursor to the time under the pointer. At the right edge, it returns to the live view. */
@@ -74,6 +75,7 @@
     timeWindow.zoom(event.deltaY > 0 ? zoomOutFactor : zoomInFactor);
   }
   function onkeydown(event: KeyboardEvent): void {
+    // The shortcut `event` stands for both arrow keys.
     const shortcut = findShortcut('recorder', event);
     if (shortcut === 'event') onStepToEvent(event.key === 'ArrowLeft' ? -1 : 1);
     else if (shortcut === 'live') lab.pastViews.returnToLive();
@@ -103,6 +105,7 @@
   <div class="axis">
     {#each axisTimes as at, index (at)}<span style="left:{timeWindow.toPercent(at)}">{timeLabels[index]}</span>{/each}
   </div>
+  <!-- Every mark in the window gets a line. Only those that fit without overlapping (`visibleMarks`) get a label. -->
   {#each marks as mark, index (index)}
     {#if isVisible(mark.at)}<i class="line" class:danger={mark.isDanger} style="left:{timeWindow.toPercent(mark.at)}"
       ></i>{/if}
@@ -114,6 +117,7 @@
   {/each}
   {#each lanes as lane (lane.id)}
     <div class="track">
+      <!-- A bar whose `to` is null has not ended, and reaches to the present. -->
       {#each lane.bars as bar (bar.from)}
         {@const end = bar.to ?? lab.presentTime}
         {#if isVisible(bar.from, end)}
@@ -131,12 +135,13 @@
       {/each}
     </div>
   {/each}
-  {#each writeLanes as { title, spans, partitionedPeriods: asSide } (title)}<WriteLane
+  {#each writeLanes as { title, spans, partitionedPeriods } (title)}<WriteLane
       {timeWindow}
       {spans}
-      partitionPeriods={asSide}
+      partitionPeriods={partitionedPeriods}
     />{/each}
   {#if drill !== null}<DrillLanes {timeWindow} {drill} />{/if}
+  <!-- The line that marks the present. -->
   {#if timeWindow.endsNow}<i class="head"></i>{/if}
   {#if cursor !== null}<i class="cursor" style="left:{timeWindow.toPercent(cursor)}"></i>{/if}
   {@render children?.()}

@@ -46,12 +46,18 @@
   /** Whether the lab can be changed now: no run is in progress here or in another process, and the view is live. */
   const canChangeLab = $derived(view.runId === null && !isChangedByOtherProcess(view) && isLive);
   const canRemoveMembers = $derived(lab.recipe?.canResize === true && canChangeLab);
+  /**
+   * Whether the panel's head offers to finish the deploy. If a follow-up was interrupted, the user must choose where to
+   * continue (`needsUserChoice`), which the list of follow-ups offers instead.
+   */
+  const offersFinish = $derived(view.state === 'incomplete' && canChangeLab && !origin.needsUserChoice);
+  /** Shown if the product lists no members. A card's `condition` says what happened to its node, e.g. `killed`. */
   const nodeRows = $derived(
-    [...lab.cards.values()].map(({ name, address, condition: incident }) => ({
+    [...lab.cards.values()].map(({ name, address, condition }) => ({
       key: name,
       title: name,
       code: address,
-      note: incident?.label ?? words.running,
+      note: condition?.label ?? words.running,
     })),
   );
   const networkFacts = $derived(
@@ -71,7 +77,7 @@
   note={isClusterUnformed(view) ? words.unformed : words.state[view.state]}
   onClose={() => lab.setLabSelected(false)}
 >
-  {#if view.state === 'incomplete' && canChangeLab && !origin.needsUserChoice}
+  {#if offersFinish}
     <div class="actions"><Button kind="primary" small onclick={() => onFinishDeploy()}>{words.finish}</Button></div>
   {/if}
   {#if lab.recipeNotes.problem !== undefined}

@@ -15,7 +15,10 @@
    * only the three worst get a cell. It also announces changes of the headline to screen readers.
    */
   interface Props {
-    /** E.g. `Step 3 of 11`. Only set during a deploy, when it replaces the headline until a database has formed. */
+    /**
+     * The progress of a deploy, e.g. `Step 3 of 11`. It is only set during a deploy, and then replaces the headline,
+     * unless that is green or reports a real fault.
+     */
     step?: string;
     /** Content at the right end. */
     children?: Snippet;
@@ -24,26 +27,30 @@
 
   const lab = getLab();
   const view = $derived(lab.view);
-  // Only during an election does the headline show an elapsed time, and so depend on the clock.
+  // During an election the headline counts the time without a leader, so it needs the clock. Otherwise the view's own
+  // time is enough.
   const isElecting = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
   const verdict = $derived.by((): LabVerdict | null => {
     const computedVerdict = view === null ? null : computeVerdict(view, isElecting ? lab.preciseShownTime : view.at);
-    const isGreen = computedVerdict?.mark === 'ok';
-    const isInProgress = computedVerdict?.mark === 'run';
-    if (deployProgress === undefined || isGreen) return computedVerdict;
-    // During a deploy, a headline that is not green is shown only if it reports a real fault.
-    if (view !== null && !isInProgress && hasFaultDuringDeploy(view)) return computedVerdict;
+    if (deployProgress === undefined || isWorthShowingDuringDeploy(computedVerdict)) return computedVerdict;
     return buildFormingVerdict(words.run.starting, deployProgress, computedVerdict?.databaseCells ?? []);
   });
+
+  /** A half-built cluster looks unhealthy, so only a green headline or a real fault is news during a deploy. */
+  function isWorthShowingDuringDeploy(computedVerdict: LabVerdict | null): boolean {
+    if (computedVerdict?.mark === 'ok') return true;
+    // A headline with the mark `run` only says that something is in progress, so it reports no fault.
+    return view !== null && computedVerdict?.mark !== 'run' && hasFaultDuringDeploy(view);
+  }
   const isPast = $derived(lab.pastViews.shownTime !== null);
 
-  /** The order of the cells' background colours, worst first. */
-  const rankByBackground = { danger: 0, warn: 1, none: 2 } as const;
+  /** The order of the cells' colours, worst first. */
+  const rankByColour = { danger: 0, warn: 1, none: 2 } as const;
   const shownCells = $derived.by((): readonly StripCell[] => {
     const cells = verdict?.databaseCells ?? [];
     if (cells.length <= 4) return cells;
     const worstCells = [...cells]
-      .sort((a, b) => rankByBackground[a.severityColour] - rankByBackground[b.severityColour])
+      .sort((a, b) => rankByColour[a.severityColour] - rankByColour[b.severityColour])
       .slice(0, 3);
     return cells.filter((cell) => worstCells.includes(cell));
   });
@@ -69,6 +76,7 @@
       </p>{/if}
   </div>
   {@render children?.()}
+  <!-- For screen readers only. A red headline interrupts them, and any other waits its turn. -->
   <p class="unseen" aria-live="polite">
     {announcedVerdict === null || announcedVerdict.background === 'danger' ? '' : announcedVerdict.text}
   </p>

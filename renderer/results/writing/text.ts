@@ -6,14 +6,19 @@ import { resultWords } from '../words.ts';
 // Some texts are shared with experiments and drills.
 const { writing: words, experiment: experimentWords, drill: drillWords } = resultWords;
 
-/** Describes the worst finding of a session. `lost` and `atRisk` are null if they are unknown. */
+/**
+ * Describes the worst finding of a Keep writing session. Three counts describe its acknowledged writes:
+ * - `lost`: they are gone. Null if that is unknown.
+ * - `atRisk`: only one side of a partition has them, or one replica that could be replaced. Null if that is unknown.
+ * - `unchecked`: they could not be checked, so they may be lost although `lost` does not count them.
+ */
 function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWriting): ResultOutcome {
   if (acknowledged === 0) return { mark: 'warn', title: words.noWriteAcknowledged };
   if (lost !== null && lost > 0) return { mark: 'danger', title: experimentWords.lost(lost, acknowledged) };
   if (atRisk !== null && atRisk > 0) return { mark: 'warn', title: words.atRisk(atRisk) };
   if (lost === null || unchecked > 0) return { mark: 'warn', title: experimentWords.unknown };
-  const staleReads = 0;
-  return { mark: 'ok', title: experimentWords.noWriteLost(staleReads) };
+  // Unlike an experiment, a session counts no stale reads.
+  return { mark: 'ok', title: experimentWords.noWriteLost(/* stale */ 0) };
 }
 
 /** Describes a session that has not ended: it was interrupted, or is still running. Its counts are from `storedAt`. */
@@ -32,7 +37,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
   },
   getSubject: () => '',
   getSummary: ({ at: startedAt, until: countedUntil, hasEnded, lost, atRisk, unchecked, problem }, wasInterrupted) => {
-    // Unless writes were lost, the title already reports those at risk.
+    // The title names only the worst finding. So if it reports lost writes, those at risk are mentioned here.
     const hasLostWrites = (lost ?? 0) > 0;
     return [
       hasEnded
@@ -40,6 +45,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
         : describeUnfinishedSession(countedUntil, wasInterrupted),
       hasLostWrites && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],
+      // Why the session ended by itself, or why its rows could not be removed.
       problem ?? [],
     ]
       .flat()

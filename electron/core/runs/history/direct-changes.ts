@@ -23,7 +23,10 @@ import { healDisks } from '../disks/heal-disks.ts';
 /** The checks that can refuse a change of link faults. Each refuses by throwing a LabError. */
 interface LinkChecks {
   refuseDuringTrial(lab: string): Promise<void>;
-  /** Refuses a change that would lose data. @returns whether the expiry of a timed fault must be guarded later */
+  /**
+   * Refuses a change that would lose data.
+   * @returns whether the change leaves a timed fault (one that expires by itself) whose expiry must be guarded too
+   */
   guardLinks(lab: string, edit: LinkEdit, howToForce: string): Promise<boolean>;
   /**
    * Starts a background job that guards the expiry of timed faults, since the end of a fault can lose data too. The job
@@ -73,17 +76,19 @@ export class DirectChanges {
     await this.checks?.refuseDuringTrial(lab);
     const engine = await this.deps.engine.getForLab(lab);
     const healedDiskNodes = await healDisks({ engine, labs: this.deps.labs }, lab);
-    const title = `Heal the ${plural(healedDiskNodes.length, 'disk', 'disks')} of ${formatList(healedDiskNodes)}`;
-    if (healedDiskNodes.length > 0) {
-      const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
-      for (const node of healedDiskNodes)
-        entry.addRow([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
-      await entry.completeWith(Promise.resolve());
-    }
+    if (healedDiskNodes.length > 0) await this.#recordHealedDisks(lab, healedDiskNodes);
     const result = await this.#changeLinks(input, `\`quorate heal ${lab} --force\``, signal, (deps, options) =>
       healLinks(deps, lab, options),
     );
     return healedDiskNodes.length === 0 ? result : { ...result, disks: healedDiskNodes };
+  }
+
+  /** Records disks that are already healed, so there is nothing to wait for. Each row is a comment, not a command. */
+  async #recordHealedDisks(lab: string, nodes: readonly string[]): Promise<void> {
+    const title = `Heal the ${plural(nodes.length, 'disk', 'disks')} of ${formatList(nodes)}`;
+    const entry = new DirectEntry(title, (updatedEntry) => this.history.store(lab, updatedEntry));
+    for (const node of nodes) entry.addRow([`# ${node}: ${diskFaultFiles.faults} is emptied`], Promise.resolve());
+    await entry.completeWith(Promise.resolve());
   }
 
   /** Makes timed link faults permanent; see {@link makeLinkFaultsPermanent}. */
@@ -92,11 +97,12 @@ export class DirectChanges {
   }
 
   /**
-   * Changes link faults through `work`, unless a trial is running or the guard refuses.
-   * @param forceCommand the command that skips the guard, for the fix of a refusal
+   * Changes link faults through `work`, unless a trial is running or the guard refuses. Afterwards it starts the job
+   * for timed faults, if the guard asks for that.
+   * @param forceCommand the command that skips the guard, which a refusal suggests
    */
   async #changeLinks(
-    { lab, force }: CallInput<'links.heal'>,
+    { lab, force }: Pick<CallInput<'links.heal'>, 'lab' | 'force'>,
     forceCommand: string,
     signal: AbortSignal,
     work: (deps: LinkDeps, options: LinkChangeHooks) => Promise<LinksChanged>,
@@ -104,11 +110,12 @@ export class DirectChanges {
     const { checks } = this;
     await checks?.refuseDuringTrial(lab);
     let mustGuardExpiry = false;
-    const check = async (edit: LinkEdit) => {
+    // `work` calls this once it knows the edit, and before it applies it.
+    const guardEdit = async (edit: LinkEdit) => {
       if (force === true) return;
       mustGuardExpiry = (await checks?.guardLinks(lab, edit, `${forceCommand} in a shell`)) === true;
     };
-    const result = await this.#recordLinkChange(lab, { signal, beforeChange: check }, work);
+    const result = await this.#recordLinkChange(lab, { signal, beforeChange: guardEdit }, work);
     if (mustGuardExpiry) await checks?.startTimedLinksJob(lab);
     return result;
   }
@@ -140,8 +147,8 @@ export class DirectChanges {
     /** Records an engine call that is in progress, with the equivalent command line, and returns its promise. */
     const recordCall = (action: NodeAction, id: string, completion: Promise<void>, network = '', address = '') => {
       const name = resources.nodes.find((node) => node.id === id)?.name ?? id;
-      // The template of `cut` has a line for each connected network, and that of `reconnect` for each disconnected one.
-      // So `connected` is the state before the action.
+      // `fillNodeCommandTemplates` takes the node's endpoints as they are before the action: connected before a `cut`,
+      // and disconnected before a `reconnect`. For other actions it ignores them.
       const endpoints = [{ network, address, connected: action === 'cut' }];
       entry.addRow(
         fillNodeCommandTemplates(traits.commandLines.nodeActionTemplates, action, name, endpoints),
@@ -149,13 +156,10 @@ export class DirectChanges {
       );
       return completion;
     };
+    // A start also reapplies the node's link faults, and reports the commands for that.
+    const recordLinkCommand = (line: string, completion: Promise<unknown>) => entry.addRow([line], completion);
     const recordingNodes: NodeActionDependencies['engine']['nodes'] = {
-      start: (id) =>
-        recordCall(
-          'start',
-          id,
-          nodes.start(id, (line, completion) => entry.addRow([line], completion)),
-        ),
+      start: (id) => recordCall('start', id, nodes.start(id, recordLinkCommand)),
       stop: (id, seconds) => recordCall('stop', id, nodes.stop(id, seconds)),
       kill: (id) => recordCall('kill', id, nodes.kill(id)),
       pause: (id) => recordCall('pause', id, nodes.pause(id)),

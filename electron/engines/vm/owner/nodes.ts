@@ -24,7 +24,7 @@ export interface MachineNodesDependencies extends MachineNodeDependencies {
 
 /**
  * The registry of all virtual machine nodes in the owner process, running or not. It creates and removes them, and
- * loads them from disk at startup.
+ * loads them from disk at startup. It serves Docker's API, so its errors and events call the nodes containers.
  */
 export class MachineNodes {
   readonly #nodesById = new Map<string, MachineNode>();
@@ -95,47 +95,27 @@ export class MachineNodes {
   }
 
   /**
-   * Creates the folder of a node, after checking that the node fits into memory. `body.Image` names either an image, or
-   * a saved node (from a snapshot) to restore. The folder is built under a temporary name, so it appears only when
-   * complete.
+   * Creates the folder of a node, after checking that the node fits into memory, and returns the node's description.
+   * `body.Image` names either an image, or a saved node (from a snapshot) to restore. The folder is built under a
+   * temporary name, so it appears only when complete.
    */
   async #createFolder(name: string, body: NodeBody): Promise<StoredNode> {
-    const { volumes, savedNodes, bootKitFolder, getImageFolder, getAccelerator } = this.deps;
+    const { savedNodes, getImageFolder, getAccelerator } = this.deps;
     const restoreSource = savedNodes.find(body.Image);
-    const imageDiskFolder = getImageFolder(body.Image);
-    const imageConfig =
-      restoreSource === null ? await readMachineJson<ImageConfig>(`${imageDiskFolder}/config.json`) : null;
-    if (restoreSource === null && imageConfig === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
+    const imageFolder = getImageFolder(body.Image);
     const stored =
       restoreSource === null
-        ? buildStoredNode(name, body, {
-            config: imageConfig ?? {},
-            hardware: await chooseMachineHardware(await getAccelerator()),
-          })
+        ? await this.#describeNewNode(name, body, imageFolder)
         : buildStoredNode(name, body, { savedNode: restoreSource.saved.node, labels: restoreSource.saved.labels });
+    // Nodes that have not started use no memory yet. So all of them in this lab, including this one, must fit together.
     this.#beingCreated.set(name, stored);
     const unstartedLabNodes = this.#listUnstarted(stored.labels[labelKeys.lab]);
     await assertMachinesFitInMemory(unstartedLabNodes, this.all, await getAccelerator());
     const buildFolder = `${nodesFolder}/${stored.id}.next`;
     try {
       await mkdir(buildFolder, { mode: 0o700 });
-      const kitSource = restoreSource === null ? bootKitFolder : `${restoreSource.folder}/${savedFiles.kit}`;
-      await linkFolderFiles(kitSource, `${buildFolder}/kit`);
-      if (restoreSource === null) await createDiskFromImage(`${imageDiskFolder}/disk.qcow2`, `${buildFolder}/root`);
-      else await createDiskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
-      for (const [index, volume] of stored.volumes.entries())
-        await volumes.ensureDisk(
-          volume.name,
-          restoreSource === null
-            ? { emptyDiskFile: `${bootKitFolder}/empty.qcow2` }
-            : { savedDiskFolder: `${restoreSource.folder}/${savedFiles.volume(index)}` },
-        );
-      if (restoreSource !== null) {
-        // Only a node that was saved with its memory has this file.
-        const savedMemory = `${restoreSource.folder}/${savedFiles.memory}`;
-        if (await fileExists(savedMemory))
-          await linkOrCopyFile(savedMemory, `${buildFolder}/${machineFiles.savedMemory}`);
-      }
+      if (restoreSource === null) await this.#createFilesFromImage(stored, imageFolder, buildFolder);
+      else await this.#createFilesFromSaved(stored, restoreSource.folder, buildFolder);
       await writeMachineJson(`${buildFolder}/node.json`, stored);
       await rename(buildFolder, `${nodesFolder}/${stored.id}`);
       return stored;
@@ -143,5 +123,33 @@ export class MachineNodes {
       await rm(buildFolder, { recursive: true, force: true });
       throw error;
     }
+  }
+
+  /** Builds the description of a node that starts from an image. @throws OwnerApiError 404 */
+  async #describeNewNode(name: string, body: NodeBody, imageFolder: string): Promise<StoredNode> {
+    const { getAccelerator } = this.deps;
+    const config = await readMachineJson<ImageConfig>(`${imageFolder}/config.json`);
+    if (config === null) throw new OwnerApiError(404, `No such image: ${body.Image}`);
+    return buildStoredNode(name, body, { config, hardware: await chooseMachineHardware(await getAccelerator()) });
+  }
+
+  /** Gives a new node the current boot kit, a root disk from the image, and empty disks for volumes that have none. */
+  async #createFilesFromImage(stored: StoredNode, imageFolder: string, buildFolder: string): Promise<void> {
+    const { volumes, bootKitFolder } = this.deps;
+    await linkFolderFiles(bootKitFolder, `${buildFolder}/kit`);
+    await createDiskFromImage(`${imageFolder}/disk.qcow2`, `${buildFolder}/root`);
+    for (const volume of stored.volumes)
+      await volumes.ensureDisk(volume.name, { emptyDiskFile: `${bootKitFolder}/empty.qcow2` });
+  }
+
+  /** Gives a restored node the boot kit, the disks and any memory that were saved with it. */
+  async #createFilesFromSaved(stored: StoredNode, savedFolder: string, buildFolder: string): Promise<void> {
+    const { volumes } = this.deps;
+    await linkFolderFiles(`${savedFolder}/${savedFiles.kit}`, `${buildFolder}/kit`);
+    await createDiskFromSaved(`${savedFolder}/${savedFiles.root}`, `${buildFolder}/root`);
+    for (const [index, volume] of stored.volumes.entries())
+      await volumes.ensureDisk(volume.name, { savedDiskFolder: `${savedFolder}/${savedFiles.volume(index)}` });
+    const savedMemory = `${savedFolder}/${savedFiles.memory}`;
+    if (await fileExists(savedMemory)) await linkOrCopyFile(savedMemory, `${buildFolder}/${machineFiles.savedMemory}`);
   }
 }

@@ -8,23 +8,27 @@ import { findDatabaseLeader } from '../checks/stable.ts';
 
 /**
  * Records the events of a drill (a connection closes, an election starts, a new leader appears, an address moves), each
- * with its time since the fault. They come from the test client's connections and from the lab's observers. Each event
- * is recorded once, when it is first seen.
+ * with its time since the fault. They come from the test client's connections and from views of the lab. An event's id
+ * is its kind, such as `leader`, and only the first event of each kind is kept.
  */
 export class DrillEventRecorder {
   readonly #events: DrillEvent[] = [];
   readonly #initialLeader: string | null;
-  readonly #databaseHasLeader: boolean;
+  /** False for a kind of database in which all voters accept writes, and none ever leads. */
+  readonly #hasLeaderRole: boolean;
   /** Whether a node's kernel has reported that it received the virtual IP address. */
   #hasAddressArrived = false;
-  /** Whether there was a time without a leader. */
+  /** Whether a view has shown the database without a leader. */
   #wasLeaderless = false;
   readonly #initialAddressHolders: ReadonlyMap<string, string>;
 
   constructor(
     private readonly faultAt: Millis,
     private readonly databaseId: string,
-    /** The faulted node, whose reports on roles do not count. Null if that node can lead again. */
+    /**
+     * The node that got the fault. Its claims do not count, e.g. a cut primary still says that it leads. Null if its
+     * server restarts by itself, and so can really lead again.
+     */
     private readonly ignoredNode: string | null,
     initialView: LabView,
     private readonly options: {
@@ -36,7 +40,7 @@ export class DrillEventRecorder {
   ) {
     const databaseView = initialView.databases.find(({ id }) => id === databaseId);
     this.#initialLeader = databaseView === undefined ? null : findDatabaseLeader(databaseView);
-    this.#databaseHasLeader = databaseView?.traits.leaderless !== true;
+    this.#hasLeaderRole = databaseView?.traits.leaderless !== true;
     this.#initialAddressHolders = mapVirtualAddresses(initialView);
   }
 
@@ -46,23 +50,23 @@ export class DrillEventRecorder {
 
   /** Adds an event, unless one with this id was already recorded. */
   add(id: string, title: string, at: Millis): void {
-    if (findDrillEvent({ laps: this.#events }, id) === undefined)
-      this.#events.push({ id, title, ms: Math.round(at - this.faultAt) });
+    if (this.#findEvent(id) === undefined) this.#events.push({ id, title, ms: Math.round(at - this.faultAt) });
   }
 
   /**
-   * Adds an event that cannot precede the injection of the fault. An earlier time is raised to the time of the
-   * injection. Does nothing until the injection has been recorded, as the event `broken`.
+   * Adds an event that is a result of the fault. Injecting the fault takes a moment from `faultAt` on, and the event
+   * `broken` marks its completion. An earlier time is raised to that of `broken`. Does nothing until `broken` is
+   * recorded.
    */
   addAfterFault(id: string, title: string, at: Millis): void {
-    const injection = findDrillEvent({ laps: this.#events }, 'broken');
+    const injection = this.#findEvent('broken');
     if (injection !== undefined) this.add(id, title, Math.max(at, this.faultAt + injection.ms));
   }
 
   /**
-   * Records that a node's kernel has received the virtual IP address. This replaces an event from the failover
-   * manager's status, which names the node before the address is configured there. An arrival before the fault is
-   * ignored.
+   * Records that a node's kernel has received the virtual IP address, unless that was before the fault. This replaces
+   * an `address` event from a view, which is too early: the failover manager names the node before it configures the
+   * address there.
    */
   recordAddressArrival(title: string, at: Millis): void {
     if (at < this.faultAt || this.#hasAddressArrived) return;
@@ -78,12 +82,11 @@ export class DrillEventRecorder {
   }
 
   /**
-   * Records that a node has become leader.
-   * @param mayBeOldLeader whether the initial leader counts too, because it can be re-elected after its server was
-   *   killed
+   * Records that a node has become leader. The initial leader is normally ignored, since it is no news that it leads.
+   * @param mayBeOldLeader set if the initial leader may have lost its role and been re-elected, so that it counts too
    */
   recordLeader(node: string, at: Millis, mayBeOldLeader: boolean): void {
-    if (this.#databaseHasLeader && (node !== this.#initialLeader || mayBeOldLeader))
+    if (this.#hasLeaderRole && (node !== this.#initialLeader || mayBeOldLeader))
       this.add('leader', `${node} leads`, at);
   }
 
@@ -103,10 +106,7 @@ export class DrillEventRecorder {
     }
   }
 
-  /**
-   * Records the start of an election, and a new leader. After a time without a leader, the initial leader counts as
-   * new.
-   */
+  /** Records the start of an election, and a new leader. */
   #recordRoleChanges(database: DatabaseView, at: Millis): void {
     const candidate = database.replicas.find(
       ({ node, role, answers }) => node !== this.ignoredNode && answers && role === 'candidate',
@@ -118,7 +118,13 @@ export class DrillEventRecorder {
     if (this.options.clientReportsLeaders === true) return;
     const leader = findDatabaseLeader(database, this.ignoredNode);
     if (leader === null) this.#wasLeaderless = true;
-    else if (leader !== this.ignoredNode) this.recordLeader(leader, at, this.#wasLeaderless);
+    // The ignored node is still returned while no other node disputes its role.
+    else if (leader !== this.ignoredNode) this.recordLeader(leader, at, /* mayBeOldLeader */ this.#wasLeaderless);
+  }
+
+  #findEvent(id: string): DrillEvent | undefined {
+    // A drill's result calls its events `laps`.
+    return findDrillEvent({ laps: this.#events }, id);
   }
 }
 

@@ -37,6 +37,7 @@ export interface ExperimentRunDependencies {
 /**
  * Runs an experiment: a trial in which a client on every node writes and reads while a schedule of faults from a file
  * is executed. At the end it undoes the faults, checks for lost writes and stores a report.
+ * `trial` holds the lab, the clients and what has to be rolled back. `stage` runs steps, and shows them to the user.
  */
 export class ExperimentRun implements TrialConductor {
   readonly #progress: ExperimentProgress = {
@@ -57,7 +58,6 @@ export class ExperimentRun implements TrialConductor {
     return this.trial.isRolledBack;
   }
 
-  /** `startedAt` is the time at which the clients started. */
   get #haveClientsStarted(): boolean {
     return this.#progress.startedAt !== null;
   }
@@ -86,6 +86,7 @@ export class ExperimentRun implements TrialConductor {
       failoverDriver,
       disks,
       force: dependencies.force,
+      // While it waits, the step runner has the view refreshed whenever it has expired.
       isViewExpired: () => Date.now() > (this.#cachedView?.expiresAt ?? 0),
     });
     await stage.runSteps(this.#buildGuardSteps());
@@ -93,8 +94,10 @@ export class ExperimentRun implements TrialConductor {
       await runTrial(stage, trial, {
         runSchedule: () => this.#runSchedule(stage, stepRunner),
         endFaults: async (tryUndoPart) => {
-          // `tryUndoPart` returns whether its task succeeded. Its text is what users see if the task fails.
+          // `tryUndoPart` runs one part of the rollback, and returns whether it succeeded. If not, it records the
+          // failure under the given text.
           const isSafeToEndFaults = await tryUndoPart('A node cannot come back', waitUntilSafe);
+          // `undo` ends all faults, and makes all servers follow one leader again.
           return isSafeToEndFaults && failoverDriver.undo(tryUndoPart);
         },
         checkRows: () => this.#checkWrites(stage),
@@ -158,22 +161,22 @@ export class ExperimentRun implements TrialConductor {
   }
 
   /**
-   * Starts the clients. If the schedule can erase a replica, a digest of the user's data is taken first. It later shows
-   * whether the user has written anything since.
+   * Starts the clients. If the schedule can erase a replica, a digest of the user's data is taken first. A replica that
+   * still has this digest later holds no unique user data, and may be erased.
    */
   async #startClients(stage: TrialStage): Promise<void> {
     const { trial } = this;
     const { lab, rows, clients } = trial;
-    const digestSpec = canEraseData(lab.recipe, this.experiment.steps)
-      ? lab.canary.manualFailover?.digester
-      : undefined;
+    // Only recipes with manual failover can have a digester, the function that computes a digest.
+    const digester = canEraseData(lab.recipe, this.experiment.steps) ? lab.canary.manualFailover?.digester : undefined;
     const digest =
-      digestSpec === undefined ? null : await new UserDataChecker(stage, trial, digestSpec).readInitialDigest();
+      digester === undefined ? null : await new UserDataChecker(stage, trial, digester).readInitialDigest();
     await stage.runStep('clients', `Start a client on ${formatList(trial.record.clients)}`, async (task) => {
       await rows.prepareForWrites(task);
       await rows.assertNoOtherTrial(task);
-      const isDigestOnAllNodes = digest !== null && (await rows.waitUntilReplicated(task));
-      await trial.updateRecord({ hasBegun: true, digest: isDigestOnAllNodes ? digest : null });
+      // The digest only proves that data is safe if all nodes have received that data.
+      const isDigestedDataReplicated = digest !== null && (await rows.waitUntilReplicated(task));
+      await trial.updateRecord({ hasBegun: true, digest: isDigestedDataReplicated ? digest : null });
       this.#updateProgress({ startedAt: Date.now() });
       for (const client of clients.nodeClients) client.start({ withReads: true });
     });
@@ -187,28 +190,25 @@ export class ExperimentRun implements TrialConductor {
     });
   }
 
-  /**
-   * Reads the rows, preferably from the leader. In a split brain, only the client on the leader's node is used, and
-   * only if it always connects to the server on that node (is pinned).
-   */
+  /** Reads the rows that the writes are checked against, preferably from the leader. */
   async #readFinalRows(stage: TrialStage, task: StepTaskContext): Promise<RowReadResult> {
     const { trial } = this;
     const labView = await stage.inspectLab();
     const leader = trial.findLeader(labView);
     const leaders = trial.listLeaders(labView);
     const isSplit = leaders.length > 1;
-    const servers = trial.clients.nodeClients
+    // In a split brain the sides have different rows, so the read must certainly reach `leader`. Only the client on its
+    // node does, and only if it always connects to its own node rather than discovering a server.
+    const certainlyReachesLeader = (node: string) => node === leader && trial.hasClientOfOwnServer(node);
+    const connectionsLeaderFirst = trial.clients.nodeClients
       .map(({ writeConnection }) => writeConnection)
-      .filter(({ node }) => !isSplit || (node === leader && trial.hasClientOfOwnServer(node)))
+      .filter(({ node }) => !isSplit || certainlyReachesLeader(node))
       .toSorted((a, b) => Number(b.node === leader) - Number(a.node === leader));
-    if (servers.length === 0) return { failureReason: `${formatList(leaders)} each accept writes.` };
-    return trial.rows.stopClientsAndRead(task, servers, finalReadTimeoutMs);
+    if (connectionsLeaderFirst.length === 0) return { failureReason: `${formatList(leaders)} each accept writes.` };
+    return trial.rows.stopClientsAndRead(task, connectionsLeaderFirst, finalReadTimeoutMs);
   }
 
-  /**
-   * Stores the report. A failure to do so is added to `trial.rollbackFailures`, the list of what the rollback could not
-   * do.
-   */
+  /** Stores the report. If that fails, the failure is reported together with those of the rollback. */
   async #storeReport(): Promise<void> {
     const { trial, experiment, dependencies } = this;
     const hasMissedFinalRead = this.#haveClientsStarted && this.#progress.finalRead === null;

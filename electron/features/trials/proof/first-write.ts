@@ -14,14 +14,15 @@ export interface ClientsWithRows {
 /** Adds a writer (a test client that follows the leader) on a node, and starts connecting it. It does not write yet. */
 export function openWriter({ clients, rows }: ClientsWithRows, node: string): SeriesWriter {
   const writer = clients.addWriter(node);
+  // Arrange for the node to remove the test rows by itself, in case Quorate is killed.
   rows.cleanUpIfKilled(node);
   writer.open();
   return writer;
 }
 
 /**
- * Starts a writer, and waits until a write sent after this call is acknowledged. The writer continues afterwards. A new
- * writer first registers its series in the database.
+ * Starts a writer, and waits until a write sent after this call is acknowledged. The writer continues afterwards. A
+ * writer that has never written first registers its series (its numbered writes) in the database.
  * @param timeoutMs applies to the registration and to the write separately
  * @returns the reason why no write was acknowledged, or null on success
  * @throws LabError 'cancelled'
@@ -32,18 +33,18 @@ export async function awaitFirstWrite(
   task: Cancellable,
   timeoutMs: number,
 ): Promise<string | null> {
-  const { waiter: clientChanges } = clients;
+  const { waiter } = clients;
   const { history, series } = writer;
   const startedAt = Date.now();
-  const registerSeries = () => writer.query((connection) => connection.registerSeries(series));
-  const hasWrittenBefore = history.writes.length > 0;
-  const registrationFailure = hasWrittenBefore
-    ? null
-    : await catchFailureMessage(clientChanges.retry(task, clients.scaleTimeout(timeoutMs), registerSeries));
-  if (registrationFailure !== null) return registrationFailure;
+  if (history.writes.length === 0) {
+    const registerSeries = () => writer.query((connection) => connection.registerSeries(series));
+    const failure = await catchFailureMessage(waiter.retry(task, clients.scaleTimeout(timeoutMs), registerSeries));
+    if (failure !== null) return failure;
+  }
   writer.startWriting();
+  // Do not wait for the first regular write.
   writer.writeNow();
-  const isWritten = await clientChanges.waitAtMost(
+  const isWritten = await waiter.waitAtMost(
     task,
     clients.scaleTimeout(timeoutMs),
     () => history.listAcknowledged(startedAt).length > 0,

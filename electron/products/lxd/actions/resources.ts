@@ -93,6 +93,7 @@ const networkKind: ResourceKind = {
 
 /** Declares a text parameter that can differ between members, see `readPerMemberSetting`. */
 function declarePerMemberParameter(key: string, help: string, example: string): Parameter {
+  // The title is LXD's config key, which only differs from the parameter's key in this case.
   const title = key === 'externalInterfaces' ? 'bridge.external_interfaces' : key;
   const format = `One value for all members, or one for each, e.g. \`node-1=${example} node-2=${example}\`.`;
   return { key, title, help: `${help} ${format}`, type: 'text', default: '', max: 400 };
@@ -207,25 +208,16 @@ function planCreation(
   const clientCommand = (...args: string[]): NodeCommand =>
     lxdClientCommand(dialect, commandNode, resource.subcommand, ...args);
   const typeArgs = resource.getTypeArgs(actionRequest);
-  const perMemberSettings = Object.entries(resource.memberConfigKeyByParameter).map(
-    ([parameterKey, configKey]) => [configKey, readPerMemberSetting(actionRequest, parameterKey)] as const,
-  );
-  const getMemberConfigArgs = (member: string) =>
-    perMemberSettings.flatMap(([configKey, getValue]) => {
-      const value = getValue(member);
-      return value === null ? [] : [`${configKey}=${value}`];
-    });
+  const getMemberConfigArgs = readMemberConfigArgs(resource, actionRequest);
   const buildDefineCommand = (member: string) =>
     clientCommand('create', '--target', member, name, ...typeArgs, ...getMemberConfigArgs(member));
   const finalCommand = clientCommand('create', name, ...typeArgs, ...resource.clusterWideConfigArgs);
-  const existingResource = findLxdEntity(actionRequest, resource.noun, name);
-  // A resource is pending if an earlier attempt has defined it on some members, and then failed.
-  const isPending = existingResource?.pending === true;
-  const isKnownToBeNew = !isPending && checkNameIsFree(actionRequest, resource.noun, name) === true;
+
+  const { definedMembers, isKnownToBeNew } = checkExistingResource(resource, actionRequest, name);
+  // A rollback may only delete a resource that this action has certainly created.
   const undoOptions = isKnownToBeNew ? withUndoCommands([clientCommand('delete', name)]) : {};
-  const existingDefinitions = isPending ? existingResource.on : [];
-  const lacksDefinition = (member: string) =>
-    !existingDefinitions.some(({ node }) => getMemberName(actionRequest.view, node) === member);
+  const lacksDefinition = (member: string) => !definedMembers.includes(member);
+  // In the wrong order, the last member gets its definition late: after the final command has failed once.
   const membersDefinedFirst = (inWrongOrder ? members.slice(0, -1) : members).filter(lacksDefinition);
   const membersDefinedLate = inWrongOrder ? members.slice(-1).filter(lacksDefinition) : [];
   return [
@@ -249,6 +241,43 @@ function planCreation(
     commandsStep('create', `Create ${name} on all members`, [[finalCommand]]),
     commandsStep('list', `List the ${resource.noun}s`, [[clientCommand('list')]]),
   ];
+}
+
+/**
+ * Finds out what already exists under this name. An earlier attempt that failed can leave the resource pending, i.e.
+ * defined on some members, and the creation then continues from there.
+ * @returns the members that have a definition, and `isKnownToBeNew`, which is false for a pending resource and while
+ *   the lab's resources have not been observed
+ * @throws LabError 'input/taken' if the resource exists and is not pending
+ */
+function checkExistingResource(
+  { noun }: ResourceKind,
+  actionRequest: ActionRequest,
+  name: string,
+): { readonly definedMembers: readonly string[]; readonly isKnownToBeNew: boolean } {
+  const existing = findLxdEntity(actionRequest, noun, name);
+  if (existing?.pending !== true)
+    return { definedMembers: [], isKnownToBeNew: checkNameIsFree(actionRequest, noun, name) === true };
+  const definedMembers = existing.on.map(({ node }) => getMemberName(actionRequest.view, node));
+  return { definedMembers, isKnownToBeNew: false };
+}
+
+/**
+ * Parses all settings that can differ between members. Returns a function that gives the `key=value` arguments for one
+ * member's definition, e.g. `source=/srv/a`.
+ */
+function readMemberConfigArgs(
+  { memberConfigKeyByParameter }: ResourceKind,
+  actionRequest: ActionRequest,
+): (member: string) => readonly string[] {
+  const perMemberSettings = Object.entries(memberConfigKeyByParameter).map(
+    ([parameterKey, configKey]) => [configKey, readPerMemberSetting(actionRequest, parameterKey)] as const,
+  );
+  return (member) =>
+    perMemberSettings.flatMap(([configKey, getValue]) => {
+      const value = getValue(member);
+      return value === null ? [] : [`${configKey}=${value}`];
+    });
 }
 
 /**

@@ -48,46 +48,29 @@ export const buildPacketLossAdvice = (node: string): Advice => ({
 });
 
 /**
- * Lists the errors of LXD 5.0 and Incus 6.0 that have one known cause, each with the advice for a problem on `node`. An
- * error is recognised by its text (`pattern`), or by the `reason` that the observer gave it. It only leads to a repair
- * action if the other evidence confirms the cause.
+ * Lists the known causes of errors of LXD 5.0 and Incus 6.0, each with the advice for a problem on `node`. An error is
+ * recognised by its text (`pattern`), or by the `reason` that the observer gave it. The first cause that matches wins.
  */
-export function listLxdKnownCauses({ labName, evidence, leader }: LxdCauseFacts, node: string): readonly KnownCause[] {
-  const unauthorisedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
-  const [expiredNode] = listNodesWithInvalidCertificate(evidence);
-  const [mismatchedNode] = listNodesWithDifferentClusterCertificate(evidence, leader);
-  /** Returns a list with one cause if the evidence supports it, and otherwise an empty list. */
-  const causeIf = (applies: boolean, pattern: RegExp, advice: () => Advice) => (applies ? [{ pattern, advice }] : []);
-  const adviseCopyingCertificate = () => buildClusterCertificateAdvice(labName, mismatchedNode ?? node);
+export function listLxdKnownCauses(facts: LxdCauseFacts, node: string): readonly KnownCause[] {
+  const { labName, leader } = facts;
+  // Without another leader, the node's replica may be the last one, so it must not be replaced.
+  const doesOtherMemberLead = leader !== null && leader !== node;
+  const damagedLogCause: KnownCause = {
+    pattern: /raft_start\(\): .*(?:load|corrupt)/,
+    advice: () =>
+      advise(labName, `Its Raft log is damaged. Save its instances, then replace ${node}`, {
+        do: 'replace-member',
+        node,
+      }),
+  };
   return [
-    ...causeIf(expiredNode !== undefined, unauthorisedPattern, () =>
-      buildCertificateRenewalAdvice(labName, expiredNode ?? node),
-    ),
-    ...causeIf(
-      listUntrustedNodes(evidence).length > 0 || hasDaemonUsingClusterCertificate(evidence),
-      unauthorisedPattern,
-      () => buildTrustAdvice(labName),
-    ),
-    {
-      pattern: /certificate has expired or is not yet valid/,
-      advice: () => ({ fix: 'Compare the clocks of the members with the dates in `cluster.crt`.' }),
-    },
-    ...causeIf(mismatchedNode !== undefined, /x509: /, adviseCopyingCertificate),
-    ...(mismatchedNode === undefined
-      ? []
-      : [{ reason: 'other-certificate' as const, advice: adviseCopyingCertificate }]),
+    ...listCertificateCauses(facts),
     {
       pattern: /version is behind/,
       advice: () => advise(labName, /* introduction */ '', actionRemedy('upgrade', node)),
     },
     { pattern: /no space left on device|disk is full/i, advice: () => ({ fix: `Free space on the disk of ${node}.` }) },
-    // Only advise replacing the node if another member leads; otherwise its replica may be the last one.
-    ...causeIf(leader !== null && leader !== node, /raft_start\(\): .*(?:load|corrupt)/, () =>
-      advise(labName, `Its Raft log is damaged. Save its instances, then replace ${node}`, {
-        do: 'replace-member',
-        node,
-      }),
-    ),
+    ...(doesOtherMemberLead ? [damagedLogCause] : []),
     {
       pattern: /connect: connection refused|^Connection refused$/,
       advice: () => ({ fix: `Nothing listens at that address of ${node}, or a firewall rule rejects the connection.` }),
@@ -102,8 +85,37 @@ export function listLxdKnownCauses({ labName, evidence, leader }: LxdCauseFacts,
 }
 
 /**
- * Whether a log shows a daemon that authenticates with the cluster certificate, which the others refuse. A daemon falls
- * back to that certificate if it starts while its trust store lists no member.
+ * Lists the causes of certificate errors. Each member authenticates to the others with its own *server certificate*,
+ * which must be in their trust store. All members present the same *cluster certificate* to those who connect to them.
+ * One error text can have several causes, so a repair is only listed if the evidence confirms its cause.
+ */
+function listCertificateCauses({ labName, evidence, leader }: LxdCauseFacts): readonly KnownCause[] {
+  const causes: KnownCause[] = [];
+
+  // A member is refused if its server certificate has expired, or is not trusted.
+  const unauthorisedPattern = /403 Forbidden|Invalid client certificate|not authorized/;
+  const [expiredNode] = listNodesWithInvalidCertificate(evidence);
+  if (expiredNode !== undefined)
+    causes.push({ pattern: unauthorisedPattern, advice: () => buildCertificateRenewalAdvice(labName, expiredNode) });
+  if (listUntrustedNodes(evidence).length > 0 || hasDaemonUsingClusterCertificate(evidence))
+    causes.push({ pattern: unauthorisedPattern, advice: () => buildTrustAdvice(labName) });
+
+  // A connection fails if the cluster certificate is outside its dates, or differs on one member.
+  causes.push({
+    pattern: /certificate has expired or is not yet valid/,
+    advice: () => ({ fix: 'Compare the clocks of the members with the dates in `cluster.crt`.' }),
+  });
+  const [mismatchedNode] = listNodesWithDifferentClusterCertificate(evidence, leader);
+  if (mismatchedNode !== undefined) {
+    const advice = () => buildClusterCertificateAdvice(labName, mismatchedNode);
+    causes.push({ pattern: /x509: /, advice }, { reason: 'other-certificate', advice });
+  }
+  return causes;
+}
+
+/**
+ * Whether a log shows a daemon that authenticates with the cluster certificate instead of its server certificate, which
+ * the others refuse. A daemon falls back to it if it starts while its trust store lists no member.
  */
 const hasDaemonUsingClusterCertificate = (evidence: ClusterEvidence): boolean =>
   evidence.members.some(({ node, address, clusterCertificateFingerprint }) => {

@@ -1,6 +1,8 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntitiesView } from '../../../../shared/model/entity.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
+import type { MemberView } from '../../../../shared/model/member-view.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import { listDetachedAddresses } from '../../../engines/nodes/addresses.ts';
@@ -38,12 +40,19 @@ import { dqliteReplication, lxdPorts } from '../traits.ts';
 /**
  * Starts observing a lab with LXD or Incus: the daemon and the dqlite server of each node, and through one of them the
  * whole cluster.
+ * @param productLayout the paths and names in which LXD and Incus differ. Other modules call it `sources`
  */
-export function watchLxd(lab: ObservedLab, sources: LxdSources): ProductWatch {
-  return new LxdWatch(lab, sources);
+export function watchLxd(lab: ObservedLab, productLayout: LxdSources): ProductWatch {
+  return new LxdWatch(lab, productLayout);
 }
 
-/** Owns the sources of an LXD lab, tells them what to poll, and combines their state into the lab's observations. */
+/**
+ * Owns everything that polls an LXD lab, tells it what to poll, and combines the results into the lab's observations.
+ * Membership has three records, which can disagree: the *member list* of the API, the *member rows* (the table `nodes`
+ * in the global database, which dqlite replicates), and the *Raft servers* in dqlite's own configuration.
+ * A daemon is *responsive* if its socket answers, and *serving* if it also handles API requests. It is responsive but
+ * not serving while it starts, or waits for the upgrade of other members.
+ */
 class LxdWatch implements ProductWatch {
   /** The daemon and the dqlite server of each node. */
   readonly #daemons: NodeSources<DaemonSource>;
@@ -51,7 +60,7 @@ class LxdWatch implements ProductWatch {
   readonly #cluster: ClusterSource;
   /** The certificates, disks and logs that can explain a fault. */
   readonly #evidence: EvidenceSource;
-  /** Tests writes, and the connections between followers. */
+  /** Adds the results of two probes to the database's view: test writes, and connections between followers. */
   readonly #applyProbes: MemberProbe;
   /** The members that the leader cannot reach. */
   readonly #unreachablePeers: UnreachablePeers;
@@ -113,8 +122,8 @@ class LxdWatch implements ProductWatch {
 
   get settled(): boolean {
     return (
-      // A member that has only just reported a leader is about to be queried for the global database. So wait until it
-      // has reported the same leader twice in a row.
+      // A member is only queried for the global database once its leader is stable, i.e. it has reported the same
+      // leader twice in a row. So wait for that, unless it knows no leader at all.
       this.#listResponsiveMembers().every(
         ({ dqliteStatus }) => dqliteStatus === null || dqliteStatus.leader === null || dqliteStatus.hasStableLeader,
       ) &&
@@ -123,6 +132,7 @@ class LxdWatch implements ProductWatch {
     );
   }
 
+  /** Whether a warning may be about to appear, because the first test for stuck APIs is under way. */
   get waiting(): boolean {
     return this.#stuckMembers.isInitialPollPending;
   }
@@ -131,121 +141,143 @@ class LxdWatch implements ProductWatch {
     this.#stuckMembers.setPolledMembers([]);
   }
 
-  /**
-   * Tells the sources what to poll, given the current leader and faults, and polls the cluster if its members changed.
-   */
+  /** Tells the pollers what to poll, given the current leader and faults. */
   reactToChange(): void {
     const { reportedDatabase, impairments } = this.#assess(this.#listServers());
     const { leader } = getQuorum(reportedDatabase);
+    // The logs are only read while there is a problem. A lost vote counts even before its debounce time is over.
     this.#evidence.setLabHasProblem(
       impairments.size > 0 || this.#debouncers.votes.waiting || this.#hasSymptoms(reportedDatabase),
     );
     this.#leaderlessTimer.record(leader !== null, this.lab.now());
     this.#unreachablePeers.setLeaderSockets(leader === null ? null : (this.#daemons.get(leader)?.sockets ?? null));
+    this.#updateStuckMemberPolls(leader);
+    this.#pollClusterIfChanged(leader);
+  }
+
+  /**
+   * While a node hangs, tests whether the APIs of the other members are stuck. A daemon's connection to a leader that
+   * hangs can stay blocked long after another leader has been elected.
+   */
+  #updateStuckMemberPolls(leader: string | null): void {
     const membersWithStableLeader = this.#listResponsiveMembers().filter(
       ({ isServing, dqliteStatus }) => isServing && dqliteStatus?.hasStableLeader === true,
     );
-    // While a node hangs, test whether the API of the other members is stuck too.
     const mayApisBeStuck = leader !== null && this.#listHangingNodes().length > 0;
     this.#stuckMembers.setPolledMembers(mayApisBeStuck ? membersWithStableLeader : []);
+  }
+
+  /** Polls the cluster at once if the leader has changed, or the members through which the cluster can be read. */
+  #pollClusterIfChanged(leader: string | null): void {
+    // The key is only compared, so its marks are arbitrary.
     const memberKeys = this.#listResponsiveMembers().map(
       ({ node, isServing, canQueryGlobalDatabase }) =>
         `${node}${isServing ? '' : '-'}${canQueryGlobalDatabase ? '' : '?'}`,
     );
     const pollKey = [leader ?? '', ...memberKeys].join(' ');
-    if (pollKey !== this.#lastPollKey) {
-      this.#lastPollKey = pollKey;
-      this.#cluster.memberListQuery.pollNow();
-      this.#cluster.globalDatabaseQuery.pollNow();
-    }
+    if (pollKey === this.#lastPollKey) return;
+    this.#lastPollKey = pollKey;
+    this.#cluster.memberListQuery.pollNow();
+    this.#cluster.globalDatabaseQuery.pollNow();
   }
 
   /** Builds the observations of the lab. */
   getObservations(hasPersisted: HasPersisted): Observations {
     const servers = this.#listServers();
-    const { reportedDatabase, impairments, upgrade, database } = this.#assess(servers);
+    const assessment = this.#assess(servers);
     const evidence = this.#collectEvidence(servers);
-    const probeResult = this.#applyProbes(database, evidence, getQuorum(reportedDatabase).leader);
+    const { leader } = getQuorum(assessment.reportedDatabase);
+    const probeResult = this.#applyProbes(assessment.database, evidence, leader);
+    const warnings = this.#buildWarnings(servers, assessment, evidence, hasPersisted);
+    const tables = this.#cluster.globalDatabaseQuery.value?.rows ?? null;
+    const servingNodes = listServingNodes(servers);
+    const { serviceName } = this.productLayout;
+    return {
+      ...(tables === null ? {} : { config: readClusterConfig(tables.config) }),
+      databases: [probeResult.database],
+      members: this.#buildMemberViews(servers, assessment),
+      entities: this.#buildEntities(servers),
+      services: new Map(servingNodes.map((node) => [node, [serviceName]])),
+      versions: new Map(servingNodes.map((node) => [node, { [serviceName]: this.#daemons.get(node)?.version }])),
+      answers: new Map(servers.map(({ node, api }) => [node.node, api] as const)),
+      // If an API is known to be unresponsive, a failed probe of it is no news.
+      warnings: [...warnings, ...probeResult.warnings.filter(({ node }) => !hasApiWarning(warnings, node))],
+    };
+  }
+
+  /** Builds a view of each member in the last member list, with details from the other two records. */
+  #buildMemberViews(
+    servers: readonly LxdServer[],
+    { reportedDatabase, impairments, upgrade }: ClusterAssessment,
+  ): readonly MemberView[] {
     const { memberListQuery, globalDatabaseQuery } = this.#cluster;
-    const tables = globalDatabaseQuery.value?.rows ?? null;
-    const findNode = (address: string) => findLxdNodeByAddress(servers, address);
-    const apiStatusByNode = new Map(servers.map(({ node, api }) => [node.node, api] as const));
-    const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
-    const formsCluster = this.lab.request.settings['form'] !== false;
-    const leaderServerList = findLeaderServerList(servers);
+    const servingNodes = listServingNodes(servers);
     const memberSources = {
       observed: memberListQuery.observed,
-      raftServers: leaderServerList ?? this.#listResponsiveMembers()[0]?.raftServers ?? [],
-      memberRows: tables?.nodes ?? [],
+      raftServers: findLeaderServerList(servers) ?? this.#listResponsiveMembers()[0]?.raftServers ?? [],
+      memberRows: globalDatabaseQuery.value?.rows.nodes ?? [],
       waitingNodes: upgrade?.waitingNodes ?? [],
+      // If the member list still calls one of these nodes Offline, its view marks that status as outdated.
       healthyNodes: reportedDatabase.replicas
         .filter(({ node, cut }) => servingNodes.includes(node) && cut !== true && !impairments.has(node))
         .map(({ node }) => node),
-      findNodeByAddress: findNode,
+      findNodeByAddress: (address: string) => findLxdNodeByAddress(servers, address),
     };
-    const entities: EntitiesView | null =
-      tables === null
-        ? null
-        : {
-            ...globalDatabaseQuery.observed,
-            entities: mapEntitiesToNodes(
-              buildLxdEntities(
-                tables,
-                globalDatabaseQuery.value?.instanceStatuses ?? {},
-                this.productLayout.clientCommand,
-              ),
-              tables.nodes,
-              findNode,
-            ),
-          };
+    return (memberListQuery.value ?? []).map((member) => buildLxdMemberView(member, memberSources));
+  }
+
+  /** Builds the entities, such as instances, from the global database. Null until that has been read. */
+  #buildEntities(servers: readonly LxdServer[]): EntitiesView | null {
+    const { value, observed } = this.#cluster.globalDatabaseQuery;
+    const tables = value?.rows ?? null;
+    if (tables === null) return null;
+    const entities = buildLxdEntities(tables, value?.instanceStatuses ?? {}, this.productLayout.clientCommand);
+    return {
+      ...observed,
+      entities: mapEntitiesToNodes(entities, tables.nodes, (address) => findLxdNodeByAddress(servers, address)),
+    };
+  }
+
+  /** Builds all warnings except those of the probes. */
+  #buildWarnings(
+    servers: readonly LxdServer[],
+    { reportedDatabase, impairments, upgrade }: ClusterAssessment,
+    evidence: ClusterEvidence,
+    hasPersisted: HasPersisted,
+  ): readonly Warning[] {
+    const { memberListQuery } = this.#cluster;
+    const formsCluster = this.lab.request.settings['form'] !== false;
     const { lastFailure } = memberListQuery;
     const stuckErrors = this.#stuckMembers.failingMembers.map((daemon) => ({
       node: daemon.node,
       text: this.#stuckMembers.getLastError(daemon) ?? '',
     }));
-    const warnings = buildLxdWarnings(
+    return buildLxdWarnings(
       {
         lab: this.lab.request.name,
         sources: this.productLayout,
         database: reportedDatabase,
         impairments,
         upgrade,
-        leftovers: this.#findLeftovers(leaderServerList),
+        leftovers: this.#findLeftovers(findLeaderServerList(servers)),
         memberRows: this.#getMemberRows(),
         members: memberListQuery.observed.answers ? (memberListQuery.value ?? []) : null,
-        findNodeByAddress: findNode,
+        findNodeByAddress: (address) => findLxdNodeByAddress(servers, address),
         stuckApis: { errors: stuckErrors, hangingNodes: this.#listHangingNodes() },
         apiError: lastFailure === null ? null : { node: lastFailure.node.node, text: lastFailure.text },
         evidence,
         // These nodes get a warning if they are not members. In a lab that is not formed, none should.
-        respondingNodes: formsCluster ? servingNodes : [],
+        respondingNodes: formsCluster ? listServingNodes(servers) : [],
       },
       hasPersisted,
     );
-    // A warning about an unresponsive API replaces the warnings of the probes for that node.
-    const hasApiWarning = (node: string | undefined) =>
-      warnings.some(
-        (warning) =>
-          warning.code === 'database/api-silent' || (warning.code === 'node/api-silent' && warning.node === node),
-      );
-    return {
-      ...(tables === null ? {} : { config: readClusterConfig(tables.config) }),
-      databases: [probeResult.database],
-      members: (memberListQuery.value ?? []).map((member) => buildLxdMemberView(member, memberSources)),
-      entities,
-      services: new Map(servingNodes.map((node) => [node, [this.productLayout.serviceName]])),
-      versions: new Map(
-        servingNodes.map((node) => [node, { [this.productLayout.serviceName]: this.#daemons.get(node)?.version }]),
-      ),
-      answers: apiStatusByNode,
-      warnings: [...warnings, ...probeResult.warnings.filter(({ node }) => !hasApiWarning(node))],
-    };
   }
 
   /**
-   * Returns the members whose daemon responds, the best source first. The leader ranks highest, because it sees every
-   * heartbeat. Disconnected members, and those that serve no requests yet, rank last. Members of a foreign cluster are
-   * left out.
+   * Returns the members whose daemon is responsive, ordered by how suitable they are for queries: serving before not
+   * serving, then connected before cut, then the leader (which sees every heartbeat) before the others. Left out are
+   * nodes that are no Raft server, and *foreign* nodes, which follow the leader of another cluster, e.g. after a
+   * reinstallation.
    */
   #listResponsiveMembers(): readonly DaemonSource[] {
     const foreignNodes = listForeignLxdNodes(this.#listServers());
@@ -293,6 +325,7 @@ class LxdWatch implements ProductWatch {
     });
   }
 
+  /** Returns each node of the lab with its daemon, and whether its API responds. */
   #listServers(): readonly LxdServer[] {
     return this.lab.nodes.all.map((node) => {
       const daemon = this.#daemons.get(node.node) ?? null;
@@ -311,7 +344,7 @@ class LxdWatch implements ProductWatch {
     const evidence = this.#evidence.getCurrentEvidence(observed.answers ? (value?.rows ?? null) : null, (address) =>
       findLxdNodeByAddress(servers, address),
     );
-    // Leave out members of a foreign cluster, whose certificates are irrelevant to this one.
+    // Leave out foreign nodes, whose certificates belong to another cluster.
     const foreignNodes = listForeignLxdNodes(servers);
     return { ...evidence, members: evidence.members.filter(({ node }) => !foreignNodes.includes(node)) };
   }
@@ -326,10 +359,12 @@ class LxdWatch implements ProductWatch {
       const daemon = this.#daemons.get(node);
       return daemon !== undefined && !daemon.asking && !(daemon.isServing && daemon.isDatabaseResponsive);
     };
-    // LXD records its own warnings in the global database.
+    // The query only selects two kinds of LXD's own warnings: a failed heartbeat, whose subject is the member that
+    // missed it, and clock skew, which has no subject.
     const isClockSkewWarning = (row: SqlResultRow) => row['subject'] === null;
+    const isQuorumLost = state === 'lost' && !asking;
     return (
-      (state === 'lost' && !asking) ||
+      isQuorumLost ||
       this.#cluster.memberListQuery.lastFailure !== null ||
       (this.#cluster.globalDatabaseQuery.value?.rows.warnings ?? []).some(isClockSkewWarning) ||
       this.lab.nodes.runningNames.some(isDown)
@@ -339,19 +374,19 @@ class LxdWatch implements ProductWatch {
   /** Returns the leftovers: the Raft servers that have had no row in the table of members for some time. */
   #findLeftovers(raftServers: readonly RaftNode[] | null): readonly RaftNode[] {
     const memberRows = this.#getMemberRows();
-    const areInputsKnown = raftServers !== null && memberRows !== null;
     return this.#debouncers.leftovers.runRound(
       this.lab.now(),
       (hasPersisted) => findLeftovers(raftServers, memberRows, hasPersisted),
-      {
-        hasAllData: areInputsKnown,
-      },
+      { hasAllData: raftServers !== null && memberRows !== null },
     );
   }
 
   /**
-   * Builds the view of the database, both as its servers report it and with the impaired replicas marked. Also finds
-   * any rolling upgrade.
+   * Cross-checks all reports, and returns:
+   * - `reportedDatabase`: the database as its servers report it
+   * - `impairments`: by node, why a server that responds cannot vote
+   * - `database`: `reportedDatabase` with those servers marked as impaired, which is what users see
+   * - `upgrade`: the rolling upgrade in progress, or null
    */
   #assess(servers: readonly LxdServer[]): ClusterAssessment {
     const { memberListQuery } = this.#cluster;
@@ -378,3 +413,13 @@ class LxdWatch implements ProductWatch {
     });
   }
 }
+
+const listServingNodes = (servers: readonly LxdServer[]): readonly string[] =>
+  servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
+
+/** Whether a warning says that the API is unresponsive, in the whole cluster or on this node. */
+const hasApiWarning = (warnings: readonly Warning[], node: string | undefined): boolean =>
+  warnings.some(
+    (warning) =>
+      warning.code === 'database/api-silent' || (warning.code === 'node/api-silent' && warning.node === node),
+  );

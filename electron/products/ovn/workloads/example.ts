@@ -28,8 +28,8 @@ const subnetPrefixes = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as c
 type Switch = keyof typeof subnetPrefixes;
 
 /**
- * The preferred gateway is on the node with index 1. Neither `web-1` nor `outside` is on that node, so a ping between
- * them can survive its failure.
+ * The example's workloads. `web-1` and `outside` avoid the node of the preferred gateway (index 1), so that a ping
+ * between them can survive the failure of that node.
  */
 const workloads = [
   { name: 'web-1', switchName: 'web', lastAddressByte: 11, nodeIndex: 0 },
@@ -38,12 +38,21 @@ const workloads = [
   { name: 'outside', switchName: 'public', lastAddressByte: 10, nodeIndex: 2 },
 ] as const;
 
+/** The indexes of the nodes that can host the router's gateway, from the highest priority to the lowest. */
+const gatewayNodeIndexes = [1, 2, 0];
+
+/** A workload with its node and addresses, and the switch that it is on. */
+interface PlacedWorkload {
+  readonly switchName: Switch;
+  readonly workload: Workload;
+}
+
 /** Splits one command of ovn-nbctl into arguments, after the `--` that separates it from the previous command. */
 const toCommandArgs = (line: string) => ['--', ...line.split(' ')];
 
 /**
- * Plans the creation of the example network, or of its missing parts. Returns no steps unless the lab has the setting
- * `example`.
+ * Plans the creation of the example network, or of its missing parts: the router `edge` connects the switches `web`,
+ * `db` and `public`, which have the workloads. Returns no steps unless the lab has the setting `example`.
  */
 export function exampleNetworkSteps(
   { request, view }: OvnLab,
@@ -51,8 +60,37 @@ export function exampleNetworkSteps(
   labNodes: readonly OvnNodeAddresses[],
 ): readonly Step[] {
   if (request.settings['example'] !== true) return [];
+  // In a lab with fewer than three nodes, the indexes wrap around.
   const nodeAt = (index: number) => labNodes[index % labNodes.length]?.node ?? '';
-  const placedWorkloads = workloads.map(({ name, switchName, lastAddressByte, nodeIndex }) => {
+  const placedWorkloads = placeWorkloads(nodeAt);
+  const gatewayNodes = [...new Set(gatewayNodeIndexes.map(nodeAt))];
+  const networkCommands = listNetworkTransactions(placedWorkloads, gatewayNodes).map((args) =>
+    nodeCommand(nodeAt(0), `${programPrefix}ovn-nbctl`, '--timeout=20', ...args),
+  );
+  const workloadNodes = [...new Set(placedWorkloads.map(({ workload }) => workload.node))];
+  const connectWorkloadChains = workloadNodes.map((node) =>
+    placedWorkloads
+      .filter(({ workload }) => workload.node === node)
+      .flatMap(({ workload }) => [
+        ...buildPlugCommands(request, programPrefix, workload),
+        waitUntilInstalledCommand(programPrefix, workload),
+      ]),
+  );
+  // Only a new lab, which has no view yet, is tested with pings. In any other, the user may have added ACLs, and a
+  // failed ping would roll back the run.
+  const isNewLab = view === null;
+  return [
+    commandsStep('example', 'Create the example network', [networkCommands], {
+      timeout: 90_000,
+      isTemporaryRefusal: hasNoLeader,
+    }),
+    commandsStep('example-workloads', 'Connect its workloads', connectWorkloadChains, { timeout: 90_000 }),
+    ...(isNewLab ? [buildPingStep(nodeAt(0), placedWorkloads)] : []),
+  ];
+}
+
+function placeWorkloads(nodeAt: (index: number) => string): readonly PlacedWorkload[] {
+  return workloads.map(({ name, switchName, lastAddressByte, nodeIndex }) => {
     const address = `${subnetPrefixes[switchName]}.${lastAddressByte}`;
     const workload: Workload = {
       name,
@@ -63,71 +101,49 @@ export function exampleNetworkSteps(
     };
     return { switchName, workload };
   });
-  // The nodes of the gateway, from the highest priority to the lowest.
-  const gatewayNodes = [...new Set([1, 2, 0].map(nodeAt))];
-  const nbctl = (...args: readonly string[]) =>
-    nodeCommand(nodeAt(0), `${programPrefix}ovn-nbctl`, '--timeout=20', ...args);
-  const networkCommands = [
-    nbctl('--may-exist', 'lr-add', 'edge'),
-    ...(['web', 'db', 'public'] as const).map((name) =>
-      nbctl(
-        ...buildRoutedSwitchArgs(name),
-        ...placedWorkloads
-          .filter(({ switchName }) => switchName === name)
-          .flatMap(({ workload }) => buildLogicalPortArgs(name, workload)),
-      ),
-    ),
-    nbctl(
-      ...gatewayNodes.flatMap((node, index) => {
-        const priority = 30 - 10 * index;
-        return toCommandArgs(`lrp-set-gateway-chassis edge-public ${node} ${priority}`);
-      }),
-      ...toCommandArgs(`--may-exist lr-nat-add edge snat ${subnetPrefixes.public}.1 ${subnetPrefixes.web}.0/24`),
-    ),
-    nbctl(
-      ...buildAclArgs('db-postgres', 1002, `ip4.src == ${subnetPrefixes.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
-      ...buildAclArgs('db-ping', 1002, 'icmp4', 'allow-related'),
-      ...buildAclArgs('db-default', 1001, 'ip', 'drop'),
-    ),
-  ];
-  const workloadNodes = [...new Set(placedWorkloads.map(({ workload }) => workload.node))];
-  const connectWorkloadChains = workloadNodes.map((node) =>
-    placedWorkloads
-      .filter(({ workload }) => workload.node === node)
-      .flatMap(({ workload }) => [
-        ...buildPlugCommands(request, programPrefix, workload),
-        waitUntilInstalledCommand(programPrefix, workload),
-      ]),
-  );
-  // `web-1` pings its router and the workloads of the other switches. Workloads on its own node are skipped, because
-  // such a ping would not leave the node's kernel.
-  const pingTargets = placedWorkloads.filter(
-    ({ switchName, workload }) => switchName !== 'web' && workload.node !== nodeAt(0),
-  );
-  const pingAddresses = [
-    `${subnetPrefixes.web}.1`,
-    ...pingTargets.map(({ workload }) => stripPrefixLength(workload.address)),
-  ];
-  const pings = pingAddresses.map((address) =>
-    nodeCommand(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
-  );
-  const isNewLab = view === null;
-  return [
-    commandsStep('example', 'Create the example network', [networkCommands], {
-      timeout: 90_000,
-      isTemporaryRefusal: hasNoLeader,
+}
+
+/** Returns the arguments for each call of ovn-nbctl: the router, each switch, the gateway with NAT, and the ACLs. */
+function listNetworkTransactions(
+  placedWorkloads: readonly PlacedWorkload[],
+  gatewayNodes: readonly string[],
+): readonly (readonly string[])[] {
+  const routerArgs = ['--may-exist', 'lr-add', 'edge'];
+  const argsOfEachSwitch = (['web', 'db', 'public'] as const).map((name) => [
+    ...buildRoutedSwitchArgs(name),
+    ...placedWorkloads
+      .filter(({ switchName }) => switchName === name)
+      .flatMap(({ workload }) => buildLogicalPortArgs(name, workload)),
+  ]);
+  const gatewayArgs = [
+    ...gatewayNodes.flatMap((node, index) => {
+      const priority = 30 - 10 * index;
+      return toCommandArgs(`lrp-set-gateway-chassis edge-public ${node} ${priority}`);
     }),
-    commandsStep('example-workloads', 'Connect its workloads', connectWorkloadChains, { timeout: 90_000 }),
-    // A lab that has been in use is not tested: the user may have added ACLs, and a failed ping would roll back the
-    // run.
-    ...(isNewLab
-      ? [
-          commandsStep('example-packet', 'Ping through its router', [withQuickArp(nodeAt(0), 'web-1', 30, pings)], {
-            timeout: 100_000,
-          }),
-        ]
-      : []),
+    ...toCommandArgs(`--may-exist lr-nat-add edge snat ${subnetPrefixes.public}.1 ${subnetPrefixes.web}.0/24`),
   ];
+  const aclArgs = [
+    ...buildAclArgs('db-postgres', 1002, `ip4.src == ${subnetPrefixes.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
+    ...buildAclArgs('db-ping', 1002, 'icmp4', 'allow-related'),
+    ...buildAclArgs('db-default', 1001, 'ip', 'drop'),
+  ];
+  return [routerArgs, ...argsOfEachSwitch, gatewayArgs, aclArgs];
+}
+
+/**
+ * Builds the step in which `web-1` pings its router and the workloads of the other switches. Workloads on its own node
+ * are skipped, because such a ping would not leave the node's kernel.
+ * @param node the node of `web-1`
+ */
+function buildPingStep(node: string, placedWorkloads: readonly PlacedWorkload[]): Step {
+  const targets = placedWorkloads.filter(({ switchName, workload }) => switchName !== 'web' && workload.node !== node);
+  const addresses = [`${subnetPrefixes.web}.1`, ...targets.map(({ workload }) => stripPrefixLength(workload.address))];
+  const pings = addresses.map((address) =>
+    nodeCommand(node, 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
+  );
+  // The first ARP request of a new port can be lost, and the kernel would only repeat it after a second.
+  const commands = withQuickArp(node, 'web-1', /* timeoutSeconds */ 30, pings);
+  return commandsStep('example-packet', 'Ping through its router', [commands], { timeout: 100_000 });
 }
 
 /** Returns the arguments of ovn-nbctl that create a switch, and connect it to the router `edge`. */

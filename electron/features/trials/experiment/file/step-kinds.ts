@@ -43,7 +43,8 @@ type ReportError = (key: string, message: string, fix?: string) => null;
  * Defines the schema and parser of one kind of step in an experiment file, such as `- wait: 5s`.
  * @param keys the step's YAML keys, each with its shape and help text. The first key identifies the kind
  * @param convert builds the step from the values. A value is undefined if its key is absent, or if it is invalid and
- *   already reported
+ *   already reported. `location.findings.isValueValid` tells these two apart. An error that `convert` reports makes the
+ *   file invalid even if it still returns a step
  */
 function defineStepKind<K extends SectionDefinition['keys']>(
   keys: K,
@@ -54,11 +55,9 @@ function defineStepKind<K extends SectionDefinition['keys']>(
   ) => ParsedStep,
 ): YamlShape<ParsedStep> {
   const stepShape = section(`a step with \`${Object.keys(keys)[0]}\``, keys);
-  const unusableStep = null;
-  return refineShape(stepShape, unusableStep, (values, location) => {
+  return refineShape(stepShape, /* placeholder for an unusable step */ null, (values, location) => {
     const reportError: ReportError = (key, message, fix) => {
-      const offsetInValue = 0;
-      location.findings.refuse([...location.path, key], [message, fix], offsetInValue);
+      location.findings.refuse([...location.path, key], [message, fix], /* offset in the value */ 0);
       return null;
     };
     const written = pickWrittenValues(values, location);
@@ -103,7 +102,10 @@ const waitStep = defineStepKind(
   ({ wait: ms }) => (ms === undefined ? null : { kind: 'wait', ms, nodes: [] }),
 );
 
-/** The value of `partition`: the name of a partition shape such as `ring`, or the sides as a string or a list. */
+/**
+ * The value of `partition`: the sides, as a string or a list, or the name of a predefined partition such as `ring`.
+ * Those names are the `partitionShapes`, which have nothing to do with YAML shapes.
+ */
 const partitionValueShape = scalarOrCollectionShape(
   sanitisedLineShape(1000),
   listShape(nodeListShape, 'a list of sides'),
@@ -127,6 +129,7 @@ const partitionStep = defineStepKind(
     if (partitionValue === undefined) return null;
     const commonFields = { kind: 'partition', ...(network === undefined ? {} : { network }) } as const;
     const shape = partitionShapes.find((name) => name === partitionValue);
+    // All predefined partitions except `ring` are built around one node, which `on` names.
     if (shape !== undefined && shape !== 'ring') return { ...commonFields, shape, sizes: [], nodes: [on ?? 'leader'] };
     const isMisspeltShape =
       shape === undefined && typeof partitionValue === 'string' && didYouMean(partitionValue, partitionShapes) !== null;
@@ -137,17 +140,17 @@ const partitionStep = defineStepKind(
         suggestKnownWord(partitionValue, partitionShapes, 'The shapes'),
       );
     if (on !== undefined) reportError('on', '`on` is for the shapes isolate, bridge and one-way.');
-    // The only partition shape left here is `ring`, which has no node of its own.
-    if (shape !== undefined) return { ...commonFields, shape, sizes: [], nodes: [] };
-    // A string has the syntax of the command line, where spaces separate the sides: `node-1 node-2,node-3`.
-    const sides =
-      typeof partitionValue === 'string'
-        ? partitionValue.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames)
-        : partitionValue;
+    if (shape === 'ring') return { ...commonFields, shape, sizes: [], nodes: [] };
+    const sides = typeof partitionValue === 'string' ? splitSides(partitionValue) : partitionValue;
     if (sides.flat().length === 0) return reportError('partition', '`partition` names no node.');
+    // A step has one flat list of nodes, so `sizes` says how many of them are on each side, e.g. `[1, 2]`.
     return { ...commonFields, shape: 'groups', sizes: sides.map(({ length }) => length), nodes: sides.flat() };
   },
 );
+
+/** Parses sides in the syntax of the command line, where spaces or `|` separate them: `node-1 node-2,node-3`. */
+const splitSides = (text: string): readonly (readonly string[])[] =>
+  text.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames);
 
 const linkStep = defineStepKind(
   {
@@ -167,6 +170,7 @@ const linkStep = defineStepKind(
   (values, reportError, { path, findings }) => {
     const { link: endpoints, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
     const { cut, oneWay = false } = values;
+    // An invalid `delay` has its own error, and its fallback of 0 must not cause a second one.
     if (jitterMs !== undefined && jitterMs > delayMs && findings.isValueValid([...path, 'delay']))
       reportError('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
     if (endpoints === undefined) return null;
@@ -202,6 +206,7 @@ const killStep = defineStepKind(
   },
   ({ kill: name, power }) => {
     if (name === undefined) return null;
+    // A power failure also discards unsynced data, so it counts as a fault of the disk.
     return power === true
       ? { kind: 'disk', fault: { is: 'power' }, nodes: [name] }
       : { kind: 'node', action: 'kill', nodes: [name] };
@@ -226,6 +231,7 @@ const diskStep = defineStepKind(
     as: aliasKey,
   },
   ({ disk: name, slow: slowMs, full, errors, wipe }, reportError, { path, findings }) => {
+    // These faults can be combined, and make the disk `bad` until it is healed. A wipe happens once.
     const persistentFaults = {
       ...(slowMs === undefined ? {} : { slowMs }),
       ...(full === true && { full }),

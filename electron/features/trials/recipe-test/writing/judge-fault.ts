@@ -5,7 +5,10 @@ import type { CaseCheck } from '../report.ts';
 import type { ObservedWrites } from './watch-writes.ts';
 
 /**
- * Everything that a recipe test observed around one fault, including whether writes continued, resumed late or stopped.
+ * Everything that a recipe test observed around one fault. `writeOutcome` says whether writes `work`, `stop`, or are
+ * `late`: they only resumed after the recipe's failover time (`canary.failover`).
+ * The headline is judged twice: by its `prediction` before the fault, and by its `currentClaim` after it. Each says
+ * whether clients can write. A "no" with `isUncertain` means "maybe", as it depends on which replica takes over.
  */
 export interface FaultEvidence extends Pick<ObservedWrites, 'writeOutcome' | 'pauseSeconds'> {
   /**
@@ -56,13 +59,14 @@ const describePredictedStop = ({ isUncertain }: Extract<Writability, { canWrite:
   isUncertain ? 'writes may stop' : 'writes stop';
 
 /**
- * Judges writes that have stopped. That fails if the headline promised writes before the fault, or claims now that they
+ * Judges writes that have stopped. The check fails if the headline predicted that they go on, or claims now that they
  * work.
  */
 function judgeStoppedWrites({ prediction, currentClaim, pauseSeconds }: FaultEvidence): Outcome {
   const happened = `no write for ${pauseSeconds.toFixed(0)} s`;
-  const wereWritesPromised = prediction === null ? currentClaim.canWrite : prediction.canWrite;
-  if (wereWritesPromised) return { happened, result: 'failed' };
+  // Without a prediction, the current claim stands in for it.
+  const { canWrite: wereWritesExpected } = prediction ?? currentClaim;
+  if (wereWritesExpected) return { happened, result: 'failed' };
   if (currentClaim.canWrite)
     return { happened: `${happened}, but the headline now says that they work`, result: 'failed' };
   return { happened, result: 'passed' };
@@ -70,10 +74,11 @@ function judgeStoppedWrites({ prediction, currentClaim, pauseSeconds }: FaultEvi
 
 /**
  * Judges writes that work. The first case that applies decides:
- * 1. Rows are wrongly missing, or promised writes resumed too late: failed.
- * 2. Earlier writes are lost, although no survival was promised: passed, or a warning if there was no prediction.
- * 3. The headline reports a split brain: see {@link judgeSplitBrain}.
- * 4. The headline had ruled writes out, or rules them out now: a warning. Otherwise: passed.
+ * 1. Rows are wrongly missing (see {@link findRowFailure}): failed.
+ * 2. Writes were predicted to go on, but resumed late: failed.
+ * 3. Earlier writes are lost: passed if the headline had predicted a stop, and a warning if it made no prediction.
+ * 4. The headline reports a split brain: see {@link judgeSplitBrain}.
+ * 5. Otherwise see {@link judgeCaution}.
  */
 function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   const { prediction, currentClaim, writeOutcome, pauseSeconds, rows } = evidence;
@@ -83,20 +88,26 @@ function judgeWorkingWrites(evidence: FaultEvidence): Outcome {
   const worksText = Math.round(pauseSeconds) === 0 ? 'writes work' : `writes work after ${pauseSeconds.toFixed(0)} s`;
   if (writeOutcome === 'late' && wereWritesPromised)
     return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
-  // A loss despite a promise has already failed above. Here the headline had promised nothing.
+  // If writes were predicted to go on, a loss has already failed in `findRowFailure`.
   const lostCount = rows?.lostCount ?? 0;
   if (lostCount > 0)
     return { happened: describeLostWriteCount(lostCount), result: prediction === null ? 'warning' : 'passed' };
   if (!currentClaim.canWrite && currentClaim.cause === 'split')
     return judgeSplitBrain(worksText, rows?.nodesMissingWrite ?? []);
-  const wereWritesRuledOut = prediction?.canWrite === false && prediction.isUncertain !== true;
-  if (wereWritesRuledOut) return { happened: worksText, result: 'warning' };
-  if (currentClaim.canWrite || currentClaim.isUncertain === true) return { happened: worksText, result: 'passed' };
+  return judgeCaution(worksText, evidence);
+}
+
+/** Given that writes work, warns if the headline was too cautious: it had ruled them out, or rules them out now. */
+function judgeCaution(worksText: string, { prediction, currentClaim }: FaultEvidence): Outcome {
+  if (prediction !== null && rulesOutWrites(prediction)) return { happened: worksText, result: 'warning' };
+  if (!rulesOutWrites(currentClaim)) return { happened: worksText, result: 'passed' };
   return {
-    happened: wereWritesPromised ? `${worksText}, but the headline now says that they do not` : worksText,
+    happened: prediction?.canWrite === true ? `${worksText}, but the headline now says that they do not` : worksText,
     result: 'warning',
   };
 }
+
+const rulesOutWrites = (claim: Writability): boolean => !claim.canWrite && claim.isUncertain !== true;
 
 /** Returns how the state of the rows contradicts an acknowledgement or the headline, or null if it does not. */
 function findRowFailure(
@@ -105,6 +116,7 @@ function findRowFailure(
 ): string | null {
   if (!isLastWriteStored) return 'a write was acknowledged, but no node has it';
   if (prediction?.canWrite === true && lostCount !== null && lostCount > 0) return describeLostWriteCount(lostCount);
+  // The remaining tests only contradict a headline that says that writes work.
   if (!currentClaim.canWrite) return null;
   if (lostCount === null) return 'writes work, but no node can list them';
   return nodesMissingWrite.length === 0

@@ -47,78 +47,124 @@ export const hasPrompt = (text: string): boolean =>
   promptPattern.test(text.split('\n').find((line) => !/^\s*(?:#|$)/.test(line)) ?? '');
 
 /**
- * Splits a code block into commands without their prompts, and the output between them. A block without prompts is one
- * command.
+ * Splits a code block into commands without their prompts, and the output between them. A block that does not begin
+ * with a prompt is one command.
  * @param isTranscript whether the block's language marks it as a terminal transcript, e.g. `console`
- * @param warn called for lines that are ambiguous
+ * @param warn called for lines that may be meant as commands, but will not run
  */
 export function splitTranscript(
   text: string,
   isTranscript: boolean,
   context: Pick<ParseContext, 'recipe' | 'recipes'>,
-  warn: (line: number, why: ProblemText) => void,
+  warn: WarnOfLine,
 ): readonly TranscriptPassage[] {
-  const lines = text.split('\n');
-  // A line such as `# ls` is ambiguous: it is a comment, or a command after root's prompt.
-  const getTextAfterHash = (line: string) => /^\s*# +(\S.*)$/.exec(line)?.[1];
-  const nonEmptyLines = lines.filter((line) => line.trim() !== '');
-  const hasOnlyHashes = nonEmptyLines.every((line) => getTextAfterHash(line) !== undefined);
-  // A `#` line counts as a command if it names a known program, or is in lower case in a transcript of only `#` lines.
+  const hashRules = createHashLineRules(text, isTranscript, context);
+  if (hasPrompt(text) || hashRules.isRootSession) return splitAtPrompts(text.split('\n'), hashRules, context, warn);
+  warnOfCommentedCommands(text, hashRules, warn);
+  return [{ kind: 'command', text, line: 0 }];
+}
+
+/** Reports a doubtful line of a block, counted from 0. */
+type WarnOfLine = (line: number, why: ProblemText) => void;
+
+/** How one block's lines such as `# ls` are read. Such a line is either a comment, or a command after root's prompt. */
+interface HashLineRules {
+  /** Whether the block begins with `#` and reads like a session of root, so that it is split although it has no `$`. */
+  readonly isRootSession: boolean;
+  /** Whether a line is `#` and a command. */
+  readonly isRootCommand: (line: string) => boolean;
+  /** A weaker test, which is only enough for a warning: `#` and a lower-case word, in a transcript. */
+  readonly mayBeRootCommand: (line: string) => boolean;
+}
+
+const getTextAfterHash = (line: string): string | undefined => /^\s*# +(\S.*)$/.exec(line)?.[1];
+
+function createHashLineRules(
+  text: string,
+  isTranscript: boolean,
+  context: Pick<ParseContext, 'recipe' | 'recipes'>,
+): HashLineRules {
+  const nonEmptyLines = text.split('\n').filter((line) => line.trim() !== '');
+  const hasOnlyHashLines = nonEmptyLines.every((line) => getTextAfterHash(line) !== undefined);
   const isRootCommand = (line: string) => {
-    const afterPrompt = getTextAfterHash(line);
-    return (
-      afterPrompt !== undefined &&
-      (looksLikeCommand(afterPrompt, context) || (isTranscript && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
-    );
+    const afterHash = getTextAfterHash(line);
+    if (afterHash === undefined) return false;
+    // A transcript hardly consists of comments alone, so there even an unknown lower-case word counts as a program.
+    return looksLikeCommand(afterHash, context) || (isTranscript && hasOnlyHashLines && /^[a-z]/.test(afterHash));
   };
-  const mayBeRootCommand = (line: string) => isTranscript && /^# [a-z]/.test(line);
-  const commentWarning: ProblemText = [
-    'This line is a comment, so it does not run.',
-    'If `#` is the prompt of root, write `$`.',
-  ];
-  const startsWithHash = /^\s*#/.test(text);
-  const looksLikeRootSession = (isTranscript || hasOnlyHashes) && nonEmptyLines.some(isRootCommand) && startsWithHash;
-  if (!hasPrompt(text) && !looksLikeRootSession) {
-    // The whole block is one command. Warn of comments in it that look like commands.
-    const linesWithoutComments = scanShell(text).maskedText.split('\n');
-    for (const [index, line] of lines.entries()) {
-      const isBlankOrComment = linesWithoutComments[index]?.trim() === '';
-      if (isBlankOrComment && (isRootCommand(line) || mayBeRootCommand(line))) warn(index, commentWarning);
-    }
-    return [{ kind: 'command', text, line: 0 }];
+  return {
+    isRootSession: (isTranscript || hasOnlyHashLines) && nonEmptyLines.some(isRootCommand) && /^\s*#/.test(text),
+    isRootCommand,
+    mayBeRootCommand: (line) => isTranscript && /^# [a-z]/.test(line),
+  };
+}
+
+const commentWarning: ProblemText = [
+  'This line is a comment, so it does not run.',
+  'If `#` is the prompt of root, write `$`.',
+];
+
+/** In a block that runs as one command, warns of the comments that look like commands. */
+function warnOfCommentedCommands(text: string, hashRules: HashLineRules, warn: WarnOfLine): void {
+  // The scan blanks out comments, but not a `#` line within quotes or a here-document.
+  const linesWithoutComments = scanShell(text).maskedText.split('\n');
+  for (const [index, line] of text.split('\n').entries()) {
+    const isBlankOrComment = linesWithoutComments[index]?.trim() === '';
+    if (isBlankOrComment && (hashRules.isRootCommand(line) || hashRules.mayBeRootCommand(line)))
+      warn(index, commentWarning);
   }
+}
+
+/** Splits a transcript: a line with a prompt begins a command, and the other lines are output. */
+function splitAtPrompts(
+  lines: readonly string[],
+  { isRootCommand, mayBeRootCommand }: HashLineRules,
+  context: Pick<ParseContext, 'recipe' | 'recipes'>,
+  warn: WarnOfLine,
+): readonly TranscriptPassage[] {
   // `#` only counts as root's prompt if the block has no other prompts. Otherwise such a line may be a comment in a
   // printed file, which must not run.
   const treatsHashAsPrompt = !lines.some((line) => promptPattern.test(line));
   const passages: TranscriptPassage[] = [];
-  // Merges a passage into the previous one if both are of the same kind and host.
-  const append = (passage: TranscriptPassage) => {
-    const last = passages.at(-1);
-    if (last?.kind !== passage.kind || last.host !== passage.host) passages.push(passage);
-    else passages[passages.length - 1] = { ...last, text: `${last.text}\n${passage.text}` };
-  };
+
+  /** Returns the text after a line's prompt, and the host that the prompt names. Null if the line has no prompt. */
+  function parsePrompt(line: string): { readonly text: string; readonly host: string | undefined } | null {
+    const match = promptPattern.exec(line);
+    if (match !== null) return { text: line.slice(match[0].length), host: match[1] ?? match[2] };
+    const text = treatsHashAsPrompt && isRootCommand(line) ? getTextAfterHash(line) : undefined;
+    return text === undefined ? null : { text, host: undefined };
+  }
+
+  /** Adds a line of output. Warns if it looks like a command, e.g. `# ls`, or `ls -l` right after a command. */
+  function addOutput(line: string, index: number): void {
+    const previousKind = passages.at(-1)?.kind;
+    const hasLowerCaseArgument = /^\S+ [a-z-]/.test(line);
+    if (isRootCommand(line) || (treatsHashAsPrompt && mayBeRootCommand(line))) warn(index, commentWarning);
+    else if (looksLikeCommand(line, context) && hasLowerCaseArgument && previousKind === 'command')
+      warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
+    // A blank line can continue output, but does not begin it.
+    if (line.trim() !== '' || previousKind === 'output')
+      appendOrMerge(passages, { kind: 'output', text: line, line: index });
+  }
+
   for (let index = 0; index < lines.length; index += 1) {
     const line = lines[index] ?? '';
-    const promptMatch = promptPattern.exec(line);
-    let textAfterPrompt: string | undefined;
-    if (promptMatch !== null) textAfterPrompt = line.slice(promptMatch[0].length);
-    else if (treatsHashAsPrompt && isRootCommand(line)) textAfterPrompt = getTextAfterHash(line);
-    if (textAfterPrompt === undefined) {
-      // A line without a prompt is output. Warn if it looks like a command, e.g. `# ls`, or `ls -l` right after a
-      // command.
-      const followsCommand = passages.at(-1)?.kind === 'command';
-      const hasLowerCaseArgument = /^\S+ [a-z-]/.test(line);
-      if (isRootCommand(line) || (treatsHashAsPrompt && mayBeRootCommand(line))) warn(index, commentWarning);
-      else if (looksLikeCommand(line, context) && hasLowerCaseArgument && followsCommand)
-        warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
-      if (line.trim() !== '' || passages.at(-1)?.kind === 'output') append({ kind: 'output', text: line, line: index });
-    } else if (textAfterPrompt.trim() !== '') {
-      const command = withContinuationLines(textAfterPrompt, lines.slice(index + 1, index + maxCommandLines));
-      append({ kind: 'command', text: command.join('\n'), line: index, host: promptMatch?.[1] ?? promptMatch?.[2] });
-      index += command.length - 1;
+    const typed = parsePrompt(line);
+    if (typed === null) addOutput(line, index);
+    else if (typed.text.trim() !== '') {
+      const commandLines = withContinuationLines(typed.text, lines.slice(index + 1, index + maxCommandLines));
+      appendOrMerge(passages, { kind: 'command', text: commandLines.join('\n'), line: index, host: typed.host });
+      index += commandLines.length - 1;
     }
   }
   return passages;
+}
+
+/** Appends a passage, or merges it into the last one if both are of the same kind and host. */
+function appendOrMerge(passages: TranscriptPassage[], passage: TranscriptPassage): void {
+  const last = passages.at(-1);
+  if (last?.kind !== passage.kind || last.host !== passage.host) passages.push(passage);
+  else passages[passages.length - 1] = { ...last, text: `${last.text}\n${passage.text}` };
 }
 
 /** The maximum number of lines of one command after a prompt. */
@@ -134,6 +180,7 @@ function withContinuationLines(first: string, followingLines: readonly string[])
   for (const line of followingLines) {
     const isComplete = missingSyntax === null;
     const isInQuoteOrHereDocument = missingDelimiter !== null;
+    // A new prompt ends even an incomplete command, unless it is quoted text.
     if (isComplete || (!isInQuoteOrHereDocument && promptPattern.test(line))) break;
     command.push(line.replace(/^>(?: |$)/, ''));
     // Within a quote or here-document, only a line with the closing delimiter can complete the command.

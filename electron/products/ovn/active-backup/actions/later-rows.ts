@@ -47,31 +47,34 @@ function parseWriteTimes(transactionLog: string): {
 }
 
 /**
- * Returns the rows that differ between two replicas because of a write on `formerActive`. A differing row does not
- * count if `currentActive` has written it later. A row whose write time was erased by a compaction is dated to that
- * compaction.
+ * Returns the rows in which `formerActive` has a change (an insert, update or deletion) that `currentActive` lacks.
+ * These are the rows that differ between the two, except those whose difference comes from `currentActive`:
+ * - `formerActive` has no trace of the row, so it was inserted on `currentActive`.
+ * - The log of `currentActive` shows a later write to the row.
  */
 export function findLaterWrittenRows(
   formerActive: RowsWithHistory,
   currentActive: RowsWithHistory,
 ): readonly OvsdbRowDigest[] {
-  const [formerTimes, currentTimes] = [
-    parseWriteTimes(formerActive.transactionLog),
-    parseWriteTimes(currentActive.transactionLog),
-  ];
+  const formerTimes = parseWriteTimes(formerActive.transactionLog);
+  const currentTimes = parseWriteTimes(currentActive.transactionLog);
   const rowsOfEitherReplica = new Map([...currentActive.rows, ...formerActive.rows]);
   return [...rowsOfEitherReplica].flatMap(([uuid, row]) => {
     if (formerActive.rows.get(uuid)?.hash === currentActive.rows.get(uuid)?.hash) return [];
+    // A compaction erases write times. In doubt a row counts as missing, so assume the latest possible write on the
+    // former server (at its compaction), and the earliest on the current one (`never`).
     const formerWrittenAt = formerTimes.writtenAtByUuid.get(uuid) ?? formerTimes.compactedAt;
+    const currentWrittenAt = currentTimes.writtenAtByUuid.get(uuid) ?? never;
+    // The former server lacks the row, and has neither logged its deletion nor compacted such an entry away.
     const wasNeverOnFormerActive = formerWrittenAt === never && !formerActive.rows.has(uuid);
-    const isOverwrittenLater = (currentTimes.writtenAtByUuid.get(uuid) ?? never) > formerWrittenAt;
+    const isOverwrittenLater = currentWrittenAt > formerWrittenAt;
     return wasNeverOnFormerActive || isOverwrittenLater ? [] : [row];
   });
 }
 
 /**
- * Finds the writes of a former active server that the new active server lacks. Rows that clients have changed or
- * deleted on the new one since the promotion do not count as lost.
+ * Finds the writes of a former active server (`source`) that the current active server (`survivor`) lacks. Rows that
+ * clients have changed or deleted on the current one since the promotion do not count as lost.
  */
 export const formerActiveComparer: ReplicaComparer = {
   async findMissingWrites(operator, { database, source, survivor }) {

@@ -22,12 +22,16 @@ import { SerialQueue } from './until.ts';
 import { computeFingerprint } from './x509.ts';
 import { writeDaemonLog } from './log.ts';
 
+/** By default, a certificate is renewed this many days before it expires. */
 const RENEW_DAYS = 10;
 
 /**
  * This node as a member of the MicroOVN cluster. It owns the connection to the cluster database, the OVN services, the
  * certificates (`pki`) and the background tasks. It changes services on request, and reacts to each change of the
  * database.
+ * "The database" is always MicroOVN's own cluster database, which has a row for each member. The OVN databases are
+ * separate, and run in the service `central`. A member's row lists its running `services`, and as `plannedServices`
+ * those that its bootstrap or join has yet to start.
  */
 export class NodeMember implements LocalMember {
   /** This member's server of the cluster database. */
@@ -230,30 +234,26 @@ export class NodeMember implements LocalMember {
   async leave(): Promise<void> {
     this.#isLeaving = true;
     this.#roleKeeper.stop();
-    const runLoggingFailure = async (stepName: string, work: () => Promise<unknown>) => {
-      try {
-        await work();
-      } catch (error) {
-        writeDaemonLog(`leave: ${stepName}: ${describeThrownValue(error)}`);
-      }
-    };
-    const contents = this.database.contents;
-    const ownRow = contents?.members.find((member) => member.name === this.identity.name);
-    const ownServices = ownRow === undefined ? [] : [...ownRow.services, ...ownRow.plannedServices];
-    for (const service of ['chassis', 'central', 'switch'] as const) {
-      if (!ownServices.includes(service)) continue;
-      if (ownRow?.services.includes(service) === true) {
-        await runLoggingFailure(`disable ${service}`, () => this.disableService(service, /* allowLastCentral */ false));
-      } else {
-        // An unfinished join has only planned this service, so the row does not list it as enabled.
-        await runLoggingFailure(`stop ${service}`, () => this.services.stop(service, /* hasOtherCentrals */ true));
-      }
-    }
-    await runLoggingFailure('remove the record', () =>
+    await this.#stopOwnServices();
+    await runLeaveStep('remove the record', () =>
       this.database.transactOnContents(() => [deleteMember(this.identity.name)]),
     );
     this.#heartbeat.stop();
-    await runLoggingFailure('leave the database', () => this.server.leave());
+    await runLeaveStep('leave the database', () => this.server.leave());
+  }
+
+  /** Stops the running and the planned services of this member, when it leaves. */
+  async #stopOwnServices(): Promise<void> {
+    const ownRow = this.database.contents?.members.find((member) => member.name === this.identity.name);
+    if (ownRow === undefined) return;
+    for (const service of ['chassis', 'central', 'switch'] as const) {
+      if (ownRow.services.includes(service)) {
+        await runLeaveStep(`disable ${service}`, () => this.disableService(service, /* allowLastCentral */ false));
+      } else if (ownRow.plannedServices.includes(service)) {
+        // An unfinished join may have started this service, but `disableService` refuses one that is only planned.
+        await runLeaveStep(`stop ${service}`, () => this.services.stop(service, /* hasOtherCentrals */ true));
+      }
+    }
   }
 
   /** Stops the background tasks of this member. Its services keep running. */
@@ -280,7 +280,7 @@ export class NodeMember implements LocalMember {
       const latestContents = this.database.contents;
       if (latestContents === null || this.#isLeaving) return;
       const ownRow = latestContents.members.find((member) => member.name === this.identity.name);
-      // A member with `plannedServices` services is still in its bootstrap or join, which must not be disturbed.
+      // A member with planned services is still in its bootstrap or join, which must not be disturbed.
       if (ownRow === undefined || ownRow.plannedServices.length > 0) return;
       const authority = getClusterAuthority(latestContents);
       if (!this.pki.trusts(authority.certificate))
@@ -294,9 +294,20 @@ export class NodeMember implements LocalMember {
    * reconfigures the running services. Returns whether it has changed.
    */
   async #updateOvnEnv(contents: ClusterContents): Promise<boolean> {
+    // Unlike `listCentralAddresses`, this includes members whose `central` is only planned, so that clients need not
+    // restart when their join completes.
     const centralAddresses = listAnnouncedAddresses(contents);
     if (!this.services.writeEnvironment(centralAddresses)) return false;
     await this.services.reconfigure(this.getOwnRow(contents).services, centralAddresses);
     return true;
+  }
+}
+
+/** Runs one part of leaving the cluster. A failure is only logged, so that the other parts still run. */
+async function runLeaveStep(stepName: string, work: () => Promise<unknown>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    writeDaemonLog(`leave: ${stepName}: ${describeThrownValue(error)}`);
   }
 }
