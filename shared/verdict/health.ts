@@ -36,6 +36,7 @@ export function describeFirstFault({ warnings = [] }: VerdictInput): string | nu
 export const describeLinkFault = (lab: VerdictInput, linkCode: WarningCode): string =>
   describeFirstFault({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === linkCode) }) ?? '';
 
+/** The reason for each state of a lab other than `complete`. */
 const unfinishedReasons = {
   forming: 'a run is changing the lab',
   incomplete: 'the lab is incomplete',
@@ -44,7 +45,11 @@ const unfinishedReasons = {
 
 /**
  * Returns the first reason why a lab is not healthy, without a full stop, or null if it is healthy. A healthy lab can
- * still be too small to lose a node.
+ * still be too small to lose a node. The most basic reasons come first: the status is hidden, a node is down, writes
+ * fail, the lab is unfinished, a database is degraded, a member does not respond, a warning reports a fault.
+ *
+ * The last two parameters only save work for a caller that has already computed them.
+ * @param databaseSummaries for each database, the summary that the strip shows as a cell
  * @param obstacles the reasons why clients cannot write now
  */
 export function explainUnhealthy(
@@ -52,25 +57,48 @@ export function explainUnhealthy(
   databaseSummaries: readonly StripCell[] = lab.databases.map((database) =>
     buildStripCell(database, /* now */ 0, /* isUnformed */ false),
   ),
-  obstacles: readonly WriteObstacle[] = listObstacles(listWriteRequirements(lab), []),
+  obstacles: readonly WriteObstacle[] = listObstacles(listWriteRequirements(lab), /* lostNodes */ []),
 ): string | null {
   if (lab.concealed === true) return 'a challenge hides its status';
   if (lab.saving !== undefined) return 'a snapshot is being taken';
-  const downNode = lab.nodes.find(({ state, cut }) => state !== 'running' || cut === true);
-  if (downNode !== undefined)
-    return `${downNode.name} is ${downNode.state === 'running' ? 'disconnected' : downNode.state}`;
-  if (obstacles[0] !== undefined) return obstacles[0].why;
-  if (lab.state !== 'complete') return unfinishedReasons[lab.state];
-  const degradedSummary = databaseSummaries.find((summary) => !isCellHealthy(summary));
-  if (degradedSummary !== undefined) {
-    const [impairmentReason] = degradedSummary.quorum.impaired;
-    const { short: shortName, statusText } = degradedSummary;
-    return impairmentReason ?? `${shortName}: ${statusText}`;
-  }
-  const unresponsiveMember = lab.nodes.find(({ answers: liveness, outside }) => {
-    const isMember = outside !== true;
-    return liveness?.answers === false && isMember;
-  });
-  if (unresponsiveMember !== undefined) return `${unresponsiveMember.name} does not respond`;
-  return describeFirstFault(lab) ?? (lab.unsettled === true ? 'some checks have not ended' : null);
+  return (
+    describeDownNode(lab) ??
+    obstacles[0]?.why ??
+    (lab.state === 'complete' ? null : unfinishedReasons[lab.state]) ??
+    describeDegradedDatabase(databaseSummaries) ??
+    describeUnresponsiveMember(lab) ??
+    describeFirstFault(lab) ??
+    describePendingChecks(lab)
+  );
+}
+
+/** Describes the first node that is not running, or is cut from its networks. */
+function describeDownNode({ nodes }: VerdictInput): string | null {
+  const downNode = nodes.find(({ state, cut }) => state !== 'running' || cut === true);
+  if (downNode === undefined) return null;
+  return `${downNode.name} is ${downNode.state === 'running' ? 'disconnected' : downNode.state}`;
+}
+
+/**
+ * Describes the first database in which not every server works. The sentence about an impaired server, e.g. `node-2
+ * cannot write: disk full`, is preferred to the database's general status.
+ */
+function describeDegradedDatabase(databaseSummaries: readonly StripCell[]): string | null {
+  const summary = databaseSummaries.find((one) => !isCellHealthy(one));
+  if (summary === undefined) return null;
+  const [impairmentSentence] = summary.quorum.impaired;
+  return impairmentSentence ?? `${summary.short}: ${summary.statusText}`;
+}
+
+/** Describes the first member that does not respond. A node that is `outside` has not joined yet, or was removed. */
+function describeUnresponsiveMember({ nodes }: VerdictInput): string | null {
+  const members = nodes.filter(({ outside }) => outside !== true);
+  // A node's `answers` is the result of its last poll, and is missing if there is none.
+  const unresponsiveMember = members.find(({ answers: lastPoll }) => lastPoll?.answers === false);
+  return unresponsiveMember === undefined ? null : `${unresponsiveMember.name} does not respond`;
+}
+
+/** A lab is `unsettled` while checks that could still find a fault are running, so it cannot be called healthy yet. */
+function describePendingChecks({ unsettled }: VerdictInput): string | null {
+  return unsettled === true ? 'some checks have not ended' : null;
 }

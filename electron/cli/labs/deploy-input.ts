@@ -39,11 +39,10 @@ export interface DeployInput {
 }
 
 /**
- * Builds a deploy request from a recipe name, recipe folder or lab file, and from the options, which override the file.
- * The steps are: read the lab file if there is one, apply the options, validate the result, and replace the path of a
- * recipe folder with its name and hash.
- * @param target the recipe name, or the path of the recipe folder or lab file
- * @param pinRecipeVersion may choose a version of the recipe before the input is validated
+ * Builds a deploy request from the argument of `quorate deploy`, and from the options, which override a lab file.
+ * @param target a recipe name (`postgres`), the path of a recipe folder (`./my-recipe`), or the path of a lab file
+ *   (`lab.yaml`). A lab file in turn gives its recipe as a name, or as a path relative to that file
+ * @param pinRecipeVersion may add a version of the recipe to the input before it is validated
  * @throws LabError 'input/*' with all validation errors of the lab file or recipe folder
  */
 export async function readDeployInput(
@@ -52,43 +51,59 @@ export async function readDeployInput(
   options: DeployInputOptions,
   pinRecipeVersion = (input: RequestInput) => Promise.resolve(input),
 ): Promise<DeployInput> {
-  const isTargetPath = isPathArgument(target);
-  const labFilePath = isTargetPath && !isRecipeFolder(target) ? target : null;
-  // A folder must be written as a path: `./my-recipe` rather than `my-recipe`.
-  const isBareFolderName = !isTargetPath && isExistingDirectory(target) && ![...cli.recipes.keys()].includes(target);
-  if (isBareFolderName)
-    throw new LabError('input/unknown', `There is no recipe "${target}".`, {
-      field: 'recipe',
-      fix: `For the folder of this name: \`quorate deploy ./${target}\``,
-    });
+  const targetKind = classifyTarget(cli, target);
+  const labFilePath = targetKind === 'lab-file' ? target : null;
   const labFile = labFilePath === null ? null : readLabFile(await readFile(cli, labFilePath, 'the lab file'));
+  const baseFolder = resolve(labFilePath === null ? '' : dirname(labFilePath));
+
+  // 1. Apply the options to the lab file's request, or else to a request that only names the recipe.
   const settingsFromFiles = await readSettingFiles(cli, options.setFile);
   const mergedInput = await pinRecipeVersion(
     withOptions(labFile?.input ?? { recipe: target }, options, settingsFromFiles),
   );
-  const baseFolder = resolve(labFilePath === null ? '' : dirname(labFilePath));
 
-  /** Errors in these fields have no position in the lab file. */
+  // 2. Validate a lab file here, to report all its errors with their lines. An error in a field that an option has set
+  // gets no line. Without a lab file, validation is left to the backend.
   const fieldsFromOptions = listFieldsSetByOptions(options, settingsFromFiles);
   const toCombinedError = (validationErrors: readonly ValidationError[]) =>
     combineValidationErrors(attachSettingFiles(validationErrors, options.setFile), labFilePath);
   if (labFile !== null) {
-    const hasReadableRecipe = labFile.input !== null;
+    // If the file names no readable recipe, it has no request to check, and only its own errors are reported.
+    const inputToCheck = labFile.input === null ? null : mergedInput;
     const validationErrors = checkLabFile(
       labFile,
       { recipes: withBaseDirectory(cli.recipes, baseFolder), takenNames: [] },
-      { input: hasReadableRecipe ? mergedInput : null, overriddenFields: fieldsFromOptions },
+      { input: inputToCheck, overriddenFields: fieldsFromOptions },
     );
     if (validationErrors.length > 0) throw toCombinedError(validationErrors);
   }
-  const usesRecipeFolder = labFile === null ? isTargetPath : isRecipePath(mergedInput.recipe);
+
+  // 3. Replace the path of a recipe folder with its name and hash.
+  const usesRecipeFolder =
+    targetKind === 'recipe-folder' || (targetKind === 'lab-file' && isRecipePath(mergedInput.recipe));
   const review = usesRecipeFolder ? await reviewRecipeFolder(cli, resolve(baseFolder, mergedInput.recipe)) : null;
   const input = review === null ? mergedInput : { ...mergedInput, recipe: review.name, recipeVersion: review.hash };
+
   const addErrorLocation = (error: unknown) => {
     if (!(error instanceof LabError) || error.field === undefined) return error;
-    return toCombinedError(labFile?.addPositions(flattenErrors(error), fieldsFromOptions) ?? flattenErrors(error));
+    const errors = flattenErrors(error);
+    return toCombinedError(labFile === null ? errors : labFile.addPositions(errors, fieldsFromOptions));
   };
   return { input, review, addErrorLocation };
+}
+
+/**
+ * Decides what the argument of `quorate deploy` stands for.
+ * @throws LabError 'input/unknown' for a folder that is not written as a path: `my-recipe` rather than `./my-recipe`
+ */
+function classifyTarget(cli: CliContext, target: string): 'recipe-name' | 'recipe-folder' | 'lab-file' {
+  if (isPathArgument(target)) return isRecipeFolder(target) ? 'recipe-folder' : 'lab-file';
+  if (isExistingDirectory(target) && ![...cli.recipes.keys()].includes(target))
+    throw new LabError('input/unknown', `There is no recipe "${target}".`, {
+      field: 'recipe',
+      fix: `For the folder of this name: \`quorate deploy ./${target}\``,
+    });
+  return 'recipe-name';
 }
 
 /** Lists the fields that the options set, e.g. `nodes` or `settings.tls`, by applying them to an empty input. */

@@ -19,6 +19,14 @@ interface Listeners {
   readonly onEnd: (reason: 'gone' | 'failed', text: string) => void;
 }
 
+/** What the polls have found out about the capture points so far. */
+interface Losses {
+  /** Why each lost point was lost. Several points of one node can have the same reason. */
+  readonly reasons: Map<CapturePoint, string>;
+  /** For each tap that has ended, how many polls have found no reason for that. */
+  readonly pollsWithoutReason: Map<PacketTap, number>;
+}
+
 /**
  * How many polls to wait for the reason why a tap ended. Destroying a lab removes the sidecars before their nodes, so
  * the reason can appear late.
@@ -32,8 +40,10 @@ const pollsAfterLastLoss = 2;
 
 /**
  * Polls the engine during a packet capture, to learn the lab's cut links, its addresses, and which nodes are gone. It
- * does not start the lab's observers, whose own connections would be captured. A capture point is *lost* when its node
- * stops or is disconnected.
+ * does not start the lab's observers, whose own connections would be captured.
+ *
+ * A capture point is *lost* once the engine shows a reason why nothing can be captured there, e.g.
+ * `node-1 has stopped`. Its tap can *end* before that reason appears.
  */
 export class CaptureLabPoller {
   readonly cuts = new CutHistory();
@@ -86,38 +96,51 @@ export class CaptureLabPoller {
    */
   async #pollUntilAllPointsAreLost(taps: readonly PacketTap[], { onNote, onEnd }: Listeners): Promise<void> {
     const { points } = this.options;
-    const lossReasons = new Map<CapturePoint, string>();
-    const pollsSinceTapEnded = new Map<PacketTap, number>();
-    while (lossReasons.size < points.length) {
+    const losses: Losses = { reasons: new Map(), pollsWithoutReason: new Map() };
+    const hasRemainingPoints = () => losses.reasons.size < points.length;
+    while (hasRemainingPoints()) {
       await this.#poll(taps);
-      const reportedReasons = new Set(lossReasons.values());
-      for (const [index, point] of points.entries()) {
-        const tap = taps[index];
-        if (tap === undefined || lossReasons.has(point)) continue;
-        const lossReason = describeLostCapturePoint(point, this.#resources) ?? describeLostInterface(tap);
-        if (lossReason !== null) {
-          lossReasons.set(point, lossReason);
-          await tap.stop();
-        } else if (tap.hasEnded) {
-          // The tap has ended, but the engine does not show a reason yet.
-          pollsSinceTapEnded.set(tap, (pollsSinceTapEnded.get(tap) ?? 0) + 1);
-        }
-        const hasEndedWithoutReason = lossReason === null && pollsSinceTapEnded.get(tap) === maxPollsWithoutReason;
-        if (hasEndedWithoutReason)
-          return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.errorOutput}`.trim());
-      }
-      const hasRemainingPoints = lossReasons.size < points.length;
-      if (hasRemainingPoints) {
-        const newReasons = [...new Set(lossReasons.values())].filter((reason) => !reportedReasons.has(reason));
-        for (const reason of newReasons) onNote(`${reason}. The capture goes on elsewhere.`);
-      }
+      const earlierReasons = new Set(losses.reasons.values());
+      const failure = await this.#stopTapsOfLostPoints(taps, losses);
+      if (failure !== null) return onEnd('failed', failure);
+      const newReasons = [...new Set(losses.reasons.values())].filter((reason) => !earlierReasons.has(reason));
+      if (hasRemainingPoints()) for (const reason of newReasons) onNote(`${reason}. The capture goes on elsewhere.`);
     }
     for (let count = 0; count < pollsAfterLastLoss; count++) await this.#poll(taps);
-    if (this.#resources.nodes.length === 0) return onEnd('gone', `${this.options.labName} was destroyed.`);
-    const finalReasons = [...lossReasons].map(
-      ([point, reason]) => describeLostCapturePoint(point, this.#resources) ?? reason,
+    onEnd('gone', this.#describeFinalLosses(losses));
+  }
+
+  /**
+   * Adds the points that the last poll shows as lost to `losses`, and stops their taps.
+   * @returns an error message if a tap has ended and no reason has appeared in time, otherwise null
+   */
+  async #stopTapsOfLostPoints(taps: readonly PacketTap[], losses: Losses): Promise<string | null> {
+    for (const [index, point] of this.options.points.entries()) {
+      const tap = taps[index];
+      if (tap === undefined || losses.reasons.has(point)) continue;
+      const reason = describeLostCapturePoint(point, this.#resources) ?? describeLostInterface(tap);
+      if (reason !== null) {
+        losses.reasons.set(point, reason);
+        await tap.stop();
+      } else if (tap.hasEnded) {
+        const pollCount = (losses.pollsWithoutReason.get(tap) ?? 0) + 1;
+        losses.pollsWithoutReason.set(tap, pollCount);
+        if (pollCount === maxPollsWithoutReason)
+          return `The capture on ${point.node} has ended early. ${tap.errorOutput}`.trim();
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Says why all points are lost. A point's current reason is preferred: a stopped node may have been removed since.
+   */
+  #describeFinalLosses({ reasons }: Losses): string {
+    if (this.#resources.nodes.length === 0) return `${this.options.labName} was destroyed.`;
+    const finalReasons = [...reasons].map(
+      ([point, firstReason]) => describeLostCapturePoint(point, this.#resources) ?? firstReason,
     );
-    onEnd('gone', [...new Set(finalReasons)].map((reason) => `${reason}.`).join(' '));
+    return [...new Set(finalReasons)].map((reason) => `${reason}.`).join(' ');
   }
 
   async #poll(taps: readonly PacketTap[]): Promise<void> {

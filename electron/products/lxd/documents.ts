@@ -10,6 +10,7 @@ import {
   getJoinTemplateForAddedNode,
   formatWithPlaceholders,
 } from './fill-preseed.ts';
+import type { LxdNode } from './nodes.ts';
 import { preseedPlaceholders, usesPlaceholder, type PreseedPlaceholder } from './preseed.ts';
 import { readLxdSettings, type LxdSettings } from './settings.ts';
 
@@ -25,18 +26,18 @@ const notesByPlaceholder: Partial<Record<PreseedPlaceholder, (node: string) => s
 /**
  * Returns the preseeds of an LXD or Incus lab as documents for the user:
  * - the two templates, with placeholders such as `$NODE`
- * - the preseed that each node received, with those placeholders filled in
+ * - the preseed that each node received: `node-1` bootstraps the cluster, and the others join it
  *
- * The preseeds are not stored, so they are rebuilt in the same way as during the deploy. A lab that is not formed has
- * none.
+ * The preseeds are not stored, so they are rebuilt in the same way as during the deploy. That fills in names and
+ * addresses. Values that only existed during the deploy, such as `$TOKEN`, are shown as placeholders again
+ * (`formatWithPlaceholders`), each with a note. A lab that is not formed has no preseeds.
  */
 export function buildPreseedDocuments(
   dialect: LxdDialect,
   { request, subnets, resources }: Pick<LabContext, 'request' | 'subnets' | 'resources'>,
 ): readonly LabDocument[] {
   const settings = readLxdSettings(dialect, request);
-  const { formsCluster: isFormed } = settings;
-  if (!isFormed) return [];
+  if (!settings.formsCluster) return [];
   const bootstrapNode = getNodeAddresses('node-1', subnets);
   const bootstrapText = formatWithPlaceholders(fillBootstrapPreseed(settings, bootstrapNode), bootstrapNode.node);
   const joinedNodes = resources.nodes.filter(({ node }) => node !== bootstrapNode.node);
@@ -45,35 +46,38 @@ export function buildPreseedDocuments(
     buildTemplateDocument('join.yaml', 'joinPreseed', settings.joinPreseed),
     buildNodeDocument('bootstrap', bootstrapNode.node, bootstrapText),
     ...joinedNodes.map(({ node, labels }) => {
-      // The member that a node contacted to join is only known for the nodes of the deploy.
-      const wasAddedLater =
-        labels[labelKeys.isAddedLater] !== undefined || getNodeAddresses(node, subnets).number > request.nodes;
-      const contactedMember = wasAddedLater ? null : bootstrapNode;
-      const joinPreseed = fillJoinPreseed(
-        getJoinTemplate(settings, wasAddedLater),
-        getNodeAddresses(node, subnets),
-        contactedMember,
-      );
-      const namesContactedMember = !wasAddedLater && usesPlaceholder(settings.joinPreseed, 'BOOTSTRAP_ADDRESS');
-      return buildNodeDocument(
-        'join',
-        node,
-        formatWithPlaceholders(joinPreseed, node),
-        namesContactedMember ? [describeContactedMember(bootstrapNode.node)] : [],
-      );
+      const joinedNode = getNodeAddresses(node, subnets);
+      // A node that was added after the deploy has a label that says so, or a number beyond the lab's original size.
+      const wasAddedLater = labels[labelKeys.isAddedLater] !== undefined || joinedNode.number > request.nodes;
+      return wasAddedLater
+        ? buildAddedNodeDocument(settings, joinedNode)
+        : buildDeployedNodeDocument(settings, joinedNode, bootstrapNode);
     }),
   ];
 }
 
-const getJoinTemplate = (settings: LxdSettings, wasAddedLater: boolean) =>
-  wasAddedLater ? getJoinTemplateForAddedNode(settings) : settings.joinPreseed;
+/**
+ * Builds the join preseed of a node of the original deploy, which contacts the bootstrap node. The note admits one
+ * exception: a deploy that was interrupted and resumed contacts the leader of that time, which is not stored.
+ */
+function buildDeployedNodeDocument(settings: LxdSettings, joinedNode: LxdNode, bootstrapNode: LxdNode): LabDocument {
+  const { node } = joinedNode;
+  const preseed = fillJoinPreseed(settings.joinPreseed, joinedNode, bootstrapNode);
+  const notes = usesPlaceholder(settings.joinPreseed, 'BOOTSTRAP_ADDRESS')
+    ? [`It contacted ${bootstrapNode.node}, as in every deploy, or another member if the lab was finished later.`]
+    : [];
+  return buildNodeDocument('join', node, formatWithPlaceholders(preseed, node), notes);
+}
 
 /**
- * Returns the note on which member a node contacted to join. If an interrupted deploy was finished later, that was the
- * leader of the time, which is not stored.
+ * Builds the join preseed of a node that was added to the running lab. The member that it contacted is not stored, so
+ * `$BOOTSTRAP_ADDRESS` stays in the text.
  */
-const describeContactedMember = (node: string) =>
-  `It contacted ${node}, as in every deploy, or another member if the lab was finished later.`;
+function buildAddedNodeDocument(settings: LxdSettings, addedNode: LxdNode): LabDocument {
+  const { node } = addedNode;
+  const preseed = fillJoinPreseed(getJoinTemplateForAddedNode(settings), addedNode, /* peer */ null);
+  return buildNodeDocument('join', node, formatWithPlaceholders(preseed, node));
+}
 
 function buildTemplateDocument(name: string, settingKey: string, text: string): LabDocument {
   const usedPlaceholders = preseedPlaceholders

@@ -7,6 +7,10 @@ import type { NodeCommand, Operator, StepOf } from '../../core/steps/step.ts';
 import { lxdClientCommand } from './commands.ts';
 import type { LxdDialect } from './dialect.ts';
 
+/**
+ * The response to `GET /1.0/cluster`: the responding member's name, and the settings that each member has its own value
+ * for, e.g. `{ entity: 'network', name: 'uplink', key: 'parent' }`.
+ */
 const clusterSchema = v.object({
   server_name: v.string(),
   member_config: v.nullable(v.array(v.object({ entity: v.string(), name: v.string(), key: v.string() }))),
@@ -26,59 +30,66 @@ const wildcardAddressPattern = /^(0\.0\.0\.0|\[::\]|)(:\d+)?$/;
  * has. Such a setting is skipped, and named in the step's result.
  */
 export function memberConfigStep(dialect: LxdDialect, peer: string, node: string): StepOf<'procedure'> {
-  /** Sends a GET request to the REST API on a node, and validates the response. */
-  async function query<T>(
-    operator: Operator,
-    queriedNode: string,
-    path: string,
-    schema: v.GenericSchema<unknown, T>,
-  ): Promise<T> {
-    const result = v.safeParse(
-      schema,
-      tryParseJson(await operator.runWithLargeOutput(lxdClientCommand(dialect, queriedNode, 'query', path))),
-    );
-    if (result.success) return result.output;
-    throw new LabError('source/unreadable', `The response of ${queriedNode} for ${path} cannot be read.`);
-  }
   return procedureStep(`config:${node}`, `Give ${node} the member-specific settings of ${peer}`, async (operator) => {
-    const { member_config: memberSpecificKeys, server_name: peerMemberName } = await query(
-      operator,
-      peer,
-      '/1.0/cluster',
-      clusterSchema,
-    );
-    // Lists the settings of an API object that have a value on the peer, but none on the new member.
-    const listMissingSettings = async (path: string) => {
-      const peerObject = await query(
-        operator,
-        peer,
-        `${path}?target=${encodeURIComponent(peerMemberName)}`,
-        configSchema,
-      );
-      const nodeObject = await query(operator, node, `${path}?target=${node}`, configSchema);
-      return Object.entries(peerObject.config).flatMap(([key, value]) => {
-        const isSetOnPeer = typeof value === 'string' && value !== '';
-        const isSetOnNode = Boolean(nodeObject.config[key]);
-        return isSetOnPeer && !isSetOnNode ? { key, value } : [];
-      });
-    };
-    const changes = (await listMissingSettings('/1.0'))
-      .filter(({ key, value }) => key.endsWith('_address') && wildcardAddressPattern.test(value))
-      .map(({ key, value }) => ({ settingName: key, clientArgs: ['config', 'set', `${key}=${value}`] }));
-    const networkNames = new Set(
-      memberSpecificKeys?.filter(({ entity }) => entity === 'network').map(({ name }) => name),
-    );
-    for (const name of networkNames)
-      for (const { key, value } of await listMissingSettings(`/1.0/networks/${encodeURIComponent(name)}`))
-        changes.push({ settingName: `${key} of ${name}`, clientArgs: ['network', 'set', name, `${key}=${value}`] });
     const results: string[] = [];
-    for (const { settingName, clientArgs } of changes) {
+    for (const { settingName, clientArgs } of await listChanges(createQuery(dialect, operator), peer, node)) {
       const { exitCode, stderr } = await operator.attempt(
         lxdClientCommand(dialect, node, ...clientArgs, '--target', node),
       );
       results.push(exitCode === 0 ? `Copied ${settingName}.` : `Left out ${settingName} (${findCauseLine(stderr)}).`);
     }
     return results.join(' ') || 'There are none.';
+  });
+}
+
+/** Sends a GET request to the REST API on a node, and validates the response. */
+type ApiQuery = <T>(node: string, path: string, schema: v.GenericSchema<unknown, T>) => Promise<T>;
+
+function createQuery(dialect: LxdDialect, operator: Operator): ApiQuery {
+  return async <T>(node: string, path: string, schema: v.GenericSchema<unknown, T>): Promise<T> => {
+    const output = await operator.runWithLargeOutput(lxdClientCommand(dialect, node, 'query', path));
+    const result = v.safeParse(schema, tryParseJson(output));
+    if (result.success) return result.output;
+    throw new LabError('source/unreadable', `The response of ${node} for ${path} cannot be read.`);
+  };
+}
+
+/** A setting to copy: its name in the step's result, and the arguments of `lxc` or `incus` that set it. */
+interface SettingChange {
+  readonly settingName: string;
+  readonly clientArgs: readonly string[];
+}
+
+/** Lists the settings to copy from `peer` to `node`: first the server's listen addresses, then those of networks. */
+async function listChanges(query: ApiQuery, peer: string, node: string): Promise<readonly SettingChange[]> {
+  const cluster = await query(peer, '/1.0/cluster', clusterSchema);
+  // With `?target=MEMBER`, the API includes that member's own settings of the object at `path`.
+  const listMissingSettings = async (path: string) => {
+    const onPeer = await query(peer, `${path}?target=${encodeURIComponent(cluster.server_name)}`, configSchema);
+    const onNode = await query(node, `${path}?target=${node}`, configSchema);
+    return listSetOnlyOnPeer(onPeer.config, onNode.config);
+  };
+  const changes: SettingChange[] = (await listMissingSettings('/1.0'))
+    .filter(({ key, value }) => key.endsWith('_address') && wildcardAddressPattern.test(value))
+    .map(({ key, value }) => ({ settingName: key, clientArgs: ['config', 'set', `${key}=${value}`] }));
+  // `member_config` only serves to find the networks. Their values are read from the networks themselves.
+  const networkNames = new Set(
+    cluster.member_config?.filter(({ entity }) => entity === 'network').map(({ name }) => name),
+  );
+  for (const name of networkNames)
+    for (const { key, value } of await listMissingSettings(`/1.0/networks/${encodeURIComponent(name)}`))
+      changes.push({ settingName: `${key} of ${name}`, clientArgs: ['network', 'set', name, `${key}=${value}`] });
+  return changes;
+}
+
+function listSetOnlyOnPeer(
+  peerConfig: Readonly<Record<string, unknown>>,
+  nodeConfig: Readonly<Record<string, unknown>>,
+): readonly { readonly key: string; readonly value: string }[] {
+  return Object.entries(peerConfig).flatMap(([key, value]) => {
+    const isSetOnPeer = typeof value === 'string' && value !== '';
+    const isSetOnNode = Boolean(nodeConfig[key]);
+    return isSetOnPeer && !isSetOnNode ? { key, value } : [];
   });
 }
 

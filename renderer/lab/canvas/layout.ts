@@ -127,45 +127,59 @@ export function layoutNodes(
   lowerLayerHeight = 0,
   surroundings: LayoutSurroundings = defaultSurroundings,
 ): CanvasLayout {
-  const above = margin.aboveNodes + Math.max(0, surroundings.busCount - 1) * margin.perExtraBus;
-  const allowedForms = listAllowedForms(nodeNames.length);
-  for (const form of allowedForms.filter(isCardForm)) {
-    const reserved: ReservedSpace = { topMargin: above, lowerLayerHeight, hasTunnelArcs: surroundings.hasTunnelArcs };
-    const oneRowZoom = getFitZoom(measureGrid(nodeNames.length, form, nodeNames.length, reserved), screen);
-    const fitsInOneRow = keepsFormAtZoom(form, oneRowZoom);
-    if (fitsInOneRow) return buildGridLayout(nodeNames, form, Math.max(1, nodeNames.length), reserved);
-    // Two rows are only worth it for more than three nodes, and only if the nodes can then remain full cards.
-    if (form !== 'card' || nodeNames.length <= 3) continue;
-    const columns = Math.ceil(nodeNames.length / 2);
-    const minTwoRowZoom = 0.9;
-    const twoRowZoom = getFitZoom(measureGrid(nodeNames.length, form, columns, reserved), screen);
-    if (twoRowZoom >= minTwoRowZoom) return buildGridLayout(nodeNames, form, columns, reserved);
-  }
-  for (const form of allowedForms) {
-    for (const height of listLowerLayerHeights(form, lowerLayerHeight, surroundings.lowerLayerHeightForTiles ?? 0)) {
-      const reserved: ReservedSpace = {
-        topMargin: above,
-        lowerLayerHeight: height,
-        hasTunnelArcs: surroundings.hasTunnelArcs,
-      };
-      const best = findBestColumns(nodeNames.length, form, screen, reserved);
-      const fits = keepsFormAtZoom(form, Math.min(1, best.zoom));
-      const hasLowerLayer = height !== 0;
-      const isLastResort = !hasLowerLayer && form === allowedForms.at(-1);
-      if (fits || isLastResort) return buildGridLayout(nodeNames, form, best.columns, reserved);
-    }
-  }
-  return buildGridLayout(nodeNames, 'cell', 1, {
-    topMargin: above,
-    lowerLayerHeight: 0,
-    hasTunnelArcs: surroundings.hasTunnelArcs,
-  });
+  const { busCount, hasTunnelArcs, lowerLayerHeightForTiles = 0 } = surroundings;
+  const topMargin = margin.aboveNodes + Math.max(0, busCount - 1) * margin.perExtraBus;
+  const reserved: ReservedSpace = { topMargin, lowerLayerHeight, hasTunnelArcs };
+  return (
+    layoutCardsInFewRows(nodeNames, screen, reserved) ??
+    layoutInAnyRows(nodeNames, screen, reserved, lowerLayerHeightForTiles)
+  );
 }
 
-/**
- * Lists the heights to try for the lower layer. Cards always keep that layer, tiles keep it if it fits, and cells never
- * have it.
- */
+/** Tries cards in one row, cards in two rows, and small cards in one row. Returns null if none of these fits. */
+function layoutCardsInFewRows(
+  nodeNames: readonly string[],
+  screen: BoxSize,
+  reserved: ReservedSpace,
+): CanvasLayout | null {
+  const nodeCount = nodeNames.length;
+  // The more detailed a form is, the fewer nodes may have it.
+  const isAllowed = (form: NodeForm) => listAllowedForms(nodeCount).includes(form);
+  const getZoom = (form: NodeForm, columns: number) =>
+    getFitZoom(measureGrid(nodeCount, form, columns, reserved), screen);
+  const fitsInOneRow = (form: NodeForm) => isAllowed(form) && keepsFormAtZoom(form, getZoom(form, nodeCount));
+  if (fitsInOneRow('card')) return buildGridLayout(nodeNames, 'card', Math.max(1, nodeCount), reserved);
+  // Two rows are only worth it for more than three nodes, and only if the cards keep nearly their full size.
+  const twoRowColumns = Math.ceil(nodeCount / 2);
+  const fitsInTwoRows = isAllowed('card') && nodeCount > 3 && getZoom('card', twoRowColumns) >= 0.9;
+  if (fitsInTwoRows) return buildGridLayout(nodeNames, 'card', twoRowColumns, reserved);
+  return fitsInOneRow('small') ? buildGridLayout(nodeNames, 'small', Math.max(1, nodeCount), reserved) : null;
+}
+
+/** Uses the most detailed form that fits in any number of rows. Cells are the last resort, whether they fit or not. */
+function layoutInAnyRows(
+  nodeNames: readonly string[],
+  screen: BoxSize,
+  reservedForCards: ReservedSpace,
+  lowerLayerHeightForTiles: number,
+): CanvasLayout {
+  const nodeCount = nodeNames.length;
+  for (const form of listAllowedForms(nodeCount).filter((allowedForm) => allowedForm !== 'cell'))
+    for (const lowerLayerHeight of listLowerLayerHeights(
+      form,
+      reservedForCards.lowerLayerHeight,
+      lowerLayerHeightForTiles,
+    )) {
+      const reserved = { ...reservedForCards, lowerLayerHeight };
+      const { columns, zoom } = findBestColumns(nodeCount, form, screen, reserved);
+      if (keepsFormAtZoom(form, zoom)) return buildGridLayout(nodeNames, form, columns, reserved);
+    }
+  const withoutLowerLayer = { ...reservedForCards, lowerLayerHeight: 0 };
+  const { columns } = findBestColumns(nodeCount, 'cell', screen, withoutLowerLayer);
+  return buildGridLayout(nodeNames, 'cell', columns, withoutLowerLayer);
+}
+
+/** Lists the heights to try for the lower layer. Cards always keep that layer, and tiles keep it if it fits. */
 function listLowerLayerHeights(form: NodeForm, heightForCards: number, heightForTiles: number): readonly number[] {
   const noLayer = 0;
   if (isCardForm(form)) return [heightForCards];
@@ -180,7 +194,7 @@ interface ReservedSpace {
   readonly hasTunnelArcs: boolean;
 }
 
-/** Returns the size of a grid of `count` nodes in world units, including the space around it. */
+/** Returns the size of a grid of nodes in world units, including the space around it. */
 function measureGrid(
   nodeCount: number,
   form: NodeForm,

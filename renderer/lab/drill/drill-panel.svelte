@@ -29,9 +29,14 @@
    * The panel beside the canvas that shows a drill, which breaks one node while a canary client writes. The head has a
    * stopwatch, the events since the fault, and the buttons that cancel, retry or repair. Below the head are the
    * canary's writes on a time axis, what worked for clients, and the current leaders.
+   *
+   * A drill first *measures*, until it has an `outcome`. Its run can then stay *under way* for further steps, e.g. to
+   * repair the node, which sets `restored`. If the node stays broken, a button offers the repair, with its commands
+   * (`remedy`).
    */
   interface Props {
     drill: DrillView;
+    /** The state of the drill's run, and the operations behind the buttons. */
     drillTasks: DrillTasks;
     nodeTasks: NodeTasks;
   }
@@ -39,22 +44,25 @@
 
   const lab = getLab();
   const words = labWords.drill;
-  const { measured: measurementWords } = labWords;
-  // Read the clock only while the drill is measuring, so that a finished drill is not redrawn.
-  const stopwatchReading = $derived(
-    getDrillStopwatch(drill, isDrillMeasuring(drill) ? lab.preciseShownTime : 0, !drillTasks.isUnderWay),
-  );
+  const measurementWords = labWords.measured;
+  const isRunOver = $derived(!drillTasks.isUnderWay);
+  // The stopwatch only needs the clock while the drill is measuring. Not reading it later saves redraws.
+  const now = $derived(isDrillMeasuring(drill) ? lab.preciseShownTime : 0);
+  const stopwatchReading = $derived(getDrillStopwatch(drill, now, isRunOver));
   const clientFacts = $derived(buildDrillFacts(drill));
   /** Null until the fault is injected. */
   const faultAt = $derived(drill.at);
   /** Why the canary's rows could not be removed, or null. */
   const cleanupProblem = $derived(drill.left);
   /**
-   * The drill's own repair of the broken node. It is hidden if a standby was promoted meanwhile. The incident card then
-   * offers a safer repair, which keeps clients away from the old primary and compares the replicas.
+   * Whether the broken node is a former primary for which the lab offers a rejoin. That is safer than the drill's plain
+   * repair, because it keeps clients away from the old primary and compares the replicas. The incident card offers it.
    */
-  const remedy = $derived(nodeTasks.findRejoinRepair(drill.target.node) === null ? drillTasks.repairButton : null);
-  const restoredText = $derived(
+  const hasSaferRepair = $derived(nodeTasks.findRejoinRepair(drill.target.node) !== null);
+  /** The drill's plain repair of the broken node. Null if none is offered. */
+  const repair = $derived(hasSaferRepair ? null : drillTasks.repairButton);
+  /** Says that the node was repaired and, if that is known, how long after the fault. */
+  const repairedText = $derived(
     drill.restoredAt === undefined || faultAt === null
       ? words.broughtBack(drill.target.node)
       : measurementWords.nodeBackAfter(drill.target.node, formatFaultOffset(drill.restoredAt - faultAt)),
@@ -99,7 +107,7 @@
           </span>{/if}
       </p>
     {:else if drill.restored}
-      <p class="doing"><Mark kind="ok" size={14} /><span>{restoredText}</span></p>
+      <p class="doing"><Mark kind="ok" size={14} /><span>{repairedText}</span></p>
     {/if}
     {#if drillTasks.error !== null}
       <p class="error" role="alert">
@@ -115,7 +123,7 @@
           {drill.outcome === null ? words.cancel : words.cancelAfterResult}
         </Button>
       {/if}
-      {#if drillTasks.run !== null && !drillTasks.isUnderWay}<ResultLink run={drillTasks.run} />{/if}
+      {#if drillTasks.run !== null && isRunOver}<ResultLink run={drillTasks.run} />{/if}
       {#if drillTasks.canRetry}
         <!-- Retry is not highlighted if the drill's input was invalid, because a retry sends the same input. -->
         <Button
@@ -127,19 +135,20 @@
           {words.retry}
         </Button>
       {/if}
-      {#if remedy !== null}
-        <Button small icon={nodeTasks.getIcon(remedy.action)} onclick={() => void drillTasks.repair()}>
-          {remedy.title}
+      {#if repair !== null}
+        <Button small icon={nodeTasks.getIcon(repair.action)} onclick={() => void drillTasks.repair()}>
+          {repair.title}
         </Button>
       {/if}
     </div>
-    {#if remedy !== null}
-      {#if remedy.lines.length <= 2}
-        {@render commandList(remedy.lines)}
+    <!-- The commands that the repair would run. A long list is folded. -->
+    {#if repair !== null}
+      {#if repair.lines.length <= 2}
+        {@render commandList(repair.lines)}
       {:else}
         <details>
-          <summary>{words.runsCommands(remedy.lines.length)}</summary>
-          {@render commandList(remedy.lines)}
+          <summary>{words.runsCommands(repair.lines.length)}</summary>
+          {@render commandList(repair.lines)}
         </details>
       {/if}
     {/if}

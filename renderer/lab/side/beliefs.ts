@@ -1,5 +1,5 @@
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
-import { hasElections as hasVotes, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
+import { hasElections, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 
@@ -29,31 +29,83 @@ export interface LeaderBelief {
   readonly isCandidate: boolean;
   readonly observedAt: number | null;
   /**
-   * Whether the node disagrees with the actual leader. If there is no leader, all voting replicas count as disagreeing.
+   * Whether the cell is marked as wrong. In a database with elections, the node does not name the actual leader. With a
+   * primary, it is out of sync or one of several primaries. In a leaderless database, it is outside the group.
    */
   readonly disagrees: boolean;
 }
 
+/** The believed leader of a replica that knows none. */
+const noLeader = '';
+
+/**
+ * Lists each replica's belief about who leads the database, in the order of the replicas. There are three kinds of
+ * database: one that elects its leader, one with a primary and standbys, and a leaderless one, whose servers vote to
+ * form a group of equals.
+ */
+export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief[] {
+  const actualLeader = findActualLeader(database);
+  return database.replicas.map((replica) => {
+    if (!isResponding(replica)) return buildUnresponsiveBelief(replica);
+    if (database.traits.leaderless === true) return buildGroupBelief(replica);
+    const disagrees = hasElections(database)
+      ? isWrongAboutElectedLeader(replica, actualLeader)
+      : isOutOfSyncOrSplit(replica, database);
+    return buildLeaderBelief(replica, disagrees);
+  });
+}
+
+/** False if the node has no replica (`none`), is a member that stores no data (`spare`), or is still `joining`. */
 const hasData = (replica: Replica): boolean => !['none', 'spare', 'joining'].includes(replica.kind);
 const isResponding = (replica: Replica): boolean =>
   hasData(replica) && !['unknown', 'gone', 'stopped', 'frozen'].includes(replica.kind) && replica.answers;
 
-/** Returns the node that a replica considers the leader, or an empty string if it knows none. */
+/** Returns the node that a replica considers the leader, or `noLeader`. */
 function getBelievedLeader(replica: Replica): string {
   if (replica.leads === true || replica.kind === 'leader') return replica.node;
-  return replica.leader ?? '';
+  return replica.leader ?? noLeader;
 }
 
 /**
- * Finds the replica that claims to lead or, of several, the one with the highest term. Returns null if there is none.
+ * Finds the replica that really leads, or null. That is the leader that `getQuorum` reports, if it responds. Otherwise
+ * it is the replica with the highest term among those that claim to lead.
  */
-function findClaimant(database: DatabaseView): Replica | null {
-  let best: Replica | null = null;
-  for (const replica of database.replicas) {
-    const claimsToLead = isResponding(replica) && getBelievedLeader(replica) === replica.node;
-    if (claimsToLead && (best === null || (replica.term ?? 0) > (best.term ?? 0))) best = replica;
+function findActualLeader(database: DatabaseView): Replica | null {
+  const { leader } = getQuorum(database);
+  const responding = database.replicas.filter(isResponding);
+  return responding.find(({ node }) => node === leader) ?? findNewestClaimant(responding);
+}
+
+function findNewestClaimant(replicas: readonly Replica[]): Replica | null {
+  let newest: Replica | null = null;
+  for (const replica of replicas) {
+    const claimsToLead = getBelievedLeader(replica) === replica.node;
+    if (claimsToLead && (newest === null || (replica.term ?? 0) > (newest.term ?? 0))) newest = replica;
   }
-  return best;
+  return newest;
+}
+
+/**
+ * Whether a replica names another node than the actual leader. A voter is also wrong if it names no leader, or if there
+ * is none. A replica without a vote is not expected to know the leader.
+ */
+function isWrongAboutElectedLeader(replica: Replica, actualLeader: Replica | null): boolean {
+  const believedLeader = getBelievedLeader(replica);
+  if (actualLeader === null || believedLeader === noLeader) return replica.votes !== false;
+  return believedLeader !== actualLeader.node;
+}
+
+/** Whether a replica is a standby that is out of sync, or one of several primaries. */
+function isOutOfSyncOrSplit(replica: Replica, database: DatabaseView): boolean {
+  const { leaders: primaries } = getQuorum(database);
+  const isOneOfSeveralPrimaries = primaries.length > 1 && primaries.includes(replica.node);
+  return getReplicationStatus(replica, database)?.state === 'outOfSync' || isOneOfSeveralPrimaries;
+}
+
+function buildUnresponsiveBelief(replica: Replica): LeaderBelief {
+  const { node, observedAt } = replica;
+  const state = getUnresponsiveState(replica);
+  return { node, state, text: null, leader: null, term: null, isCandidate: false, observedAt, disagrees: false };
 }
 
 function getUnresponsiveState(replica: Replica): LeaderBelief['state'] {
@@ -62,70 +114,41 @@ function getUnresponsiveState(replica: Replica): LeaderBelief['state'] {
   return hasData(replica) ? 'silent' : 'none';
 }
 
-function formatLeaderName(believedLeaderName: string, replica: Replica): string | null {
-  if (believedLeaderName === '') return replica.votes === false ? null : words.nobody;
-  return believedLeaderName === replica.node ? words.itself : believedLeaderName;
-}
-
-/**
- * Builds the cell for a leaderless database. Its servers form a group of equals, and each only knows whether it belongs
- * to that group.
- */
-function buildGroupBelief(replica: Replica): LeaderBelief {
-  const { node, kind, term, observedAt } = replica;
-  const belief = { node, observedAt, leader: null };
-  if (!isResponding(replica))
-    return {
-      ...belief,
-      state: getUnresponsiveState(replica),
-      text: null,
-      term: null,
-      isCandidate: false,
-      disagrees: false,
-    };
+/** Builds the belief of a server of a leaderless database, which only knows whether it belongs to the group. */
+function buildGroupBelief({ node, kind, votes, term, observedAt }: Replica): LeaderBelief {
   // In a leaderless database, the kind `candidate` means that the server is outside the group.
-  const disagrees = kind === 'candidate';
-  const membershipText = disagrees ? words.outsideGroup : words.inGroup;
-  const text = replica.votes === false ? null : membershipText;
-  return { ...belief, state: 'answers', text, term, isCandidate: false, disagrees };
+  const isOutsideGroup = kind === 'candidate';
+  const membershipText = isOutsideGroup ? words.outsideGroup : words.inGroup;
+  const text = votes === false ? null : membershipText;
+  return {
+    node,
+    state: 'answers',
+    text,
+    leader: null,
+    term,
+    isCandidate: false,
+    observedAt,
+    disagrees: isOutsideGroup,
+  };
 }
 
-/**
- * Lists each replica's belief about who leads the database, in the order of the replicas. It first determines the
- * actual leader, and then marks the replicas that contradict it.
- */
-export function listLeaderBeliefs(database: DatabaseView): readonly LeaderBelief[] {
-  if (database.traits.leaderless === true) return database.replicas.map(buildGroupBelief);
-  const hasElections = hasVotes(database);
-  const { leaders, leader: quorumLeader } = getQuorum(database);
-  // Prefer the leader that `getQuorum` reports, because the highest term does not always decide. For example, both
-  // sides of a partition can have a leader, and then the one that clients can reach counts.
-  const actualLeader =
-    database.replicas.find((replica) => replica.node === quorumLeader && isResponding(replica)) ??
-    findClaimant(database);
-  return database.replicas.map((replica): LeaderBelief => {
-    const responds = isResponding(replica);
-    const believedLeader = getBelievedLeader(replica);
-    const namesLeader = believedLeader !== '';
-    // In a database with elections, a replica is wrong if it names a node other than the actual leader. If the two
-    // cannot be compared, only a replica with a vote counts as wrong.
-    const isWrongAboutElectedLeader =
-      actualLeader !== null && namesLeader ? believedLeader !== actualLeader.node : replica.votes !== false;
-    // Without elections, a replica is wrong if it is out of sync or one of several primaries.
-    const isOutOfSync = !hasElections && getReplicationStatus(replica, database)?.state === 'outOfSync';
-    const isOneOfSeveralPrimaries = leaders.length > 1 && leaders.includes(replica.node);
-    const isWrong = hasElections ? isWrongAboutElectedLeader : isOutOfSync || isOneOfSeveralPrimaries;
-    return {
-      node: replica.node,
-      state: responds ? 'answers' : getUnresponsiveState(replica),
-      text: responds ? formatLeaderName(believedLeader, replica) : null,
-      leader: responds && namesLeader ? believedLeader : null,
-      term: responds ? replica.term : null,
-      isCandidate: responds && replica.kind === 'candidate',
-      observedAt: replica.observedAt,
-      disagrees: responds && isWrong,
-    };
-  });
+function buildLeaderBelief(replica: Replica, disagrees: boolean): LeaderBelief {
+  const believedLeader = getBelievedLeader(replica);
+  return {
+    node: replica.node,
+    state: 'answers',
+    text: formatLeaderName(believedLeader, replica),
+    leader: believedLeader === noLeader ? null : believedLeader,
+    term: replica.term,
+    isCandidate: replica.kind === 'candidate',
+    observedAt: replica.observedAt,
+    disagrees,
+  };
+}
+
+function formatLeaderName(believedLeader: string, replica: Replica): string | null {
+  if (believedLeader === noLeader) return replica.votes === false ? null : words.nobody;
+  return believedLeader === replica.node ? words.itself : believedLeader;
 }
 
 const formatTermSuffix = (term: number | null): string => (term === null ? '' : words.inTerm(term));
@@ -168,22 +191,32 @@ export function explainDisagreement(database: DatabaseView): string | null {
   const disagreeing = responding.filter((belief) => belief.disagrees);
   if (beliefs.some((belief) => belief.state === 'asking')) return null;
   if (responding.length === 0) return beliefs.length === 0 ? null : words.noReplicaResponds(database.short);
-  if (!hasVotes(database)) return explainReplication(database);
+  if (!hasElections(database)) return explainReplication(database);
   if (database.traits.leaderless === true) return explainGroup(database, listNodes(disagreeing));
   if (disagreeing.length === 0) return null;
+  // Of the nodes that claim to lead, only the actual leader is not marked as wrong.
   const claimants = responding.filter((belief) => belief.leader === belief.node);
   const actualLeader = claimants.find((belief) => !belief.disagrees);
-  if (actualLeader !== undefined) return explainOutdatedNodes(disagreeing, claimants, actualLeader);
-  // No node leads. Some still name the former leader, and some are candidates in an election.
-  const candidates = responding.filter((belief) => belief.isCandidate);
-  const staleBeliefs = responding.filter((belief) => belief.leader !== null && belief.leader !== belief.node);
-  const staleLeader = staleBeliefs[0]?.leader ?? null;
+  return actualLeader === undefined
+    ? explainMissingLeader(database, beliefs)
+    : explainOutdatedNodes(disagreeing, claimants, actualLeader);
+}
+
+/**
+ * Explains a database in which no node leads: who still names the former leader, who asks for votes, and whether enough
+ * nodes respond for an election.
+ */
+function explainMissingLeader(database: DatabaseView, beliefs: readonly LeaderBelief[]): string {
+  const responding = beliefs.filter((belief) => belief.state === 'answers');
   const sentences: string[] = [];
-  if (staleLeader !== null) {
-    const isUnresponsive = beliefs.some((belief) => belief.node === staleLeader && belief.state !== 'answers');
-    const believers = staleBeliefs.filter((belief) => belief.leader === staleLeader).map((belief) => belief.node);
-    sentences.push(words.stillNameFormerLeader(believers, staleLeader, isUnresponsive));
+  const outdatedBeliefs = responding.filter((belief) => belief.leader !== null && belief.leader !== belief.node);
+  const formerLeader = outdatedBeliefs[0]?.leader ?? null;
+  if (formerLeader !== null) {
+    const isUnresponsive = beliefs.some((belief) => belief.node === formerLeader && belief.state !== 'answers');
+    const believers = listNodes(outdatedBeliefs.filter((belief) => belief.leader === formerLeader));
+    sentences.push(words.stillNameFormerLeader(believers, formerLeader, isUnresponsive));
   }
+  const candidates = responding.filter((belief) => belief.isCandidate);
   if (candidates.length > 0) {
     const highestTerm = Math.max(...candidates.map((belief) => belief.term ?? 0));
     sentences.push(words.askForVotes(listNodes(candidates), highestTerm));
@@ -208,10 +241,11 @@ function explainOutdatedNodes(
 ): string {
   const termSuffix = formatTermSuffix(actualLeader.term);
   if (claimants.length > 1) return words.severalClaimToLead(listNodes(claimants), `${actualLeader.node}${termSuffix}`);
-  const firstDisagreeing = disagreeing[0];
+  // The sentence lists all disagreeing nodes, but only quotes the leader that the first one names.
+  const [firstDisagreeing] = disagreeing;
   const namedLeader =
     firstDisagreeing === undefined || firstDisagreeing.leader === null
       ? null
-      : `${firstDisagreeing.text}${formatTermSuffix(firstDisagreeing.term)}`;
+      : `${firstDisagreeing.leader}${formatTermSuffix(firstDisagreeing.term)}`;
   return words.haveOutdatedLeader(listNodes(disagreeing), namedLeader, words.nodeLeads(actualLeader.node, termSuffix));
 }

@@ -21,59 +21,74 @@ import { planDiscardPartialMembers, getLeaveSettings } from './remove.ts';
 import { waitForMembersStep } from './waits.ts';
 
 /**
- * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy. The founders are the
- * nodes that form the cluster with the recipe's `bootstrap` steps; the other nodes run its `join` steps. A node is
- * unfinished until it has run all its steps, which a marker file then records. There are three cases:
+ * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted deploy.
+ *
+ * recipe.yaml (`file`) has lists of scripts, which become steps of the plan. Every node runs `prepare`. The *founders*
+ * then form the cluster with `bootstrap`, and the other nodes run `join`. A node is *unfinished* until it has run all
+ * its scripts, which a marker file then records. There are three cases:
  * - No cluster is requested: the nodes are only started and prepared.
- * - All nodes are unfinished, or some are and the recipe has no `join` steps: the founders start or resume `bootstrap`,
- *   and the others join. The founders remember which steps have succeeded, and nothing is erased.
- * - Otherwise the cluster exists: each unfinished node that has begun to join leaves the cluster and is recreated. Then
- *   all unfinished nodes join.
- * @param image see `Recipe.image`
+ * - The cluster is not founded yet: the founders start or resume `bootstrap`, and the others join. The founders
+ *   remember which scripts have succeeded, and nothing is erased.
+ * - The cluster exists: see {@link planJoinOfUnfinishedNodes}.
+ * @param image the name of the nodes' image
  * @throws LabError 'input/invalid' if the plan could lose data, or cannot make a node a member
  */
 export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: string): readonly Step[] {
   const { request, subnets, resources, view } = lab;
   const nodes = listNodesToDeploy(request, resources);
-  const wasStarted = (node: string) => resources.nodes.some((one) => one.node === node && one.state !== 'created');
   // A node that does not report whether it has the marker counts as finished, so that it is never erased.
   const unfinishedNodes = nodes.filter(
-    (node) => !wasStarted(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
+    (node) => !wasStarted(lab, node) || view?.nodes.some((one) => one.name === node && one.unfinished),
   );
   const setUpSteps = imageAndNetworkSteps(request, subnets, image, buildFolderNodeKind(file, lab));
   const planner = new NodeSetupPlanner(file, lab);
-  if (!shouldFormCluster(request))
-    return [...setUpSteps, planner.planStart(nodes), ...planner.planPrepare(nodes, getFoundingMembers(nodes))];
-  // Without `join`, every node is a founder, so unfinished nodes resume `bootstrap` even if others are finished.
-  const resumesBootstrap = unfinishedNodes.length > 0 && file.join.length === 0;
-  const areAllUnfinished = unfinishedNodes.length === nodes.length;
-  if (areAllUnfinished || resumesBootstrap) {
-    const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
-    return [
-      ...setUpSteps,
-      planner.planStart(nodes),
-      ...planner.planPrepare(nodes, getFoundingMembers(nodes)),
-      ...planner.planBootstrap(founders),
-      ...planner.planJoin(nodes.slice(founders.length), getFoundingMembers(founders)),
-    ];
-  }
+  const planStartAndPrepare = () => [
+    ...setUpSteps,
+    planner.planStart(nodes),
+    ...planner.planPrepare(nodes, getFoundingMembers(nodes)),
+  ];
+  if (!shouldFormCluster(request)) return planStartAndPrepare();
+  // The cluster is founded once a node is finished. But in a recipe without `join`, every node is a founder, so the
+  // founding lasts until all are finished.
+  const isNoneFinished = unfinishedNodes.length === nodes.length;
+  const isFounding = isNoneFinished || (unfinishedNodes.length > 0 && file.join.length === 0);
+  if (!isFounding) return [...setUpSteps, ...planJoinOfUnfinishedNodes(file, lab, nodes, unfinishedNodes)];
+  const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
+  return [
+    ...planStartAndPrepare(),
+    ...planner.planBootstrap(founders),
+    ...planner.planJoin(nodes.slice(founders.length), getFoundingMembers(founders)),
+  ];
+}
+
+/** Whether a node exists and has been started. In the state `created`, its container has never run. */
+const wasStarted = ({ resources }: LabContext, node: string): boolean =>
+  resources.nodes.some((one) => one.node === node && one.state !== 'created');
+
+/**
+ * Completes a deploy whose cluster exists. A join cannot be resumed, so each partly joined node is taken out of the
+ * cluster and recreated. Then all unfinished nodes join.
+ */
+function planJoinOfUnfinishedNodes(
+  file: RecipeFile,
+  lab: LabContext,
+  nodes: readonly string[],
+  unfinishedNodes: readonly string[],
+): readonly Step[] {
   refuseIfNodeWasRemoved(lab, unfinishedNodes);
   // Nodes join one after the other. The first unfinished node may have begun to join even if nothing shows it. A later
   // node counts as partly joined only if it shows a sign of joining.
   const partlyJoinedNodes = unfinishedNodes.filter(
-    (node, index) => wasStarted(node) && (index === 0 || hasSignOfJoining(view, node)),
+    (node, index) => wasStarted(lab, node) && (index === 0 || hasSignOfJoining(lab.view, node)),
   );
-  const members = getStepMembers(file, view);
-  const { before: stepsBeforeReplacement, after: stepsAfterReplacement } = planDiscardPartialMembers(
-    file,
-    lab,
-    partlyJoinedNodes,
-  );
+  const members = getStepMembers(file, lab.view);
+  const planner = new NodeSetupPlanner(file, lab);
+  // Taking nodes out has steps before their containers are replaced, such as the guard, and steps after that.
+  const discardSteps = planDiscardPartialMembers(file, lab, partlyJoinedNodes);
   return [
-    ...setUpSteps,
-    ...stepsBeforeReplacement,
+    ...discardSteps.before,
     { ...planner.planStart(nodes), replacedNodes: partlyJoinedNodes },
-    ...stepsAfterReplacement,
+    ...discardSteps.after,
     ...planner.planPrepare(unfinishedNodes, { ...members, allNodes: nodes }),
     ...planner.planJoin(unfinishedNodes, members),
     waitForMembersStep('healthy', nodes, {
@@ -85,7 +100,8 @@ export function planFolderDeploy(file: RecipeFile, lab: LabContext, image: strin
 }
 
 /**
- * Plans adding a node to a lab from a recipe folder.
+ * Plans adding a node to a lab from a recipe folder. On a retry, the node already exists. If it is finished, the plan
+ * only waits for it. Otherwise the node is taken out of the cluster and recreated.
  * @throws LabError 'input/invalid' if the cluster cannot accept a member now
  */
 export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readonly node: string }): readonly Step[] {
@@ -95,35 +111,28 @@ export function planFolderAddMember(file: RecipeFile, lab: LabContext & { readon
     const allNodes = [...new Set([...resources.nodes.map((one) => one.node), node])].toSorted();
     return [planner.planStart([node]), ...planner.planPrepare([node], getFoundingMembers(allNodes))];
   }
-  // On a retry, the node already exists. If it has finished its setup, the plan only waits. Otherwise it recreates the
-  // node.
-  const wasStarted = resources.nodes.some((one) => one.node === node && one.state !== 'created');
-  const existingNode = wasStarted ? view?.nodes.find(({ name }) => name === node) : undefined;
-  if (existingNode !== undefined && existingNode.unfinished !== true)
+  const existingNode = wasStarted(lab, node) ? view?.nodes.find(({ name }) => name === node) : undefined;
+  const isAlreadyFinished = existingNode !== undefined && existingNode.unfinished !== true;
+  // A wait covers the listed nodes, and also all members that work in `viewBefore`.
+  if (isAlreadyFinished)
     return [waitForMembersStep(`joined:${node}`, [node], { viewBefore: view, clusterSize: resources.nodes.length })];
   refuseWhileNodeUnfinished(lab, node);
   const members = getStepMembers(file, view);
-  const nodesToRecreate = existingNode === undefined ? [] : [node];
-  const { before: stepsBeforeReplacement, after: stepsAfterReplacement } = planDiscardPartialMembers(
-    file,
-    lab,
-    nodesToRecreate,
-  );
-  const checks = file.join.filter(({ check: isCheck }) => isCheck);
-  const leavesOnUndo = true;
+  const partlyJoinedNodes = existingNode === undefined ? [] : [node];
+  const discardSteps = planDiscardPartialMembers(file, lab, partlyJoinedNodes);
   return [
-    // The checks run before the new node exists, so those that would run on it are omitted.
-    ...new FileStepPlanner(lab).plan({ idPrefix: 'check', steps: checks, nodes: [node], members, isNodeDown: true }),
-    ...stepsBeforeReplacement,
-    // An undo first runs the recipe's `leave` steps, then removes the container, and finally runs `commandsAfterUndo`.
+    ...planner.planJoinChecks(node, members),
+    ...discardSteps.before,
+    // An undo goes backwards: the node runs `leave` (see `planJoin`), its container is removed, and the remaining
+    // members run `forget`.
     {
       ...planner.planStart([node]),
-      replacedNodes: nodesToRecreate,
+      replacedNodes: partlyJoinedNodes,
       commandsAfterUndo: planner.listUndoCommands('forget', node, members),
     },
-    ...stepsAfterReplacement,
+    ...discardSteps.after,
     ...planner.planPrepare([node], withMember(members, node)),
-    ...planner.planJoin([node], members, leavesOnUndo),
+    ...planner.planJoin([node], members, /* leavesOnUndo */ true),
   ];
 }
 
@@ -150,7 +159,11 @@ function refuseIfNodeWasRemoved({ request, view }: LabContext, unfinishedNodes: 
   });
 }
 
-/** Builds the phases of one plan that adds nodes: start, prepare, bootstrap and join. */
+/**
+ * Builds the phases of one plan that adds nodes: start, prepare, bootstrap and join. A `FileStepPlanner` turns a list
+ * of recipe.yaml into steps, and remembers the variables in which they save their output. Its `fork` is a copy, whose
+ * further variables stay private. `members` is the membership that the scripts see, e.g. in `$members`.
+ */
 class NodeSetupPlanner {
   readonly #stepPlanner: FileStepPlanner;
 
@@ -181,8 +194,7 @@ class NodeSetupPlanner {
   }
 
   /**
-   * Builds the steps by which the founders form the cluster. They are planned on a copy of the step planner, so that
-   * the `join` steps do not get the variables in which they save their output.
+   * Builds the steps by which the founders form the cluster. The variables that they save are not passed on to `join`.
    */
   planBootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
@@ -197,42 +209,55 @@ class NodeSetupPlanner {
 
   /**
    * Builds the steps that join these nodes to the cluster, one after the other.
-   * @param leavesOnUndo whether an undo runs the recipe's `leave` steps, which is needed if the other members remain
-   *   after a cancellation
+   * @param leavesOnUndo whether a node leaves the cluster again if the run is undone. That is needed if the other
+   *   members remain, as they do when a member is added
    */
   planJoin(nodes: readonly string[], membersBefore: StepMembers, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
       const joinedNodes = nodes.slice(0, index + 1);
       const members = joinedNodes.reduce(withMember, membersBefore);
-      const id = `join:${node}`;
-      const [firstStep, ...laterSteps] = this.#stepPlanner.fork().plan({
-        idPrefix: id,
+      const steps = this.#stepPlanner.fork().plan({
+        idPrefix: `join:${node}`,
         steps: this.file.join.filter(({ check: isCheck }) => !isCheck),
         nodes: [node],
         members,
         titleSuffix: node,
       });
-      const undo = leavesOnUndo ? [unmarkMemberCommand(node), ...this.listUndoCommands('leave', node, members)] : [];
-      // `isUndoFailureHarmless` always returns false, so that every failure of an undo command is reported to the user.
-      const withUndo = (step: StepOf<'commands'>) =>
-        leavesOnUndo ? { ...step, undo, isUndoFailureHarmless: () => false } : step;
-      // The wait also covers the members that work in the lab's current view, so only the new nodes need listing. A new
-      // lab has no view yet, so all its members are listed.
-      const awaitedNodes = this.lab.view === null ? members.allNodes : joinedNodes;
-      // The first step carries the undo of the whole join.
       return [
-        ...(firstStep === undefined ? [] : [withUndo(firstStep)]),
-        ...laterSteps,
+        ...(leavesOnUndo ? this.#withLeaveOnUndo(steps, node, members) : steps),
         markStep(`mark:${node}`, [node]),
-        {
-          ...waitForMembersStep(`joined:${node}`, awaitedNodes, {
-            viewBefore: this.lab.view,
-            clusterSize: members.allNodes.length,
-          }),
-          title: `Wait until ${node} is a working member`,
-        },
+        this.#planWaitForJoin(node, joinedNodes, members),
       ];
     });
+  }
+
+  /**
+   * Builds the preconditions of a join: the scripts of `join` that are marked as `check`. They run before the new node
+   * exists, so `isNodeDown` leaves out those that would run on it.
+   */
+  planJoinChecks(node: string, members: StepMembers): readonly Step[] {
+    const steps = this.file.join.filter(({ check: isCheck }) => isCheck);
+    return new FileStepPlanner(this.lab).plan({ idPrefix: 'check', steps, nodes: [node], members, isNodeDown: true });
+  }
+
+  /** Gives the first step of a join the undo of the whole join. Every failure of that undo is reported to the user. */
+  #withLeaveOnUndo(joinSteps: readonly StepOf<'commands'>[], node: string, members: StepMembers): readonly Step[] {
+    const undo = [unmarkMemberCommand(node), ...this.listUndoCommands('leave', node, members)];
+    return joinSteps.map((step, index) => (index === 0 ? { ...step, undo, isUndoFailureHarmless: () => false } : step));
+  }
+
+  /**
+   * Builds the wait until a node has joined and the other members still work. The wait covers the members that work in
+   * `viewBefore` by itself, so only the newly joined nodes are listed. A new lab has no view, so all members are
+   * listed.
+   */
+  #planWaitForJoin(node: string, joinedNodes: readonly string[], members: StepMembers): Step {
+    const { view } = this.lab;
+    const awaitedNodes = view === null ? members.allNodes : joinedNodes;
+    return {
+      ...waitForMembersStep(`joined:${node}`, awaitedNodes, { viewBefore: view, clusterSize: members.allNodes.length }),
+      title: `Wait until ${node} is a working member`,
+    };
   }
 
   /**

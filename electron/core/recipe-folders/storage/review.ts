@@ -14,7 +14,10 @@ const maxShownBytes = { perFile: 128 * 1024, total: 512 * 1024 } as const;
 
 /**
  * Builds the review that the user sees before approving a version of a recipe folder: its files, the privileges that it
- * needs, and what has changed since the last version that the user has approved.
+ * needs, and what has changed since the *earlier version*, the last other version that the user has fully approved.
+ *
+ * A version's files can be unavailable, if it is only known from a lab that stores its recipe.yaml. The review then
+ * shows just that file, and is *partial*. So is the approval that the user gives for it.
  */
 export function buildRecipeReview(
   version: CompiledVersion,
@@ -24,43 +27,58 @@ export function buildRecipeReview(
   const { hash, file: recipe, manifest } = version;
   const readFiles = (compiled: CompiledVersion) => versions.findFiles(compiled)?.map(convertWindowsScript) ?? null;
   const files = readFiles(version);
-  const { extent: approvedExtent, allowedNeeds } = approvals.getPermissions(version);
-  const otherApprovals = versions.approvalStore
+  const isPartial = files === null;
+  const shownFiles = files ?? [{ path: 'recipe.yaml', content: Buffer.from(manifest.text), mode: 0o644 }];
+  // `extent` says how much of the version is approved. Anything but `nothing` lets it run.
+  const { extent, allowedNeeds } = approvals.getPermissions(version);
+  const approvalsOfOtherVersions = versions.approvalStore
     .readRecords()
     .approvals.filter((approval) => approval.name === recipe.name && approval.hash !== hash);
-  // A partial approval only covers recipe.yaml, so it has no files to compare with.
-  const lastFullApproval = otherApprovals.findLast(({ partial }) => !partial);
+  // A partial approval has no files to compare with.
+  const lastFullApproval = approvalsOfOtherVersions.findLast(({ partial }) => !partial);
   const earlierVersion = versions.findByHash(lastFullApproval?.hash ?? '');
-  const earlierFiles = files === null || earlierVersion === undefined ? null : readFiles(earlierVersion);
-  const hashInCatalogue = otherApprovals.find(({ added: isInCatalogue }) => isInCatalogue)?.hash;
-  const removedFiles = earlierFiles
-    ?.map(({ path }) => path)
-    .filter((path) => !files?.some((file) => file.path === path));
-  // A need is a privilege that recipe.yaml requests. Without an earlier version, none is marked as new.
-  const isNewNeed = (need: string) =>
-    earlierVersion !== undefined && !earlierVersion.file.needs.some((earlier) => earlier.need === need);
+  const earlierFiles = isPartial || earlierVersion === undefined ? null : readFiles(earlierVersion);
+  // `added` marks the version that the user has added to the list of recipes. Adding this version would replace it.
+  const replacedHash = approvalsOfOtherVersions.find(({ added }) => added)?.hash;
   return {
     ...versions.describe(version),
     name: recipe.name,
     title: recipe.title,
     summary: recipe.summary,
-    approved: approvedExtent !== 'nothing',
-    files: reviewFiles(
-      files ?? [{ path: 'recipe.yaml', content: Buffer.from(manifest.text), mode: 0o644 }],
-      earlierFiles,
-    ),
-    // If the files are unavailable, the review only has the recipe.yaml that is stored in a lab's labels.
-    ...(files === null ? { partial: true } : {}),
-    privileges: explainNeeds(Object.fromEntries(recipe.needs.map(({ need, reason }) => [need, reason]))).map(
-      (privilege) => ({
-        ...privilege,
-        ...(privilege.level === 'host' && allowedNeeds.includes(privilege.need) ? { allowed: true } : {}),
-        ...(isNewNeed(privilege.need) ? { isNew: true } : {}),
-      }),
-    ),
-    ...(earlierVersion && removedFiles ? { earlier: { hash: earlierVersion.hash, removedFiles } } : {}),
-    ...(hashInCatalogue === undefined ? {} : { replaces: hashInCatalogue }),
+    approved: extent !== 'nothing',
+    files: reviewFiles(shownFiles, earlierFiles),
+    ...(isPartial ? { partial: true } : {}),
+    privileges: reviewPrivileges(version, earlierVersion, allowedNeeds),
+    ...(earlierVersion === undefined || earlierFiles === null
+      ? {}
+      : { earlier: { hash: earlierVersion.hash, removedFiles: listRemovedPaths(earlierFiles, shownFiles) } }),
+    ...(replacedHash === undefined ? {} : { replaces: replacedHash }),
   };
+}
+
+function listRemovedPaths(earlierFiles: readonly TarFile[], files: readonly TarFile[]): readonly string[] {
+  return earlierFiles.map(({ path }) => path).filter((path) => !files.some((file) => file.path === path));
+}
+
+/**
+ * Describes the privileges that a version requests. recipe.yaml calls them `needs`, and a `need` is the name of one,
+ * e.g. `net-admin`. A privilege is new if there is an earlier version that did not request it.
+ * @param allowedNeeds the privileges over the host machine that the user has already allowed. Only the level `host`
+ *   requires such a permission
+ */
+function reviewPrivileges(
+  { file: recipe }: CompiledVersion,
+  earlierVersion: CompiledVersion | undefined,
+  allowedNeeds: readonly string[],
+): RecipeReview['privileges'] {
+  const reasonsByNeed = Object.fromEntries(recipe.needs.map(({ need, reason }) => [need, reason]));
+  const isNewNeed = (need: string) =>
+    earlierVersion !== undefined && !earlierVersion.file.needs.some((earlier) => earlier.need === need);
+  return explainNeeds(reasonsByNeed).map((privilege) => ({
+    ...privilege,
+    ...(privilege.level === 'host' && allowedNeeds.includes(privilege.need) ? { allowed: true } : {}),
+    ...(isNewNeed(privilege.need) ? { isNew: true } : {}),
+  }));
 }
 
 /**

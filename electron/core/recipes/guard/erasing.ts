@@ -10,81 +10,112 @@ import type { ReplicaComparer, DataLoss, ReplicaPair } from './replica-comparer.
 import { wasPrimary } from './promotion.ts';
 
 /**
- * Returns the data that would be lost if the replica on one node were erased. A survivor is another replica that
- * remains. The cases, in order:
- * 1. In a quorum-based database, only a replica of another cluster loses writes.
- * 2. If the comparison needs a single primary and there is none, or if the replica is in another cluster, it counts as
- *    a loss.
- * 3. A replica that is known to have no writes of its own only loses the data that is never replicated.
- * 4. Any other replica is compared with the survivors. If that is impossible, it counts as a loss.
+ * Returns the data that would be lost if the replica on one node were erased. What cannot be ruled out counts as a
+ * loss.
+ *
+ * In a quorum-based database, the majority has every acknowledged write, so only a replica of another cluster loses
+ * any. A database with a primary can lose two things: *unique writes*, which no other replica has, and data that is
+ * never replicated, such as unlogged tables.
+ * @param comparer the product's queries for comparing replicas. `wasNeverMember` is true if the node's setup was never
+ *   finished.
  */
 export async function findEraseLosses(
   operator: Operator,
-  { database, node, wasNeverMember: wasNeverFullMember = false }: GuardedChangeOfKind<'erase'>,
+  { database, node, wasNeverMember = false }: GuardedChangeOfKind<'erase'>,
   comparer: ReplicaComparer,
 ): Promise<readonly DataLoss[]> {
   const replica = findReplica(database, node);
   if (replica === undefined || replica.kind === 'none') return [];
-  const { short: databaseTitle } = database;
-  const saveAdvice = `Save what you need from ${node} first.`;
-  const buildLosses = (description: string, advice = saveAdvice) => [{ description, advice }];
-  const foreignClusterMessage = `${node} is in another cluster of ${databaseTitle} than the other nodes, which lack all its writes`;
-  // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
-  // cluster.
   if (hasElections(database))
-    return listForeignReplicas(database).includes(replica) ? buildLosses(foreignClusterMessage) : [];
+    return listForeignReplicas(database).includes(replica) ? [buildOtherClusterLoss(database, node)] : [];
+
+  // 1. Give up if there is nothing to compare the replica with.
   const otherPrimaries = getTally(database)
     .leaders.filter((leader) => leader !== node)
     .flatMap((leader) => findReplica(database, leader) ?? []);
   const [primary] = otherPrimaries;
-  // Some recipes can only compare a replica with the primary, so there must be exactly one.
-  const canCompareAnyReplicas = comparer.comparableReplicas !== undefined;
-  if (!canCompareAnyReplicas && otherPrimaries.length !== 1) {
-    const reason =
-      primary === undefined
-        ? `No other node is ${getRolePhrases(database).thePrimary} of ${databaseTitle}`
-        : `${databaseTitle} is split`;
-    return buildLosses(`${reason}, so ${node} may have the most recent replica`, 'Repair the cluster first.');
-  }
+  if (needsSinglePrimary(comparer) && otherPrimaries.length !== 1)
+    return [buildNoSinglePrimaryLoss(database, node, otherPrimaries)];
   const isInOtherCluster =
     replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId;
-  if (isInOtherCluster) return buildLosses(foreignClusterMessage);
-  // Data that is never replicated, e.g. unlogged tables, is lost even if another replica has every write.
-  const mayHaveUnreplicatedData = replica.answers
-    ? replica.kind === 'active' || (replica.kind === 'standby' && !wasNeverFullMember)
-    : wasPrimary(database, replica);
-  const unreplicatedLoss = mayHaveUnreplicatedData
+  if (isInOtherCluster) return [buildOtherClusterLoss(database, node)];
+
+  // 2. Look for data that is never replicated. It is lost even if another replica has every write.
+  const unreplicatedLoss = mayHaveUnreplicatedData(database, replica, wasNeverMember)
     ? await comparer.findUnreplicatedData?.(operator, database, node)
     : null;
   const unreplicatedLosses = unreplicatedLoss == null ? [] : [unreplicatedLoss];
-  // A follower that has never been a full member has no writes of its own.
-  if (replica.leads !== true && wasNeverFullMember) return unreplicatedLosses;
+
+  // 3. Look for unique writes, unless the replica is known to have none. A follower that never was a member has none.
+  if (replica.leads !== true && wasNeverMember) return unreplicatedLosses;
   if (await hasNoUniqueWrites(operator, database, replica, primary, comparer)) return unreplicatedLosses;
-  // The replica may have unique writes, so look for another one that has them all.
+  const uniqueWritesLoss = await compareWithSurvivors(operator, database, replica, otherPrimaries, comparer);
+  return uniqueWritesLoss === null ? unreplicatedLosses : [uniqueWritesLoss, ...unreplicatedLosses];
+}
+
+/**
+ * Whether the product can only compare a replica with the one primary. Otherwise `comparableReplicas` says which
+ * replicas it can compare with each other: those of responding `servers`, or those on all `running nodes`, for which it
+ * can do without the server.
+ */
+const needsSinglePrimary = ({ comparableReplicas }: ReplicaComparer): boolean => comparableReplicas === undefined;
+
+const adviseSaving = (node: string): string => `Save what you need from ${node} first.`;
+
+function buildOtherClusterLoss(database: DatabaseView, node: string): DataLoss {
+  return {
+    description: `${node} is in another cluster of ${database.short} than the other nodes, which lack all its writes`,
+    advice: adviseSaving(node),
+  };
+}
+
+function buildNoSinglePrimaryLoss(database: DatabaseView, node: string, otherPrimaries: readonly Replica[]): DataLoss {
+  const reason =
+    otherPrimaries.length === 0
+      ? `No other node is ${getRolePhrases(database).thePrimary} of ${database.short}`
+      : `${database.short} is split`;
+  return { description: `${reason}, so ${node} may have the most recent replica`, advice: 'Repair the cluster first.' };
+}
+
+/**
+ * Whether to ask the product for data that is never replicated. A responding server is asked if it is the primary
+ * (`active`), or a standby that has been a member. An unresponsive one only matters if it was the primary.
+ */
+function mayHaveUnreplicatedData(database: DatabaseView, replica: Replica, wasNeverMember: boolean): boolean {
+  if (!replica.answers) return wasPrimary(database, replica);
+  return replica.kind === 'active' || (replica.kind === 'standby' && !wasNeverMember);
+}
+
+/**
+ * Compares a replica with the *survivors*: the other primaries and, if the product can compare them, the responding
+ * followers. Returns null if one of them has all its writes. A comparison that is impossible counts as a loss.
+ */
+async function compareWithSurvivors(
+  operator: Operator,
+  database: DatabaseView,
+  replica: Replica,
+  otherPrimaries: readonly Replica[],
+  comparer: ReplicaComparer,
+): Promise<DataLoss | null> {
+  const { node } = replica;
   const followers = database.replicas.filter((other) => other !== replica && other.answers && other.leads === false);
-  const survivors = [...otherPrimaries, ...(canCompareAnyReplicas ? followers : [])].map((other) => other.node);
+  const survivors = [...otherPrimaries, ...(needsSinglePrimary(comparer) ? [] : followers)].map((other) => other.node);
   const [firstSurvivor] = survivors;
   if (firstSurvivor === undefined)
-    return [
-      ...buildLosses(
-        `No other server of ${databaseTitle} responds, so ${node} may have the only copy`,
-        'Start another server first.',
-      ),
-      ...unreplicatedLosses,
-    ];
+    return {
+      description: `No other server of ${database.short} responds, so ${node} may have the only copy`,
+      advice: 'Start another server first.',
+    };
   // The kind `gone` means that the node is not running, and `frozen` that it is paused.
   const isNodeRunning = replica.kind !== 'gone' && replica.kind !== 'frozen';
-  const canCompareFiles = isNodeRunning && comparer.comparableReplicas === 'running nodes';
-  if (!replica.answers && !canCompareFiles)
-    return [
-      ...buildLosses(
-        `${node} ${isNodeRunning ? 'does not respond' : 'is not running'}, so it is unknown whether it has writes of ${databaseTitle} that ${firstSurvivor} lacks`,
-        `Bring ${node} back first.`,
-      ),
-      ...unreplicatedLosses,
-    ];
+  const canCompareWithoutServer = isNodeRunning && comparer.comparableReplicas === 'running nodes';
+  if (!replica.answers && !canCompareWithoutServer)
+    return {
+      description: `${node} ${isNodeRunning ? 'does not respond' : 'is not running'}, so it is unknown whether it has writes of ${database.short} that ${firstSurvivor} lacks`,
+      advice: `Bring ${node} back first.`,
+    };
   const missingWrites = await findWritesMissingFromAll(operator, { database, source: node }, survivors, comparer);
-  return [...(missingWrites === null ? [] : buildLosses(missingWrites)), ...unreplicatedLosses];
+  return missingWrites === null ? null : { description: missingWrites, advice: adviseSaving(node) };
 }
 
 /**
@@ -115,6 +146,7 @@ async function hasNoUniqueWrites(
   comparer: ReplicaComparer,
 ): Promise<boolean> {
   if (replica.answers && listReplicatingStandbys(database).includes(replica)) return true;
+  // A product that has its own test replaces the guess from roles and terms.
   if (comparer.hasNoUniqueWrites !== undefined) return comparer.hasNoUniqueWrites(operator, database, replica, primary);
   return replica.leads !== true && primary !== undefined && !mayHaveUniqueWrites(database, replica, primary);
 }

@@ -27,7 +27,9 @@ export interface DiskFaultRequest {
 }
 
 /**
- * Checks that a disk fault can be simulated faithfully in this lab.
+ * Checks that a disk fault can be simulated faithfully in this lab. A power cut in virtual machines always can. A wipe
+ * needs the recipe's `disk`, which lists the data folders (`parts`). Any other fault is injected into the program that
+ * writes the data. So the recipe must also name that program, and the lab must have disk faults enabled.
  * @returns the recipe's description of where its servers store data
  * @throws LabError 'input/invalid' if the fault would not be realistic
  */
@@ -38,15 +40,14 @@ export function requireFaultableDisk(
 ): DiskSpec {
   const createRefusal = (message: string, fix?: string) =>
     new LabError('input/invalid', message, { field: 'lab', ...(fix && { fix }) });
-  // A virtual machine that is killed loses its page cache, so it needs no fault injection, and an empty description is
-  // enough.
+  // A virtual machine loses its page cache by itself when it is killed. No data folder is needed, so none may be
+  // listed.
   if (faultKind === 'power' && usesVirtualMachines(labRequest)) return disk ?? { parts: [] };
   if (disk === undefined)
     throw createRefusal(
       `The recipe ${info.kind} does not say where its servers keep their data.`,
       'Give a database `data` in recipe.yaml.',
     );
-  // A wipe only needs the data folders. The other faults are injected into the program that writes the data.
   if (faultKind === 'wipe') return disk;
   if (!supportsDiskFaults(disk))
     throw createRefusal(
@@ -80,18 +81,26 @@ export async function buildDiskFaultSteps(
     return node;
   });
   if (fault.is === 'power') return [powerStep(deps, targets, usesVirtualMachines(labRequest))];
-  for (const { node, state, labels } of targets) {
-    if (getAuxiliaryRole(labels) !== null)
-      throw new LabError('input/invalid', `${node} stores no data.`, { field: 'node' });
-    if (state !== 'running') throw new LabError('input/invalid', `${node} is not running.`, { field: 'node' });
-  }
-  const isWipe = fault.is !== 'bad'; // `power` was handled above.
-  if (isWipe) return buildWipeSteps(await readLab(deps, lab), disk, nodes, force === true);
-  if (formatDiskFaultArgs(fault).length === 0)
-    throw new LabError('input/invalid', 'No fault of the disk is named.', { field: 'fault' });
-  // `with-faults` is Quorate's program in the nodes that injects disk faults. `on` builds a command for a node.
-  const chains = nodes.map((node) => [nodeCommand(node, 'with-faults', '--add', ...formatDiskFaultArgs(fault))]);
-  return [commandsStep('disk', formatDiskFaultTitle(fault, formatList(nodes)), chains)];
+  for (const target of targets) assertRunsWithData(target);
+  if (fault.is === 'bad') return [badDiskStep(nodes, fault)];
+  return buildWipeSteps(await readLab(deps, lab), disk, nodes, force === true);
+}
+
+/** An auxiliary node, such as a load balancer, stores no data. */
+const storesData = ({ labels }: Pick<FoundNode, 'labels'>): boolean => getAuxiliaryRole(labels) === null;
+
+function assertRunsWithData(target: FoundNode): void {
+  const { node, state } = target;
+  if (!storesData(target)) throw new LabError('input/invalid', `${node} stores no data.`, { field: 'node' });
+  if (state !== 'running') throw new LabError('input/invalid', `${node} is not running.`, { field: 'node' });
+}
+
+/** The step that makes disks slow, full or failing, through Quorate's program `with-faults` in each node. */
+function badDiskStep(nodes: readonly string[], fault: Extract<DiskFault, { is: 'bad' }>): Step {
+  const faultArgs = formatDiskFaultArgs(fault);
+  if (faultArgs.length === 0) throw new LabError('input/invalid', 'No fault of the disk is named.', { field: 'fault' });
+  const chains = nodes.map((node) => [nodeCommand(node, 'with-faults', '--add', ...faultArgs)]);
+  return commandsStep('disk', formatDiskFaultTitle(fault, formatList(nodes)), chains);
 }
 
 /**
@@ -108,12 +117,15 @@ function powerStep({ engine }: RunsDeps, targets: readonly FoundNode[], areVirtu
     timeout: 60_000,
     commandLines: [],
     run: async (task, onCommand) => {
-      const powerCuts = runningOrPaused.map(async ({ id, name, labels }) => {
+      const powerCuts = runningOrPaused.map(async (target) => {
+        const { id, name } = target;
         const killing = engine.nodes.kill(id);
+        // Record the kill in the command history as a user would type it, e.g. `docker kill …`.
         for (const line of fillNodeCommandTemplates(engine.traits.commandLines.nodeActionTemplates, 'kill', name, []))
           onCommand(line, killing);
         await killing;
-        if (!areVirtualMachines && getAuxiliaryRole(labels) === null)
+        const needsMarker = !areVirtualMachines && storesData(target);
+        if (needsMarker)
           await engine.copyInto(id, [{ path: diskFaultFiles.power, content: randomUUID(), mode: 0o644 }]);
       });
       await waitForAll(powerCuts);

@@ -1,4 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
+import type { Replica } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { describeInstability, describePendingRepair } from '../checks/stable.ts';
@@ -34,10 +35,13 @@ export function listPartitionSides({ record }: Trial, view: LabView): readonly (
 
 /**
  * Acts as the administrator during an experiment: promotes a standby when the leader is lost, makes the old leader
- * follow when it returns, and repairs the lab at the end. For products with automatic failover, it only waits.
+ * follow when it returns, and repairs the lab at the end. A recipe describes how in `manualFailover`. Without that, the
+ * product fails over by itself, and the driver only waits.
  *
- * In a split brain, the *survivor* is the leader whose data stays, and the other leaders are its *rivals*. *Test rows*
- * are the rows that the trial's clients write.
+ * - *Leader* also stands for a primary. In a split brain, the *survivor* is the leader whose data stays: the one that
+ *   was promoted last (`trial.findLeader`). The other leaders are its *rivals*.
+ * - The *client nodes* (`record.clients`) are the nodes that run a test client. *Test rows* are the rows that these
+ *   clients write. Unlike the user's data, they may be discarded.
  */
 export class FailoverDriver {
   constructor(
@@ -82,19 +86,25 @@ export class FailoverDriver {
     const { manualFailover } = trial.lab.canary;
     if (manualFailover === undefined) return stage.runStep('failover', title, (task) => this.#awaitWrites(task));
     const rankedNodes = await stage.runStep('failover', title, (task) => this.#rankCandidates(task));
+    await this.#promoteFirstAccepted(rankedNodes, manualFailover.promoteActionId);
+  }
+
+  /**
+   * Promotes the first candidate that the guard accepts. The guard refuses one if another standby has received more
+   * data, which the ranking by test rows does not always show.
+   */
+  async #promoteFirstAccepted(rankedNodes: readonly string[], promoteActionId: string): Promise<void> {
+    const { stage, trial, actions } = this;
     const view = await stage.inspectLab();
-    // A disconnected leader's own client keeps writing. The candidate lacks those test rows, so the guard would refuse
-    // the promotion unless it is forced.
+    // A disconnected leader's own client keeps writing, and no candidate has those test rows. So the promotion is then
+    // forced, once the trial has checked that only test rows are at risk. Otherwise the trial adds no check of its own,
+    // and leaves the decision to the guard.
     const isLeaderCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.findLeader(view));
     for (const node of rankedNodes) {
       try {
-        const input = { action: manualFailover.promoteActionId, node };
-        return await (isLeaderCut
-          ? this.actions.runForcingIfOnlyTestRows(input)
-          : this.actions.runWithoutDataCheck(input));
+        const input = { action: promoteActionId, node };
+        return await (isLeaderCut ? actions.runForcingIfOnlyTestRows(input) : actions.runWithoutDataCheck(input));
       } catch (error) {
-        // The guard refuses a candidate if another standby has received more data, which row counts do not always show.
-        // Try the next candidate.
         const isRefusal = error instanceof LabError && error.code === 'input/invalid';
         const isLastCandidate = node === rankedNodes.at(-1);
         if (isLastCandidate || !isRefusal) throw error;
@@ -103,17 +113,18 @@ export class FailoverDriver {
   }
 
   /**
-   * Starts the servers that a promotion has stopped, or a fault has killed. Call this before starting any stopped node:
-   * such a node starts its own server, which must not be started twice.
+   * Starts the servers that a promotion has stopped, or a fault has killed, on nodes that are running. Call this before
+   * starting any stopped node: such a node starts its own server, which must not be started twice.
    */
   async startServers(): Promise<void> {
     const { record, lab } = this.trial;
-    const { clients: clientNodes, broken: faultedNodes } = record;
-    const affectedNodes = hasPromotedNode(record) ? clientNodes : faultedNodes;
+    // Only start servers that the trial may have stopped: after a promotion on any client node, and otherwise on the
+    // nodes that it has broken.
+    const affectedNodes = hasPromotedNode(record) ? record.clients : record.broken;
     if (affectedNodes.length === 0 || lab.canary.buildStartServerCommand === undefined) return;
     const view = await this.stage.inspectLab();
     const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
-    const chains = (findWrittenDatabase(this.trial.lab, view)?.replicas ?? [])
+    const chains = this.#listReplicas(view)
       .filter(({ node, kind }) => kind === 'stopped' && affectedNodes.includes(node) && isRunning(node))
       .flatMap(({ node }) => lab.canary.buildStartServerCommand?.(node) ?? [])
       .map((command) => [command]);
@@ -128,10 +139,11 @@ export class FailoverDriver {
     const { stage, trial } = this;
     const { database, manualFailover } = trial.lab.canary;
     const unmet = (view: LabView) => {
-      const [pendingRepair] = trial.record.clients.flatMap((node) => describePendingRepair(view, database, node) ?? []);
-      if (pendingRepair !== undefined) return pendingRepair;
+      // `describePendingRepair` says why a node does not count as back yet, or returns null.
+      const [notBackReason] = trial.record.clients.flatMap((node) => describePendingRepair(view, database, node) ?? []);
+      if (notBackReason !== undefined) return notBackReason;
       const isFailoverAutomatic = manualFailover === undefined;
-      if (isFailoverAutomatic) return describeInstability(view, database, null);
+      if (isFailoverAutomatic) return describeInstability(view, database, /* ignoredNode */ null);
       return trial.listLeaders(view).length === 0 ? 'No server accepts writes.' : null;
     };
     return stage.runStep('settle', 'Wait until all servers are back', async (task) => {
@@ -141,38 +153,51 @@ export class FailoverDriver {
   }
 
   /**
-   * Makes every server follow the one that was promoted last, one node at a time and rivals first. Does nothing if
+   * Makes every server on a client node follow the survivor, one node at a time and rivals first. Does nothing if
    * failover is automatic.
    * @throws LabError of an action, including its refusal if the user's data is at risk
    */
   async makeAllFollowLeader(): Promise<void> {
     const { stage, trial } = this;
     const { manualFailover } = trial.lab.canary;
-    const handledNodes = new Set<string>();
     if (manualFailover === undefined) return;
+    const handledNodes = new Set<string>();
+    const isPending = (node: string) => !handledNodes.has(node) && trial.record.clients.includes(node);
+    // Inspect the lab anew for each node, because one action can change the roles of several.
     for (;;) {
       const view = await stage.inspectLab();
       const survivor = trial.findLeader(view);
       if (survivor === null) return;
       const rivals = trial.listLeaders(view).filter((node) => node !== survivor);
-      // A stray follower has missed a promotion, and does not replicate from the survivor.
-      const hasPromoted = hasPromotedNode(trial.record);
-      const strayFollowers = (findWrittenDatabase(trial.lab, view)?.replicas ?? []).flatMap(
-        ({ node, answers, leads, sync }) =>
-          hasPromoted && answers && leads === false && sync?.node !== survivor ? [node] : [],
-      );
-      const node = [...rivals, ...strayFollowers].find(
-        (one) => !handledNodes.has(one) && trial.record.clients.includes(one),
-      );
+      const node = [...rivals, ...this.#listStrayFollowers(view, survivor)].find(isPending);
       if (node === undefined) return;
       handledNodes.add(node);
       const isRival = rivals.includes(node);
+      // The action for one rival may overwrite all rivals, so the user's data on all of them is checked.
       const overwrittenReplicas = { nodes: isRival ? rivals : [node], survivor };
       await this.actions.runForcingIfOnlyTestRows(
         manualFailover.chooseFollowAction(node, survivor, isRival),
         overwrittenReplicas,
       );
     }
+  }
+
+  /** Lists the standbys that have missed a promotion of the trial: their source (`sync.node`) is not the survivor. */
+  #listStrayFollowers(view: LabView, survivor: string): readonly string[] {
+    if (!hasPromotedNode(this.trial.record)) return [];
+    return this.#listStandbys(view)
+      .filter(({ sync }) => sync?.node !== survivor)
+      .map(({ node }) => node);
+  }
+
+  /** Lists the replicas of the database that the test clients write to. */
+  #listReplicas(view: LabView): readonly Replica[] {
+    return findWrittenDatabase(this.trial.lab, view)?.replicas ?? [];
+  }
+
+  /** Lists the replicas that respond, and are known not to lead. */
+  #listStandbys(view: LabView): readonly Replica[] {
+    return this.#listReplicas(view).filter(({ answers, leads }) => answers && leads === false);
   }
 
   /**
@@ -183,6 +208,8 @@ export class FailoverDriver {
     const { stage, trial } = this;
     const view = await stage.inspectLab();
     const survivor = trial.findLeader(view);
+    // A rival's rows are removed by the client on its node. That client must always use its own node's server, since
+    // one that discovers a server could reach the survivor instead.
     const rivals = trial.listLeaders(view).filter((node) => node !== survivor && trial.hasClientOfOwnServer(node));
     const noRetryMs = 0;
     if (survivor !== null && rivals.length > 0) await trial.rows.removeFromNodes(neverCancelled, rivals, noRetryMs);
@@ -203,20 +230,17 @@ export class FailoverDriver {
       task.note(`${leader} still leads`);
       return [];
     }
-    const standbys = (findWrittenDatabase(trial.lab, view)?.replicas ?? []).filter(
-      ({ answers, leads }) => answers && leads === false,
+    const standbys = this.#listStandbys(view);
+    const candidateClients = trial.clients.nodeClients.filter(
+      ({ node }) => otherSide.includes(node) && standbys.some((standby) => standby.node === node),
     );
-    const candidates = trial.clients.nodeClients.filter(
-      ({ node }) => otherSide.includes(node) && standbys.some((one) => one.node === node),
+    const rowCounts = await Promise.all(
+      candidateClients.map(async ({ node, writeConnection }) => {
+        const rows = await writeConnection.query((connection) => connection.readAllRows()).catch(ignoreLabError);
+        return { node, count: countTestRows(rows ?? [], trial.record.id) };
+      }),
     );
-    const pendingRowCounts = candidates.map(async ({ node, writeConnection }) => {
-      const rows = await writeConnection.query((connection) => connection.readAllRows()).catch(ignoreLabError);
-      const trialSeries = [...(rows ?? [])].filter(([series]) => getSeriesPrefix(series) === trial.record.id);
-      return { node, count: trialSeries.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
-    });
-    const rankedNodes = (await Promise.all(pendingRowCounts))
-      .toSorted((a, b) => b.count - a.count)
-      .map(({ node }) => node);
+    const rankedNodes = rowCounts.toSorted((a, b) => b.count - a.count).map(({ node }) => node);
     const [best] = rankedNodes;
     task.note(best === undefined ? 'no standby can take over' : `no standby there has more rows than ${best}`);
     return rankedNodes;
@@ -237,13 +261,19 @@ export class FailoverDriver {
       writingNodes = listWritingNodes();
       return writingNodes.length > 0;
     });
-    const successNote = `${formatList(writingNodes)} can write`;
     task.note(
       writingNodes.length > 0
-        ? successNote
+        ? `${formatList(writingNodes)} can write`
         : `no write within ${timeoutMs / 1000} s on ${largestSide.length} ${plural(largestSide.length, 'node', 'nodes')}`,
     );
   }
+}
+
+/** Counts the rows of one trial. The names of its series have the trial's id as their prefix. */
+function countTestRows(rowsBySeries: Iterable<readonly [string, ReadonlySet<unknown>]>, trialId: string): number {
+  return [...rowsBySeries]
+    .filter(([series]) => getSeriesPrefix(series) === trialId)
+    .reduce((sum, [, rows]) => sum + rows.size, 0);
 }
 
 function ignoreLabError(error: unknown): null {

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections, type Replica } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { ProofOutcome, TrialResult } from '../../../../shared/model/proof.ts';
@@ -38,6 +38,21 @@ const durationsMs = {
 const maxWriterNodes = 3;
 
 type TaskProgress = Pick<StepTaskContext, 'signal' | 'note'>;
+
+/** A writer that could not write before the kill, and the reason. */
+interface FailedAttempt {
+  readonly writer: SeriesWriter;
+  readonly why: string;
+}
+
+/** What was seen while the writer wrote after the kill. */
+interface Observation {
+  readonly downtimeSeconds: number;
+  /** Whether the writer's writes worked when the observation ended. */
+  readonly workedUntilEnd: boolean;
+  /** An outage that remained at the end, and that the writer does not notice. Null if there was none. */
+  readonly otherOutage: string | null;
+}
 
 /**
  * Measures one kill in a proof. A *writer* (a test client on another node) writes while the node is killed, and the
@@ -98,46 +113,29 @@ export class KillMeasurement {
   }
 
   /**
-   * Tries up to `maxWriterNodes` nodes until one can write. That writer writes the rows that must survive the kill,
-   * pauses until the headline is stable, and then resumes. If no node can write, there is no kill, and that failure
-   * becomes the result if it says something about the headline.
+   * Finds a writer, and lets it write the rows that must survive the kill. It tries up to `maxWriterNodes` nodes. If
+   * none can write, there is no kill. The headline is then judged by what it says about the lab as it is, if one of the
+   * failures is evidence for that.
    * @returns whether the node can be killed
    * @throws LabError 'cancelled'
    */
   async prepare(task: TaskProgress): Promise<boolean> {
-    const { clientsWithRows } = this;
-    const { view, canary, request } = this.lab;
-    // The prediction for the lab as it is, with no node killed.
-    const prediction = predictWrites(view, null);
-    const isPromised = prediction.predicted;
-    const timeoutMs = isPromised ? durationsMs.firstWriteIfPromised : durationsMs.firstWriteIfNotPromised;
+    const { view, canary } = this.lab;
+    const prediction = predictWrites(view, /* lostNode */ null);
+    const areWritesPromised = prediction.predicted;
     const startedAt = Date.now();
-    const failedAttempts: { readonly writer: SeriesWriter; readonly why: string }[] = [];
-    for (const writerNode of rankWriterNodes(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
+    const failedAttempts: FailedAttempt[] = [];
+    const rankedNodes = rankWriterNodes(view, canary.database, /* killedNodes */ [this.node]);
+    for (const writerNode of rankedNodes.slice(0, maxWriterNodes)) {
       task.note(`from ${writerNode}`);
-      const writer = openWriter(clientsWithRows, writerNode);
+      const writer = openWriter(this.clientsWithRows, writerNode);
       this.#writer = writer;
-      let failure = await awaitFirstWrite(clientsWithRows, writer, task, timeoutMs);
-      writer.stopWriting();
-      if (failure === null) {
-        this.#mustSurviveCutoffAt = Date.now();
-        this.#viewBeforeKill = await waitForStableHeadline(this.deps, request.name, {
-          signal: task.signal,
-          stableForMs: durationsMs.steady,
-        });
-        failure = await awaitFirstWrite(clientsWithRows, writer, task, timeoutMs);
-        if (failure === null) return true;
-        writer.stopWriting();
-      }
+      const failure = await this.#writeRowsThatMustSurvive(writer, task, getFirstWriteTimeoutMs(areWritesPromised));
+      if (failure === null) return true;
       failedAttempts.push({ writer, why: failure });
     }
-    // No node could write. The best evidence is a follower's failure, and only that refutes a promise of writes.
-    // Clients on other nodes can fail for reasons of their own: a client can depend on the server of its node, and a
-    // leader need not accept clients from its own address.
     const replicas = findWrittenDatabase(this.lab, view)?.replicas ?? [];
-    const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
-    const followerAttempt = failedAttempts.find(({ writer }) => followers.includes(writer.node));
-    const decisiveAttempt = isPromised ? followerAttempt : (followerAttempt ?? failedAttempts[0]);
+    const decisiveAttempt = findDecisiveAttempt(failedAttempts, replicas, areWritesPromised);
     if (decisiveAttempt === undefined) return false;
     this.#result = {
       node: this.node,
@@ -149,6 +147,26 @@ export class KillMeasurement {
       why: decisiveAttempt.why,
     };
     return false;
+  }
+
+  /**
+   * Writes the rows that must survive the kill, and pauses the writer until the headline is stable. Then it resumes the
+   * writer, so that writes are under way when the node is killed. `awaitFirstWrite` starts a writer, waits for its next
+   * acknowledged write, and leaves it running.
+   * @returns why the writer cannot write, in which case it is stopped. Null on success
+   */
+  async #writeRowsThatMustSurvive(writer: SeriesWriter, task: TaskProgress, timeoutMs: number): Promise<string | null> {
+    const startFailure = await awaitFirstWrite(this.clientsWithRows, writer, task, timeoutMs);
+    writer.stopWriting();
+    if (startFailure !== null) return startFailure;
+    this.#mustSurviveCutoffAt = Date.now();
+    this.#viewBeforeKill = await waitForStableHeadline(this.deps, this.lab.request.name, {
+      signal: task.signal,
+      stableForMs: durationsMs.steady,
+    });
+    const resumeFailure = await awaitFirstWrite(this.clientsWithRows, writer, task, timeoutMs);
+    if (resumeFailure !== null) writer.stopWriting();
+    return resumeFailure;
   }
 
   /** Records the time, and kills the node. @param kill performs the kill */
@@ -164,57 +182,65 @@ export class KillMeasurement {
    * @throws LabError 'cancelled'
    */
   async measureOutcome(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
-    const { writer, clientsWithRows } = this;
-    const { clients } = clientsWithRows;
+    const { writer } = this;
     const killedAt = this.#killedAt;
     if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
     const prediction = predictWrites(this.#viewBeforeKill, this.node);
-    const isPromised = prediction.predicted;
-    const { minObservationMs, unpromisedWritesTimeoutMs } = getObservationTimes(this.#viewBeforeKill);
-    const waitForWritesMs = isPromised
-      ? recoverySeconds * 1000
-      : Math.min(unpromisedWritesTimeoutMs, recoverySeconds * 1000);
-    const timeoutMs = clients.scaleTimeout(Math.max(minObservationMs, waitForWritesMs));
-    // 1. Wait until writes work, the minimum observation time has passed, and no other outage remains.
+    const areWritesPromised = prediction.predicted;
+    // 1. Let the writer write until the lab has recovered, or the time is up.
+    const times = getObservationTimes(this.#viewBeforeKill, areWritesPromised, recoverySeconds);
+    const { downtimeSeconds, workedUntilEnd, otherOutage } = await this.#observeWriter(writer, killedAt, times, task);
+    // 2. If its writes worked, confirm that this holds for other clients too, and count the lost rows.
+    const followerFailure = workedUntilEnd
+      ? await this.#confirmWritesFromFollower(writer, task, getFirstWriteTimeoutMs(areWritesPromised))
+      : null;
+    const writeFailure = workedUntilEnd ? followerFailure : describeWriteFailure(writer);
+    const readBack =
+      writeFailure === null
+        ? await countLostWritesUntil(this.clientsWithRows, writer, this.#mustSurviveCutoffAt, task)
+        : { failureReason: writeFailure };
+    // 3. Compare the outcome with the prediction.
+    const [happened, why] = classifyOutcome(readBack, otherOutage);
+    if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
+    this.#result = {
+      node: this.node,
+      ...prediction,
+      happened,
+      judgement: judgePrediction(prediction, happened),
+      // If no follower can write, all clients but the leader's own have been without writes since the kill.
+      secondsWithoutWrites: followerFailure === null ? downtimeSeconds : secondsSince(killedAt),
+      from: writer.node,
+      why,
+    };
+    return this.#result;
+  }
+
+  /**
+   * Waits until writes work, the minimum time has passed and no other outage remains, or until the timeout. Then it
+   * stops the writer.
+   */
+  async #observeWriter(
+    writer: SeriesWriter,
+    killedAt: Millis,
+    { minMs, maxMs }: ObservationTimes,
+    task: TaskProgress,
+  ): Promise<Observation> {
+    const { clients } = this.clientsWithRows;
     let lastWorkedAt = 0;
     const isRecovered = () => {
       const now = Date.now();
       const doWritesWork = areWritesWorking(writer.history, killedAt, now);
       if (doWritesWork) lastWorkedAt = now;
       task.note(`${doWritesWork ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
-      return (
-        doWritesWork && now - killedAt >= clients.scaleTimeout(minObservationMs) && this.#describeOtherOutage() === null
-      );
+      return doWritesWork && now - killedAt >= clients.scaleTimeout(minMs) && this.#describeOtherOutage() === null;
     };
-    const hasRecovered = await clients.waiter.waitAtMost(task, timeoutMs, isRecovered);
+    const hasRecovered = await clients.waiter.waitAtMost(task, clients.scaleTimeout(maxMs), isRecovered);
     const downtimeSeconds = measureDowntimeSeconds(writer.history, killedAt, Date.now());
-    const outage = hasRecovered ? null : this.#describeOtherOutage();
+    const otherOutage = hasRecovered ? null : this.#describeOtherOutage();
+    // A single failed write just before the end does not count, so writes need only have worked a moment ago.
     const workedUntilEnd = Date.now() - lastWorkedAt < steadyWritesMs;
     writer.stopWriting();
-    // 2. If writes worked at the end, confirm them from a follower, and count the lost rows.
-    const firstWriteTimeoutMs = isPromised ? durationsMs.firstWriteIfPromised : durationsMs.firstWriteIfNotPromised;
-    const failure = workedUntilEnd
-      ? await this.#confirmWritesFromFollower(writer, task, firstWriteTimeoutMs)
-      : describeWriteFailure(writer);
-    const readBack =
-      failure === null
-        ? await countLostWritesUntil(clientsWithRows, writer, this.#mustSurviveCutoffAt, task)
-        : { failureReason: failure };
-    // 3. Compare the outcome with the prediction.
-    const [happened, why] = classifyOutcome(readBack, outage);
-    if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
-    const canOnlyLeaderWrite = workedUntilEnd && failure !== null;
-    this.#result = {
-      node: this.node,
-      ...prediction,
-      happened,
-      judgement: judgePrediction(prediction, happened),
-      // If only the leader's own client can write, all other clients have been without writes since the kill.
-      secondsWithoutWrites: canOnlyLeaderWrite ? secondsSince(killedAt) : downtimeSeconds,
-      from: writer.node,
-      why,
-    };
-    return this.#result;
+    return { downtimeSeconds, workedUntilEnd, otherOutage };
   }
 
   /** Unsubscribes from the lab's views. */
@@ -223,8 +249,8 @@ export class KillMeasurement {
   }
 
   /**
-   * If the writer's own node has become the leader, its writes do not use the network. This then confirms them with a
-   * writer on a follower.
+   * Confirms that clients on other nodes can write too, if the writer's own node has become the leader. The writer's
+   * success then proves too little, because its writes do not use the network. So new writers try from the followers.
    * @returns why no follower can write. Null if a follower can write, if there are no followers, or if no confirmation
    *   is needed
    */
@@ -270,6 +296,24 @@ export class KillMeasurement {
 /** Returns the seconds since a time, rounded to one decimal. */
 const secondsSince = (since: Millis) => Math.round((Date.now() - since) / 100) / 10;
 
+const getFirstWriteTimeoutMs = (areWritesPromised: boolean): number =>
+  areWritesPromised ? durationsMs.firstWriteIfPromised : durationsMs.firstWriteIfNotPromised;
+
+/**
+ * Returns the failed attempt by which the headline can be judged, if there is one. A failure on a follower is the best
+ * evidence, and the only one that refutes a promise of writes. Elsewhere a client can fail for reasons of its own: it
+ * can depend on the server of its node, and a leader need not accept clients from its own address.
+ */
+function findDecisiveAttempt(
+  failedAttempts: readonly FailedAttempt[],
+  replicas: readonly Replica[],
+  areWritesPromised: boolean,
+): FailedAttempt | undefined {
+  const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
+  const followerAttempt = failedAttempts.find(({ writer }) => followers.includes(writer.node));
+  return areWritesPromised ? followerAttempt : (followerAttempt ?? failedAttempts[0]);
+}
+
 /**
  * Returns what happened after the kill, and an explanation.
  * @param readBack the number of lost writes, or why they could not be counted: no write works, or the rows could not be
@@ -289,12 +333,25 @@ function classifyOutcome(
   return outage === null ? ['writes', null] : ['other-outage', outage];
 }
 
+/** How long the lab is observed after a kill, at least and at most. */
+interface ObservationTimes {
+  readonly minMs: number;
+  readonly maxMs: number;
+}
+
+/** Promised writes get the whole recovery time. Writes that were not promised are given up on sooner. */
+function getObservationTimes(view: LabView, areWritesPromised: boolean, recoverySeconds: number): ObservationTimes {
+  const { minObservationMs, unpromisedWritesTimeoutMs } = getFailoverTimes(view);
+  const recoveryMs = recoverySeconds * 1000;
+  const waitForWritesMs = areWritesPromised ? recoveryMs : Math.min(unpromisedWritesTimeoutMs, recoveryMs);
+  return { minMs: minObservationMs, maxMs: Math.max(minObservationMs, waitForWritesMs) };
+}
+
 /**
- * Returns how long to observe the lab after a kill. There is a minimum because an early successful write proves
- * nothing: a failover manager takes seconds to notice a loss, and may only then stop the database. The timeout applies
- * if the headline has not promised that writes work.
+ * Returns the times that depend on how the lab fails over. There is a minimum because an early successful write proves
+ * nothing: a failover manager takes seconds to notice a loss, and may only then stop the database.
  */
-function getObservationTimes({ databases }: LabView): {
+function getFailoverTimes({ databases }: LabView): {
   readonly minObservationMs: number;
   readonly unpromisedWritesTimeoutMs: number;
 } {

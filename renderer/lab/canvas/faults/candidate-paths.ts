@@ -31,78 +31,91 @@ const lanePitchPx = 22;
 const exitFractions = [0.24, 0.14, 0.06, 0.42];
 
 /**
- * Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. A
- * number that is multiplied by `scale` is a distance in CSS pixels.
+ * Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. There
+ * are four shapes:
+ * - *stacked*: straight down or around the right, if one node is above the other.
+ * - *bracket*: a U above or below both nodes.
+ * - *step*: down, across, and down again.
+ * - *corner*: an L.
+ *
+ * In this file, y grows downwards, and a number that is multiplied by `scale` is a distance in CSS pixels.
  * @param from the centre of the first node
  * @param to the centre of the second node
  */
 export function listCandidatePaths(from: WorldPoint, to: WorldPoint, space: RoutingSpace): readonly OrthogonalPath[] {
   // The helpers expect `from` to be the upper node.
   if (from.y > to.y) return listCandidatePaths(to, from, space).map((path) => path.toReversed());
-  const { nodeSize } = space;
-  const xDirection = to.x < from.x ? -1 : 1;
-  const exits = exitFractions.map((fraction) => ({
-    upperExit: { x: from.x + xDirection * fraction * nodeSize.width, y: from.y },
-    lowerExit: { x: to.x - xDirection * fraction * nodeSize.width, y: to.y },
-  }));
-  const areStacked = Math.abs(to.x - from.x) < nodeSize.width;
-  const facingEdgeX = to.x - xDirection * (nodeSize.width / 2);
+  const areStacked = Math.abs(to.x - from.x) < space.nodeSize.width;
   return [
     ...(areStacked ? listStackedPaths(from, to, space) : []),
-    ...exits.flatMap(({ upperExit, lowerExit }) => [
-      ...listBracketPaths(upperExit, lowerExit, space),
-      ...listStepPaths(upperExit, lowerExit, facingEdgeX, space),
-    ]),
-    ...listCornerPaths(from, to, space),
+    ...exitFractions
+      .map((fraction) => getLineEnds(from, to, fraction, space.nodeSize))
+      .flatMap((ends) => [...listBracketPaths(ends, space), ...listStepPaths(ends, space)]),
+    ...(areStacked ? [] : listCornerPaths(from, to, space)),
   ];
 }
 
-/**
- * Lists the U-shaped paths that run above both nodes or below both. Each exit has the x at which the line leaves its
- * node, and the y of that node's centre.
- */
+/** The two nodes that a line connects, and where it meets their top or bottom edges. */
+interface LineEnds {
+  /** The centres of the nodes. If both are in one row, either can be the upper one. */
+  readonly upper: WorldPoint;
+  readonly lower: WorldPoint;
+  readonly upperExitX: number;
+  readonly lowerExitX: number;
+  /** -1 if the lower node is left of the upper one, and otherwise 1. */
+  readonly xDirection: number;
+}
+
+/** Puts each exit on the half of its node that faces the other node. */
+function getLineEnds(upper: WorldPoint, lower: WorldPoint, exitFraction: number, nodeSize: BoxSize): LineEnds {
+  const xDirection = lower.x < upper.x ? -1 : 1;
+  const offset = xDirection * exitFraction * nodeSize.width;
+  return { upper, lower, upperExitX: upper.x + offset, lowerExitX: lower.x - offset, xDirection };
+}
+
+/** Lists the U-shaped paths that run above both nodes or below both. */
 function listBracketPaths(
-  from: WorldPoint,
-  to: WorldPoint,
+  { upper, lower, upperExitX, lowerExitX }: LineEnds,
   { nodeSize, scale, heightAboveRow, lastRowY, tunnelArcHeight }: RoutingSpace,
 ): readonly OrthogonalPath[] {
   const halfHeight = nodeSize.height / 2;
   const buildBracket = (edge: 'top' | 'bottom', levelY: number): OrthogonalPath => {
     const edgeOffset = edge === 'top' ? -halfHeight : halfHeight;
     return [
-      { x: from.x, y: from.y + edgeOffset },
-      { x: from.x, y: levelY },
-      { x: to.x, y: levelY },
-      { x: to.x, y: to.y + edgeOffset },
+      { x: upperExitX, y: upper.y + edgeOffset },
+      { x: upperExitX, y: levelY },
+      { x: lowerExitX, y: levelY },
+      { x: lowerExitX, y: lower.y + edgeOffset },
     ];
   };
-  const firstLaneY = to.y + halfHeight + (to.y >= lastRowY ? tunnelArcHeight : 0) + 14 * scale;
+  const [topEdgeY, bottomEdgeY] = [upper.y - halfHeight, lower.y + halfHeight];
   const fitsAboveRow = heightAboveRow >= 26 * scale;
+  const isInLastRow = lower.y >= lastRowY;
+  // Below the last row, the lanes begin under the arcs of the tunnels.
+  const firstLaneY = bottomEdgeY + (isInLastRow ? tunnelArcHeight : 0) + 14 * scale;
   return [
-    ...(fitsAboveRow ? [buildBracket('top', from.y - halfHeight - heightAboveRow / 2 - scale)] : []),
-    // Between rows of compact nodes there is space for a line, but not for a label.
-    ...(to.y < lastRowY ? [buildBracket('bottom', to.y + halfHeight + 7 * scale)] : []),
+    ...(fitsAboveRow ? [buildBracket('top', topEdgeY - heightAboveRow / 2 - scale)] : []),
+    // This path stays close to the node, because the next row may leave no room for a lane.
+    ...(isInLastRow ? [] : [buildBracket('bottom', bottomEdgeY + 7 * scale)]),
     ...[0, 1, 2, 3].map((lane) => buildBracket('bottom', firstLaneY + lane * lanePitchPx * scale)),
   ];
 }
 
-/**
- * Lists the paths that go down from the upper node, across, and down into the lower node.
- * @param facingEdgeX the x coordinate of the lower node's side that faces the upper node
- */
+/** Lists the paths that go down from the upper node, across, and down into the lower node. */
 function listStepPaths(
-  from: WorldPoint,
-  to: WorldPoint,
-  facingEdgeX: number,
+  { upper, lower, upperExitX, lowerExitX, xDirection }: LineEnds,
   { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
-  const start = { x: from.x, y: from.y + nodeSize.height / 2 };
-  const end = { x: to.x, y: to.y - nodeSize.height / 2 };
+  const start = { x: upperExitX, y: upper.y + nodeSize.height / 2 };
+  const end = { x: lowerExitX, y: lower.y - nodeSize.height / 2 };
   const verticalGap = end.y - start.y;
   if (verticalGap <= 0) return [];
+  // The line runs across either just below the upper node, or just above the lower one.
   const clearance = Math.min(verticalGap / 2, 14 * scale);
   const [upperY, lowerY] = [start.y + clearance, end.y - clearance];
-  const passingX = facingEdgeX + Math.sign(facingEdgeX - to.x) * 6 * scale;
+  // `passingX` is just outside the side of the lower node that faces the upper node.
+  const facingEdgeX = lower.x - xDirection * (nodeSize.width / 2);
+  const passingX = facingEdgeX - xDirection * 6 * scale;
   return [
     ...[upperY, lowerY].map((y) => [start, { x: start.x, y }, { x: end.x, y }, end]),
     // This path runs beside the lower node's column, to pass the rows in between.
@@ -150,8 +163,7 @@ function listCornerPaths(
   to: WorldPoint,
   { nodeSize, scale }: RoutingSpace,
 ): readonly OrthogonalPath[] {
-  if (Math.abs(to.x - from.x) < nodeSize.width) return [];
-  // The line starts and ends off-centre, on the halves of the two nodes that face each other.
+  // The line starts off-centre towards the target, and ends in the far half of the target's facing side.
   const buildCorner = (sourceCentre: WorldPoint, targetCentre: WorldPoint): readonly OrthogonalPath[] => {
     const [xDirection, yDirection] = [
       Math.sign(targetCentre.x - sourceCentre.x),

@@ -10,7 +10,10 @@ const words = labWords.replication;
 /** The state of a replication stream. `ignored`: both ends respond and are connected, but the source sends nothing. */
 export type StreamState = 'up' | 'unknown' | 'ignored' | 'down';
 
-/** The replication stream that one replica of one database receives from its source. */
+/**
+ * The replication stream that one replica of one database receives from its source. `sync` is what the replica reports
+ * about that stream.
+ */
 export interface ReplicationStream {
   readonly database: DatabaseView;
   readonly replica: Replica;
@@ -51,58 +54,62 @@ export interface ReplicationLink extends ReplicationEnds {
  */
 export function listReplicationLinks(view: LabView): readonly ReplicationLink[] {
   const databases = view.databases.filter((database) => !hasElections(database));
+  return groupStreams(databases, view).flatMap((group) => buildLink(group, databases.length) ?? []);
+}
+
+/** The streams of one arrow, at most one for each database. */
+type StreamGroup = Pick<ReplicationLink, 'key' | 'from' | 'to' | 'streams'>;
+
+/** Lists the stream of each standby, grouped by the two nodes at its ends. */
+function groupStreams(databases: readonly DatabaseView[], view: LabView): readonly StreamGroup[] {
   const isLabNode = (node: string | null) => view.nodes.some(({ name }) => name === node);
-  const streamGroups = new Map<string, ReplicationEnds & { readonly streams: ReplicationStream[] }>();
+  const groupsByKey = new Map<string, StreamGroup>();
   for (const database of databases) {
     for (const replica of database.replicas) {
+      // Only a standby has `sync`.
       const { sync, node: to } = replica;
       if (sync === undefined || replica.kind === 'none' || !isLabNode(to)) continue;
       const source = findSourceNode(sync, database, view);
       const from = source === to || !isLabNode(source) ? null : source;
       const key = words.sourceAndTarget(from, to);
-      const streams = streamGroups.get(key)?.streams ?? [];
-      streamGroups.set(key, {
-        from,
-        to,
-        streams: [...streams, { database, replica, sync, ...getStreamState(replica, database) }],
-      });
+      const stream = { database, replica, sync, ...getStreamState(replica, database) };
+      groupsByKey.set(key, { key, from, to, streams: [...(groupsByKey.get(key)?.streams ?? []), stream] });
     }
   }
-  return [...streamGroups].flatMap(([key, { from, to, streams }]): ReplicationLink[] => {
-    const [worstStream] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
-    if (worstStream === undefined) return [];
-    const { state } = worstStream;
-    const [title, worstDetail] = getLabelLines(worstStream);
-    // Name the database if the label is not true for all of them.
-    const appliesToAllDatabases =
-      streams.length === databases.length &&
-      streams.every((one) => getLabelLines(one).join() === [title, worstDetail].join());
-    const detail = appliesToAllDatabases
-      ? worstDetail
-      : [worstStream.database.short, worstDetail].filter((part) => part !== '').join(': ');
-    const description = [title, detail, worstStream.reason].filter((part) => part !== '').join(', ');
-    const synchronous = state === 'up' && worstStream.sync.synchronous === true;
-    const isDegraded = state === 'up' && isPausedOrImpaired(worstStream);
-    return [
-      {
-        key,
-        from,
-        to,
-        streams,
-        state,
-        synchronous,
-        isDegraded,
-        labelTitle: title,
-        detail,
-        accessibleName: words.accessibleName(from, to, description),
-      },
-    ];
-  });
+  return [...groupsByKey.values()];
 }
 
+/** Builds an arrow with the state and label of its worst stream. Null if it has no stream. */
+function buildLink(group: StreamGroup, databaseCount: number): ReplicationLink | null {
+  const { from, to, streams } = group;
+  const [worstStream] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
+  if (worstStream === undefined) return null;
+  const { state } = worstStream;
+  const [title, worstDetail] = getLabelLines(worstStream);
+  // Name the worst stream's database, e.g. `OVN NB: …`, unless the label is true for all databases.
+  const appliesToAllDatabases =
+    streams.length === databaseCount &&
+    streams.every((one) => getLabelLines(one).join() === [title, worstDetail].join());
+  const detail = appliesToAllDatabases ? worstDetail : joinNonEmpty([worstStream.database.short, worstDetail], ': ');
+  return {
+    ...group,
+    state,
+    synchronous: state === 'up' && worstStream.sync.synchronous === true,
+    isDegraded: state === 'up' && isPausedOrImpaired(worstStream),
+    labelTitle: title,
+    detail,
+    accessibleName: words.accessibleName(from, to, joinNonEmpty([title, detail, worstStream.reason], ', ')),
+  };
+}
+
+const joinNonEmpty = (parts: readonly string[], separator: string): string =>
+  parts.filter((part) => part !== '').join(separator);
+
 /**
- * Resolves the node that a replica replicates from, or null if that is not clear. The source's address may be a virtual
- * IP address, which stands for the node that holds it, or that of a load balancer, which stands for the primary.
+ * Resolves the node that a replica replicates from, or null if that is not clear. The source's address can be:
+ * - that of another replica's node, which the replica's `sync.node` then names.
+ * - that of a load balancer, which stands for the primary.
+ * - a virtual IP address, which stands for the node that holds it.
  */
 function findSourceNode(
   { node: reportedSource, from: sourceAddress, connected }: ReplicaSync,
@@ -112,18 +119,21 @@ function findSourceNode(
   if (replicas.some(({ node }) => node === reportedSource)) return reportedSource;
   // The product prints the address as e.g. `tcp:172.28.31.100:6641`.
   const addressParts = sourceAddress.split(':');
-  const virtualIp = listVirtualIpAddresses(view).find(({ address }) => addressParts.includes(address));
-  const isLoadBalancerAddress = view.nodes.some(
-    ({ entry: isEntryPoint, addresses }) =>
-      isEntryPoint === true && addresses.some(({ address }) => addressParts.includes(address)),
-  );
+  const isSourceAddress = ({ address }: { readonly address: string }) => addressParts.includes(address);
   const primaries = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  // If the failover manager does not report which node holds the virtual IP address, a connected standby is assumed to
-  // replicate from the primary.
-  const isSourcePrimary = virtualIp === undefined ? isLoadBalancerAddress : !virtualIp.isKnown && connected === true;
-  const candidates = isSourcePrimary ? primaries.map(({ node }) => node) : (virtualIp?.nodes ?? []);
-  return candidates.length === 1 ? (candidates[0] ?? null) : null;
+  const primaryNode = getOnlyNode(primaries.map(({ node }) => node));
+  const virtualIp = listVirtualIpAddresses(view).find(isSourceAddress);
+  if (virtualIp === undefined) {
+    const loadBalancers = view.nodes.filter(({ entry }) => entry === true);
+    return loadBalancers.some(({ addresses }) => addresses.some(isSourceAddress)) ? primaryNode : null;
+  }
+  // If it is not known which node holds the address, a connected standby is assumed to replicate from the primary.
+  if (!virtualIp.isKnown && connected === true) return primaryNode;
+  return getOnlyNode(virtualIp.nodes);
 }
+
+/** Returns the node if there is exactly one, and otherwise null. */
+const getOnlyNode = (nodes: readonly string[]): string | null => (nodes.length === 1 ? (nodes[0] ?? null) : null);
 
 /** Returns the state of a replica's stream, and the reason if it is not up. */
 function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<ReplicationStream, 'state' | 'reason'> {
@@ -162,12 +172,18 @@ function getLabelLines({ state, sync, replica }: ReplicationStream): readonly [t
   const title = sync.mode ?? words.states.up;
   if (replica.impaired !== undefined) return [title, words.impairmentByCause[replica.impaired.cause]];
   if (sync.paused === true) return [title, labWords.sync.replayPaused];
-  const { lag, behind: rowsBehind } = sync;
-  // PostgreSQL reports its lag in bytes, and other databases in rows.
-  const lagAmount = lag === undefined ? rowsBehind : lag?.bytes;
-  if (lagAmount === 0) return [title, words.noLag];
+  return [title, describeLag(sync)];
+}
+
+/**
+ * Describes how far a standby is behind, or returns an empty string if that is unknown. PostgreSQL measures bytes, in
+ * `lag`, which is null while unknown. Other products have no `lag`, and count rows in `behind`.
+ */
+function describeLag(sync: ReplicaSync): string {
+  const { lag, behind } = sync;
+  const countsRows = lag === undefined;
+  if ((countsRows ? behind : lag?.bytes) === 0) return words.noLag;
   // Omit the lag in seconds, which the side panel shows.
-  const syncWithoutSeconds = lag ? { ...sync, lag: { ...lag, seconds: null } } : sync;
-  const lagText = formatReplicationLag(syncWithoutSeconds);
-  return [title, lagText === null ? '' : words.lag(lagText)];
+  const lagText = formatReplicationLag(lag ? { ...sync, lag: { ...lag, seconds: null } } : sync);
+  return lagText === null ? '' : words.lag(lagText);
 }

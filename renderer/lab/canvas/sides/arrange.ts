@@ -17,9 +17,11 @@ const inset: Readonly<Record<NodeForm, number>> = { card: 28, small: 20, tile: 1
 const getNarrowestWidth = (form: NodeForm) => Math.min(sizeByForm[form].width, Math.max(getMinFormWidth(form), 14));
 
 /**
- * Lays out the nodes to depict a network partition, as separate sides or as a ring. The layout fills the screen at a
- * zoom of 100 %. Each node form is tried, from most to least detail, first at its full width and then at its minimum
- * width. Returns null if even the smallest form (`cell`, only an icon) does not fit.
+ * Lays out the nodes to depict a network partition: as separate sides, or as a ring if each member only reaches its
+ * neighbours. *Bridge nodes* reach all sides, e.g. a load balancer, and are drawn in the middle.
+ *
+ * The layout fills the screen at a zoom of 100 %. Each node form is tried, from most to least detail, first at its full
+ * width and then at its narrowest. Returns null if even the smallest form (`cell`, only an icon) does not fit.
  */
 export function layoutPartition(picture: PartitionPicture, screen: BoxSize): CanvasLayout | null {
   const nodeCount =
@@ -29,87 +31,121 @@ export function layoutPartition(picture: PartitionPicture, screen: BoxSize): Can
       const box = { width, height: sizeByForm[form].height };
       const placement =
         picture.kind === 'ring' ? placeRing(picture, box, form, screen) : placeSides(picture, box, form, screen);
-      if (placement === null) continue;
-      const pitch = { width: width + Math.max(getFormGap(form), form === 'cell' ? 10 : 0), height: rowPitch[form] };
-      const rowYs = [...new Set([...placement.positions.values()].map(({ y }) => y))].sort((a, b) => a - b);
-      const bounds = { x: 0, y: 0, ...screen };
-      return {
-        ...placement,
-        baseForm: form,
-        nodeSize: box,
-        pitch,
-        spacePerNode: pitch,
-        hasTunnelArcs: false,
-        hasLowerLayer: false,
-        columns: 1,
-        rowCentresY: rowYs,
-        bounds,
-      };
+      if (placement !== null) return toCanvasLayout(placement, box, form, screen);
     }
   return null;
 }
 
-/**
- * The centres of the nodes, and the zones: the framed areas of the sides and of the bridge nodes, which reach both
- * sides. A ring has no zones.
- */
+/** The centres of the nodes, and the zones: the framed areas of the sides and of the bridge nodes. A ring has none. */
 interface Placement {
   readonly positions: ReadonlyMap<string, WorldPoint>;
   readonly zones: readonly PartitionZone[];
 }
 
-/** Places each side in its own zone, with the bridge nodes between the first two. Returns null if they do not fit. */
-function placeSides(
-  { groups, bridgeNodes }: Extract<PartitionPicture, { kind: 'sides' }>,
-  box: BoxSize,
-  form: NodeForm,
-  screen: BoxSize,
-): Placement | null {
-  // First give each zone the width that its columns of nodes need. Then place the zones from left to right, and
-  // centre the nodes in each.
-  const footer = screen.height >= 400 ? sideFooterHeights.withReasons : sideFooterHeights.withoutReasons;
+/** Completes a placement to a layout. A partition is drawn without tunnels or a lower layer. */
+function toCanvasLayout(placement: Placement, box: BoxSize, form: NodeForm, screen: BoxSize): CanvasLayout {
+  const pitch = { width: box.width + Math.max(getFormGap(form), form === 'cell' ? 10 : 0), height: rowPitch[form] };
+  const distinctYs = new Set([...placement.positions.values()].map(({ y }) => y));
+  return {
+    ...placement,
+    baseForm: form,
+    nodeSize: box,
+    pitch,
+    spacePerNode: pitch,
+    hasTunnelArcs: false,
+    hasLowerLayer: false,
+    columns: 1,
+    rowCentresY: [...distinctYs].sort((a, b) => a - b),
+    bounds: { x: 0, y: 0, ...screen },
+  };
+}
+
+type SidesPicture = Extract<PartitionPicture, { kind: 'sides' }>;
+
+/** A zone that has no position yet. */
+interface SizedZone {
+  /** The index of its side, or null for the zone of the bridge nodes. */
+  readonly side: number | null;
+  readonly nodes: readonly string[];
+  readonly columns: number;
+  /** The width that it needs at least. */
+  readonly width: number;
+}
+
+const isSide = (zone: SizedZone | undefined): boolean => zone !== undefined && zone.side !== null;
+
+/**
+ * Places the zones from left to right, and centres the nodes in each. From top to bottom, a zone has a title, a grid of
+ * nodes and a footer. The sides share the spare width equally. Returns null if the zones do not fit.
+ */
+function placeSides(picture: SidesPicture, box: BoxSize, form: NodeForm, screen: BoxSize): Placement | null {
+  const footerHeight = screen.height >= 400 ? sideFooterHeights.withReasons : sideFooterHeights.withoutReasons;
   const [top, bottom] = [12, screen.height - 4];
-  const innerHeight = bottom - top - spacing.titleHeight - footer;
-  const maxRows = Math.floor(innerHeight / rowPitch[form]);
+  const gridHeight = bottom - top - spacing.titleHeight - footerHeight;
+  const maxRows = Math.floor(gridHeight / rowPitch[form]);
   if (maxRows < 1) return null;
-  const columnPitch = box.width + Math.max(getFormGap(form), 10);
-  const zoneContents: { side: number | null; nodes: readonly string[] }[] = groups.map((nodes, side) => ({
-    side,
-    nodes,
-  }));
-  if (bridgeNodes.length > 0) zoneContents.splice(1, 0, { side: null, nodes: bridgeNodes });
-  const sizedZones = zoneContents.map((zone) => {
-    const columns = Math.ceil(zone.nodes.length / maxRows);
-    const width = (columns - 1) * columnPitch + box.width + 2 * inset[form];
-    return { ...zone, columns, width: Math.max(width, zone.side === null ? 96 : spacing.minSideWidth) };
-  });
-  // The zone of the bridge nodes replaces the gap between the first two sides.
-  const totalGapWidth = (groups.length - (bridgeNodes.length > 0 ? 2 : 1)) * spacing.gapBetweenSides;
-  const spareWidth =
-    screen.width - 2 * spacing.outerMargin - totalGapWidth - sizedZones.reduce((sum, { width }) => sum + width, 0);
+  const sizedZones = sizeZones(picture, maxRows, box, form);
+  const spareWidth = getSpareWidth(picture, sizedZones, screen);
   if (spareWidth < 0) return null;
 
+  const extraWidthPerSide = Math.floor(spareWidth / picture.groups.length);
   const positions = new Map<string, WorldPoint>();
-  let previousRight = spacing.outerMargin;
-  const zones = sizedZones.map(({ side, nodes, columns, width }, zoneIndex): PartitionZone => {
-    const previousSide = sizedZones[zoneIndex - 1]?.side ?? null;
-    const needsGap = side !== null && previousSide !== null;
-    const left = previousRight + (needsGap ? spacing.gapBetweenSides : 0);
-    // The sides share the spare width equally.
-    const right = left + width + (side === null ? 0 : Math.floor(spareWidth / groups.length));
-    previousRight = right;
-    const rows = Math.ceil(nodes.length / columns);
-    const rowStep = Math.min(rowPitch[form] * 1.3, innerHeight / rows);
-    nodes.forEach((name, index) => {
-      const columnsFromCentre = (index % columns) - (columns - 1) / 2;
-      const rowsFromCentre = Math.floor(index / columns) - (rows - 1) / 2;
-      const x = (left + right) / 2 + columnsFromCentre * columnPitch;
-      const y = top + spacing.titleHeight + innerHeight / 2 + rowsFromCentre * rowStep;
-      positions.set(name, { x: Math.round(x), y: Math.round(y) });
-    });
-    return { side, nodes, left, right, top, bottom, footerHeight: footer };
-  });
+  const zones: PartitionZone[] = [];
+  for (const [index, zone] of sizedZones.entries()) {
+    const gap = isSide(zone) && isSide(sizedZones[index - 1]) ? spacing.gapBetweenSides : 0;
+    const left = (zones.at(-1)?.right ?? spacing.outerMargin) + gap;
+    const right = left + zone.width + (isSide(zone) ? extraWidthPerSide : 0);
+    zones.push({ side: zone.side, nodes: zone.nodes, left, right, top, bottom, footerHeight });
+    const centre = { x: (left + right) / 2, y: top + spacing.titleHeight + gridHeight / 2 };
+    for (const [name, position] of placeGrid(zone, centre, gridHeight, box, form)) positions.set(name, position);
+  }
   return { positions, zones };
+}
+
+const getColumnPitch = (box: BoxSize, form: NodeForm): number => box.width + Math.max(getFormGap(form), 10);
+
+/** Lists the zones from left to right: one for each side, and one for any bridge nodes between the first two sides. */
+function sizeZones(
+  { groups, bridgeNodes }: SidesPicture,
+  maxRows: number,
+  box: BoxSize,
+  form: NodeForm,
+): readonly SizedZone[] {
+  const sizeZone = (side: number | null, nodes: readonly string[], minWidth: number): SizedZone => {
+    const columns = Math.ceil(nodes.length / maxRows);
+    const width = (columns - 1) * getColumnPitch(box, form) + box.width + 2 * inset[form];
+    return { side, nodes, columns, width: Math.max(width, minWidth) };
+  };
+  const sides = groups.map((nodes, side) => sizeZone(side, nodes, spacing.minSideWidth));
+  if (bridgeNodes.length === 0) return sides;
+  return sides.toSpliced(1, 0, sizeZone(/* side */ null, bridgeNodes, /* minWidth */ 96));
+}
+
+/** Returns the width that the zones, the gaps between them and the margins leave free. Negative if they do not fit. */
+function getSpareWidth({ groups, bridgeNodes }: SidesPicture, zones: readonly SizedZone[], screen: BoxSize): number {
+  // Neighbouring sides have a gap between them, except where the zone of the bridge nodes takes its place.
+  const gapCount = groups.length - 1 - (bridgeNodes.length > 0 ? 1 : 0);
+  const zonesWidth = zones.reduce((sum, { width }) => sum + width, 0);
+  return screen.width - 2 * spacing.outerMargin - gapCount * spacing.gapBetweenSides - zonesWidth;
+}
+
+/** Places a zone's nodes row by row around a centre. The rows spread by up to 30 % if the height allows it. */
+function placeGrid(
+  { nodes, columns }: SizedZone,
+  centre: WorldPoint,
+  gridHeight: number,
+  box: BoxSize,
+  form: NodeForm,
+): readonly (readonly [name: string, position: WorldPoint])[] {
+  const rows = Math.ceil(nodes.length / columns);
+  const rowDistance = Math.min(rowPitch[form] * 1.3, gridHeight / rows);
+  return nodes.map((name, index) => {
+    const columnsFromCentre = (index % columns) - (columns - 1) / 2;
+    const rowsFromCentre = Math.floor(index / columns) - (rows - 1) / 2;
+    const x = centre.x + columnsFromCentre * getColumnPitch(box, form);
+    const y = centre.y + rowsFromCentre * rowDistance;
+    return [name, { x: Math.round(x), y: Math.round(y) }] as const;
+  });
 }
 
 /**

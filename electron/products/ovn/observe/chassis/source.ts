@@ -7,8 +7,9 @@ import { BridgeConnection } from './bridge-connection.ts';
 export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
 
 /**
- * A fault that keeps a node from working as a chassis: `daemon` names the daemon, and `kind` its state. `no-bridge`
- * means that ovs-vswitchd runs but does not serve `br-int`.
+ * A fault that keeps a node from working as a chassis: `daemon` names the daemon, and `kind` its state. An unresponsive
+ * daemon is `stopped`, `failing` to start, `frozen` by a signal, or `silent` although its process runs. `no-bridge`
+ * means that ovs-vswitchd runs but does not serve the integration bridge, `br-int`.
  */
 export type ChassisFault =
   | { readonly daemon: ChassisDaemon; readonly kind: UnresponsiveReason }
@@ -17,6 +18,7 @@ export type ChassisFault =
 
 export interface ChassisOptions extends SourceOptions {
   readonly daemons: Readonly<Record<ChassisDaemon, OvnDaemon>>;
+  /** Whether the database of Open vSwitch responds. Another source watches it, so this one does not query it. */
   readonly isDatabaseResponding: () => boolean;
 }
 
@@ -26,10 +28,15 @@ const pollIntervalMs = { healthy: 5000, fault: 1000, starting: 200 };
 const startingPollCount = 25;
 
 /**
- * Polls the daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and whether ovn-controller is
- * connected to the Southbound.
+ * Polls the three daemons of one chassis, each in its own way:
+ * - ovn-controller is asked over its control socket whether it is connected to the Southbound.
+ * - ovs-vswitchd works if the integration bridge responds to OpenFlow requests.
+ * - The database works if `options.isDatabaseResponding` says so.
+ *
+ * If a daemon does not respond, `DaemonConnection.diagnose` inspects its process to find out why.
  */
 export class ChassisSource extends PolledSource {
+  /** The OpenFlow connection to the integration bridge. The tests of the tunnels between chassis use it too. */
   readonly bridge: BridgeConnection;
   readonly #connections: Readonly<Record<ChassisDaemon, DaemonConnection>>;
   #fault: ChassisFault | null = null;
@@ -65,7 +72,10 @@ export class ChassisSource extends PolledSource {
     return this.#hasBeenPolled && this.#fault === null;
   }
 
-  /** Whether polling is enabled and the initial poll has not finished. */
+  /**
+   * Whether the first poll since polling was enabled is still outstanding, while the source is neither paused nor
+   * closed.
+   */
   override get asking(): boolean {
     return this.#isEnabled && !this.#hasBeenPolled && this.isActive;
   }
@@ -82,6 +92,7 @@ export class ChassisSource extends PolledSource {
   override close(): void {
     super.close();
     this.bridge.close();
+    // The other two daemons are only diagnosed, which opens no socket.
     this.#connections.controller.close();
   }
 
@@ -107,7 +118,8 @@ export class ChassisSource extends PolledSource {
   }
 
   /**
-   * Returns why the database of Open vSwitch does not respond, or null if it responds before or after the diagnosis.
+   * Returns why the database of Open vSwitch does not respond, or null if it does. It is checked again after the
+   * diagnosis, because it may have come back meanwhile.
    */
   async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.isDatabaseResponding()) return null;
@@ -129,17 +141,19 @@ export class ChassisSource extends PolledSource {
 
   /** Returns why the integration bridge does not respond, or null if it does. */
   async #checkBridge(): Promise<ChassisFault | null> {
-    // Any request updates `bridge.state`. The tunnel probe has usually just sent one. Otherwise, read the counters of
-    // no ports.
-    const isUnusedSinceLastPoll = this.bridge.callCount === this.#bridgeCallsAtLastPoll;
-    if (isUnusedSinceLastPoll || this.bridge.state !== 'answers') await this.bridge.readReceivedCounts([]);
+    // `bridge.state` is the outcome of the last request. If a tunnel test has sent one successfully since the last
+    // poll, no other is needed. Otherwise send a request that asks for nothing: the counters of no ports.
+    const hasRespondedSinceLastPoll =
+      this.bridge.callCount !== this.#bridgeCallsAtLastPoll && this.bridge.state === 'answers';
+    if (!hasRespondedSinceLastPoll) await this.bridge.readReceivedCounts([]);
     this.#bridgeCallsAtLastPoll = this.bridge.callCount;
-    const { state } = this.bridge;
-    if (state !== 'absent' && state !== 'silent') return null;
-    const reason = await this.#connections.vswitchd.diagnose();
-    // The diagnosis `silent` means that the process of ovs-vswitchd runs. If the bridge's socket is absent all the
-    // same, the bridge does not exist.
-    const isBridgeMissing = reason === 'silent' && state === 'absent';
-    return isBridgeMissing ? { daemon: 'vswitchd', kind: 'no-bridge' } : { daemon: 'vswitchd', kind: reason };
+    const isSocketAbsent = this.bridge.state === 'absent';
+    const hasTimedOut = this.bridge.state === 'silent';
+    if (!isSocketAbsent && !hasTimedOut) return null;
+    const diagnosis = await this.#connections.vswitchd.diagnose();
+    const isProcessRunning = diagnosis === 'silent';
+    // A running ovs-vswitchd has a socket for each of its bridges.
+    if (isProcessRunning && isSocketAbsent) return { daemon: 'vswitchd', kind: 'no-bridge' };
+    return { daemon: 'vswitchd', kind: diagnosis };
   }
 }

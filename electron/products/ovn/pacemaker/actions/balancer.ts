@@ -24,8 +24,9 @@ import { waitForEffectStep, chooseControlNode } from './members.ts';
 const onlyWithHaproxy = { setting: 'address', is: 'haproxy' } as const;
 
 /**
- * Two actions: one replaces HAProxy's health check with a weaker one, and the other restores it. They show why a load
- * balancer must check for the promoted server.
+ * Two actions that show why a load balancer must check for the promoted server (the primary). `plain-check` replaces
+ * HAProxy's health check with one that only connects, and `transact-check` restores the one that tries a transaction.
+ * Each reconfigures HAProxy, waits until the new check has taken effect, and then writes through HAProxy.
  */
 export const balancerActions: readonly RecipeAction[] = [
   {
@@ -42,12 +43,7 @@ export const balancerActions: readonly RecipeAction[] = [
     check: assertHasBalancer,
     plan: (actionRequest) => [
       reconfigureHaproxyStep(actionRequest, 'Let HAProxy use every server that accepts connections', 'connect'),
-      waitForEffectStep(
-        chooseControlNode(actionRequest),
-        'Wait until HAProxy has checked every server',
-        (latestView) => describePendingChecks(latestView, listMembers(actionRequest)),
-        (latestView) => describeChecks(latestView, listMembers(actionRequest)),
-      ),
+      waitForConnectChecksStep(actionRequest),
       commandsStep('writes', 'Write six times', [buildSixWriteCommands(actionRequest)], {
         note: 'Each write has its own connection. HAProxy uses the servers in turn.',
       }),
@@ -66,12 +62,7 @@ export const balancerActions: readonly RecipeAction[] = [
     check: assertHasBalancer,
     plan: (actionRequest) => [
       reconfigureHaproxyStep(actionRequest, 'Let HAProxy send every server a delete that matches nothing', 'transact'),
-      waitForEffectStep(
-        chooseControlNode(actionRequest),
-        'Wait until HAProxy only sends clients to the promoted server',
-        (latestView) => describeMissingPromotion(latestView) ?? describeFailedCheck(latestView),
-        (latestView) => `${listPromotedNodes(latestView).join()} is promoted, and UP`,
-      ),
+      waitForTransactCheckStep(actionRequest),
       commandsStep('writes', 'Write six times', [buildSixWriteCommands(actionRequest)]),
     ],
   },
@@ -86,6 +77,24 @@ function assertHasBalancer({ request }: Pick<ActionRequest, 'request'>): void {
   });
 }
 
+/** The step that waits until every server has the result of a check that only connects, and reports which are UP. */
+function waitForConnectChecksStep(actionRequest: ActionRequest): Step {
+  const unmet = (view: LabView) => describePendingChecks(view, listMembers(actionRequest));
+  const describeResult = (view: LabView) => describeChecks(view, listMembers(actionRequest));
+  // The control node is a member on which commands for the whole cluster can run.
+  const controlNode = chooseControlNode(actionRequest);
+  return waitForEffectStep(controlNode, 'Wait until HAProxy has checked every server', unmet, describeResult);
+}
+
+/** The step that waits until a server is promoted, clients reach it through HAProxy, and it has passed its check. */
+function waitForTransactCheckStep(actionRequest: ActionRequest): Step {
+  const unmet = (view: LabView) => describeMissingPromotion(view) ?? describeFailedCheck(view);
+  const describeResult = (view: LabView) => `${listPromotedNodes(view).join()} is promoted, and UP`;
+  const title = 'Wait until HAProxy only sends clients to the promoted server';
+  return waitForEffectStep(chooseControlNode(actionRequest), title, unmet, describeResult);
+}
+
+/** Returns the lab's subnets. The empty defaults only satisfy the type, since every OVN lab has both networks. */
 const getSubnets = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 
 const listMembers = (actionRequest: ActionRequest): readonly string[] =>
@@ -104,11 +113,12 @@ function reconfigureHaproxyStep(actionRequest: ActionRequest, title: string, hea
   );
 }
 
-/** The name of HAProxy's backend for the Northbound. The actions only watch this one. */
+/** The name of HAProxy's backend (its pool of servers) for the Northbound. The actions only watch this one. */
 const northboundBackendName = haproxyBackends[0]?.name;
 const findNorthboundBackend = ({ entities }: LabView) =>
   entities?.entities.find(({ kind, name }) => kind === 'backend' && name === northboundBackendName);
 
+/** Lists the nodes whose servers HAProxy considers UP. In the view, these are the nodes that the backend is `on`. */
 function listServersUp(view: LabView): readonly string[] {
   const serversUp = findNorthboundBackend(view)?.on ?? [];
   return serversUp.map(({ node }) => node);
@@ -161,23 +171,21 @@ function describeFailedCheck(view: LabView): string | null {
 
 /**
  * Builds the commands that write a value to the Northbound six times through the balancer, then remove it on the
- * promoted server. The address is passed as an argument, not as part of the script.
+ * promoted server.
  */
 function buildSixWriteCommands(actionRequest: ActionRequest): readonly NodeCommand[] {
-  const { nb: balancerRemote } = formatMasterRemotes(
-    getVirtualIp(getSubnets(actionRequest), getPacemakerSettings(actionRequest.request)),
-    getPacemakerSettings(actionRequest.request),
-  );
+  const settings = getPacemakerSettings(actionRequest.request);
+  // In a lab with HAProxy, the address that would otherwise be the virtual IP address belongs to the balancer.
+  const balancerIp = getVirtualIp(getSubnets(actionRequest), settings);
+  // E.g. `tcp:172.28.31.100:6641`. The script gets it as `$1`.
+  const northboundRemote = formatMasterRemotes(balancerIp, settings).nb;
   const writeLoopScript =
     'for i in 1 2 3 4 5 6; do ovn-nbctl --db="$1" --timeout=5 set NB_Global . external_ids:check=$i && echo "$i written" || echo "$i refused"; done';
-  const executingNode = chooseControlNode(actionRequest);
-  const promotedNode =
-    actionRequest.view === null ? executingNode : (listPromotedNodes(actionRequest.view)[0] ?? executingNode);
-  const cleanupArgs = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check'.split(
-    ' ',
-  );
+  const controlNode = chooseControlNode(actionRequest);
+  const [promotedNode] = actionRequest.view === null ? [] : listPromotedNodes(actionRequest.view);
+  const cleanupArgs = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check';
   return [
-    nodeCommand(executingNode, 'sh', '-c', writeLoopScript, 'sh', balancerRemote),
-    nodeCommand(promotedNode, 'ovn-nbctl', ...cleanupArgs),
+    nodeCommand(controlNode, 'sh', '-c', writeLoopScript, 'sh', northboundRemote),
+    nodeCommand(promotedNode ?? controlNode, 'ovn-nbctl', ...cleanupArgs.split(' ')),
   ];
 }
