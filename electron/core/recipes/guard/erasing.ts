@@ -16,8 +16,9 @@ import { wasPrimary } from './promotion.ts';
  * In a quorum-based database, the majority has every acknowledged write, so only a replica of another cluster loses
  * any. A database with a primary can lose two things: *unique writes*, which no other replica has, and data that is
  * never replicated, such as unlogged tables.
- * @param comparer the product's queries for comparing replicas. `wasNeverMember` is true if the node's setup was never
- *   finished.
+ *
+ * `wasNeverMember` means that the node never finished its setup. `comparer` has the product's queries for comparing
+ * replicas.
  */
 export async function findEraseLosses(
   operator: Operator,

@@ -40,8 +40,7 @@ export function requireFaultableDisk(
 ): DiskSpec {
   const createRefusal = (message: string, fix?: string) =>
     new LabError('input/invalid', message, { field: 'lab', ...(fix && { fix }) });
-  // A virtual machine loses its page cache by itself when it is killed. No data folder is needed, so none may be
-  // listed.
+  // A virtual machine loses its page cache by itself when it is killed, so an empty list of data folders will do.
   if (faultKind === 'power' && usesVirtualMachines(labRequest)) return disk ?? { parts: [] };
   if (disk === undefined)
     throw createRefusal(
