@@ -183,7 +183,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'capture.packets': async ({ id, from, count }) => captures.require(id).getRows(from, count),
       'capture.sequence': async ({ id, service, ...diagramOptions }) =>
         captures.require(id).getSequenceDiagram(service, diagramOptions),
-      'capture.file': async ({ id, from }) => captures.require(id).readFilePart(from),
+      'capture.file': async ({ id, from }) => captures.require(id).readChunk(from),
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
@@ -281,7 +281,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       damaged: (_input, push) => deps.damagedFiles.watch(push),
       notStored: (_input, push) => results.watchFailures(push),
       results: (_input, push) => results.watch(push),
-      experiments: (_input, push) => results.summariesByKind.experiment.watch(push),
+      experiments: (_input, push) => results.figuresByKind.experiment.watch(push),
       walkthroughs: (_input, push) => walkthroughs.watchCards(push),
       walkthrough: ({ lab }, push) => walkthroughs.watch(lab, push),
       challenge: ({ lab }, push) => {

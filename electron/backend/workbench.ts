@@ -175,7 +175,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const incidents = new IncidentRecorder(labs, async (incident): Promise<void> => {
     // Do not store the incident, because Results would reveal the trouble that a challenge conceals.
     if (challenges.isConcealed(incident.lab)) return;
-    await results.summariesByKind.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
+    await results.figuresByKind.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
   });
   const keepWritingService = new KeepWritingService(runs, writingCoordinator, results);
   const health = {
@@ -243,7 +243,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     records: challengeRecords,
     results,
     history,
-    startNoticeJob,
+    waitForWarningInBackground: startNoticeJob,
   });
   const handlers = createHandlers({
     engine,

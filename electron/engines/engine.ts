@@ -151,7 +151,7 @@ export interface LabListing {
   health(): Promise<EngineHealth>;
   /**
    * Lists the nodes and networks that have Quorate's labels, for one lab or all labs. If an engine is unreachable, this
-   * does not throw, but says so in `FoundResources.missing`.
+   * does not throw, but says so in `FoundResources.listingErrors`.
    */
   list(lab?: string): Promise<FoundResources>;
   /**

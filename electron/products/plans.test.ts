@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createDockerCommandLines } from '../engines/docker/command-lines.ts';
-import { hasElections } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/replication.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { listLedgerCommands } from '../core/steps/ledger.ts';
 import { emptyLab } from '../core/runs/read-lab.ts';

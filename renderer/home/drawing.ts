@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/replication.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 

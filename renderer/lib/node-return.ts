@@ -1,4 +1,4 @@
-import { hasElections } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/replication.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { findRemedySecondPrimaryRisk, type SecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';

@@ -14,7 +14,7 @@ export async function savePcap(name: string, fetchChunk: (cursor: number) => Pro
   for (let cursor: number | null = 0; cursor !== null;) {
     const chunk: PcapChunk = await fetchChunk(cursor);
     chunkBytes.push(fromBase64(chunk.base64));
-    cursor = chunk.nextOffsetBytes;
+    cursor = chunk.nextCursor;
   }
   saveAsDownload(`${name}.pcap`, new Blob(chunkBytes), 'application/vnd.tcpdump.pcap');
 }

@@ -1,4 +1,4 @@
-import type { ReplicaKind } from '../../shared/model/database.ts';
+import type { ReplicaKind } from '../../shared/model/replica.ts';
 import { challengeWords } from './words/challenge.ts';
 import { dataWords } from './words/data.ts';
 import { documentWords } from './words/documents.ts';

@@ -1,5 +1,5 @@
 import type { LucideIcon } from '@lucide/svelte';
-import type { ReplicaKind } from '../../shared/model/database.ts';
+import type { ReplicaKind } from '../../shared/model/replica.ts';
 
 /** The kinds of role glyph (`glyph.svelte`), one for each state of a replica. */
 export type GlyphKind = ReplicaKind;

@@ -171,7 +171,7 @@ export const resultWords = {
     atRisk: (writes: number) => `${formatCountWithNoun(writes, 'write')} at risk`,
     alsoAtRisk: (writes: number) => `${formatCountWithNoun(writes, 'more write was', 'more writes were')} at risk.`,
     incidents: 'Incidents in this time',
-    lead: (time: string) => `A client wrote for ${time}.`,
+    wroteFor: (time: string) => `A client wrote for ${time}.`,
     stillWritingAt: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
     interruptedAt: (at: string) =>
       `Quorate exited while the client was writing. These counts are from ${at}. Later writes were not counted.`,

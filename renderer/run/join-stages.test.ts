@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { DatabaseView, Replica } from '../../shared/model/database.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { Replica } from '../../shared/model/replica.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, ReplicaKind } from '../../shared/model/database.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { ReplicaKind } from '../../shared/model/replica.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { Millis } from '../../shared/model/observed.ts';

@@ -1,4 +1,6 @@
-import { hasElections, isCutFrom, type DatabaseView } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import { isCutFrom } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { ActionInfo } from '../model/recipe.ts';
 import { formatList } from '../text/sentences.ts';
 import { getRolePhrases, formatLogSize } from '../verdict/role-phrases.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { buildVerdictInput, notReplicating, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { partitionFaults, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import type { Replica } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { NodeView } from '../model/node.ts';
 import type { Warning } from '../model/warning.ts';

@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
 import { formatNodeList } from '../text/link-summary.ts';
 import { formatList } from '../text/sentences.ts';
 import { listFailoverReadyNodes } from '../verdict/activity.ts';

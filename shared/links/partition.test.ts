@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { raftRoleNames, createReplica, type DatabaseView, type Replica } from '../model/database.ts';
+import { raftRoleNames } from '../model/replication.ts';
+import { createReplica, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { LabLink, Partition } from '../model/link.ts';
 import { planPartition, type PartitionedLab } from './partition.ts';
 import { canConnect, findPartitionSides } from './reach.ts';

@@ -157,12 +157,12 @@ export interface SequenceDiagram {
 export const ackText = 'ACK';
 
 /**
- * A chunk of a pcap file. `nextOffsetBytes` is the value with which to request the following one, and is null after the
+ * A chunk of a pcap file. `nextCursor` is the value with which to request the following one, and is null after the
  * last.
  */
 export interface PcapChunk {
   readonly base64: string;
-  readonly nextOffsetBytes: number | null;
+  readonly nextCursor: number | null;
 }
 
 /** The stored record of a finished capture of the app. */

@@ -1,6 +1,7 @@
 import { listFailoverReadyNodes, listReplicatingStandbys } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
-import { hasElections, type DatabaseView, type ReplicationTraits } from '../model/database.ts';
+import { hasElections, type ReplicationTraits } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { Quorum } from '../model/quorum.ts';
 import { formatList, plural } from '../text/sentences.ts';
 
@@ -52,8 +53,8 @@ export function describeActiveNodes(database: DatabaseView, { state, leaders }: 
 }
 
 /**
- * Describes a split brain in which commits block on some side, e.g. `node-2 accepts writes; node-1 acknowledges no write,
- * but still answers reads`. Null if all sides acknowledge writes.
+ * Describes a split brain in which commits block on some side, e.g. `node-2 accepts writes; node-1 acknowledges no
+ * write, but still answers reads`. Null if all sides acknowledge writes.
  */
 export function describeBlockedCommits({
   leaders,

@@ -3,7 +3,8 @@ import { notReplicating, withReplicaOverrides } from '../../test/fakes/shared/ju
 import { activeBackup, dqlite, type SyncCondition } from '../../test/fakes/shared/replicas.ts';
 import { frozen, hanging, impairedBy, syncFrom, twoBackups } from '../../test/fakes/shared/states.ts';
 import { corosync } from '../../test/fakes/shared/traits.ts';
-import type { DatabaseView, Replica, ReplicaSync } from '../model/database.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica, ReplicaSync } from '../model/replica.ts';
 import {
   tallyActiveReplicas,
   getReplicationStatus,

@@ -1,4 +1,5 @@
-import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /**

@@ -6,7 +6,8 @@ import {
 } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { listLinkedQuorumRequirements, mayRegroup, listReachabilityRequirements } from './link-requirements.ts';
-import { isCutFrom, type DatabaseView } from '../model/database.ts';
+import { isCutFrom } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
 import { unsatisfiable, type WriteRequirement } from './write-requirements.ts';
 import { plural } from '../text/sentences.ts';

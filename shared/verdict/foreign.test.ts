@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
-import type { Replica } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import { listForeignReplicas } from './foreign.ts';
 
 function foreignWith(first: Partial<Replica>, others: Partial<Replica> = { clusterId: 'ours' }) {

@@ -1,4 +1,6 @@
-import { hasElections, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 
 /**
  * Lists the *foreign* replicas: those that respond, but belong to another cluster than the rest of the lab, e.g. after

@@ -1,7 +1,9 @@
 import { listFailoverReadyNodes } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
 import { findLargestSurvivingGroup, type VoterGroup } from './voter-groups.ts';
-import { hasElections as hasVotes, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections as hasVotes } from '../model/replication.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { Tally } from '../model/quorum.ts';
 import type { WriteRequirement, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';

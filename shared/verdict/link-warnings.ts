@@ -1,6 +1,7 @@
 import type { KnownLinks } from './known-links.ts';
 import { getClientTraffic, getPeerTraffic } from './mark-links.ts';
-import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { LabView } from '../model/lab.ts';
 import type { Warning } from '../model/warning.ts';
 import type { LabLink } from '../model/link.ts';

@@ -1,7 +1,9 @@
 import type { KnownLinks } from './known-links.ts';
 import { describeClientReach } from './link-requirements.ts';
 import type { TrafficSelector } from '../links/reach.ts';
-import { hasElections, type DatabaseView, type Impairment, type Replica } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Impairment, Replica } from '../model/replica.ts';
 import { getTally } from './quorum.ts';
 
 /** From this packet loss upwards, TCP needs many seconds for one exchange. */

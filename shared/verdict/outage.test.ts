@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { DatabaseView, Impairment, DatabaseOutage } from '../model/database.ts';
+import type { DatabaseView, DatabaseOutage } from '../model/database.ts';
+import type { Impairment } from '../model/replica.ts';
 import { buildVerdictInput, withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { activeBackup, cluster, database, replica, type VoterCondition } from '../../test/fakes/shared/replicas.ts';
 import { getQuorum } from './quorum.ts';

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { partitionFaults, linkFaultBetween, buildViewWithLinkFaults } from '../../test/fakes/shared/linked.ts';
 import { activeBackup } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, hanging, noReplica, threeVoters, twoBackups } from '../../test/fakes/shared/states.ts';
-import type { DatabaseView, Replica } from '../model/database.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import type { LinkState } from '../model/link.ts';
 import { isCutOffAlone, forecastPromotion, type PromotionRequest } from './promotion-forecast.ts';
 

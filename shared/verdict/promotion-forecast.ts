@@ -1,4 +1,6 @@
-import { hasElections, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { PromotionBehaviour } from '../model/recipe.ts';
 import type { Setting } from '../model/request.ts';
 import { formatList, plural } from '../text/sentences.ts';

@@ -1,6 +1,7 @@
 import { tallyActiveReplicas } from './activity.ts';
 import { listDatabaseRequirements } from './database-requirements.ts';
-import { hasElections, type DatabaseView } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { Quorum, Tally } from '../model/quorum.ts';
 import { computeMargin } from './write-requirements.ts';
 import { countVotes } from './votes.ts';

@@ -1,4 +1,6 @@
-import { hasElections, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import { getQuorum } from './quorum.ts';
 import { recoverQuorumId, type ActionInfo } from '../model/recipe.ts';
 import { formatRemedyCommand, getRemedyKey, isNodeRemoval, type Remedy } from './remedy.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { syncFrom } from '../../test/fakes/shared/states.ts';
-import type { ReplicaSync } from '../model/database.ts';
+import type { ReplicaSync } from '../model/replica.ts';
 import { formatReplicationLag } from './role-phrases.ts';
 
 it.for<[Partial<ReplicaSync>, string | null]>([

@@ -1,4 +1,5 @@
-import type { ReplicationLag, Replication, ReplicaSync } from '../model/database.ts';
+import type { ReplicationLag, ReplicaSync } from '../model/replica.ts';
+import type { Replication } from '../model/replication.ts';
 import { formatDiskSize } from '../text/disk-size.ts';
 import { formatList, plural } from '../text/sentences.ts';
 

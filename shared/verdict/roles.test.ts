@@ -3,7 +3,8 @@ import { activeBackup, cluster, dqlite } from '../../test/fakes/shared/replicas.
 import { impairedBy, membership, threeVoters } from '../../test/fakes/shared/states.ts';
 import { corosync } from '../../test/fakes/shared/traits.ts';
 import { LabError } from '../errors.ts';
-import type { DatabaseView, Replica } from '../model/database.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import { listRoleNames } from '../model/role-words.ts';
 import {
   findDatabaseIdByPort,

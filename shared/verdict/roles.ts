@@ -1,5 +1,7 @@
 import { LabError } from '../errors.ts';
-import { hasElections, isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
 import type { LogicalView } from '../model/logical-view.ts';
 import type { NodeView } from '../model/node.ts';
 import { parseRoleName, listRoleNames, qualifyRoleName, type DatabaseWithRoleNames } from '../model/role-words.ts';

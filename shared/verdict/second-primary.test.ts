@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { activeBackup, dqlite } from '../../test/fakes/shared/replicas.ts';
 import { byPacemaker, frozen, noReplica } from '../../test/fakes/shared/states.ts';
-import type { DatabaseView, Replica } from '../model/database.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import type { NodeState } from '../model/node.ts';
 import { actionRemedy, type Remedy } from './remedy.ts';
 import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } from './second-primary.ts';

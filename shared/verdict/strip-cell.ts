@@ -1,7 +1,8 @@
 import { describeActiveNodes, describeActivity, describePromotion } from './activity-text.ts';
 import { listFailoverReadyNodes, hasStaleStandby } from './activity.ts';
 import { getRolePhrases } from './role-phrases.ts';
-import type { DatabaseView, ReplicationTraits } from '../model/database.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { ReplicationTraits } from '../model/replication.ts';
 import type { Millis } from '../model/observed.ts';
 import { getQuorum } from './quorum.ts';
 import type { Quorum } from '../model/quorum.ts';

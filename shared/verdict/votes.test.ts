@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { withReplicaOverrides } from '../../test/fakes/shared/judged.ts';
 import { cluster } from '../../test/fakes/shared/replicas.ts';
 import { hanging } from '../../test/fakes/shared/states.ts';
-import type { Replica } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import { getQuorum } from './quorum.ts';
 import { countVotes } from './votes.ts';
 

@@ -1,4 +1,6 @@
-import { isCutFrom, type DatabaseView, type Replica, type ReplicationTraits } from '../model/database.ts';
+import { isCutFrom, type Replica } from '../model/replica.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { ReplicationTraits } from '../model/replication.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
 /** Returns the smallest number of votes that is more than half. */

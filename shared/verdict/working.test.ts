@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../test/fakes/shared/replicas.ts';
-import type { DatabaseView, Replica } from '../model/database.ts';
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
 import { listWorkingNodes } from './working.ts';
 
 const withSecond = (database: DatabaseView, facts: Partial<Replica>): DatabaseView => ({

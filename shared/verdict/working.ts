@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../model/database.ts';
+import { hasElections } from '../model/replication.ts';
+import type { DatabaseView } from '../model/database.ts';
 import { listReplicatingStandbys } from './activity.ts';
 import { getTally } from './quorum.ts';
 

@@ -67,7 +67,7 @@ export interface WriteRequirement extends WriteObstacle {
 /** Spread this into a requirement that no set of nodes can meet. */
 export const unsatisfiable = { nodes: [], minSurvivors: 1 } as const;
 
-/** Lists the obstacles to writing if the `lost` nodes fail, in the order of the requirements. */
+/** Lists the obstacles to writing if `lostNodes` fail, in the order of the requirements. */
 export function listObstacles(
   requirements: readonly WriteRequirement[],
   lostNodes: readonly string[],

@@ -37,8 +37,8 @@ async function open(page: Page) {
       buildSequenceDiagram(messages, electionCuts(), input as CallInput<'capture.sequence'>),
     'capture.file': (input) =>
       (input as CallInput<'capture.file'>).from === 0
-        ? { base64: file.subarray(0, 1000).toString('base64'), nextOffsetBytes: 1 }
-        : { base64: file.subarray(1000).toString('base64'), nextOffsetBytes: null },
+        ? { base64: file.subarray(0, 1000).toString('base64'), nextCursor: 1 }
+        : { base64: file.subarray(1000).toString('base64'), nextCursor: null },
   });
   server.send('capture', { starting: null, capture: null });
   const show = (change: Partial<CaptureView> = {}) =>

@@ -127,7 +127,7 @@ test('Keep writing leads to its incident, whose title has cause and effect, and 
   const traffic = [{ from: 'node-1', to: 'node-2', service: 'ARP', encrypted: false, packets: 2, bytes: 84 }];
   const server = await openView(page, labView(healthy), {
     'result.report': (input) => ((input as { id: string }).id === 'packets' ? { traffic } : null),
-    'result.file': () => ({ base64: btoa('pcap'), nextOffsetBytes: null }),
+    'result.file': () => ({ base64: btoa('pcap'), nextCursor: null }),
   });
   const of = { lab: kept.lab, at: now };
   const headlines = [

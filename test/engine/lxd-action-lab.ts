@@ -3,7 +3,7 @@ import { actOnNode } from '../../electron/engines/node-actions.ts';
 import { recipes } from '../../electron/products/index.ts';
 import type { LxdDialect } from '../../electron/products/lxd/dialect.ts';
 import type { ActionInput } from '../../electron/core/requests/read-actions.ts';
-import type { Replica } from '../../shared/model/database.ts';
+import type { Replica } from '../../shared/model/replica.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../shared/model/quorum.ts';

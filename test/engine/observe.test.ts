@@ -9,7 +9,8 @@ import { listDetachedAddresses, getLabelledAddresses } from '../../electron/engi
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { Runs } from '../../electron/core/runs/runs.ts';
-import type { DatabaseView, Replica } from '../../shared/model/database.ts';
+import type { DatabaseView } from '../../shared/model/database.ts';
+import type { Replica } from '../../shared/model/replica.ts';
 import type { LabEvent } from '../../shared/model/event.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 import type { NodeView } from '../../shared/model/node.ts';

@@ -3,7 +3,7 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { computeVerdict } from '../../shared/verdict/verdict.ts';
 import { inspectWithCli, quorate } from './quorate.ts';
 import { until } from './until.ts';
-import { hasElections } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/replication.ts';
 import { getTally } from '../../shared/verdict/quorum.ts';
 import { docker } from '../e2e/docker.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { actOnLab } from '../../electron/engines/node-actions.ts';
-import { hasElections } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/replication.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 import { until } from './until.ts';

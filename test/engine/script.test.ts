@@ -4,7 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { createRecipeStore } from '../../electron/backend/all-recipes.ts';
 import { recipes } from '../../electron/products/index.ts';
 import { listFailoverReadyNodes } from '../../shared/verdict/activity.ts';
-import { hasElections } from '../../shared/model/database.ts';
+import { hasElections } from '../../shared/model/replication.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import { inspectWithCli, quorate } from './quorate.ts';
 

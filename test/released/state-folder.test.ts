@@ -8,7 +8,7 @@ import { readReleaseRecording, recordingPath, releases } from './recordings.ts';
 it.each(releases.slice(0, 2))('reads the drills of %s', async (release) => {
   // The releases wrote a result a second time when its node was back.
   const [drill] = readReleaseRecording<object>(release, 'drills');
-  expect(new Results(recordingPath(release, '')).summariesByKind.drill.list()).toMatchObject([drill]);
+  expect(new Results(recordingPath(release, '')).figuresByKind.drill.list()).toMatchObject([drill]);
 });
 
 it.each([

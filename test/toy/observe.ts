@@ -1,7 +1,9 @@
 import { querySocket } from '../../electron/engines/nodes/query-socket.ts';
 import { observeNodes } from '../../electron/core/observers/observe-nodes.ts';
 import { toObserved, type NodePollResult } from '../../electron/core/observers/poll-nodes.ts';
-import { raftRoleNames, createReplica, type DatabaseInfo, type Replica } from '../../shared/model/database.ts';
+import { raftRoleNames } from '../../shared/model/replication.ts';
+import { createReplica, type Replica } from '../../shared/model/replica.ts';
+import type { DatabaseInfo } from '../../shared/model/database.ts';
 
 /** The only database of the toy product, a minimal recipe that exists for tests. */
 export const toyDatabase: DatabaseInfo = {

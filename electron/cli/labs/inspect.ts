@@ -1,11 +1,7 @@
 import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
-import {
-  hasElections,
-  type DatabaseView,
-  type Replica,
-  type ReplicaKind,
-  type ReplicaSync,
-} from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica, ReplicaKind, ReplicaSync } from '../../../shared/model/replica.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabConnection, LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';

@@ -1,4 +1,4 @@
-import type { Replica } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import type { Warning } from '../../../shared/model/warning.ts';

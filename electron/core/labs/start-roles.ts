@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 
 /** Reads the ids of the databases in which a node would start as the primary. Null if its files cannot be read. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { activeBackup, cluster } from '../../../test/fakes/shared/replicas.ts';
-import type { Replica } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
 import { partitionFaults, buildViewWithLinkFaults } from '../../../test/fakes/shared/linked.ts';

@@ -1,5 +1,6 @@
 import { formatLinkEnds, buildLinkOverview, summariseLinkOverview } from '../../../shared/links/overview.ts';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import { listEntityHolders } from '../../../shared/model/holders.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';

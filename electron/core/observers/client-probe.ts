@@ -1,5 +1,6 @@
 import type { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import { withLinkFaultEffects } from '../../../shared/verdict/mark-links.ts';

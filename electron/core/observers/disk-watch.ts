@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { describeDiskFaults, type DiskFaults } from '../../../shared/model/disk.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { advise } from '../../../shared/verdict/remedy.ts';

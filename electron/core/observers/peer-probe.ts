@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasElections, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { getPeerTraffic } from '../../../shared/verdict/mark-links.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';

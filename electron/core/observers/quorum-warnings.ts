@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../shared/model/quorum.ts';
@@ -74,8 +75,8 @@ function describeVoterRepair(node: string, { replicas }: DatabaseView): string |
   if (isNodeStopped) return `Start ${node}`;
   if (!replica.answers) return `Restart ${node}`;
   const isNodeOrLinkCut = replica.cut === true || replica.cutFrom !== undefined;
-  // Some servers report the `peers` that they are connected to. If such a server responds and still does not vote, it is
-  // taken to reach too few of them, even without a cut that Quorate knows of.
+  // Some servers report the `peers` that they are connected to. If such a server responds and still does not vote, it
+  // is taken to reach too few of them, even without a cut that Quorate knows of.
   const reportsConnections = replica.peers !== undefined;
   return isNodeOrLinkCut || reportsConnections ? `Reconnect ${node} to the others` : null;
 }

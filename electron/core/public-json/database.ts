@@ -1,10 +1,6 @@
-import type {
-  DatabaseInfo,
-  DatabaseView,
-  Replica,
-  ReplicaSync,
-  ReplicationTraits,
-} from '../../../shared/model/database.ts';
+import type { DatabaseInfo, DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica, ReplicaSync } from '../../../shared/model/replica.ts';
+import type { ReplicationTraits } from '../../../shared/model/replication.ts';
 import type { Observed } from '../../../shared/model/observed.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import { adviceKeys } from './advice.ts';

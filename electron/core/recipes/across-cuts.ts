@@ -1,5 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasElections, isCutFrom, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import { isCutFrom } from '../../../shared/model/replica.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { formatNodeList } from '../../../shared/text/link-summary.ts';
 import { plural } from '../../../shared/text/sentences.ts';

@@ -11,7 +11,7 @@ export interface LabContext<NetworkRole extends string = string> extends Current
    * The tag of `Recipe.image` in the engine. For a new member of an upgraded lab, it is the tag of the upgraded image.
    */
   readonly image: string;
-  /** Tags of `Recipe.otherImages`, by folder. */
+  /** Tags of `Recipe.auxiliaryImages`, by folder. */
   readonly otherImages?: ReadonlyMap<string, string>;
 }
 

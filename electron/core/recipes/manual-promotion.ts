@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
 import { getReplicationStatus, mayBeActive } from '../../../shared/verdict/activity.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';

@@ -39,7 +39,7 @@ export interface Recipe {
   readonly auxiliaryImages?: readonly string[];
   /**
    * Present if the containers of nodes can be replaced by those of the product's next version. The nodes' data must be
-   * in volumes (`NodeKind.data`).
+   * in volumes (`NodeKind.dataFolder`).
    */
   readonly upgrade?: {
     /** Folder of the next version's image. */

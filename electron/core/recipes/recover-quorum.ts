@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
-import { hasElections, withoutImpairments, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import { withoutImpairments, type DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { recoverQuorumId, type ActionInfo } from '../../../shared/model/recipe.ts';
 import { compareNames } from '../../../shared/text/name-order.ts';
@@ -146,8 +147,8 @@ export function assertRecoveryApplies({ resources, view, node }: NodeActionReque
     throw createRefusal(`${node} is not running.`, 'Choose a running node.');
   const quorumDatabases = view?.databases.filter(hasElections) ?? [];
   for (const database of quorumDatabases) assertNoMajority(database);
-  // No database shows a majority, but its servers may just not have responded yet. The loss is only certain if a database
-  // reports it, or if at most half of the nodes run.
+  // No database shows a majority, but its servers may just not have responded yet. The loss is only certain if a
+  // database reports it, or if at most half of the nodes run.
   const isAnyQuorumLost = quorumDatabases.some((database) => getQuorum(database).state === 'lost');
   const runningCount = resources.nodes.filter(({ state }) => state === 'running').length;
   const areMostNodesRunning = runningCount * 2 > resources.nodes.length;

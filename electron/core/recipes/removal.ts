@@ -1,4 +1,5 @@
-import { hasElections, type ReplicaKind } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import type { ReplicaKind } from '../../../shared/model/replica.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import type { CurrentLabState, RemovalRequest } from './lab.ts';
 

@@ -46,7 +46,7 @@ export interface TestClient {
   readonly addresses: readonly ServerEndpoint[];
   /**
    * The server on the client's own node, by a route that needs no network. This matters while the node is cut: it has
-   * lost its address, but its server can still accept writes. Default: the node's entry in `remotes`.
+   * lost its address, but its server can still accept writes. Default: the node's entry in `addresses`.
    */
   readonly localEndpoint?: ServerEndpoint;
   /** If set, the client gets fewer requests, and a drill only reads from the servers with the role `copy`. */

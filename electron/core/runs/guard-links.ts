@@ -1,5 +1,6 @@
 import { viewWithLinks } from '../../../shared/links/change.ts';
-import { hasElections, type DatabaseView } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LabLink } from '../../../shared/model/link.ts';
 import { listReplicatingStandbys } from '../../../shared/verdict/activity.ts';

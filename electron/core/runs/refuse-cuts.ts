@@ -1,4 +1,4 @@
-import { hasElections } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { describeCuts, formatNodeList } from '../../../shared/text/link-summary.ts';
 import { listRemainingVoters } from '../../../shared/verdict/link-requirements.ts';

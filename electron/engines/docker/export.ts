@@ -10,7 +10,7 @@ import { labelKeys } from '../labels.ts';
 const staleAfterMs = 15 * 60_000;
 
 /**
- * Implements `EngineImages.files`: inspects an image and offers its root file system as a tar stream.
+ * Implements `EngineImages.openFiles`: inspects an image and offers its root file system as a tar stream.
  * @throws LabError 'image/unavailable'
  */
 export async function openImageFiles(api: DockerApi, tag: string): Promise<ImageFiles> {

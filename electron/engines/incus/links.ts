@@ -51,8 +51,8 @@ export interface ClusterLinksDependencies {
 interface NodeChange {
   readonly node: FoundNode;
   /** Null if the node has no record yet. */
-  readonly previousFaults: RecordedFaults | null;
-  readonly links: readonly LabLink[];
+  readonly previousRecord: RecordedFaults | null;
+  readonly newFaults: readonly LabLink[];
 }
 
 const neverAborted = new AbortController().signal;
@@ -75,7 +75,7 @@ export class ClusterLinks implements EngineLinks {
       const preliminaryPlan = await this.#plan(lab, edit);
       const imageForNewlyFaultedNodes = await chooseImageForNewlyFaultedNodes(preliminaryPlan, options);
       // A node that already has a record keeps the image that its tools came from.
-      const getImage = ({ previousFaults }: NodeChange) => previousFaults?.netImageTag ?? imageForNewlyFaultedNodes;
+      const getImage = ({ previousRecord }: NodeChange) => previousRecord?.netImageTag ?? imageForNewlyFaultedNodes;
       const changesOfRunningNodes = preliminaryPlan.changes.filter(({ node }) => node.state === 'running');
       await waitForAll(
         changesOfRunningNodes.map((change) => this.deps.tools.ensure(change.node, getImage(change), options.signal)),
@@ -93,11 +93,11 @@ export class ClusterLinks implements EngineLinks {
           ),
         );
       try {
-        await applyAll(({ links }) => links);
+        await applyAll(({ newFaults }) => newFaults);
       } catch (error) {
         // Roll back, but report the original error even if the rollback fails too.
         await Promise.allSettled([
-          applyAll(({ previousFaults }) => filterUnexpiredLinks(previousFaults?.faults ?? [])),
+          applyAll(({ previousRecord }) => filterUnexpiredLinks(previousRecord?.faults ?? [])),
         ]);
         throw error;
       }
@@ -107,9 +107,9 @@ export class ClusterLinks implements EngineLinks {
 
   async previewCommands(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]> {
     const { resources, changes } = await this.#plan(lab, edit);
-    return changes.flatMap(({ node, previousFaults, links }) =>
+    return changes.flatMap(({ node, previousRecord, newFaults }) =>
       node.state === 'running'
-        ? [formatCommand(resources, node, { faults: links, netImageTag: previousFaults?.netImageTag ?? image })]
+        ? [formatCommand(resources, node, { faults: newFaults, netImageTag: previousRecord?.netImageTag ?? image })]
         : [],
     );
   }
@@ -154,18 +154,18 @@ export class ClusterLinks implements EngineLinks {
     const desiredLinks = normaliseLinks(edit(currentFaults)).filter((link) => hasBothEnds(resources, link));
     const faultsByNode: readonly NodeChange[] = resources.nodes.map((node) => ({
       node,
-      previousFaults: readRecordedFaults(node, records),
-      links: desiredLinks.filter((link) => getNodeApplyingFault(link) === node.node),
+      previousRecord: readRecordedFaults(node, records),
+      newFaults: desiredLinks.filter((link) => getNodeApplyingFault(link) === node.node),
     }));
-    const changes = faultsByNode.filter(({ previousFaults, links }) => {
-      const previousUnexpiredFaults = normaliseLinks(filterUnexpiredLinks(previousFaults?.faults ?? []));
-      return JSON.stringify(previousUnexpiredFaults) !== JSON.stringify(links);
+    const changes = faultsByNode.filter(({ previousRecord, newFaults }) => {
+      const previousUnexpiredFaults = normaliseLinks(filterUnexpiredLinks(previousRecord?.faults ?? []));
+      return JSON.stringify(previousUnexpiredFaults) !== JSON.stringify(newFaults);
     });
     const unreachableNode = changes.find(({ node }) => node.state === 'unreachable')?.node;
     if (unreachableNode !== undefined) throw createHostOfflineError(unreachableNode.host ?? '', unreachableNode.node);
     // The sidecar image of a node that already has faults, or `''` if there is no such node.
     const imageInUse =
-      faultsByNode.find(({ previousFaults }) => previousFaults !== null)?.previousFaults?.netImageTag ?? '';
+      faultsByNode.find(({ previousRecord }) => previousRecord !== null)?.previousRecord?.netImageTag ?? '';
     return { resources, desiredLinks, changes, imageInUse };
   }
 
@@ -237,6 +237,8 @@ async function chooseImageForNewlyFaultedNodes(
   { changes, imageInUse }: { readonly changes: readonly NodeChange[]; readonly imageInUse: string },
   options: LinkChangeOptions,
 ): Promise<string> {
-  const hasNewlyFaultedNode = changes.some(({ previousFaults, links }) => previousFaults === null && links.length > 0);
+  const hasNewlyFaultedNode = changes.some(
+    ({ previousRecord, newFaults }) => previousRecord === null && newFaults.length > 0,
+  );
   return (hasNewlyFaultedNode ? await options.ensureImage?.() : undefined) ?? imageInUse;
 }

@@ -113,7 +113,7 @@ export class CaptureStore {
    * Returns one chunk of the pcap file. It consists of whole buffers, so it ends at a packet boundary.
    * @param startIndex the index of its first buffer: 0 at first, and then `nextCursor` of the previous chunk
    */
-  readFilePart(startIndex: number): PcapChunk {
+  readChunk(startIndex: number): PcapChunk {
     let endIndex = startIndex;
     let sizeBytes = 0;
     while (endIndex < this.#fileBuffers.length && sizeBytes < chunkBytes) {
@@ -121,7 +121,7 @@ export class CaptureStore {
       endIndex++;
     }
     const base64 = Buffer.concat(this.#fileBuffers.slice(startIndex, endIndex)).toString('base64');
-    return { base64, nextOffsetBytes: endIndex < this.#fileBuffers.length ? endIndex : null };
+    return { base64, nextCursor: endIndex < this.#fileBuffers.length ? endIndex : null };
   }
 
   get wholeFile(): Buffer {

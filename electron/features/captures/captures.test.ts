@@ -25,10 +25,10 @@ it('gives rows by their index, and the file in parts', async () => {
   await captures.stop('a');
   expect(now()).toMatchObject({ end: { reason: 'stopped' }, conversations: [{ from: 'node-1', packets: 40 }] });
   expect(captures.require(id).getRows(38, 5)).toMatchObject([{ number: 39 }, { number: 40 }]);
-  const first = captures.require(id).readFilePart(0);
-  const second = captures.require(id).readFilePart(first.nextOffsetBytes ?? 0);
+  const first = captures.require(id).readChunk(0);
+  const second = captures.require(id).readChunk(first.nextCursor ?? 0);
   const file = Buffer.concat([first, second].map(({ base64 }) => Buffer.from(base64, 'base64')));
-  expect([new PcapReader().push(file).length, file.length, second.nextOffsetBytes]).toEqual([40, now()?.bytes, null]);
+  expect([new PcapReader().push(file).length, file.length, second.nextCursor]).toEqual([40, now()?.bytes, null]);
 });
 
 it('keeps the last capture if a new one fails, and replaces it once if the button is pressed twice', async () => {

@@ -41,7 +41,7 @@ export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' 
   /**
    * Calls {@link Challenges.waitForWarning} in a background process, so that the wait continues if this process exits.
    */
-  readonly startNoticeJob: (lab: string) => Promise<void>;
+  readonly waitForWarningInBackground: (lab: string) => Promise<void>;
 }
 
 type StartedChallenge = { readonly lab: string; readonly runId: string };
@@ -105,7 +105,7 @@ export class Challenges {
     const { client, recipes, records, results } = this.dependencies;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
-    const solvedResults = results.summariesByKind.challenge
+    const solvedResults = results.figuresByKind.challenge
       .list()
       .filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = chooseChallenge(
@@ -341,7 +341,7 @@ export class Challenges {
       );
       await updateRecord({ state: 'running', at: Date.now(), setUp, goals: buildChallengeGoals(setUp.before) });
       const isWarningPending = setUp.noticeBy !== undefined;
-      if (isWarningPending) await this.dependencies.startNoticeJob(lab);
+      if (isWarningPending) await this.dependencies.waitForWarningInBackground(lab);
     } catch (error) {
       await updateRecord(toFailedState(error));
     }

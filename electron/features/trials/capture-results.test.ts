@@ -29,8 +29,8 @@ it('keeps a capture that still ran when the app ended, and the packets of the ne
   expect(figures).toMatchObject({ place: 'on node-1', packets: 20 });
   expect(await results.readReport('capture', id)).toMatchObject({ traffic: [{ from: 'node-1', packets: 20 }] });
   const first = await kept.readChunk(id, 0);
-  const parts = [first, await kept.readChunk(id, first.nextOffsetBytes ?? 0)];
-  expect(parts[1]?.nextOffsetBytes).toBeNull();
+  const parts = [first, await kept.readChunk(id, first.nextCursor ?? 0)];
+  expect(parts[1]?.nextCursor).toBeNull();
   expect(new PcapReader().push(Buffer.concat(parts.map(({ base64 }) => Buffer.from(base64, 'base64'))))).toHaveLength(
     20,
   );

@@ -39,7 +39,7 @@ export class CaptureResults {
     const { buildId } = resultKinds.capture;
     await this.results.store('capture', summary, { traffic: conversations.slice(0, maxConversations) });
     await new StateFile(this.#getPcapPath(buildId(summary))).write(capture.wholeFile);
-    const listNewestCaptures = () => this.results.summariesByKind.capture.list().slice(0, maxPcapFiles);
+    const listNewestCaptures = () => this.results.figuresByKind.capture.list().slice(0, maxPcapFiles);
     await removeUnlistedFiles(
       this.#folder,
       () => listNewestCaptures().map((one) => toSafeFileName(buildId(one))),
@@ -62,7 +62,7 @@ export class CaptureResults {
       const isLastChunk = bytesRead < chunkBytes;
       return {
         base64: buffer.toString('base64', 0, bytesRead),
-        nextOffsetBytes: isLastChunk ? null : offsetBytes + chunkBytes,
+        nextCursor: isLastChunk ? null : offsetBytes + chunkBytes,
       };
     } finally {
       await file.close();

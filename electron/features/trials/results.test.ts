@@ -37,7 +37,7 @@ test('shows a drill that another process saved', async () => {
   const file = join(folder, 'state', 'drills.jsonl');
   const [app, commandLine] = [new Results(dirname(file)), new Results(dirname(file))];
   let received: readonly StoredDrill[] | null = null;
-  const undo = app.summariesByKind.drill.watch((drills) => (received = drills));
+  const undo = app.figuresByKind.drill.watch((drills) => (received = drills));
   await vi.waitFor(() => expect(received).toEqual([]));
   await commandLine.storeDrill(drill('pair', 1));
   await commandLine.storeDrill(drill('raft', 2));
@@ -45,21 +45,21 @@ test('shows a drill that another process saved', async () => {
   const both = ['raft', 'pair'].map((lab, index) => ({ ...kept, lab, at: 2 - index, leader: 1300, write: 1340 }));
   await vi.waitFor(() => expect(received).toEqual(both));
   undo();
-  expect(new Results(dirname(file)).summariesByKind.drill.list()).toEqual(both);
+  expect(new Results(dirname(file)).figuresByKind.drill.list()).toEqual(both);
 });
 
 test('does not save unfinished drills, skips unreadable lines, and limits the size of the file', async () => {
   const file = join(folder, 'drills.jsonl');
   const kept = new Results(dirname(file));
   await kept.storeDrill({ ...drill('a', 1), outcome: null });
-  expect(kept.summariesByKind.drill.list()).toEqual([]);
+  expect(kept.figuresByKind.drill.list()).toEqual([]);
   await kept.storeDrill({ ...drill('a', 1), way: 'vip' });
-  expect(kept.summariesByKind.drill.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
+  expect(kept.figuresByKind.drill.list()).toMatchObject([{ lab: 'a', way: 'vip' }]);
   const known = JSON.stringify({ ...(await one()), at: 5 });
   writeFileSync(file, ['{"lab":', '{}', known, known].map((line) => `${line}\n`).join(''));
-  expect(kept.summariesByKind.drill.list().map(({ at }) => at)).toEqual([5]);
+  expect(kept.figuresByKind.drill.list().map(({ at }) => at)).toEqual([5]);
   for (let at = 10; at < 20 + maxResults; at++) await kept.storeDrill(drill('a', at));
-  const list = kept.summariesByKind.drill.list();
+  const list = kept.figuresByKind.drill.list();
   expect(list).toHaveLength(maxResults);
   expect(list[0]?.at).toBe(19 + maxResults);
   expect(readFileSync(file, 'utf8').split('\n').length).toBe(maxResults + 2);
@@ -71,7 +71,7 @@ test('keeps the next result after a torn line, and never deletes lines of a late
   writeFileSync(file, `${later.join('\n')}\n{"lab":"torn`);
   const kept = new Results(dirname(file));
   await kept.storeDrill(drill('next', 2));
-  expect(kept.summariesByKind.drill.list()[0]?.lab).toBe('next');
+  expect(kept.figuresByKind.drill.list()[0]?.lab).toBe('next');
   expect(readFileSync((await listDamagedFiles(folder))[0] ?? '', 'utf8')).toContain('torn');
   for (let at = 10; at < 10 + maxResults; at++) await kept.storeDrill(drill('a', at));
   expect(readFileSync(file, 'utf8').split('\n').slice(0, 2)).toEqual(later);
@@ -81,7 +81,7 @@ test('keeps the next result after a torn line, and never deletes lines of a late
 async function one(): Promise<StoredDrill> {
   const other = new Results(join(folder, 'one'));
   await other.storeDrill(drill('a', 1));
-  return other.summariesByKind.drill.list()[0] ?? expect.fail('nothing kept');
+  return other.figuresByKind.drill.list()[0] ?? expect.fail('nothing kept');
 }
 
 test('uses the state folder of each operating system', () => {
@@ -119,9 +119,9 @@ test('has the results of all kinds in one file, and each kind only lists its own
   await results.storeExperiment(sampleExperimentReport());
   await results.storeProof(proof, { recipe: 'ovn-raft', at: 1 });
   expect(readFileSync(getResultsFilePath(folder), 'utf8').trim().split('\n')).toHaveLength(3);
-  expect(results.summariesByKind.drill.list()).toMatchObject([{ fault: 'kill' }]);
-  expect(results.summariesByKind.proof.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
-  expect(results.summariesByKind.experiment.list()).toMatchObject([
+  expect(results.figuresByKind.drill.list()).toMatchObject([{ fault: 'kill' }]);
+  expect(results.figuresByKind.proof.list()).toMatchObject([{ judgement: 'right', trials: [{ node: 'node-2' }] }]);
+  expect(results.figuresByKind.experiment.list()).toMatchObject([
     { id: 'e1', lost: 1, withoutWrites: 9999, maxAge: 2500 },
   ]);
   expect(await results.readExperimentReport('e1')).toEqual(sampleExperimentReport());
@@ -172,7 +172,7 @@ test('Keep writing is interrupted if the process that has stored its counts is g
   const running = { lab: 'a', at: 3, until: 4, hasEnded: false, ...counts };
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
   await results.storeWriting(running);
-  await results.summariesByKind.writing.add({ ...running, at: 2, process: gone });
+  await results.figuresByKind.writing.add({ ...running, at: 2, process: gone });
   await results.storeWriting({ ...running, at: 1, hasEnded: true });
   expect(results.list().map(({ stop }) => stop?.how)).toEqual([undefined, 'interrupted', undefined]);
 });

@@ -68,7 +68,7 @@ const livenessPollIntervalMs = 2000;
  * `ResultLines` gives access to one kind of line in it.
  */
 export class Results {
-  readonly summariesByKind: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
+  readonly figuresByKind: { readonly [K in ResultKind]: ResultLines<ResultFigures<K>> };
   readonly unfinishedRuns: ResultLines<UnfinishedRun>;
   readonly #deploys: ResultLines<v.InferOutput<typeof deploySchema>>;
   readonly #failureListeners = new Set<(cause: string) => void>();
@@ -80,7 +80,7 @@ export class Results {
       const { schema, buildId } = resultKinds[kind];
       return [kind, new ResultLines<ResultFigures<K>>(file, { schema, maxCount: maxResults, keyOf: buildId })] as const;
     };
-    this.summariesByKind = Object.fromEntries(allKinds.map(createFiguresEntry)) as Results['summariesByKind'];
+    this.figuresByKind = Object.fromEntries(allKinds.map(createFiguresEntry)) as Results['figuresByKind'];
     this.unfinishedRuns = new ResultLines(file, {
       schema: unfinishedRunSchema,
       maxCount: maxResults,
@@ -130,14 +130,14 @@ export class Results {
       // A killed process changes no file, so poll for as long as any run or session is in progress.
       const hasLiveProcess =
         this.unfinishedRuns.list().some((run) => findEarlyStop(run) === null) ||
-        this.summariesByKind.writing.list().some(isSessionAlive);
+        this.figuresByKind.writing.list().some(isSessionAlive);
       if (hasLiveProcess) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
       const results = this.list();
       const previousJson = lastJson;
       lastJson = JSON.stringify(results);
       if (lastJson !== previousJson) onList(results);
     };
-    const unsubscribers = [...Object.values(this.summariesByKind), this.unfinishedRuns, this.#deploys].map((store) =>
+    const unsubscribers = [...Object.values(this.figuresByKind), this.unfinishedRuns, this.#deploys].map((store) =>
       store.onChange(poll),
     );
     poll();
@@ -171,7 +171,7 @@ export class Results {
   async store<K extends ResultKind>(kind: K, figures: ResultFigures<K>, report: ResultReport): Promise<void> {
     // Write the figures before the report. Otherwise another process that prunes reports would delete this one as an
     // orphan.
-    await this.summariesByKind[kind].add(figures);
+    await this.figuresByKind[kind].add(figures);
     await this.storeReport(kind, resultKinds[kind].buildId(figures), report);
   }
 
@@ -206,16 +206,16 @@ export class Results {
   async storeExperiment(report: ExperimentReport): Promise<void> {
     const figures = toStoredExperiment(report);
     if (figures === null) return;
-    await this.summariesByKind.experiment.add(figures);
+    await this.figuresByKind.experiment.add(figures);
     await this.#getExperimentFile(report.id).write(JSON.stringify(report));
-    const listIds = () => this.summariesByKind.experiment.list().map(({ id }) => id);
+    const listIds = () => this.figuresByKind.experiment.list().map(({ id }) => id);
     // Old results are only dropped from a full list, so only then can there be orphaned reports.
     if (listIds().length === maxResults) await removeUnlistedFiles(join(this.stateFolder, 'experiments'), listIds);
   }
 
   /** Stores the interim or final counts of Keep writing. @throws Error of the file system */
   storeWriting(counts: StoredWriting): Promise<void> {
-    return this.summariesByKind.writing.add(counts.hasEnded ? counts : { ...counts, process: thisProcess() });
+    return this.figuresByKind.writing.add(counts.hasEnded ? counts : { ...counts, process: thisProcess() });
   }
 
   /**
@@ -248,7 +248,7 @@ export class Results {
 
   #listWithFigures<K extends ResultKind>(kind: K) {
     const { buildId } = resultKinds[kind];
-    return this.summariesByKind[kind]
+    return this.figuresByKind[kind]
       .list()
       .map((figures) => ({ kind, id: buildId(figures), lab: figures.lab, at: figures.at, figures }));
   }

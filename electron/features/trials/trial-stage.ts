@@ -41,7 +41,7 @@ export class TrialStage {
 
   /**
    * Adds steps to the run and executes them. Duplicate step ids get a prefix.
-   * @param mustFinish if true, a cancellation waits until the steps have finished
+   * @param options with `whole`, a cancellation waits until the steps have finished
    * @throws LabError
    */
   async runSteps(steps: readonly Step[], { whole: mustFinish = false } = {}): Promise<void> {

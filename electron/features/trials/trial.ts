@@ -1,5 +1,5 @@
 import { LabError, type WireError } from '../../../shared/errors.ts';
-import { hasElections } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { createTrialClients, TrialSockets, type TrialClients } from './clients/trial-clients.ts';

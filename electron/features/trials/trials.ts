@@ -94,7 +94,7 @@ export class Trials {
   /**
    * Starts an upgrade of all nodes, as an experiment in which clients write. Returns null if the input is another
    * action, if it names a single node, or if the recipe has no versions.
-   * @throws LabError as {@link experiment}
+   * @throws LabError as {@link startExperiment}
    */
   async upgradeAll(lab: string, { action, node, settings = {} }: ActionInput): Promise<StartedRun | null> {
     if (action !== upgradeId || node !== undefined) return null;
@@ -126,7 +126,7 @@ export class Trials {
     return { runId };
   }
 
-  /** Returns what a proof would do, without changing the lab. @throws LabError that {@link prove} would throw */
+  /** Returns what a proof would do, without changing the lab. @throws LabError that {@link startProof} would throw */
   async previewProof(lab: string, request: Omit<ProofParameters, 'limit'>): Promise<ProofPreview> {
     this.runs.refuseBusy(lab);
     return previewProof(await this.runs.getLabDeps(lab), lab, request, this.stores.openTrials);

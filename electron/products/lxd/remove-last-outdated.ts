@@ -1,5 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Replica } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Step } from '../../core/steps/step.ts';
 import { commandsStep, nodeCommand } from '../../core/recipes/commands.ts';

@@ -1,4 +1,5 @@
-import { raftRoleNames, type DatabasePorts, type Replication } from '../../../shared/model/database.ts';
+import { raftRoleNames, type Replication } from '../../../shared/model/replication.ts';
+import type { DatabasePorts } from '../../../shared/model/database.ts';
 import { apiPort } from './commands.ts';
 
 /** The ports of LXD and Incus. Members and clients both use the API port; clients may use a separate network. */

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
-import { isCutFrom } from '../../../shared/model/database.ts';
+import { isCutFrom } from '../../../shared/model/replica.ts';
 import { listReplicatingStandbys } from '../../../shared/verdict/activity.ts';
 import { getTally } from '../../../shared/verdict/quorum.ts';
 import type { ReplicaComparer } from '../../core/recipes/guard/replica-comparer.ts';

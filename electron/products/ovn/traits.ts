@@ -1,4 +1,5 @@
-import { raftRoleNames, type DatabasePorts, type Replication } from '../../../shared/model/database.ts';
+import { raftRoleNames, type Replication } from '../../../shared/model/replication.ts';
+import type { DatabasePorts } from '../../../shared/model/database.ts';
 
 /** The replication protocol of a clustered OVSDB (ovsdb(7)). */
 export const ovsdbRaft: Replication = {

@@ -1,4 +1,4 @@
-import type { Replication } from '../../../shared/model/database.ts';
+import type { Replication } from '../../../shared/model/replication.ts';
 
 /**
  * The traits of PostgreSQL's streaming replication from a primary to its standbys, with the terms that Quorate shows

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { formatList, plural } from '../../../shared/text/sentences.ts';
 import type { DataLoss } from '../../core/recipes/guard/replica-comparer.ts';
 import { tryReadNodeFile, tryRead } from '../../core/recipes/losses.ts';
@@ -82,8 +83,8 @@ async function describeLossFromFiles(
   if (listedLoss !== null) return listedLoss;
 
   if (listingServer.leads !== true) return null;
-  // The search is skipped if the node is down and its files cannot be read. Such a node has to start before it can become
-  // a standby, and the action `rejoin` then queries its server for unlogged tables.
+  // The search is skipped if the node is down and its files cannot be read. Such a node has to start before it can
+  // become a standby, and the action `rejoin` then queries its server for unlogged tables.
   if (isNodeDown && standbySignal === 'unreadable') return null;
   const unlistedLoss = await tryRead(describeUnlistedTables(operator, node));
   const hasSearchFailed = unlistedLoss === undefined;

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { listWriteRequirements } from '../../../shared/verdict/can-write.ts';
 import { losesLeader } from '../../../shared/verdict/link-requirements.ts';

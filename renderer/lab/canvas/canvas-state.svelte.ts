@@ -67,7 +67,7 @@ export class CanvasState {
   /** The x coordinate of the layout's centre, in world units. */
   readonly centreX: number;
   /** The form in which nodes are drawn at the current zoom. */
-  readonly nodeStyle: NodeForm;
+  readonly nodeForm: NodeForm;
   /** Size of a node in CSS pixels, before any magnification above 100 %. */
   readonly nodeScreenSize: BoxSize;
   /**
@@ -158,9 +158,9 @@ export class CanvasState {
     );
     this.centreX = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
     // Stage 3: how large the nodes are at the current zoom.
-    this.nodeStyle = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
+    this.nodeForm = $derived(chooseNodeForm(this.layout.spacePerNode, this.zoom));
     this.nodeScreenSize = $derived(this.#computeNodeScreenSize());
-    this.contentScale = $derived(this.zoom < 1 || this.nodeStyle !== this.layout.baseForm ? 1 / this.zoom : 1);
+    this.contentScale = $derived(this.zoom < 1 || this.nodeForm !== this.layout.baseForm ? 1 / this.zoom : 1);
     this.nodeWorldSize = $derived({
       width: this.nodeScreenSize.width * this.contentScale,
       height: this.nodeScreenSize.height * this.contentScale,
@@ -173,7 +173,7 @@ export class CanvasState {
         : routeReplicationArrows(replicationLinks, this.positions, this.nodeWorldSize, this.layout.linkRouting),
     );
     this.faultLines = $derived.by(() => {
-      if (this.nodeStyle === 'cell' || lab.faults.otherFaults.length === 0) return [];
+      if (this.nodeForm === 'cell' || lab.faults.otherFaults.length === 0) return [];
       // If there are too many faulty links to draw, only those of the selected or hovered node get a line.
       const nodesOfInterest = lab.selectedNodes.length > 0 ? lab.selectedNodes : [this.hoveredNode ?? ''];
       const drawnFaultyLinks = selectDrawnLinks(this.faults, this.layout, nodesOfInterest);
@@ -217,10 +217,10 @@ export class CanvasState {
 
   #computeNodeScreenSize(): BoxSize {
     const { baseForm, nodeSize, spacePerNode } = this.layout;
-    const isBaseForm = this.nodeStyle === baseForm;
+    const isBaseForm = this.nodeForm === baseForm;
     // Above 100 %, a node in the base form is magnified with the canvas, so it starts from its size at 100 %.
     const isMagnified = isBaseForm && this.zoom > 1;
-    const size = getNodeScreenSize(this.nodeStyle, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
+    const size = getNodeScreenSize(this.nodeForm, { baseForm, spacePerNode }, isMagnified ? 1 : this.zoom);
     // A layout can make its nodes narrower than their form usually is.
     return isBaseForm ? { ...size, width: Math.min(size.width, nodeSize.width) } : size;
   }

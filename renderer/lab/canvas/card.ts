@@ -1,4 +1,5 @@
-import { hasElections, type Replica } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { isUnlistedNode } from '../../../shared/model/members.ts';

@@ -2,7 +2,7 @@
   import Layers from '@lucide/svelte/icons/layers';
   import Plus from '@lucide/svelte/icons/plus';
   import { Popover } from 'bits-ui';
-  import { hasElections } from '../../../shared/model/database.ts';
+  import { hasElections } from '../../../shared/model/replication.ts';
   import type { GlyphKind } from '../../parts/glyph.svelte';
   import Glyph from '../../parts/glyph.svelte';
   import Icon from '../../parts/icon.svelte';

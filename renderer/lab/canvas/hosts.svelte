@@ -16,7 +16,7 @@
     style="left:{x}px;top:{y}px;width:{width}px;height:{height}px"
     title={isAway ? `${host} does not respond` : `Host ${host}`}
   >
-    {#if canvas.nodeStyle !== 'cell'}<span>{host}</span>{/if}
+    {#if canvas.nodeForm !== 'cell'}<span>{host}</span>{/if}
   </div>
 {/each}
 

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import { labWords } from '../words.ts';

@@ -39,7 +39,7 @@
   const faultNumber = $derived(incident?.findFaultNumber(id) ?? null);
 
   const card = $derived(data.card);
-  const form = $derived(canvas.nodeStyle);
+  const form = $derived(canvas.nodeForm);
   /**
    * The replication position (e.g. `timeline 2`) is shown in one of two places. It gets the middle row's one field
    * beside the role, unless the member status (e.g. `Offline`) takes that field. It then goes into the footer.

@@ -1,5 +1,6 @@
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
-import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica, ReplicaKind } from '../../../shared/model/replica.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { labWords } from '../words.ts';
 

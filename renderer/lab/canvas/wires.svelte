@@ -33,7 +33,7 @@
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
   /** Whether nodes are drawn as full-size or small cards, rather than as tiles or cells. */
-  const areNodesCards = $derived(canvas.nodeStyle === 'card' || canvas.nodeStyle === 'small');
+  const areNodesCards = $derived(canvas.nodeForm === 'card' || canvas.nodeForm === 'small');
   // Summarise if there are too many tunnels, if nodes are smaller than cards, or if there are several rows, where wires
   // would cross each other and the buses.
   const areTunnelsSummarised = $derived(
@@ -46,7 +46,7 @@
   const drawnTunnels = $derived.by((): readonly TunnelView[] => {
     if (!areTunnelsSummarised) return tunnels;
     // Cells are too small for wires.
-    if (canvas.nodeStyle === 'cell') return [];
+    if (canvas.nodeForm === 'cell') return [];
     return tunnels.filter(
       ({ from, to, state }) => from === focusedNode || to === focusedNode || (areNodesCards && state === 'down'),
     );
@@ -63,7 +63,7 @@
   const downTunnelCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
   /** Whether the gaps between the cards have their full width, so that a label fits there. */
   const hasFullWidthGaps = $derived(
-    canvas.nodeStyle === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= pitchByForm.card.width,
+    canvas.nodeForm === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= pitchByForm.card.width,
   );
   /**
    * Whether a bus is long enough for the count of tunnels to go at its right end. Otherwise the count follows the
@@ -147,7 +147,7 @@
   {@const labelPosition = isLowerBus ? bus.lowerBusLabelPosition : bus.topBusLabelPosition}
   <span class="label start" style="left:{labelPosition.x}px;top:{labelPosition.y}px">
     <b>{bus.network.title}</b>
-    {#if !isLowerBus || canvas.nodeStyle === 'card'}<code>{bus.network.subnet}</code>{/if}
+    {#if !isLowerBus || canvas.nodeForm === 'card'}<code>{bus.network.subnet}</code>{/if}
     {#if bus.network.role === 'mgmt'}
       {#each unassignedAddresses as { name, address, isKnown } (name)}
         <span class="unassigned" class:unknown={!isKnown}>
@@ -156,7 +156,7 @@
         </span>
       {/each}
     {/if}
-    {#if index === 0 && (canvas.nodeStyle === 'tile' || canvas.nodeStyle === 'cell')}<span class="dim more">
+    {#if index === 0 && (canvas.nodeForm === 'tile' || canvas.nodeForm === 'cell')}<span class="dim more">
         {nodeSummary}
       </span>{/if}
     {#if index === 0 && areTunnelsSummarised && !hasRoomAtBusEnd}<span class="more">{@render tunnelCount()}</span>{/if}

@@ -201,7 +201,8 @@ export class DockState {
   }
 
   /**
-   * Starts or stops broadcasting typed input to all terminals. Starting opens a shell on each of `nodes` that has none.
+   * Starts or stops broadcasting typed input to all terminals. Starting opens a shell on each of `runningNodes` that
+   * has none.
    */
   toggleBroadcast(runningNodes: readonly string[]): void {
     this.#isBroadcasting = !this.#isBroadcasting;

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
 import type { LabEvent } from '../../../shared/model/event.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { listLeaderBeliefs, explainDisagreement } from './beliefs.ts';
 import { corosync, dqlite } from '../../../test/fakes/shared/traits.ts';
 

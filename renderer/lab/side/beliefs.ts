@@ -1,5 +1,7 @@
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
-import { hasElections, type DatabaseView, type Replica } from '../../../shared/model/database.ts';
+import { hasElections } from '../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { labWords } from '../words.ts';
 

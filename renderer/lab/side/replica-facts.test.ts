@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { listReplicaFacts } from './replica-facts.ts';
 import { ovsdbRaft } from '../../../test/fakes/shared/traits.ts';
 

@@ -1,6 +1,7 @@
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
 import { formatReplicationLag } from '../../../shared/verdict/role-phrases.ts';
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { capitaliseFirstLetter } from '../../lib/format.ts';
 import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';

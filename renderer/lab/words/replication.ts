@@ -1,4 +1,4 @@
-import type { Impairment } from '../../../shared/model/database.ts';
+import type { Impairment } from '../../../shared/model/replica.ts';
 import { formatLogSize } from '../../../shared/verdict/role-phrases.ts';
 
 /** The texts of replication links: their labels on the canvas, and their side panel. */

@@ -41,7 +41,7 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
     const hasLostWrites = (lost ?? 0) > 0;
     return [
       hasEnded
-        ? words.lead(formatObservedDuration(countedUntil - startedAt))
+        ? words.wroteFor(formatObservedDuration(countedUntil - startedAt))
         : describeUnfinishedSession(countedUntil, wasInterrupted),
       hasLostWrites && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica, ReplicaKind } from '../../../shared/model/replica.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { kept, listed } from './lxd-parts.ts';
 import { labView, type Shape } from './views.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica, ReplicaKind } from '../../../shared/model/replica.ts';
 import type { TunnelView } from '../../../shared/model/lab-network.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';

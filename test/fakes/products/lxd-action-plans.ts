@@ -1,5 +1,5 @@
 import { createDockerCommandLines } from '../../../electron/engines/docker/command-lines.ts';
-import type { ReplicaKind } from '../../../shared/model/database.ts';
+import type { ReplicaKind } from '../../../shared/model/replica.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { database, replica } from '../shared/replicas.ts';
 import type { EntityView } from '../../../shared/model/entity.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Replica } from '../../../shared/model/replica.ts';
 import { getFakeReplication } from './traits.ts';
 
 /** Builds a replica on `node-<n>` for tests: a follower in term 3 with the server id `000<n>`, unless overridden. */

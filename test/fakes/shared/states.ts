@@ -1,4 +1,5 @@
-import type { DatabaseView, Impairment, Replica, ReplicaSync } from '../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../shared/model/database.ts';
+import type { Impairment, Replica, ReplicaSync } from '../../../shared/model/replica.ts';
 import type { VerdictInput } from '../../../shared/verdict/verdict-types.ts';
 import { activeBackup, cluster } from './replicas.ts';
 

@@ -1,4 +1,4 @@
-import { raftRoleNames, type Replication } from '../../../shared/model/database.ts';
+import { raftRoleNames, type Replication } from '../../../shared/model/replication.ts';
 
 // These constants duplicate the products' replication traits, because tests of shared/ and renderer/ cannot import
 // electron/. products/traits.test.ts checks that they match the originals.

@@ -1,4 +1,4 @@
-import { raftRoleNames, type ProductRoleNames } from '../../../../shared/model/database.ts';
+import { raftRoleNames, type ProductRoleNames } from '../../../../shared/model/replication.ts';
 import { nameShape, nodePathShape, portShape, userKey } from './common-keys.ts';
 import type { FileDatabase } from './recipe-file.ts';
 import { optional, required, section } from '../../../lib/files/shape/section.ts';

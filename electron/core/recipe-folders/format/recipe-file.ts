@@ -1,5 +1,5 @@
 import type { DataFeature } from '../../../../shared/model/data.ts';
-import type { ProductRoleNames } from '../../../../shared/model/database.ts';
+import type { ProductRoleNames } from '../../../../shared/model/replication.ts';
 import type { ConnectionTemplate } from '../../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../../shared/model/request.ts';
 import type { NodeCapability } from '../../../engines/specs.ts';

@@ -1,10 +1,5 @@
-import {
-  createReplica,
-  type DatabaseView,
-  type KnownServer,
-  type Replica,
-  type ReplicaKind,
-} from '../../../../shared/model/database.ts';
+import { createReplica, type KnownServer, type Replica, type ReplicaKind } from '../../../../shared/model/replica.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { nodeLimits } from '../../../../shared/model/request.ts';
 import { markForeignReplicas } from '../../../../shared/verdict/foreign.ts';
@@ -242,7 +237,8 @@ function describeAbsentReplica(
   nodeResults: readonly NodeStatusResult[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
   const { state, report: lastStatus, failure } = nodeResult;
-  // An absent server is known to be stopped if its script says so, or if it keeps crashing. Otherwise it is unresponsive.
+  // An absent server is known to be stopped if its script says so, or if it keeps crashing. Otherwise it is
+  // unresponsive.
   const isReportedStopped = nodeResult.answers;
   const isStopped = isReportedStopped || nodeResult.isCrashing;
   const kind = getAbsentKind(state, isStopped);
@@ -250,7 +246,8 @@ function describeAbsentReplica(
   return {
     kind,
     status: describeAbsence(nodeResult, isStopped),
-    // Two failures of the script get a flag: the server refused to tell its state, or the script printed invalid fields.
+    // Two failures of the script get a flag: the server refused to tell its state, or the script printed invalid
+    // fields.
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
     ...(failure?.violatesSchema === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A stopped server that awaits manual recovery can still report its log position from its files.

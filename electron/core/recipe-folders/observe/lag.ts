@@ -1,4 +1,6 @@
-import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';

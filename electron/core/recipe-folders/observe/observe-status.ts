@@ -266,7 +266,7 @@ class StatusWatch implements ProductWatch {
       query: () => queryStatus(shell, timeoutFactor),
       onClose: () => shell.close(),
       // The node's position in the lab as a fraction, so that the polls of the nodes are spread over time.
-      getRoundOffset: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
+      getPollOffset: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
       onResponse: (change) => this.#onResponse(source, change),
     });
     return source;

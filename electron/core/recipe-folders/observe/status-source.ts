@@ -27,7 +27,7 @@ export interface StatusSourceOptions {
    * Returns this node's offset within each calm polling round, from 0 to below 1, so that the nodes are polled at
    * different times.
    */
-  readonly getRoundOffset: () => number;
+  readonly getPollOffset: () => number;
   /**
    * Called after each poll with what has changed: `roles` (then the other nodes' reports have probably changed too),
    * only `details`, or nothing (null).
@@ -148,7 +148,7 @@ export class StatusSource extends PolledSource {
   }
 
   protected getPollIntervalMs(): number {
-    const { now, getRoundOffset } = this.options;
+    const { now, getPollOffset } = this.options;
     const sinceChangeMs = now() - this.#changedAt;
     const isNotWorking = !this.answers || !isWorking(this.status);
     const hasJustChanged = this.#hasSeenChange && sinceChangeMs < quickPeriodMs;
@@ -160,7 +160,7 @@ export class StatusSource extends PolledSource {
     if (isNotWorking || hasChangedRecently) return pollIntervalsMs.usual;
     // Poll when this node's turn in the calm round comes, but no sooner than usual. As the nodes take turns, one of
     // them soon sees a new leader, and wakes the others.
-    const offsetMs = Math.round(getRoundOffset() * pollIntervalsMs.calm);
+    const offsetMs = Math.round(getPollOffset() * pollIntervalsMs.calm);
     const untilNextTurnMs = pollIntervalsMs.calm - ((now() + offsetMs) % pollIntervalsMs.calm);
     return Math.max(pollIntervalsMs.usual, untilNextTurnMs);
   }

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';

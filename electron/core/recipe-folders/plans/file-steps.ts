@@ -121,8 +121,8 @@ export class FileStepPlanner {
       captureName,
     }: { readonly stepNumber: number; readonly node: string; readonly target: string; readonly captureName: string },
   ): NodeCommand {
-    // A target remembers a step by its phase and number, e.g. `prepare-2`. That name does not say for which node the step
-    // ran, so a target only remembers the `prepare` steps that are about itself.
+    // A target remembers a step by its phase and number, e.g. `prepare-2`. That name does not say for which node the
+    // step ran, so a target only remembers the `prepare` steps that are about itself.
     const runsOnce = request.runOncePhase === 'bootstrap' || (request.runOncePhase === 'prepare' && target === node);
     const onceName = runsOnce ? `${request.runOncePhase}-${stepNumber}` : null;
     const isTargetPlaceholder = step.on === 'leader' && request.isLeaderCapturedAtRunTime === true;
@@ -133,8 +133,8 @@ export class FileStepPlanner {
       environment: this.#buildEnvironment(step, request, node, target),
       words: this.#buildArgv(step, onceName),
       stdin: [step.run],
-      // The output to save is not known yet, so only its name can show whether it is secret. With `hasUnknownFormat`, the
-      // output is also masked later if it looks like a secret.
+      // The output to save is not known yet, so only its name can show whether it is secret. With `hasUnknownFormat`,
+      // the output is also masked later if it looks like a secret.
       ...(step.save === null
         ? {}
         : { capture: { name: captureName, secret: isSecret(step.save, ''), hasUnknownFormat: true } }),

@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { listNodesBeyondCut } from '../../recipes/across-cuts.ts';
 import type { GuardedChange } from '../../recipes/guard/changes.ts';
@@ -68,7 +69,8 @@ function listChanges(
   const hasPrimary = getTally(database).leaders.length > 0;
   const declaresDataLoss = action.loses !== null;
   if (!hasPrimary && !declaresDataLoss) return [];
-  // `followsOtherFaults` assumes the worst: the newest standby may be gone by then, so every standby must be up to date.
+  // `followsOtherFaults` assumes the worst: the newest standby may be gone by then, so every standby must be up to
+  // date.
   return [{ kind: 'promote', database, followsOtherFaults: true }, ...listSplitErasures(database)];
 }
 

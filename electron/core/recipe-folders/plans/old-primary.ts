@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { planIsolatedRestart } from '../../recipes/isolated-restart.ts';

@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';
 import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';

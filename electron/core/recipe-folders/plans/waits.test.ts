@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Replica } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';
 import { listAwaitedMembers, describeUnformedDatabase } from './waits.ts';
 

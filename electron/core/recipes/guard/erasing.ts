@@ -1,4 +1,6 @@
-import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { listForeignReplicas } from '../../../../shared/verdict/foreign.ts';

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { stubDataLoss, findGuardRefusal, stubStaleReplicas } from '../../../../test/fakes/guard.ts';
 import { notReplicating, withReplicaOverrides } from '../../../../test/fakes/shared/judged.ts';
 import { activeBackup } from '../../../../test/fakes/shared/replicas.ts';

@@ -1,4 +1,5 @@
-import { hasElections, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { getRolePhrases } from '../../../../shared/verdict/role-phrases.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';

@@ -1,4 +1,4 @@
-import type { ProductRoleNames } from '../../../../shared/model/database.ts';
+import type { ProductRoleNames } from '../../../../shared/model/replication.ts';
 import type { Trouble } from './trouble.ts';
 
 /** The node actions that take a node away, each with the resulting state. */

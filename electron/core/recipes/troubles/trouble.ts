@@ -150,7 +150,8 @@ export interface Trouble {
    */
   readonly mayHeal?: true;
   /**
-   * The expected headline; missing if it depends on the product. The actual verdict is always compared with real writes.
+   * The expected headline; missing if it depends on the product. The actual verdict is always compared with real
+   * writes.
    */
   readonly expect?: ExpectedVerdict | null;
   /** Further assertions that must eventually hold. */

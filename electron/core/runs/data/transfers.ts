@@ -61,7 +61,7 @@ export class DataTransfers {
     }
   }
 
-  /** Subscribes to a transfer's progress messages; see {@link DataTransfer.watch}. */
+  /** Subscribes to a transfer's progress messages; see {@link DataTransfer.watchProgress}. */
   watch(id: string, listener: (text: string | null) => void): () => void {
     listener(null); // A subscription sends a value at once, and there is no message yet.
     return this.#requireEntry(id).transfer.watchProgress(listener);

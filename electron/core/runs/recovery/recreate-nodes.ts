@@ -202,8 +202,8 @@ async function findContainersWithUpgradedData(
   candidates: readonly UnstartedContainer[],
 ): Promise<readonly UnstartedContainer[]> {
   const marker = recipe.upgrade?.usageMarker;
-  // An existing node has the version of its image. A candidate's image says nothing about its data, so if the recipe has
-  // a marker, a candidate's version is only known once its marker file has been read.
+  // An existing node has the version of its image. A candidate's image says nothing about its data, so if the recipe
+  // has a marker, a candidate's version is only known once its marker file has been read.
   const isJudgedByMarker = (node: string) =>
     marker !== undefined && candidates.some((candidate) => candidate.node === node);
   const existingNodes = nodesAndNetworks.nodes.map(({ node }) => node);

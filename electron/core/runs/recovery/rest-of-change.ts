@@ -1,5 +1,5 @@
 import { assertNever } from '../../../../shared/errors.ts';
-import type { Replica } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { planRestOfLoad } from '../data/plan-load.ts';
 import type { RunsDeps } from '../deps.ts';
 import type { RunPlanner } from '../plans.ts';

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import { findReplica } from '../../recipes/manual-promotion.ts';

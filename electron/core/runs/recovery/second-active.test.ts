@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { LabError } from '../../../../shared/errors.ts';
-import { createReplica } from '../../../../shared/model/database.ts';
+import { createReplica } from '../../../../shared/model/replica.ts';
 import { streaming } from '../../../../test/fakes/shared/traits.ts';
 import { refuseSecondActive } from './second-active.ts';
 import type { ActionInfo } from '../../../../shared/model/recipe.ts';

@@ -52,7 +52,7 @@ export async function planRestore(deps: RunsDeps, lab: string, name: string): Pr
 async function planWholeRestore(deps: RunsDeps, { lab, name }: SnapshotId): Promise<readonly Step[]> {
   const { engine } = deps;
   // This comes first even if its steps are not used, because its checks apply to every snapshot.
-  const stepsUntilNodesRun = await planRestoreSteps(deps, { lab, name });
+  const stepsUntilNodesRun = await planRestoreUntilNodesRun(deps, { lab, name });
   const record = requireSnapshotRecord(lab, name, (await findSnapshot(engine, lab, name)).record);
   // A snapshot that `member replace` has made holds only the disk of the replaced node, and has steps of its own.
   const holdsOnlyOneDisk = record.replaced !== undefined;
@@ -78,7 +78,7 @@ async function planWholeRestore(deps: RunsDeps, { lab, name }: SnapshotId): Prom
  * Checks that a snapshot can be restored, and builds the steps of the restore up to the point where its nodes run.
  * @throws LabError as {@link planRestore}
  */
-export async function planRestoreSteps(
+export async function planRestoreUntilNodesRun(
   { engine, images }: Pick<RunsDeps, 'engine' | 'images'>,
   { lab, name }: SnapshotId,
 ): Promise<readonly Step[]> {

@@ -28,7 +28,7 @@ import {
   listLabFaults,
   planSidecarReplacements,
   buildLinkSidecar,
-  type LabFaults,
+  type LabSidecarState,
   type SidecarReplacement,
 } from './plan.ts';
 import { startSidecar } from './run.ts';
@@ -153,7 +153,7 @@ export class SidecarLinks implements EngineLinks {
       : null;
   }
 
-  async #readLabState(lab: string): Promise<LabFaults> {
+  async #readLabState(lab: string): Promise<LabSidecarState> {
     const { api } = this;
     const [nodes, networks, allSidecars] = await Promise.all([
       listNodes(api, lab),

@@ -12,7 +12,7 @@ import {
 } from '../../link-program.ts';
 
 /** A lab's nodes and networks, together with the sidecars that apply its link faults. */
-export interface LabFaults extends Omit<FoundResources, 'listingErrors'> {
+export interface LabSidecarState extends Omit<FoundResources, 'listingErrors'> {
   readonly engineKind: 'docker' | 'podman';
   /** All link fault sidecars, including stale ones. */
   readonly sidecars: readonly ListedSidecar[];
@@ -29,11 +29,11 @@ export interface SidecarReplacement {
 }
 
 /** Finds the current sidecar of a node, with its faults. */
-export const findNodeFaults = ({ faultsByNode }: LabFaults, node: string) =>
+export const findNodeFaults = ({ faultsByNode }: LabSidecarState, node: string) =>
   faultsByNode.find(({ sidecar }) => sidecar.node === node);
 
 /** Lists the lab's unexpired faults, both those in effect and those waiting for their node to start. */
-export const listLabFaults = ({ faultsByNode }: LabFaults) =>
+export const listLabFaults = ({ faultsByNode }: LabSidecarState) =>
   filterUnexpiredLinks(faultsByNode.flatMap(({ links }) => links));
 
 /**
@@ -48,7 +48,7 @@ export const listLabFaults = ({ faultsByNode }: LabFaults) =>
  * @param onlyNode restricts the plan to this node
  */
 export function planSidecarReplacements(
-  labFaults: LabFaults,
+  labFaults: LabSidecarState,
   desiredFaults: readonly LabLink[],
   image: string | undefined,
   onlyNode?: string,
@@ -94,7 +94,7 @@ export function planSidecarReplacements(
  * @throws LabError 'input/invalid' if a peer has no address
  */
 export function buildLinkSidecar(
-  labFaults: LabFaults,
+  labFaults: LabSidecarState,
   node: FoundNode,
   links: readonly LabLink[],
   image: string,

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import type { DrillParameters } from '../../../../shared/model/drill.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { canWrite } from '../../../../shared/verdict/can-write.ts';

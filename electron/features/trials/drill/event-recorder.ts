@@ -1,5 +1,5 @@
 import { findDrillEvent, type DrillEvent } from '../../../../shared/model/drill.ts';
-import { type DatabaseView } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { listEntityHolders } from '../../../../shared/model/holders.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';

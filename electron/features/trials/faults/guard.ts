@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { listFailoverReadyNodes } from '../../../../shared/verdict/activity.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import type { LinkEdit } from '../../../engines/links.ts';

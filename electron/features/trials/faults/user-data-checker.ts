@@ -67,7 +67,8 @@ export class UserDataChecker {
     survivor: string | null,
     initialDigest: string | null,
   ): Promise<string | null> {
-    // For each node: true if its digest equals the initial one or the survivor's, false if not, null if it is unreadable.
+    // For each node: true if its digest equals the initial one or the survivor's, false if not, null if it is
+    // unreadable.
     const matches = await Promise.all(
       nodes.map((node) => hasOnlyTestRows(this.digester, operator, { source: node, survivor }, initialDigest)),
     );

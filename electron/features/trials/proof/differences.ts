@@ -1,6 +1,7 @@
 import { listLabLinks } from '../../../../shared/links/reach.ts';
 import { describeLinkInput } from '../../../../shared/text/link-text.ts';
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';

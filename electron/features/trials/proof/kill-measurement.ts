@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { ProofOutcome, TrialResult } from '../../../../shared/model/proof.ts';

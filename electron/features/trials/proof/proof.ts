@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { toWireError } from '../../../../shared/errors.ts';
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import {
   findWorstJudgement,
@@ -18,7 +18,7 @@ import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../../core/runs/read-lab.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import { refuseDuringProof } from '../../../core/runs/snapshots/proof-snapshots.ts';
-import { buildRemoveProofSnapshotStep, planRestoreSteps } from '../../../core/runs/snapshots/restore.ts';
+import { buildRemoveProofSnapshotStep, planRestoreUntilNodesRun } from '../../../core/runs/snapshots/restore.ts';
 import { buildTakeSnapshotStep } from '../../../core/runs/snapshots/take.ts';
 import type { StepTaskContext } from '../../../core/steps/step.ts';
 import { ConditionWaiter } from '../condition-waiter.ts';
@@ -250,7 +250,7 @@ class ProofRun implements TrialConductor {
 
   /** Restores the snapshot after the trial of `node`, and waits until the lab works as it did at the start. */
   async #restore(stage: TrialStage, node: string, reason: string): Promise<void> {
-    const steps = await planRestoreSteps(stage.deps, this.#snapshot);
+    const steps = await planRestoreUntilNodesRun(stage.deps, this.#snapshot);
     const restoreNote = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
     this.#updateView({ restores: [...this.view.restores, restoreNote] });
     // A timeout is not a failure here. Some things stop working for good when their node restarts, and the proof's

@@ -33,7 +33,7 @@ export interface RecipeTestBackend {
     script: ScriptCall,
     options: { readonly timeoutMs: number; readonly signal: AbortSignal },
   ): Promise<ExecResult>;
-  /** Runs the recipe's `runLeaveSteps` steps for a node, without removing the node. @throws LabError of the step */
+  /** Runs the recipe's `leave` steps for a node, without removing the node. @throws LabError of the step */
   runLeaveSteps(view: LabView, node: string, signal: AbortSignal): Promise<void>;
 }
 

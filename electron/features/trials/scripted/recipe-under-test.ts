@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts';
 import type { FileDatabase, RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';

@@ -179,7 +179,7 @@ export class TestedLab {
     return this.applyChange(() => this.backend.client.call('lab.act', { lab: this.name, action, force: true }));
   }
 
-  /** Runs the recipe's `runLeaveSteps` steps for a node, without removing the node. */
+  /** Runs the recipe's `leave` steps for a node, without removing the node. */
   runLeaveSteps(node: string): Promise<void> {
     return this.applyChange(() => this.backend.runLeaveSteps(this.#view, node, this.signal));
   }

@@ -1,5 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections, type DatabaseView, type Replica } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';
 import { getSeriesPrefix } from '../../../core/recipes/series.ts';

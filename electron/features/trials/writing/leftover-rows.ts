@@ -1,5 +1,5 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { getTally } from '../../../../shared/verdict/quorum.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';

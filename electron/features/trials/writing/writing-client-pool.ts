@@ -1,5 +1,6 @@
 import { buildLinkOverview } from '../../../../shared/links/overview.ts';
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritingClient } from '../../../../shared/model/writing.ts';

@@ -44,7 +44,7 @@ export function parseCodeFence(fence: Code, context: ParseContext): readonly Wal
     text,
     at: start,
     firstLine: start.line + 1,
-    usesDefaultNode: false,
+    isPresumedCommand: false,
   };
   if (info.on !== null) return parseCommandBlocks({ ...source, on: info.on }, context);
   const annotation = markdown.annotationsByLine.get(end.line);
@@ -72,7 +72,7 @@ function parseUnmarkedBlock(
     (isSqlLanguage(language, context) && findSqlClient(context) !== null) ||
     (language === '' && hasPrompt(text));
   if (defaultNode !== null) {
-    const presumedCommand: Omit<CommandSource, 'on'> = { ...source, usesDefaultNode: true };
+    const presumedCommand: Omit<CommandSource, 'on'> = { ...source, isPresumedCommand: true };
     if (isFenced && isCommandLanguage) return parseOnDefaultNode(presumedCommand, context);
     // An indented block has no opening line, so its text begins on its first line.
     if (!isFenced && looksLikeCommand(text, context))
@@ -99,7 +99,10 @@ export function parseInlineCommand(
   context: ParseContext,
 ): readonly WalkthroughBlock[] {
   return isExecAnnotation(annotation)
-    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at: start, firstLine: start.line, usesDefaultNode: false }, context)
+    ? parseOnDefaultNode(
+        { ...emptyFenceInfo, text, at: start, firstLine: start.line, isPresumedCommand: false },
+        context,
+      )
     : [];
 }
 

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import { markForeignReplicas } from '../../../../shared/verdict/foreign.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, Impairment, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Impairment, Replica } from '../../../../shared/model/replica.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';

@@ -1,4 +1,4 @@
-import type { Impairment } from '../../../../shared/model/database.ts';
+import type { Impairment } from '../../../../shared/model/replica.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise } from '../../../../shared/verdict/remedy.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, Impairment } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Impairment } from '../../../../shared/model/replica.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { Quote } from '../../../../shared/model/quote.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';

@@ -1,4 +1,4 @@
-import { raftRoleNames } from '../../../../shared/model/database.ts';
+import { raftRoleNames } from '../../../../shared/model/replication.ts';
 import { clientTimeoutExpression, nodeTroubles, serviceTroubles } from '../../../core/recipes/troubles/common.ts';
 import type {
   ClientScripts,

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { advise, type Advice, type Remedy } from '../../../../shared/verdict/remedy.ts';
 import type { KnownCause } from '../../../core/recipes/causes.ts';

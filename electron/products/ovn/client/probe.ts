@@ -1,5 +1,6 @@
 import { LabError } from '../../../../shared/errors.ts';
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';

@@ -142,7 +142,7 @@ export class OvnDatabases implements ObserverPart {
           hasPersisted,
         ),
       ]),
-      ...listActiveBackupWarnings({ lab, subjects: this.#syncWatches }, hasPersisted),
+      ...listActiveBackupWarnings({ lab, observers: this.#syncWatches }, hasPersisted),
     ].map((warning) => this.#withQuote(warning, findQuote));
   }
 

@@ -1,4 +1,5 @@
-import { hasElections, type DatabaseView } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { ChassisView } from '../../../../shared/model/logical-view.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';

@@ -66,8 +66,8 @@ export function planPacemakerDeploy(lab: OvnLab): readonly Step[] {
   const setup: ClusterSetup = { lab, settings, labNodes, executingNode: pcsNode.node };
   const healthStep = pacemakerHealthStep(nodeNames, settings.demo);
   return [
-    // An existing cluster has data. The guard refuses to start it if Pacemaker would then promote an outdated replica. A
-    // deploy has no `force` that could override this.
+    // An existing cluster has data. The guard refuses to start it if Pacemaker would then promote an outdated replica.
+    // A deploy has no `force` that could override this.
     ...(isNewCluster ? [] : staleTakeoverGuardSteps(lab.view, nodeNames, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.hasLoadBalancer ? [balancerImageStep(lab)] : []),

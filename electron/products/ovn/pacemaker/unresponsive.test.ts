@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { database, replica } from '../../../../test/fakes/shared/replicas.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
-import type { ReplicaKind } from '../../../../shared/model/database.ts';
+import type { ReplicaKind } from '../../../../shared/model/replica.ts';
 import type { FoundNode } from '../../../engines/found-resources.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { ovnPacemaker } from './ovn-pacemaker.ts';

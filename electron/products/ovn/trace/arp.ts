@@ -50,7 +50,8 @@ export async function explainBlockedArp(
   const [traversal] = parseOvnTrace((await ovnTrace(['--no-friendly-names', arpRequest.join(' && ')])).output);
   const wasDropped = traversal !== undefined && traversal.outputPorts.length === 0;
   if (!wasDropped) return null;
-  // Of the explanation, only `matched` is needed: the ids of the Northbound rows, such as ACLs, that the request matched.
+  // Of the explanation, only `matched` is needed: the ids of the Northbound rows, such as ACLs, that the request
+  // matched.
   const { matched } = explainTraversal(
     network,
     { kind: 'switch', ...sender },

@@ -21,7 +21,7 @@ import type { DatapathTraversal } from './trace-output.ts';
 export interface ForwardPath {
   readonly probe: TraceProbe;
   /** The traversals, from ovn-trace's output. */
-  readonly passages: readonly DatapathTraversal[];
+  readonly traversals: readonly DatapathTraversal[];
   /** The same path as the user sees it. */
   readonly hops: readonly TraceHop[];
 }
@@ -42,7 +42,7 @@ export function buildReplyProbe(network: LogicalNetwork, forwardPath: ForwardPat
   const isReceiverRouter = lastHop?.kind === 'router' && ports.get(lastHop.inPort ?? '') !== undefined;
   const isReceiverWorkload = replyPort.port.peer === null;
   if (isMulticast || !(isReceiverWorkload || isReceiverRouter)) return null;
-  const arrivedPacket = forwardPath.passages.reduce<PacketHeaders>(
+  const arrivedPacket = forwardPath.traversals.reduce<PacketHeaders>(
     (packet, traversal) => applyTranslations(packet, traversal, replyPort),
     probe,
   );
@@ -139,7 +139,7 @@ export function createNatReversal(network: LogicalNetwork, forwardPath: ForwardP
     const mac = ports.get(replyTraversals[routerIndex]?.inPort ?? '')?.port.mac;
     if (nat === undefined || mac === undefined || mac === null) return null;
     return {
-      passageIndex: routerIndex,
+      traversalIndex: routerIndex,
       flows: [{ stage: 'lr_in_unsnat', priority: 0, match: '', actions: `ct_dnat(${nat.sourceBefore});` }],
       packet: { ...packet, destination: nat.sourceBefore },
       mac,
@@ -158,7 +158,7 @@ interface SourceNat {
 /** Lists the source NATs of the forward path, in the order in which the packet has met them. */
 function listSourceNats(ports: PortsByName, forwardPath: ForwardPath): SourceNat[] {
   const nats: SourceNat[] = [];
-  for (const { inPort, flows } of forwardPath.passages) {
+  for (const { inPort, flows } of forwardPath.traversals) {
     const sourceAfter = findSnatAddress(flows);
     const sourceBefore = nats.at(-1)?.sourceAfter ?? forwardPath.probe.source;
     if (sourceAfter !== undefined)
@@ -181,7 +181,7 @@ export function createReplyUncertaintyCheck(
   const ports = indexPortsByName(network);
   const matchedRowIds = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
   const statelessAcls = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matchedRowIds.has(id));
-  const dnatIngressPorts = listDnatIngressPorts(ports, forwardPath.passages);
+  const dnatIngressPorts = listDnatIngressPorts(ports, forwardPath.traversals);
   return (traversal: DatapathTraversal): string | null => {
     const ingress = ports.get(traversal.inPort);
     if (ingress?.kind !== 'switch') return null;
@@ -218,7 +218,7 @@ export function checkReplyPassesNat(
   forwardPath: ForwardPath,
   hops: readonly TraceHop[],
 ): readonly TraceHop[] {
-  const bypassedDnatPort = listDnatIngressPorts(indexPortsByName(network), forwardPath.passages).find(
+  const bypassedDnatPort = listDnatIngressPorts(indexPortsByName(network), forwardPath.traversals).find(
     ({ owner }) => !hops.some(({ id }) => id === owner.id),
   );
   const lastHop = hops.at(-1);

@@ -26,7 +26,7 @@ export interface SimulatedPath {
  */
 export interface MissingTranslation {
   /** The index of the traversal through the translating router. */
-  readonly passageIndex: number;
+  readonly traversalIndex: number;
   /** The flows that the packet has matched in that router so far. */
   readonly flows: readonly MatchedFlow[];
   readonly packet: PacketHeaders;
@@ -92,14 +92,14 @@ export async function simulatePacket(
     // Second case: ovn-trace has omitted an address translation. If neither case applies, the path is complete.
     const translation = findMissingTranslation(packet, traversals);
     if (translation === null) break;
-    const routerTraversal = traversals[translation.passageIndex];
+    const routerTraversal = traversals[translation.traversalIndex];
     if (routerTraversal === undefined) break;
     packet = translation.packet;
     const nextRun = await ovnTrace([...options, formatMicroflow(packet, routerTraversal.inPort, translation.mac)]);
     // The new run replaces the path from that router on. The router's traversal gets the flows of both runs.
     const [resumedTraversal = routerTraversal, ...laterTraversals] = parseOvnTrace(nextRun.output);
     traversals = [
-      ...traversals.slice(0, translation.passageIndex),
+      ...traversals.slice(0, translation.traversalIndex),
       { ...resumedTraversal, flows: [...translation.flows, ...resumedTraversal.flows] },
       ...laterTraversals,
     ];
@@ -143,7 +143,7 @@ export function emulateGatewayDnat(
   // An earlier router may have translated the source.
   const source = findSnatAddress(flows) ?? sentPacket.source;
   return {
-    passageIndex: traversals.length - 1,
+    traversalIndex: traversals.length - 1,
     flows: [...(traversals.at(-1)?.flows ?? []), flow],
     note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
     mac: ingress.port.mac,

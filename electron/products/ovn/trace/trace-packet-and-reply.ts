@@ -95,7 +95,7 @@ async function evaluateSimulatedPath(
   const unparsedFlows = parseUnparsedFlows(simulation?.output ?? '');
   const hopsBeforeArpCheck = buildTraceHops(network, tunnels, probe, traversals, { unparsed: unparsedFlows });
   const hops = await markBlockedArp(network, probe, hopsBeforeArpCheck, ovnTrace);
-  const forwardPath = { probe, passages: traversals, hops };
+  const forwardPath = { probe, traversals, hops };
   const isDelivered = findStoppingHop(hops) === undefined;
   const replyProbe = isDelivered ? buildReplyProbe(network, forwardPath) : null;
   // Without the state of the lab, would the packet stop somewhere else?

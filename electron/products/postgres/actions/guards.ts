@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { actionRemedy, quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab.ts';

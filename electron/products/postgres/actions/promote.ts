@@ -1,7 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { formatList, plural } from '../../../../shared/text/sentences.ts';
-import { isCutFrom, type Replica } from '../../../../shared/model/database.ts';
+import { isCutFrom, type Replica } from '../../../../shared/model/replica.ts';
 import { listReplicatingStandbys } from '../../../../shared/verdict/activity.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';

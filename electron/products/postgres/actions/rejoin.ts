@@ -1,6 +1,7 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
-import type { DatabaseView, ReplicaKind } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { ReplicaKind } from '../../../../shared/model/replica.ts';
 import { quoteRemedy } from '../../../../shared/verdict/remedy.ts';
 import type { Operator, Step } from '../../../core/steps/step.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';

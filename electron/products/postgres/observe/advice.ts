@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { advise, actionRemedy, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import type { PostgresServerFacts } from './database-view.ts';

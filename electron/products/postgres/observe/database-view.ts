@@ -4,7 +4,7 @@ import {
   type Replica,
   type ReplicaKind,
   type ReplicaSync,
-} from '../../../../shared/model/database.ts';
+} from '../../../../shared/model/replica.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import { adviseUnknownCause } from '../../../core/recipes/causes.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { withLinkFaultEffects } from '../../../../shared/verdict/mark-links.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { ProblemDebouncer, type HasPersisted } from '../../../core/observers/problem-debouncer.ts';
@@ -176,7 +177,8 @@ export function markStalledServers(
     const connections = reportedConnections.filter(
       ({ address, state }) => address !== null && state !== 'backup' && findNodeByHost(address) === node.name,
     );
-    // `behindAt` is the last WAL position that the standby has confirmed. It is only set if the source has written more.
+    // `behindAt` is the last WAL position that the standby has confirmed. It is only set if the source has written
+    // more.
     const positions = connections.map(({ behindAt }) => behindAt);
     const isBehind = connections.length > 0 && positions.every((position) => position != null);
     // The positions are part of the key, so any progress restarts the timer.

@@ -1,4 +1,4 @@
-import type { Replica } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, quoteRemedy, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { explainError, type KnownCause } from '../../../core/recipes/causes.ts';

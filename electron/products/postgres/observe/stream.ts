@@ -1,4 +1,4 @@
-import type { ReplicationLag, ReplicaSync } from '../../../../shared/model/database.ts';
+import type { ReplicationLag, ReplicaSync } from '../../../../shared/model/replica.ts';
 import { waitsForStandbys, type ServerReport } from './report.ts';
 import { parseWalPosition } from './wal-position.ts';
 

@@ -1,6 +1,6 @@
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { describeBlockedCommits } from '../../../../shared/verdict/activity-text.ts';
-import type { Replica } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { Quorum } from '../../../../shared/model/quorum.ts';

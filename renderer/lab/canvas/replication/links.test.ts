@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { DatabaseView, Replica, ReplicaSync } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica, ReplicaSync } from '../../../../shared/model/replica.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { activeBackup, cluster } from '../../../../test/fakes/shared/replicas.ts';
 import { listStreamFacts } from '../../side/stream-facts.ts';

@@ -1,4 +1,6 @@
-import { hasElections, type DatabaseView, type Replica, type ReplicaSync } from '../../../../shared/model/database.ts';
+import { hasElections } from '../../../../shared/model/replication.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica, ReplicaSync } from '../../../../shared/model/replica.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { getReplicationStatus } from '../../../../shared/verdict/activity.ts';
 import { formatReplicationLag } from '../../../../shared/verdict/role-phrases.ts';

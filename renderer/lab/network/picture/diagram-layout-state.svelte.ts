@@ -6,9 +6,9 @@ import { buildDiagramLayout, buildDiagramLayoutInput, type LaidOutDiagram, type 
 /** A diagram to be laid out. */
 interface LayoutRequest {
   readonly diagram: NetworkDiagram;
-  readonly plan: DiagramLayoutInput;
+  readonly input: DiagramLayoutInput;
   /** The serialised `input`. Diagrams with the same input have the same layout. */
-  readonly planKey: string;
+  readonly inputKey: string;
   /** The serialised `input.graph`, which is the part that ELK lays out. */
   readonly graphKey: string;
 }
@@ -35,13 +35,13 @@ export class DiagramLayoutState {
    */
   #wantedRequest: LayoutRequest | null = null;
   #isRunning = false;
-  readonly #laidOutInputKey = $derived(this.#elkResult?.request.planKey);
+  readonly #laidOutInputKey = $derived(this.#elkResult?.request.inputKey);
   // Step 2. `#elkResult` changes with every new diagram, so it is read with `untrack`, and the layout is only rebuilt
   // when the key changes.
   readonly #layout = $derived(
     this.#laidOutInputKey === undefined
       ? null
-      : untrack(() => this.#elkResult && buildDiagramLayout(this.#elkResult.request.plan, this.#elkResult.graph)),
+      : untrack(() => this.#elkResult && buildDiagramLayout(this.#elkResult.request.input, this.#elkResult.graph)),
   );
   /** The diagram with its layout. The previous picture stays until the next one is ready. Null before the first one. */
   readonly picture: LaidOutDiagram | null = $derived(
@@ -61,9 +61,9 @@ export class DiagramLayoutState {
       const graphKey = JSON.stringify(input.graph);
       return {
         diagram,
-        plan: input,
+        input,
         graphKey,
-        planKey: graphKey + JSON.stringify([input.unconnectedBoxes, input.reversedLineIds]),
+        inputKey: graphKey + JSON.stringify([input.unconnectedBoxes, input.reversedLineIds]),
       };
     });
   }
@@ -102,8 +102,8 @@ export class DiagramLayoutState {
         request = this.#wantedRequest
       ) {
         const reusableGraph = request.graphKey === this.#elkResult?.request.graphKey ? this.#elkResult.graph : null;
-        const isEmpty = request.plan.graph.children?.length === 0;
-        const graph = reusableGraph ?? (isEmpty ? request.plan.graph : await this.elk.layout(request.plan.graph));
+        const isEmpty = request.input.graph.children?.length === 0;
+        const graph = reusableGraph ?? (isEmpty ? request.input.graph : await this.elk.layout(request.input.graph));
         // Discard the result if no diagram is wanted any more.
         if (this.#wantedRequest !== null) this.#elkResult = { request, graph };
       }

@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../shared/model/database.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeView } from '../../../../shared/model/node.ts';
 import type { LabRequest } from '../../../../shared/model/request.ts';

@@ -109,8 +109,8 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const shape = getLabSizeAndSettings(recipe);
   const killMajority = (context: CaseContext, client: CanaryClient) => {
     const majority = pickNodesToLoseQuorum(client);
-    // This state is entered by killing a majority of a healthy lab, which the healthy case would also try. So record the
-    // kill under the key that the healthy case would use, and that case skips it.
+    // This state is entered by killing a majority of a healthy lab, which the healthy case would also try. So record
+    // the kill under the key that the healthy case would use, and that case skips it.
     const keyInHealthyCase = getKillKey({ labShape: shape, faultName: noFault }, client, majority);
     context.triedKills.set(keyInHealthyCase, context.id);
     return testNodeLoss(context, client, 'kill', majority);

@@ -1,4 +1,4 @@
-import { hasElections } from '../../../../../shared/model/database.ts';
+import { hasElections } from '../../../../../shared/model/replication.ts';
 import type { Replica } from '../../../../../shared/public/index.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import type { ViewValue } from '../find-in-view.ts';

@@ -1,5 +1,5 @@
 import type { LabFacts } from '../../../../../shared/public/index.ts';
-import { hasElections } from '../../../../../shared/model/database.ts';
+import { hasElections } from '../../../../../shared/model/replication.ts';
 import { listItemNames, type ViewItem, type ViewLocation } from '../find-in-view.ts';
 
 /** A database as the conditions of walkthrough checks see it. */

@@ -26,7 +26,7 @@ export interface CommandSource extends FenceInfo {
    * Whether the fence names no node, so that the block runs on the default node of the front matter. Such a block may
    * not be meant as a command. If it cannot run, it is only shown, and the file stays valid.
    */
-  readonly usesDefaultNode: boolean;
+  readonly isPresumedCommand: boolean;
 }
 
 /**
@@ -37,7 +37,7 @@ export interface CommandSource extends FenceInfo {
  * 3. Each passage becomes a block.
  */
 export function parseCommandBlocks(source: CommandSource, context: ParseContext): readonly WalkthroughBlock[] {
-  const { on, text, at, language, usesDefaultNode } = source;
+  const { on, text, at, language, isPresumedCommand } = source;
   const { problems } = context;
   const reportError: ReportProblem = (...why) => problems.add(at, ...why);
   const isQuorateCommand = on === 'quorate';
@@ -49,11 +49,11 @@ export function parseCommandBlocks(source: CommandSource, context: ParseContext)
   const errors = listErrors(source, commands, isSqlBlock, context);
   for (const { position, why } of errors) {
     const [message, fix] = why;
-    if (usesDefaultNode) problems.warn(position, `${message} The block is only shown.`, fix);
+    if (isPresumedCommand) problems.warn(position, `${message} The block is only shown.`, fix);
     else problems.add(position, ...why);
   }
   const isValid = errors.length === 0;
-  if (usesDefaultNode && !isValid) return [{ type: 'sample', text }];
+  if (isPresumedCommand && !isValid) return [{ type: 'sample', text }];
   return passages.map((passage): WalkthroughBlock =>
     passage.kind === 'output'
       ? { type: 'sample', text: passage.text.trimEnd() }
@@ -109,10 +109,10 @@ function describeCommand(
   source: CommandSource,
   { nodes }: ParseContext,
 ): Omit<CommandBlock, 'type' | 'id' | 'action'> {
-  const { on, at, firstLine, usesDefaultNode } = source;
+  const { on, at, firstLine, isPresumedCommand } = source;
   const isLast = passage === commands.at(-1);
   // If the fence names no node, the host name in a prompt takes precedence over the default node.
-  const usesPromptHost = usesDefaultNode && nodes.includes(passage.host ?? '');
+  const usesPromptHost = isPresumedCommand && nodes.includes(passage.host ?? '');
   const node = usesPromptHost ? (passage.host ?? on) : on;
   return {
     save: isLast ? source.save : null,
@@ -194,12 +194,12 @@ function validateBlock(
  */
 function validatePassage(
   { text, host }: TranscriptPassage,
-  { on, usesDefaultNode }: CommandSource,
+  { on, isPresumedCommand }: CommandSource,
   { nodes }: ParseContext,
 ): ReturnType<typeof findUntypableText> {
   // Remove the word `quorate` from Quorate's own commands, or it would be reported as a program that nodes lack.
   const errors = findUntypableText(on === 'quorate' ? text.replace('quorate', '') : text);
-  const promptContradictsFence = host !== undefined && host !== on && !usesDefaultNode && nodes.includes(host);
+  const promptContradictsFence = host !== undefined && host !== on && !isPresumedCommand && nodes.includes(host);
   if (!promptContradictsFence) return errors;
   return [
     ...errors,

@@ -1,5 +1,5 @@
 import { LabError } from '../../../../../shared/errors.ts';
-import { isCutFrom } from '../../../../../shared/model/database.ts';
+import { isCutFrom } from '../../../../../shared/model/replica.ts';
 import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts';
 import { quoteRemedy } from '../../../../../shared/verdict/remedy.ts';
 import type { LabView } from '../../../../../shared/model/lab.ts';

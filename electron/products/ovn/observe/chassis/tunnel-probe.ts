@@ -26,22 +26,22 @@ type Counters = readonly number[];
 interface TunnelState {
   tunnel: ProbedTunnel;
   /** Whether packets cross the tunnel. Null before the first result, and while an end does not respond. */
-  crosses: boolean | null;
+  passesPackets: boolean | null;
   /** When the next test is due. Null before the first one. */
   dueAt: Millis | null;
   /** The number of consecutive tests in which a packet was lost. */
-  lost: number;
+  consecutiveLosses: number;
   /** When the first of those tests began. */
   lostSince: Millis;
   /**
    * Set if the last test has lost a packet: the counters from before that test. The packet may only have been slow, so
    * the next test compares against these, and counts a late arrival too.
    */
-  counters: Counters | null;
+  countersBeforeLoss: Counters | null;
   /** Whether a test is running. */
-  busy: boolean;
+  isTestRunning: boolean;
   /** Whether a test has finished, with or without a result. */
-  tried: boolean;
+  hasFinishedTest: boolean;
 }
 
 /**
@@ -60,10 +60,11 @@ const downThreshold = { lossCount: 8, durationMs: 2000 };
  */
 const firstTestBatch = { maxSize: 45, delayPerTestMs: 50 };
 
-const isWorking = (state: TunnelState) => state.crosses === true && state.lost === 0;
-const isLosingButNotDown = (state: TunnelState) => state.lost > 0 && state.crosses !== false;
-const awaitsFirstResult = (state: TunnelState) => state.lost === 0 && state.busy && state.crosses === null;
-const isIdle = (state: TunnelState) => !state.busy;
+const isWorking = (state: TunnelState) => state.passesPackets === true && state.consecutiveLosses === 0;
+const isLosingButNotDown = (state: TunnelState) => state.consecutiveLosses > 0 && state.passesPackets !== false;
+const awaitsFirstResult = (state: TunnelState) =>
+  state.consecutiveLosses === 0 && state.isTestRunning && state.passesPackets === null;
+const isIdle = (state: TunnelState) => !state.isTestRunning;
 const isUntested = ({ dueAt }: TunnelState) => dueAt === null;
 
 /**
@@ -90,13 +91,13 @@ export class TunnelProbe {
   setTunnels(tunnels: readonly ProbedTunnel[]): void {
     const previousStates = this.#states;
     const initialState = {
-      crosses: null,
+      passesPackets: null,
       dueAt: null,
-      lost: 0,
+      consecutiveLosses: 0,
       lostSince: 0,
-      counters: null,
-      busy: false,
-      tried: false,
+      countersBeforeLoss: null,
+      isTestRunning: false,
+      hasFinishedTest: false,
     };
     this.#states = new Map(
       tunnels.map((tunnel) => [tunnel.key, previousStates.get(tunnel.key) ?? { ...initialState, tunnel }]),
@@ -108,12 +109,12 @@ export class TunnelProbe {
 
   /** Whether packets cross in both directions; null while unknown. */
   passesPackets(key: string): boolean | null {
-    return this.#states.get(key)?.crosses ?? null;
+    return this.#states.get(key)?.passesPackets ?? null;
   }
 
   /** Whether a test of this tunnel has finished, with or without a result. */
   hasBeenTested(key: string): boolean {
-    return this.#states.get(key)?.tried === true;
+    return this.#states.get(key)?.hasFinishedTest === true;
   }
 
   /** Whether a result is imminent: the first one of a tunnel, or the decision that one is down. */
@@ -154,7 +155,7 @@ export class TunnelProbe {
       ...idle.filter((state) => state.dueAt !== null && state.dueAt - earlyAllowanceMs(state) <= startedAt),
     ];
     for (const state of due) {
-      state.busy = true;
+      state.isTestRunning = true;
       state.dueAt = startedAt;
     }
     this.#setTimer();
@@ -166,29 +167,30 @@ export class TunnelProbe {
 
   /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
   #recordResult(state: TunnelState, readings: CounterReadings | null, startedAt: Millis): boolean {
-    const previousResult = state.crosses;
-    const previousLosses = state.lost;
+    const previousResult = state.passesPackets;
+    const previousLosses = state.consecutiveLosses;
     // True if the counters of both ends have risen, false if a packet was lost, and null if an end did not respond.
-    const testResult = readings === null ? null : haveBothRisen(state.counters ?? readings.before, readings.after);
+    const testResult =
+      readings === null ? null : haveBothRisen(state.countersBeforeLoss ?? readings.before, readings.after);
     const isLost = testResult === false;
-    state.counters = isLost ? (readings?.before ?? null) : null;
+    state.countersBeforeLoss = isLost ? (readings?.before ?? null) : null;
     const now = this.now();
-    state.busy = false;
-    state.tried = true;
-    state.lost = isLost ? previousLosses + 1 : 0;
-    if (state.lost === 1) state.lostSince = startedAt;
+    state.isTestRunning = false;
+    state.hasFinishedTest = true;
+    state.consecutiveLosses = isLost ? previousLosses + 1 : 0;
+    if (state.consecutiveLosses === 1) state.lostSince = startedAt;
     const isDown =
-      state.lost >= downThreshold.lossCount &&
+      state.consecutiveLosses >= downThreshold.lossCount &&
       now - state.lostSince >= downThreshold.durationMs * state.tunnel.timeoutFactor;
     // A single lost packet proves nothing, so the earlier result stays in place until the tunnel counts as down.
-    if (!isLost || isDown) state.crosses = testResult;
+    if (!isLost || isDown) state.passesPackets = testResult;
     state.dueAt = this.#reserveNextTestTime(state, now);
-    const hasJustGoneDown = previousResult !== false && state.crosses === false;
+    const hasJustGoneDown = previousResult !== false && state.passesPackets === false;
     if (hasJustGoneDown) for (const { node } of state.tunnel.ends) this.#retestNodeTunnels(node, now);
     // While a tunnel was losing packets or had no result, observers may have waited (`isResultPending`). So a test that
     // ends that period is reported, even if the result is unchanged.
     const wasUndecided = previousLosses > 0 || previousResult === null;
-    return state.crosses !== previousResult || (!isLost && wasUndecided);
+    return state.passesPackets !== previousResult || (!isLost && wasUndecided);
   }
 
   /** Returns when a tunnel is next tested, depending on whether it works, has begun to lose packets, or is broken. */
@@ -202,9 +204,9 @@ export class TunnelProbe {
       return this.#latestRegularTestAt;
     }
     // A tunnel that has begun to lose packets is retried soon, with exponential backoff.
-    if (isLosingButNotDown(state)) return now + Math.min(500, 5 * 2 ** state.lost);
+    if (isLosingButNotDown(state)) return now + Math.min(500, 5 * 2 ** state.consecutiveLosses);
     const downOrUnknownTunnels = [...this.#states.values()].filter(
-      (other) => other.crosses !== true && !isUntested(other),
+      (other) => other.passesPackets !== true && !isUntested(other),
     );
     return now + Math.max(testIntervalMs.downOrUnknown, downOrUnknownTunnels.length * testIntervalMs.perTunnel);
   }
@@ -215,7 +217,7 @@ export class TunnelProbe {
    */
   #retestNodeTunnels(node: string, now: Millis): void {
     const nodeTunnels = [...this.#states.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
-    if (nodeTunnels.filter((state) => state.lost > 0).length < 2) return;
+    if (nodeTunnels.filter((state) => state.consecutiveLosses > 0).length < 2) return;
     for (const state of nodeTunnels) if (isWorking(state)) state.dueAt = now;
   }
 }

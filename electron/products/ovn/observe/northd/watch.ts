@@ -151,8 +151,8 @@ export class NorthdWatch implements ObserverPart {
    * - `predictions` are the node losses after which no northd would reach a database.
    */
   #addNorthdToNorthbound(nb: DatabaseView, { dependency, predictions }: NorthdJudgement): DatabaseView {
-    // In active-backup labs, whoever promotes another replica also starts northd there. So while northd works beside the
-    // leader, the Northbound does not depend on that one instance, and gets no `parts`.
+    // In active-backup labs, whoever promotes another replica also starts northd there. So while northd works beside
+    // the leader, the Northbound does not depend on that one instance, and gets no `parts`.
     const movesWithPromotion =
       this.ovn.northd.startedBy !== 'runit' && dependency.nodes.includes(getQuorum(nb).leader ?? '');
     // `initial` says that northd is still being set up, and has not failed.

@@ -282,8 +282,8 @@ export class DatabaseSource {
     this.#statusAt = this.options.now();
     this.#hasLeftCluster = false;
     const { term, role, leader } = this.#status;
-    // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment, over
-    // the other socket.
+    // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment,
+    // over the other socket.
     const leadsAccordingToStatus = role === 'leader';
     if (row?.leads !== leadsAccordingToStatus) return;
     const hasRoleChanged =

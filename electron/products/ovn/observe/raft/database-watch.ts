@@ -1,4 +1,5 @@
-import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { listForeignReplicas, markForeignReplicas } from '../../../../../shared/verdict/foreign.ts';
@@ -25,7 +26,7 @@ export interface RaftWatchContext {
   isDiskFull(node: string, database: ObservedOvnDatabase): boolean;
   /** Whether the node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
-  /** The milliseconds that slow links add to a round trip (see `KnownLinks.slowest`). */
+  /** The milliseconds that slow links add to a round trip. */
   getLinkDelayMs?(): number;
 }
 
@@ -62,7 +63,7 @@ export class RaftDatabaseWatch {
       readonly now: () => Millis;
       readonly context: RaftWatchContext;
       readonly onChange: () => void;
-      /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
+      /** Called when a poll has only confirmed the previous state. */
       readonly onUnchanged: () => void;
     },
   ) {

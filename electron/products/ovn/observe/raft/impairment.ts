@@ -1,4 +1,4 @@
-import type { Impairment } from '../../../../../shared/model/database.ts';
+import type { Impairment } from '../../../../../shared/model/replica.ts';
 import type { Advice, AdviceWithRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { formatAppctlCommand, formatServerRestartCommand } from '../ovsdb/appctl.ts';

@@ -1,4 +1,4 @@
-import type { Impairment, Replica, ReplicaKind } from '../../../../../shared/model/database.ts';
+import type { Impairment, Replica, ReplicaKind } from '../../../../../shared/model/replica.ts';
 import type { NodeState } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import { parseRaftHost } from '../../../../engines/nodes/addresses.ts';

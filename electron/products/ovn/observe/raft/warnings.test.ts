@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { DatabaseView, ReplicaKind } from '../../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { ReplicaKind } from '../../../../../shared/model/replica.ts';
 import { cluster, database, replica, type VoterCondition } from '../../../../../test/fakes/shared/replicas.ts';
 import { describeLeftoverServers } from '../../../../../shared/verdict/leftovers.ts';
 import { computeVerdict } from '../../../../../shared/verdict/verdict.ts';

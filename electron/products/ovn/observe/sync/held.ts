@@ -1,4 +1,4 @@
-import type { Replica } from '../../../../../shared/model/database.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
 
 /**
  * The path of a socket that does not exist. To stop the writes of an active OVSDB server, an action tells it to

@@ -1,5 +1,6 @@
 import { mayBeActive } from '../../../../../shared/verdict/activity.ts';
-import type { Impairment, DatabaseOutage, Replica } from '../../../../../shared/model/database.ts';
+import type { Impairment, Replica } from '../../../../../shared/model/replica.ts';
+import type { DatabaseOutage } from '../../../../../shared/model/database.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';

@@ -1,4 +1,4 @@
-import { createReplica, type Replica, type ReplicaKind } from '../../../../../shared/model/database.ts';
+import { createReplica, type Replica, type ReplicaKind } from '../../../../../shared/model/replica.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
 import type { SyncStatus } from './status.ts';

@@ -12,7 +12,7 @@ const nothing: RowDifference = { missing: [], changed: [], surplus: [] };
 const make =
   (subject: ActiveBackupDatabase, lasting = new ProblemDebouncer()) =>
   (now: number) =>
-    lasting.runRound(now, (lasts) => listActiveBackupWarnings({ lab: 'a', subjects: [subject] }, lasts));
+    lasting.runRound(now, (lasts) => listActiveBackupWarnings({ lab: 'a', observers: [subject] }, lasts));
 
 /** Warnings about a database that has been in this state for four seconds. */
 function warned(view: DatabaseView, found: RowDifference | null = nothing) {

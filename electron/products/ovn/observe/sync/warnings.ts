@@ -1,5 +1,6 @@
 import { getReplicationStatus, mayBeActive } from '../../../../../shared/verdict/activity.ts';
-import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { advise, actionRemedy, quoteRemedy, type Advice } from '../../../../../shared/verdict/remedy.ts';
@@ -28,7 +29,7 @@ export interface ActiveBackupDatabase {
 export interface SyncWarningFacts {
   /** The name of the lab, for suggested commands. */
   readonly lab: string;
-  readonly subjects: readonly ActiveBackupDatabase[];
+  readonly observers: readonly ActiveBackupDatabase[];
 }
 
 /**
@@ -42,10 +43,10 @@ export interface SyncWarningFacts {
  * A split, a missing active server or a hung one is reported alone. Otherwise each backup is checked.
  */
 export function listActiveBackupWarnings(
-  { lab, subjects }: SyncWarningFacts,
+  { lab, observers }: SyncWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
-  return subjects.flatMap((observer) => {
+  return observers.flatMap((observer) => {
     const database = observer.getView();
     const { state } = getQuorum(database);
     if (state === 'split') return splitWarnings(lab, observer, hasPersisted);

@@ -1,5 +1,6 @@
 import { getReplicationStatus } from '../../../../../shared/verdict/activity.ts';
-import type { DatabaseView, Replica } from '../../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Replica } from '../../../../../shared/model/replica.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { LeaderlessTimer } from '../../../../core/observers/leaderless.ts';
@@ -60,7 +61,10 @@ export class SyncWatch {
    * unless the replica is a backup that could be compared. `overdueRows` counts those that have differed for so long
    * that the backup is impaired.
    */
-  readonly #lagByNode = new Map<string, { readonly meter: RowLagMeter; rows: number | null; lagging: number }>();
+  readonly #lagByNode = new Map<
+    string,
+    { readonly meter: RowLagMeter; rowsBehind: number | null; overdueRows: number }
+  >();
   readonly #failedWriteDetectors = new Map<string, FailedWriteDetector>();
   readonly #leaderlessTimer = new LeaderlessTimer();
   #hasProblem = false;
@@ -240,14 +244,18 @@ export class SyncWatch {
     let hasLagChanged = false;
     let needsRecheck = false;
     for (const replica of replicas) {
-      const lagState = this.#lagByNode.get(replica.node) ?? { meter: new RowLagMeter(), rows: null, lagging: 0 };
+      const lagState = this.#lagByNode.get(replica.node) ?? {
+        meter: new RowLagMeter(),
+        rowsBehind: null,
+        overdueRows: 0,
+      };
       this.#lagByNode.set(replica.node, lagState);
       const lag = this.#measureLag(replica, leader, lagState.meter) ?? unknownLag;
-      hasLagChanged ||= lag.rowsBehind !== lagState.rows || lag.overdueRows !== lagState.lagging;
+      hasLagChanged ||= lag.rowsBehind !== lagState.rowsBehind || lag.overdueRows !== lagState.overdueRows;
       // Rows that have only just begun to differ may become overdue without any further event, so compare again.
       needsRecheck ||= lag.hasRecentDifferences;
-      lagState.rows = lag.rowsBehind;
-      lagState.lagging = lag.overdueRows;
+      lagState.rowsBehind = lag.rowsBehind;
+      lagState.overdueRows = lag.overdueRows;
     }
     if (needsRecheck) this.#scheduleComparison(compareDelayMs);
     if (hasLagChanged) this.#handleChange('facts');
@@ -298,13 +306,13 @@ export class SyncWatch {
         node,
         server: this.#sources.get(node.name) ?? null,
         asking: this.asking(node.name),
-        rowsBehind: lagState?.rows ?? null,
+        rowsBehind: lagState?.rowsBehind ?? null,
         findNodeByAddress,
       });
       const failedWrite = this.#failedWriteDetectors.get(node.id)?.reason ?? null;
       const impaired = diagnoseSyncImpairment(replica, {
         databaseName: short,
-        laggingRows: lagState?.lagging ?? 0,
+        laggingRows: lagState?.overdueRows ?? 0,
         failedWrite,
         isDiskFull: this.options.isDiskFull(node.name, this.database),
       });

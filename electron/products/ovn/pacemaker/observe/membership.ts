@@ -1,10 +1,10 @@
 import {
   createReplica,
-  type DatabaseView,
   type KnownServer,
   type Replica,
   type ReplicaKind,
-} from '../../../../../shared/model/database.ts';
+} from '../../../../../shared/model/replica.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { NodeState } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { NodeClusterView } from './node-cluster-view.ts';

@@ -1,4 +1,5 @@
-import type { DatabaseView, Impairment } from '../../../../../shared/model/database.ts';
+import type { DatabaseView } from '../../../../../shared/model/database.ts';
+import type { Impairment } from '../../../../../shared/model/replica.ts';
 import { adviseCommand, actionRemedy } from '../../../../../shared/verdict/remedy.ts';
 import { adviseUnknownCause } from '../../../../core/recipes/causes.ts';
 import { chooseBestReport, type NodeReport } from './node-reports.ts';
