@@ -50,25 +50,6 @@ export interface ClientCheck {
   readonly works: boolean;
 }
 
-const unknownFields = {
-  role: null,
-  status: null,
-  connected: null,
-  leads: null,
-  votes: null,
-  term: null,
-  index: null,
-  leader: null,
-  vote: null,
-  serverId: null,
-  clusterId: null,
-  address: null,
-  log: null,
-  notCommitted: null,
-  connections: [],
-  servers: [],
-} as const;
-
 /** The observed state of a database, with its replicas. */
 export interface DatabaseView extends DatabaseInfo {
   /** In milliseconds. Null while unknown. */

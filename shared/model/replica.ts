@@ -1,6 +1,5 @@
 import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
-import { unknownFields } from './database.ts';
 
 /**
  * The state of a replica, as its icon shows it.
@@ -155,6 +154,25 @@ export interface Replica extends Observed {
 /** Whether a cut link separates this replica from the one on `node`. */
 export const isCutFrom = (replica: Replica | undefined, node: string): boolean =>
   replica?.cutFrom?.includes(node) === true;
+
+const unknownFields = {
+  role: null,
+  status: null,
+  connected: null,
+  leads: null,
+  votes: null,
+  term: null,
+  index: null,
+  leader: null,
+  vote: null,
+  serverId: null,
+  clusterId: null,
+  address: null,
+  log: null,
+  notCommitted: null,
+  connections: [],
+  servers: [],
+} as const;
 
 /** Creates a replica from the given fields, with all others unknown. */
 export function createReplica(knownFields: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
