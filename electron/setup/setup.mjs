@@ -13,9 +13,9 @@ import { browserPackage, ensureOtherBrowser, usesBrowserPackage } from './test-b
 /** The project's top folder. */
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 /**
- * A head start on the Debian base image, which {@link setUp} makes after installing Docker, while the app is still
- * being built. It resolves to a tar archive for {@link setUpBaseImage} to import, or to null if the image was pulled or
- * the attempt failed.
+ * The early fetch of the Debian base image, or null if none was started. {@link setUp} starts it as soon as Docker is
+ * installed, while the app is still being built. It resolves to a tar archive for {@link setUpBaseImage} to import, or
+ * to null if there is nothing to import: either Docker has pulled the image itself, or the fetch has failed.
  * @type {Promise<Buffer | null> | null}
  */
 let earlyBaseImage = null;
@@ -45,13 +45,14 @@ export async function setUp({
   // Some systems, such as Ubuntu, do not use Debian's browser package. They get another browser at the end.
   const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
   const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
-  const startDockerInstallation = needsDocker() ? await askToInstallDocker(debianPackages) : null;
-  const installsDocker = startDockerInstallation !== null;
-  // Runs in the background, and resolves to a summary for the user.
-  const dockerInstallation = installsDocker ? startDockerInstallation() : null;
-  if (willSetUpBaseImage && installsDocker) earlyBaseImage = dockerInstallation.then(beginBaseImage, () => null);
+  // `askToInstallDocker` only asks for permission. It returns the function that does the installation.
+  const installDocker = needsDocker() ? await askToInstallDocker(debianPackages) : null;
+  const isDockerMissing = installDocker !== null;
+  // Start the installation in the background. The promise resolves to a summary for the user.
+  const dockerSummary = isDockerMissing ? installDocker() : null;
+  if (willSetUpBaseImage && isDockerMissing) earlyBaseImage = dockerSummary.then(beginBaseImage, () => null);
   // This attaches a handler now, so that a failure of the installation is no unhandled rejection before it is awaited.
-  const installationSettled = Promise.allSettled([dockerInstallation]);
+  const installationEnded = Promise.allSettled([dockerSummary]);
   try {
     await runSetupStep('node modules', () => ensureModules(root));
     const { ensureBuild } = await import('./build.mjs');
@@ -59,12 +60,12 @@ export async function setUp({
     await runSetupStep('build', () => ensureBuild(undefined, deferredBuildParts));
   } catch (error) {
     // Wait for the Docker installation, since exiting now would interrupt dpkg.
-    await installationSettled;
+    await installationEnded;
     throw error;
   }
   // A step prints the text that its function returns.
   await runSetupStep('container engine', async () =>
-    installsDocker ? `${await dockerInstallation}, ${await waitForDocker(cli)}` : ensureEngine(cli, engine),
+    isDockerMissing ? `${await dockerSummary}, ${await waitForDocker(cli)}` : ensureEngine(cli, engine),
   );
   if (debianPackages.length > 0) await runSetupStep('Debian packages', () => ensurePackages(debianPackages));
   if (needsOtherBrowser) await runSetupStep('browser', () => ensureOtherBrowser(root));
@@ -90,13 +91,14 @@ export async function setUpBaseImage() {
 
 /**
  * Builds the missing node images.
- * @param {readonly string[]} images their folders in `resources/images`; by default those of all recipes. `--next` adds
- *   the images to which nodes can be upgraded
+ * @param {readonly string[]} prepareArgs the arguments for `dist/prepare.js`: the images' folders in `resources/images`
+ *   (by default those of all recipes), and optionally the flag `--next`, which adds the images to which nodes can be
+ *   upgraded
  * @throws SetupError
  */
-export async function setUpImages(images = []) {
+export async function setUpImages(prepareArgs = []) {
   await ensureBaseImage(root);
   say('  node images');
-  const exitCode = await runInTerminal(process.execPath, [join(root, 'dist', 'prepare.js'), ...images]);
+  const exitCode = await runInTerminal(process.execPath, [join(root, 'dist', 'prepare.js'), ...prepareArgs]);
   if (exitCode !== 0) throw new SetupError('The node images could not be built. See the error above.', '', exitCode);
 }

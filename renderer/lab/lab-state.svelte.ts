@@ -44,10 +44,11 @@ export class LabState {
   #events = $state.raw<readonly LabEvent[]>([]);
   #commandTemplates = $state.raw<NodeCommandTemplates | null>(null);
   /**
-   * The newest request for `#commandTemplates`, which names the engine's CLI, such as `docker`. Null if the templates
-   * must be requested again.
+   * The view for which `#commandTemplates` were last fetched, or are being fetched. The templates depend on its `cli`,
+   * such as `docker`, so a view with another CLI causes a new fetch. Null before the first fetch and after a failed
+   * one, so that the next view causes a fetch too.
    */
-  #commandTemplatesRequest: Pick<LabView, 'cli'> | null = null;
+  #viewOfTemplatesFetch: Pick<LabView, 'cli'> | null = null;
   /** The cards that were built last. Unchanged cards are reused, so that they do not render again. */
   #lastCards: ReadonlyMap<string, NodeCardModel> = noCards;
   readonly #shownCards = $derived.by(() => {
@@ -121,7 +122,7 @@ export class LabState {
     this.#subscriptionEnd = null;
     this.#liveView = view;
     this.#followRecipe(view);
-    if (this.#commandTemplatesRequest === null || this.#commandTemplatesRequest.cli !== view.cli)
+    if (this.#viewOfTemplatesFetch === null || this.#viewOfTemplatesFetch.cli !== view.cli)
       void this.#fetchCommandTemplates(view);
     const remainingNodes = this.#selectedNodes.filter((name) => view.nodes.some((node) => node.name === name));
     if (remainingNodes.length !== this.#selectedNodes.length) this.#selectedNodes = remainingNodes;
@@ -146,15 +147,15 @@ export class LabState {
     this.#recipeSubscription = { version, stop };
   }
 
-  /** Fetches the command templates. A response is dropped if a newer request has started. */
-  async #fetchCommandTemplates(request: Pick<LabView, 'cli'>): Promise<void> {
-    this.#commandTemplatesRequest = request;
+  /** Fetches the command templates. The response is dropped if a fetch for a newer view has started meanwhile. */
+  async #fetchCommandTemplates(view: Pick<LabView, 'cli'>): Promise<void> {
+    this.#viewOfTemplatesFetch = view;
     this.#commandTemplates = null;
     // The call fails while the engine is unresponsive. The view already reports that, so the error is ignored.
     const templates = await this.client.call('lab.nodeLines', { lab: this.name }).catch(() => null);
-    if (this.#commandTemplatesRequest !== request) return;
+    if (this.#viewOfTemplatesFetch !== view) return;
     this.#commandTemplates = templates;
-    if (templates === null) this.#commandTemplatesRequest = null;
+    if (templates === null) this.#viewOfTemplatesFetch = null;
   }
 
   /**
@@ -267,6 +268,7 @@ export class LabState {
 
   /** Selects the lab as a whole, or nothing at all. */
   setLabSelected(isSelected: boolean): void {
+    // This clears every selection within the lab, not only the database.
     this.selectDatabase(null);
     this.#isLabSelected = isSelected;
   }
@@ -325,6 +327,7 @@ export class LabState {
       return true;
     }
     const hadSelection = this.hasSelection;
+    // At most a database and the lab are still selected. If a database is, clear only that. Otherwise clear the lab.
     if (this.#selectedDatabase === null) this.#isLabSelected = false;
     this.#selectedDatabase = null;
     return hadSelection;
@@ -334,9 +337,9 @@ export class LabState {
     return this.#canvasMode;
   }
   /** Switches the canvas mode. The cluster mode shows no logical objects, so it deselects them. */
-  setCanvasMode(view: CanvasMode): void {
-    if (view === 'cluster') this.#selectedObject = null;
-    this.#canvasMode = view;
+  setCanvasMode(mode: CanvasMode): void {
+    if (mode === 'cluster') this.#selectedObject = null;
+    this.#canvasMode = mode;
   }
 
   get layers(): Readonly<Record<CanvasLayer, boolean>> {

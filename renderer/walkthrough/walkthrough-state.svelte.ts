@@ -45,9 +45,9 @@ export class WalkthroughState {
   #isOpen = $state(true);
   #pointerTarget = $state.raw<PointerTarget | null>(null);
   /**
-   * The step whose beginning last showed a terminal, and the terminal in which "Do it for me" was last seen typing.
-   * Each is `''` if there is none. They make a terminal appear only once, so that the learner can then switch to
-   * another.
+   * Makes each terminal appear only once, so that the learner can then switch to another.
+   * - `stepId`: the step for which `#showStepTerminal` has already shown a terminal, or `''`.
+   * - `typingTerminalId`: the terminal in which "Do it for me" was typing in the previous view, or `''`.
    */
   readonly #lastShown = { stepId: '', typingTerminalId: '' };
   /**
@@ -216,20 +216,26 @@ export class WalkthroughState {
     // Replace a role such as `leader` with the node that has it now. Null if no single node does: the action is then
     // confirmed without a forecast.
     const resolvedAction = resolveActionNode(action, this.lab.liveView);
-    // An action that brings nodes back, e.g. by starting them, can create a second primary. The dialog for that risk
-    // takes the action in the form of a remedy, and only appears if the risk is real.
-    const comebackRemedy = resolvedAction === null ? null : findComebackRemedy(resolvedAction, this.lab.liveView);
-    const riskDecision =
-      comebackRemedy === null
+    // First question: an action that brings nodes back, e.g. by starting them, can create a second primary. The check
+    // for that is shared with the remedies of warnings, so convert the action to their type. Null if the action brings
+    // no node back.
+    const returningNodesRequest =
+      resolvedAction === null ? null : findComebackRemedy(resolvedAction, this.lab.liveView);
+    // `agreed` or `no` if the user was asked. Without a risk nobody is asked, and this is `harmless` or null.
+    const secondPrimaryAnswer =
+      returningNodesRequest === null
         ? null
         : await new RemedyRunner(this.shell).confirmSecondPrimaryRisk(
             this.lab.name,
-            comebackRemedy,
+            returningNodesRequest,
             this.getActionTitle(action),
           );
-    if (riskDecision === 'no') return;
-    const mustConfirm = riskDecision !== 'agreed' && this.needsConfirmation(resolvedAction ?? action);
+    if (secondPrimaryAnswer === 'no') return;
+    // Second question, unless the user has just agreed: confirm an action that can break something. `needsConfirmation`
+    // also tests for a second primary, but the first question has already dealt with that risk.
+    const mustConfirm = secondPrimaryAnswer !== 'agreed' && this.needsConfirmation(resolvedAction ?? action);
     if (mustConfirm) {
+      // A forecast needs to know the action's node. Passing no view leaves the forecast out.
       const viewForForecast = resolvedAction === null ? null : this.lab.liveView;
       const question = this.#buildQuestion(resolvedAction ?? action, id, viewForForecast);
       if (!(await this.shell.questions.confirm(question))) return;
@@ -313,14 +319,17 @@ export class WalkthroughState {
     await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
   }
 
+  /** Stops "Do it for me". The walkthrough stays open. */
   stop(): void {
     void this.shell.awaitOrShowError(this.shell.client.call('walkthrough.stop', { lab: this.lab.name }));
   }
 
+  /** Shows the walkthrough's closing page in place of the last step. */
   finish(): void {
     void this.shell.awaitOrShowError(this.shell.client.call('walkthrough.finish', { lab: this.lab.name }));
   }
 
+  /** Closes the walkthrough. The lab and the learner's progress are kept. */
   async leave(): Promise<void> {
     await this.shell.awaitOrShowError(this.shell.client.call('walkthrough.leave', { lab: this.lab.name }));
   }

@@ -32,23 +32,26 @@ export function getReplicationStatus(
   const { sync } = replica;
   if (sync === undefined) return { state: 'unknown', reason: '' };
   const activeReplicas = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  // `sync.node` is the node whose address the standby replicates from. There is none for a virtual IP address.
-  const source = replicas.find(({ node }) => node === sync.node);
+  // The replica whose own address the standby replicates from. Undefined if the address belongs to no node, as is the
+  // case for a virtual IP address.
+  const directSource = replicas.find(({ node }) => node === sync.node);
   if (sync.node === replica.node) return outOfSync('it copies from itself');
   if (replica.cut === true) return outOfSync('it is disconnected');
   if (sync.unset === true) return outOfSync('it has no source');
-  // A virtual IP address leads to the active server, if there is exactly one.
-  const effectiveSource = source ?? (activeReplicas.length === 1 ? activeReplicas[0] : undefined);
-  if (effectiveSource !== undefined && isCutFrom(replica, effectiveSource.node))
-    return outOfSync(`its link to ${effectiveSource.node} is cut`);
+  // The replica at the other end of the link: the direct source, or else the holder of the virtual IP address. That
+  // holder is the active server, if there is exactly one.
+  const actualSource = directSource ?? (activeReplicas.length === 1 ? activeReplicas[0] : undefined);
+  if (actualSource !== undefined && isCutFrom(replica, actualSource.node))
+    return outOfSync(`its link to ${actualSource.node} is cut`);
+  // Without a direct source, check that a server holds the virtual IP address. Otherwise check the source itself.
   const sourceProblem =
-    source === undefined
+    directSource === undefined
       ? findVirtualSourceProblem(activeReplicas, replicas)
-      : findSourceProblem(replica, source, replicas);
+      : findSourceProblem(replica, directSource, replicas);
   if (sourceProblem !== null) return sourceProblem;
   const { connected: isConnected, from: sourceAddress, behind: missingRows } = sync;
   if (isConnected === null) return { state: 'unknown', reason: 'its connection is unknown' };
-  if (!isConnected) return outOfSync(`no connection to ${source?.node ?? sourceAddress}`);
+  if (!isConnected) return outOfSync(`no connection to ${directSource?.node ?? sourceAddress}`);
   return missingRows === null || missingRows === 0
     ? { state: 'follows', reason: '' }
     : { state: 'behind', reason: `${missingRows} ${missingRows === 1 ? 'row' : 'rows'} behind` };
@@ -86,7 +89,9 @@ function findSourceProblem(standby: Replica, source: Replica, replicas: readonly
   if (!source.leads) {
     const canFollowStandby = standby.sync?.cascades === true;
     if (!canFollowStandby) return outOfSync(`${source.node} is not active`);
-    // Standbys can follow each other in a cycle. Treating this one as unresponsive ends the recursion.
+    // The source is a standby too, so check its own replication, which calls this function again. If standbys follow
+    // each other in a cycle, that would never end. So pass on a list in which `standby` does not respond: a check that
+    // comes back to it then stops at "does not respond" above.
     const sourceStatus = getReplicationStatus(source, {
       replicas: replicas.map((replica) => (replica === standby ? { ...replica, answers: false } : replica)),
     });
@@ -135,7 +140,8 @@ export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replica
   // out.
   const isRuledOut = ({ impaired, passedOver }: Replica) =>
     passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
-  // With only two replicas, a cut isolates both, so either side may promote its own.
+  // Isolation only rules a replica out if there are more than two. With two, one cut link isolates both, and the
+  // standby may still be promoted on its side.
   const doesIsolationRuleOut = replicas.length > 2;
   // The replica has data and its server may be running, but it is not active already.
   const mayBeStandby = ({ kind, leads }: Replica) =>
@@ -145,7 +151,11 @@ export function listPromotableReplicas({ replicas }: Pick<DatabaseView, 'replica
   );
 }
 
-/** Whether a standby responds, but does not receive or apply the writes. */
+/**
+ * Whether a standby responds, but does not receive or apply the writes. The replication state `behind` does not count,
+ * since it only says that rows are missing at this moment. The impairment `behind` does, since it says that the standby
+ * does not keep up.
+ */
 export function hasStaleStandby(database: DatabaseView): boolean {
   return database.replicas.some((replica) => {
     const replication = getReplicationStatus(replica, database);
@@ -185,9 +195,12 @@ export function tallyActiveReplicas(database: DatabaseView): Tally {
   const [firstActive] = activeReplicas;
   const asking = dataReplicas.some((replica) => replica.asking === true);
   const kinds = dataReplicas.map(({ kind }) => kind);
-  // If no server responds, the state is still known if one is stopped and none is merely unresponsive (`unknown`).
-  const isKnown = responsiveReplicas.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
-  const mayHaveUnseenActive = asking || !isKnown || dataReplicas.some(mayBeActive);
+  // The roles are known in two cases:
+  // - At least one server responds.
+  // - All servers are known to be down: at least one is stopped, and none has merely failed to respond in time (the
+  //   replica kind `unknown`).
+  const areRolesKnown = responsiveReplicas.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
+  const mayHaveUnseenActive = asking || !areRolesKnown || dataReplicas.some(mayBeActive);
   const state = deriveState(responsiveReplicas, activeReplicas, mayHaveUnseenActive);
   // In a split brain, an active server whose commits wait for a standby acknowledges no write.
   const nodesWithWaitingCommits = activeReplicas

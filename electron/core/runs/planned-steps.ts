@@ -48,7 +48,9 @@ export class PlannedSteps {
     await this.#runPlanSteps(signal);
     const followUps = this.plan.followUps;
     if (followUps === undefined) return;
-    // Each round completes the follow-up action whose steps have just run, if any, and then runs the steps of the next.
+    // Each follow-up action is planned, run, and then marked as completed at the top of the next round. Marking comes
+    // first so that it also covers an action that was under way when `run` was called: `#runPlanSteps` has just run
+    // that action's remaining steps.
     for (;;) {
       if (this.#isFollowUpUnderWay) await this.#completeFollowUp(followUps);
       const steps = await followUps.planNext(this.#completedFollowUpCount);
@@ -83,8 +85,9 @@ export class PlannedSteps {
   }
 
   /**
-   * After a failure, runs the undo commands that must not wait for the user's decision (`undoesWithoutAsking`), e.g. to
-   * restart a server that a step has stopped. Only the steps from `firstStepIndex` on are undone.
+   * After a failure, runs the undo commands that must not wait for the user's decision, e.g. to restart a server that a
+   * step has stopped. The scope `at once` selects them: it covers the steps marked `undoesWithoutAsking`, and `node`
+   * steps that have an `undo`. Only the steps from `firstStepIndex` on are undone.
    * @returns `error`, or an error that also reports the failure of the rollback
    */
   async rollBack<E>(error: E, firstStepIndex = 0): Promise<E | LabError> {
@@ -108,7 +111,7 @@ export class PlannedSteps {
   async replan(): Promise<void> {
     // Let the hook run again, in case it has failed or the nodes are created anew.
     this.#nodesRunningHookResult = null;
-    // Null steps mean that the plan stays the same.
+    // A retry by the user has no error as its cause. `replan` returns null if the steps stay the same.
     const steps = await this.plan.replan(/* cause */ null);
     this.#isFollowUpUnderWay = false;
     if (steps !== null) this.record.replan(steps);
@@ -130,6 +133,7 @@ export class PlannedSteps {
         if (subnetConflict === null || attempts === maxSubnetAttempts) throw thrown;
         await undoExecution(this.record, this.deps, () => undefined);
         const steps = await this.plan.replan(subnetConflict);
+        // Null means that the steps stay the same, so they would run into the same conflict again.
         if (steps === null) throw thrown;
         this.record.replan(steps);
       }
@@ -157,8 +161,8 @@ export class PlannedSteps {
   }
 
   /**
-   * Calls the plan's `onNodesRunning` hook, unless it has been called already. In a deploy, the hook stores in the
-   * nodes that no follow-up action has run yet.
+   * Calls the plan's `onNodesRunning` hook, unless it has been called already. In a deploy, the hook writes the initial
+   * progress of the follow-up actions to the nodes: none has run yet.
    */
   #startNodesRunningHook(): void {
     this.#nodesRunningHookResult ??= this.plan.onNodesRunning?.() ?? null;

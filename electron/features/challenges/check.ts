@@ -60,8 +60,8 @@ export async function checkChallengeGoals(
   const client = new CanaryClient(challengeRecipe.recipeUnderTest, lab);
   const { goals } = await runScriptedTrial(client, {
     schedule: () => judgeGoals(challengeRecipe, client, setUp),
-    // `undo` has no faults to end. It only reports whether the lab works, since the trial can only remove its rows
-    // then.
+    // `undo` receives the result of `schedule`, and the trial removes its test rows only if `undo` returns true. There
+    // are no faults to end, so return whether clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
   });
   return goals;
@@ -86,8 +86,8 @@ async function judgeGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient
       () => lab.isHeadlineStable && describeFaultToleranceProblem() === null,
     ),
   ]);
-  // If the client has failed but the lab now looks repaired, test again: a client can need a moment to find a server
-  // that has just returned.
+  // If the first test has failed but the lab now looks repaired, test again: a client can need a moment to find a
+  // server that has just returned. `describeClientFailure` runs that second test, and returns null if it passes.
   const clientsWork =
     workedAtOnce || (describeFaultToleranceProblem() === null && (await describeClientFailure(client)) === null);
   const writeAbility = canWrite(lab.view, /* lostNodes */ []);
@@ -116,14 +116,15 @@ function describeRemainingTrouble(
   { view }: TestedLab,
   setUp: ChallengeSetUp,
 ): string | null {
-  // The set-up has the name and the nodes of each staged trouble. The recipe defines the warning to look for.
+  // `setUp.troubles` says which troubles were staged (`cause.name`), and on which nodes (`about`). Look up each one by
+  // name among the recipe's troubles, which define the warning to look for.
   const hasTroubleWarning = setUp.troubles.some(({ cause, about: troubleNodes }) =>
     recipeTroubles.some(
       (trouble) => trouble.name === cause.name && findTroubleWarnings(view, trouble, troubleNodes).length > 0,
     ),
   );
-  // A trouble's warning is recognised by the error that it quotes, which can briefly be missing, so also check that
-  // every node and server works. Unrelated warnings do not count, because the lab may have had them before the trouble.
+  // A trouble's warning can briefly go unrecognised, while the error that it quotes is missing. So also require healthy
+  // nodes and servers. Other warnings do not count, because the lab may have had them before the trouble.
   const isHealthy = explainUnhealthy({ ...view, warnings: [] }) === null;
   return hasTroubleWarning || !isHealthy ? 'Something is still wrong.' : null;
 }

@@ -26,7 +26,7 @@ const pollIntervalMs = 1000;
 const maxConcurrentNodes = 4;
 /** A request can ask for older lines (`long`). It then reads this many times more bytes. */
 const olderLinesBudgetFactor = 16;
-/** The most bytes that one poll reads. */
+/** The most bytes that one poll reads, unless older lines are requested (`olderLinesBudgetFactor`). */
 const budgetBytes = { total: 8 * 2 ** 20, perFile: 256 * 2 ** 10 };
 
 /**
@@ -45,15 +45,18 @@ export function watchLogs(
   const abortController = new AbortController();
   const { signal } = abortController;
   const labReader = new LabLogReader(deps, input);
+  // The result of the previous poll, with all its notes but without its lines. Null during the initial poll.
   let previousBatch: Omit<LogBatch, 'first'> | null = null;
+  // The notes that the subscriber has now. Unlike `previousBatch.notes`, these omit notes that were held back.
   let lastSentNotes: readonly LogNote[] | null = null;
   const pollUntilStopped = async () => {
     while (!signal.aborted) {
       const startedAt = Date.now();
       const batch = await labReader.poll(signal).catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
-        // After the initial poll, only a destroyed lab ends the stream. Any other failure becomes a note.
+        // End the stream if this is the initial poll, or if the lab was destroyed (`input/unknown`).
         if (previousBatch === null || code === 'input/unknown') throw thrown;
+        // Report any other failure as a note, in a copy of the previous batch, which has no lines.
         return { ...previousBatch, notes: [{ node: null, text: message, failed: true }] };
       });
       // A node that is being stopped or replaced is briefly unreadable. So after the initial poll, a note is only sent
@@ -63,7 +66,7 @@ export function watchLogs(
       );
       const hasChanges = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(lastSentNotes);
       if (hasChanges && !signal.aborted) onBatch({ ...batch, notes, first: previousBatch === null });
-      // A failed poll sends `previousBatch` again, and must not repeat its lines.
+      // Drop the lines, so that they are not sent twice if the next poll fails and copies this batch.
       previousBatch = { ...batch, lines: [] };
       lastSentNotes = notes;
       await sleep(Math.max(pollIntervalMs, Date.now() - startedAt), undefined, { signal });
@@ -113,6 +116,8 @@ export class LabLogReader {
       lines: sortLogLines(results.flatMap(({ lines }) => lines)),
       files: logFiles.map(({ name }) => name),
       notes: results.flatMap(({ notes }) => notes),
+      // The size limit can make a node's reader skip lines. This is the time from which no node's lines are missing, or
+      // null if none were skipped.
       completeFrom: results.map(({ completeFrom }) => completeFrom).reduce(getLaterTime, null),
     };
   }

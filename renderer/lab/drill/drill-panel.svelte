@@ -31,8 +31,8 @@
    * canary's writes on a time axis, what worked for clients, and the current leaders.
    *
    * A drill first *measures*, until it has an `outcome`. Its run can then stay *under way* for further steps, e.g. to
-   * repair the node, which sets `restored`. If the node stays broken, a button offers the repair, with its commands
-   * (`remedy`).
+   * repair the node. `drill.restored` means that the node has been repaired. If it stays broken, a button offers the
+   * repair, and the repair's commands (`repair.lines`) are listed below it.
    */
   interface Props {
     drill: DrillView;
@@ -55,13 +55,13 @@
   /** Why the canary's rows could not be removed, or null. */
   const cleanupProblem = $derived(drill.left);
   /**
-   * Whether the broken node is a former primary for which the lab offers a rejoin. That is safer than the drill's plain
-   * repair, because it keeps clients away from the old primary and compares the replicas. The incident card offers it.
+   * Whether to hide this panel's repair button, because the card about the lab's incident offers a safer repair. That
+   * repair, a *rejoin*, is for a former primary: it keeps clients away from the node and compares the replicas.
    */
   const hasSaferRepair = $derived(nodeTasks.findRejoinRepair(drill.target.node) !== null);
   /** The drill's plain repair of the broken node. Null if none is offered. */
   const repair = $derived(hasSaferRepair ? null : drillTasks.repairButton);
-  /** Says that the node was repaired and, if that is known, how long after the fault. */
+  /** Says that the node was repaired ("brought back") and, if that is known, how long after the fault. */
   const repairedText = $derived(
     drill.restoredAt === undefined || faultAt === null
       ? words.broughtBack(drill.target.node)

@@ -12,29 +12,29 @@ import {
 import type { FaultStep, Trouble, NodeSelector } from './trouble.ts';
 
 // Building blocks for troubles that test the verdict (the headline) rather than the advice. Such a trouble is not
-// repaired. Instead, further kills confirm what the verdict predicted. These fields of a trouble matter here:
-// - `stage`: the steps that cause the fault.
-// - `expect`: the verdict, e.g. the margin as a number, `followers` if only a follower can be lost, or `no-writes`.
-// - `says`: the warning that must appear, or null if the lab must stay healthy.
-// - `claims`: assertions that must eventually hold. `invariants` must hold all the time.
-// - `stableMs`: how long all of that must then stay true.
-// - `sequel`: the steps that follow. `survives` says whether writes must continue after a kill.
-// Nodes are named by role: `leader`, `follower` (the first follower), `other` (the second), `followers` and `all`.
+// repaired. Instead, further kills confirm what the verdict predicted.
+// Steps name nodes by role: `leader`, `follower` (the first follower), `other` (the second), `followers` and `all`.
 
-/** The verdict that a trouble must cause, and the kills that confirm it. */
+/**
+ * The verdict that a trouble must cause (`expect`), and the steps that then confirm it (`sequel`). `claims` are further
+ * assertions that must come true, and `stableMs` is how long everything must then stay true.
+ */
 export type MarginExpectation = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
 
-/** Writes survive the loss of any node. */
+/** Expects a margin of 1: writes survive the loss of any node. Killing the leader must not stop them. */
 export const survivesAnyNode: MarginExpectation = { expect: 1, sequel: [{ kill: 'leader', survives: true }] };
 
-/** Writes only survive the loss of a follower. */
+/**
+ * Expects that only a follower can be lost: as a value of `expect`, `followers` names that verdict. Killing the leader
+ * must stop writes.
+ */
 export const survivesOnlyFollowerLoss: MarginExpectation = {
   expect: 'followers',
   claims: [canLose('followers')],
   sequel: [{ kill: 'leader', survives: false }],
 };
 
-/** Writes work, but would stop with the loss of any of these nodes. */
+/** Expects a margin of 0: writes work, but would stop with the loss of any of these nodes. */
 export const dependsOnNodes = (...criticalNodes: readonly NodeSelector[]): MarginExpectation => ({
   expect: 0,
   claims: [cannotLose(...criticalNodes)],
@@ -42,7 +42,7 @@ export const dependsOnNodes = (...criticalNodes: readonly NodeSelector[]): Margi
   sequel: criticalNodes.length === 1 && criticalNodes[0] === 'leader' ? [] : [{ kill: 'leader', survives: false }],
 });
 
-/** Writes fail already. */
+/** Expects that writes fail already, so there is no kill to confirm it. */
 export const expectsOutage: MarginExpectation = { expect: 'no-writes', sequel: [] };
 
 /**
@@ -67,9 +67,10 @@ export const resumesAfterPromotion = (
   ],
 });
 
-/** Expects that there is a warning, whichever it is. */
+/** A value for `says`, the warning that a trouble must cause. It sets no requirement, so any warning matches. */
 const anyWarning = {};
 
+/** What identifies a trouble, the lab that it needs, and the steps that cause its fault (`stage`). */
 type Staging = Pick<Trouble, 'name' | 'title' | 'nodes' | 'settings' | 'stage'>;
 
 interface MarginTrouble extends Staging {
@@ -81,18 +82,23 @@ interface MarginTrouble extends Staging {
 }
 
 /**
- * Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. No warning may
- * ever name a specific cause, such as a damaged file, except `warning` and `allowedWarnings`.
+ * Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. Apart from
+ * `allowedWarnings`, these rules apply:
+ * - With `warning`: that warning must appear, and no other may ever name a specific cause, such as a damaged file.
+ * - Without `warning`: no warning may ever name a specific cause, and in the end none may blame a server.
  */
 export function marginTrouble({ margin, warning, allowedWarnings = [], ...staging }: MarginTrouble): Trouble {
   const allowedCauses = warning === undefined ? allowedWarnings : [warning, ...allowedWarnings];
+  // An invariant must hold all the time, whereas a claim only has to come true eventually.
   const invariants = [noOtherCause(allowedCauses)];
   if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
-  // No particular warning is expected. With `mayHeal`, the lab may be healthy, and only needs a warning if it is not.
+  // `mayHeal` allows the lab to stay healthy, or to recover by itself; it has nothing to do with `quorate heal`. `says`
+  // then only applies if the lab is unhealthy, and any warning will do.
   const claims = [...(margin.claims ?? []), noServerWarning(allowedWarnings)];
   return { ...staging, ...margin, invariants, claims, says: anyWarning, mayHeal: true };
 }
 
+/** `slowdown` is the factor by which the trouble slows writes down, and scales the test client's timeouts. */
 interface ExactTrouble extends Staging, MarginExpectation, Pick<Trouble, 'slowdown'> {
   readonly headline: string;
   /** The complete list of expected warnings. The default is `link/cut`. */
@@ -114,6 +120,7 @@ export function exactTrouble({
 }: ExactTrouble): Trouble {
   const expectsHealthyLab = warnings.length === 0;
   return {
+    // Null requires the lab to stay healthy.
     says: expectsHealthyLab ? null : anyWarning,
     claims: [headlineHas(headline), onlyWarnings(warnings, symptoms), ...claims],
     invariants: [noRestartForLinks],
@@ -125,7 +132,10 @@ export function exactTrouble({
 
 type LinkFaultStep = Extract<FaultStep, { linkTo: NodeSelector }>;
 
-/** Cuts the links between two sides, or only a port or a network of them. */
+/**
+ * Builds a fault on the links between two sides. By default it drops all packets, which cuts the links. `fault` can
+ * limit it to a port or a network, or set another loss or delay.
+ */
 export const cutLinks = (
   on: NodeSelector,
   linkTo: NodeSelector,
@@ -136,7 +146,7 @@ export const cutLinks = (
   fault: { delayMs: 0, loss: 100, ...fault },
 });
 
-/** Delays the packets between all members. */
+/** Delays the packets between all members. `loss: 0` overrides the default of `cutLinks`, so nothing is cut. */
 export const delayLinks = (delayMs: number): FaultStep => cutLinks('all', 'all', { delayMs, loss: 0 });
 
 const blackholeRoutes = (verb: 'add' | 'del'): FaultStep => ({

@@ -31,7 +31,10 @@ import { refuseOversizedLoad, refuseUnsupportedLoad, refuseUnwritable } from './
 export class DataTransfer {
   /** The names of the user's files as one phrase, for messages. */
   readonly inputNamesText: string;
-  /** The result of {@link preview}. Null before the preview, and again once a run has taken it to load the files. */
+  /**
+   * The result of {@link preview}, or null before it. `planLoad` resets this field to null, so that the files are
+   * loaded only once.
+   */
   checkedLoad: (Pick<CheckedData, 'plan'> & { readonly preview: DataPreview }) | null = null;
   readonly #workspaces: DataWorkspace[] = [];
   readonly #progressListeners = new Set<(text: string) => void>();
@@ -102,6 +105,7 @@ export class DataTransfer {
       unpacksArchives: recipeData.accepts.includes('archives'),
     });
     const { nodes } = requireView(lab);
+    // The recipe gets this function for a check that fails: if it ran out of memory, the recipe can report that cause.
     const requireMemory = (memoryMiB: number) => refuseOversizedLoad(inputNamesText, memoryMiB, lab.request, nodes);
     const checkResult = await recipeData.check(server, {
       fileNamesText: inputNamesText,
@@ -109,6 +113,7 @@ export class DataTransfer {
       requireMemory,
     });
     const { diskMiB, ...description } = withFindings(checkResult.description, unpackFindings);
+    // The recipe's check has succeeded. Now test the memory that it says the load needs.
     requireMemory(description.memoryMiB);
     const isDiskNeedKnown = diskMiB > 0;
     if (isDiskNeedKnown) {
@@ -139,7 +144,13 @@ export class DataTransfer {
     return next.done === true ? null : next.value;
   }
 
-  /** Opens a workspace in a node. The workspace is closed together with this transfer. @throws LabError */
+  /**
+   * Opens a workspace in a node. The workspace is closed together with this transfer.
+   *
+   * The second argument is the lab in which to find the node, by default as it was when the transfer was opened.
+   * `planLoad` passes the lab that it has just read again.
+   * @throws LabError
+   */
   async openWorkspace(nodeName: string, { resources } = this.database.lab): Promise<DataWorkspace> {
     const node = resources.nodes.find((candidate) => candidate.node === nodeName);
     if (node === undefined) throw new LabError('engine/not-found', `${nodeName} does not exist.`);
@@ -179,13 +190,14 @@ export class DataTransfer {
     refuseFullDisk(this.inputNamesText, this.request.bytes, [
       { nodes: [writableNode], freeBytes: workspace.freeBytes },
     ]);
-    // The name `.` copies into the folder `in` itself, and a frame without a path stands for that folder.
+    // With the name `.`, the files go directly into the folder `in`, not into a subfolder.
     this.#upload = await InboundCopy.start(workspace.endpoint, { path: `${workspace.folder}/in`, name: '.' });
+    // An upload is a stream of messages, called frames. The first one has no path, and stands for `in` itself.
     await this.#upload.send(encodeFolderFrame());
   }
 }
 
-// An upload is a stream of frames, each with a type and a file mode.
+// Each frame of an upload has a type and a file mode.
 const encodeFolderFrame = (path?: Buffer) => encodeCopyFrame('D', 0o755, path);
 const encodeFileStartFrame = (path: Buffer) => encodeCopyFrame('F', 0o644, path);
 const encodeFileBytesFrame = (bytes: Buffer) => encodeCopyFrame('B', 0, bytes);

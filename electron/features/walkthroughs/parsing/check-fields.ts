@@ -136,10 +136,13 @@ const distinctiveFields = [
  * not.
  */
 export function looksLikeCondition(text: string): boolean {
-  // A command with a prompt, e.g. `node-1$ true` or `$leader$ true`.
+  // Besides a path, a condition can be a command that must succeed on a node. It begins with a prompt that names the
+  // node, e.g. `node-1$ true` or `$leader$ true`.
   if (/^(?:node-?\d+|\$\w+)\$ /.test(text)) return true;
-  // Matches a word (`root`) that is followed by more of a path (`members.node-2`) or by a comparison with a number
-  // (`warnings = 0`).
+  // The pattern has three parts:
+  // - an optional negation, `not ` or `!`
+  // - `root`: a word of at least four letters
+  // - `rest`: more of a path (`.node-2`, `[status=ONLINE]`), or a comparison with a number (` = 0`)
   const [, root = '', rest = ''] = /^(?:not\s+|!)?([A-Za-z]{4,})([.[]\S.*|\s*[!=<>]=?\s*\d+)$/s.exec(text.trim()) ?? [];
   // `config` and `request` also begin ordinary code, so they only count in a valid comparison.
   if (root === 'config' || root === 'request') {
@@ -148,6 +151,7 @@ export function looksLikeCondition(text: string): boolean {
     return hasComparison && typeof parseCheckCondition(text) !== 'string';
   }
   const isFileName = /^\.(?:md|txt|ya?ml|json|sh|conf|py|js|ts|csv|log)$/.test(rest);
+  // `didYouMean` returns a field if `root` is that field exactly, or a misspelling of it.
   return didYouMean(root, distinctiveFields) !== null && !isFileName;
 }
 
@@ -156,6 +160,7 @@ function listPossibleNames(listName: string, lab: ExpectedLab): readonly string[
   const { nodes, recipe } = lab;
   if (recipe === null) return null;
   if (listName === 'nodes' || listName === 'replicas') return nodes;
+  // A path can select a warning by its code, or by the node that it is about.
   if (listName === 'warnings') return [...listAllWarningCodes(lab), ...nodes];
   return listName === 'databases' ? recipe.databases.map(({ id }) => id) : null;
 }

@@ -39,8 +39,8 @@ export function buildWalkthroughDraft(
   for (const [index, command] of commands.entries()) {
     pendingFences.push(formatFence(command));
     const nextCommand = commands[index + 1];
-    // A command's effect is the difference between the states just before it and just before the next command. It has
-    // to be *before*: an inferred command has the time of its effect, so the state at that time already includes it.
+    // A command's effect is the change in the lab from this command to the next. An inferred command is timestamped
+    // when its effect appears, so take the state strictly before each timestamp.
     const checks = proposeChecks(
       recording.getConditionsBefore(command.at),
       recording.getConditionsBefore(nextCommand?.at ?? Infinity),
@@ -91,6 +91,7 @@ function formatFence({ node, text, outputVariable }: DraftCommand): string {
 }
 
 function deriveTitle({ text }: ShellHistoryEntry): string {
+  // Inferred commands name the lab as `$lab`, e.g. `quorate member add $lab`. Leave that out of the title.
   const [line = ''] = text.replace(' $lab', '').split('\n');
   return line.length > maxTitleLength ? `${line.slice(0, maxTitleLength)}…` : line;
 }

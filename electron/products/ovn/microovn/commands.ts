@@ -107,9 +107,11 @@ export function buildMicroovnKickCommands(
 }
 
 /**
- * Builds the commands that remove the leftover servers of all nodes from MicroOVN's own cluster database. A leftover is
- * listed as a voter, but never votes. If the removal of a member takes away a further vote, the database could lose its
- * majority.
+ * Builds the commands that remove leftover servers from MicroOVN's own cluster database. Run them before removing a
+ * member: leftovers count as voters but never vote, so the removal could otherwise cost the majority.
+ *
+ * This only covers servers that a new server on the same node has replaced. A leftover whose address belongs to no node
+ * of the lab stays listed.
  */
 export function buildKickLeftoverServersCommands(view: LabView): readonly NodeCommand[] {
   const database = view.databases.find(({ id }) => id === clusterDatabase.id);

@@ -20,7 +20,7 @@ import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 const debounceMs = {
   // After a restart, the other servers need a moment to reconnect.
   brokenConnection: 5000,
-  // A removed node disappears shortly before its vote.
+  // During a normal removal, the node disappears a moment before its vote, so wait before warning.
   leftoverVote: 2000,
   // A server that the leader of MicroOVN's own database does not list may still rejoin.
   kickedFromMicroOvn: 30_000,
@@ -70,7 +70,8 @@ function warnOfLeftoverVotes(
   const { id, short: databaseName } = database;
   return listLeftoverServers(database)
     .filter((leftover) => {
-      // Only the vote of a removed node may be about to go, so only that case is debounced.
+      // If the node is gone, its removal may still be under way and take the vote away too, so wait before warning. If
+      // the node runs a new server, warn at once.
       const wasNodeRemoved = leftover.node === null;
       return !wasNodeRemoved || hasPersisted(`${id} leftover ${leftover.id}`, debounceMs.leftoverVote);
     })
@@ -114,8 +115,8 @@ function warnOfKickedServers(
 
   const partlyRemoved = replicas
     .filter((replica) => hasClosedDatabase(replica) && isMember?.(replica.node))
-    // A removal takes a node out of one database after the other. So mark the warning as `unfinished`, which hides it
-    // while the cluster is being formed.
+    // This state is normal during a removal, which takes a node out of one database after the other. `unfinished` hides
+    // the warning during any run, including a removal, and in a lab that the user forms by hand.
     .map(({ node }) => ({ ...buildWarning(node, 'not from the other databases'), unfinished: true as const }));
   return [...stillVoting, ...partlyRemoved];
 }

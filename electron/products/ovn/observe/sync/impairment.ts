@@ -40,19 +40,23 @@ function diagnoseFailingWrites(
   { databaseName, failedWrite, isDiskFull }: SyncReplicaMeasurements,
 ): Impairment | null {
   const isActive = leads === true;
+  // True if a failed write was logged, and its reason is not "no space". False if none was logged.
   const hasFailedForOtherReason = failedWrite?.text.includes(noSpaceReason) === false;
   // A "no space" failure only counts while the disk is full. After space was freed, the log still ends with that
   // failure until a client writes again.
-  const isFailureCurrent = isDiskFull || hasFailedForOtherReason;
-  const writeFailure = isActive && isFailureCurrent ? failedWrite : null;
-  if (writeFailure === null && !isDiskFull) return null;
-  // A backup that cannot write stops replicating and reports itself as active, so this server may have been a backup.
-  const roleAdvice = writeFailure === null ? '' : ' If it was a backup before, make it a backup again.';
+  const doesLoggedFailureStillApply = isDiskFull || hasFailedForOtherReason;
+  // The logged failure, but only if it still applies and the server reports itself as active. Otherwise null.
+  const activeServerFailure = isActive && doesLoggedFailureStillApply ? failedWrite : null;
+  // Either that failure or a full disk is enough for a diagnosis.
+  if (activeServerFailure === null && !isDiskFull) return null;
+  // A backup whose write fails stops replicating and reports itself as active. So an active server with a logged
+  // failure may be a former backup, and only such a server gets advice about its role.
+  const roleAdvice = activeServerFailure === null ? '' : ' If it was a backup before, make it a backup again.';
   return {
     cause: 'cannot-write',
     message: `${node} cannot write to ${databaseName}${isDiskFull ? ': disk full' : ''}`,
     ...(isDiskFull ? { fix: `Free space on ${node}.${roleAdvice}` } : adviseUnknownCause()),
-    ...(writeFailure === null ? {} : { quote: writeFailure }),
+    ...(activeServerFailure === null ? {} : { quote: activeServerFailure }),
   };
 }
 
