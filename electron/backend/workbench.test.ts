@@ -27,6 +27,7 @@ let workbench: Workbench;
 let client: RpcClient;
 
 afterEach(async () => {
+  vi.unstubAllEnvs();
   client.close();
   await workbench.close();
 });
@@ -80,7 +81,8 @@ it('builds node images in the background on request, and cancels the build when 
   };
   const health = await engine.health();
   const watch = new EngineWatch(() => Promise.resolve({ health, engine, close: () => Promise.resolve() }));
-  workbench = createWorkbench({ engineWatch: watch, prebuildsImages: true });
+  vi.stubEnv('QUORATE_MAKE_IMAGES', 'yes');
+  workbench = createWorkbench({ engineWatch: watch, isApp: true });
   const [near, far] = createMemoryTransports();
   serveClient(far, workbench.handlers);
   client = new RpcClient(near);

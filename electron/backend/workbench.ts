@@ -13,7 +13,7 @@ import { joinEngines } from '../engines/routing/joined-engine.ts';
 import { createUserEngineTargets } from '../engines/routing/user-targets.ts';
 import { createHandlers } from './handlers.ts';
 import { Images } from '../engines/images/images.ts';
-import { buildImagesInOrder, listPrebuiltImages } from '../core/recipes/node-images.ts';
+import { prebuildAppImages } from './prebuild-images.ts';
 import type { InventoryScope } from '../core/labs/inventory.ts';
 import { Labs } from '../core/labs/labs.ts';
 import { packageRoot } from '../lib/package-root.ts';
@@ -61,8 +61,8 @@ export interface WorkbenchOptions {
   readonly recipes?: ReadonlyMap<string, Recipe>;
   /** The absolute path of the folder that contains `images/`. */
   readonly resourcesFolder?: string;
-  /** Whether to build missing node images in the background, so that the first deploy is faster. */
-  readonly prebuildsImages?: boolean;
+  /** Whether this is the backend of the app, which may build node images in the background. */
+  readonly isApp?: boolean;
   /** Whether to store the incidents of the labs that are being watched. */
   readonly storesIncidents?: boolean;
   /**
@@ -74,11 +74,8 @@ export interface WorkbenchOptions {
   readonly retainsPastViews?: boolean;
 }
 
-/** Returns the workbench options of the app, including those that `npm start` passes in the environment. */
-export const getAppWorkbenchOptions = (): WorkbenchOptions => ({
-  prebuildsImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
-  storesIncidents: true,
-});
+/** Returns the workbench options of the app, in a window or in a browser. */
+export const getAppWorkbenchOptions = (): WorkbenchOptions => ({ isApp: true, storesIncidents: true });
 
 /** The whole backend, as used by all entry points: the browser, the desktop app and the command line. */
 export interface Workbench {
@@ -195,18 +192,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // Failures are reported in the engine's health.
   health.check().catch(() => undefined);
   const shutdown = new AbortController();
-  const prebuildImages = async () => {
-    await targets.whenReady(shutdown.signal);
-    await buildImagesInOrder(
-      listPrebuiltImages(recipes),
-      // The empty callback discards the build's output.
-      (name) => images.prebuild(name, () => {}, shutdown.signal),
-      shutdown.signal,
-    );
-  };
-  // A failed build does not reject this promise, because `images` stores the error for display. Only closing the
-  // workbench rejects it.
-  const prebuilding = options.prebuildsImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
+  // Only closing the workbench rejects this promise.
+  const prebuilding =
+    options.isApp === true
+      ? prebuildAppImages({ targets, images, recipes }, shutdown.signal).catch(() => undefined)
+      : Promise.resolve();
   // Walkthroughs and challenges call the handlers through this client. Unlike the user, they see the fault that a
   // challenge conceals.
   const client = createDirectClient(() => handlers);
