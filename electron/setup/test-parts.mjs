@@ -60,6 +60,12 @@ export const buildRecipeCasesPart = (recipes) => ({
 });
 
 /**
+ * Wine, a reboot, a user who is not root on the newest Node, and rootless Docker.
+ * @type {Part}
+ */
+const platforms = { name: 'platforms', files: 'engine/platform-*', images: 'ovn net', packages: keyring };
+
+/**
  * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they run only a sample of their
  * repetitive cases (`test/runner/sample.ts`).
  * @type {readonly Part[]}
@@ -77,6 +83,7 @@ export const longParts = [
     files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab',
     packages: `${podman} ${keyring} ${qemu}`,
   },
+  platforms,
   { name: 'learning', files: 'endurance/walkthroughs endurance/challenges-*' },
 ];
 
@@ -156,6 +163,7 @@ export const parts = [
   { name: 'on-new-docker', files: 'endurance/on-new-docker', packages: keyring },
   { name: 'on-podman', files: 'endurance/on-podman', packages: keyring },
   { name: 'on-podman-rootless', files: 'endurance/on-podman-rootless', packages: keyring },
+  platforms,
   // This test has to build its own images.
   { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
   { name: 'walkthroughs', files: 'engine/walkthrough engine/terminal-commands endurance/walkthroughs endurance/jumps' },

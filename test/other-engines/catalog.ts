@@ -4,14 +4,21 @@ export interface DebianPackages {
   readonly packages: readonly string[];
 }
 
-/** The packages that `serve.sh` needs, plus Podman and the packages that it recommends. */
-const base = [
-  ...['base-files', 'coreutils', 'dash', 'libc-bin', 'mount', 'util-linux', 'iproute2', 'iptables', 'nftables'],
-  ...['podman', 'crun', 'catatonit', 'aardvark-dns', 'passt', 'uidmap'],
-];
-const stable: DebianPackages = { suite: 'trixie', packages: base };
+/** The packages that `serve.sh` needs for every machine. */
+export const systemPackages = ['base-files', 'coreutils', 'dash', 'libc-bin', 'mount', 'util-linux'];
+const network = ['iproute2', 'iptables', 'nftables'];
+/** Podman, and the packages that it recommends. */
+const podman = ['podman', 'crun', 'catatonit', 'aardvark-dns', 'passt', 'uidmap'];
 // Without `systemd-standalone-sysusers`, apt would install all of systemd.
-const testing: DebianPackages = { suite: 'forky', packages: [...base, 'systemd-standalone-sysusers', 'docker.io'] };
+const docker = ['systemd-standalone-sysusers', 'docker.io'];
+const rootlessKit = ['catatonit', 'rootlesskit', 'slirp4netns', 'uidmap', 'procps', 'grep', 'sed'];
+
+const stable: DebianPackages = { suite: 'trixie', packages: [...systemPackages, ...network, ...podman] };
+const testing: DebianPackages = { suite: 'forky', packages: [...stable.packages, ...docker] };
+const rootless: DebianPackages = {
+  suite: 'forky',
+  packages: [...systemPackages, ...network, ...docker, ...rootlessKit],
+};
 
 /**
  * The container engines that tests can run in addition to the machine's own, by the names that `serve.sh` knows.
@@ -19,6 +26,7 @@ const testing: DebianPackages = { suite: 'forky', packages: [...base, 'systemd-s
  */
 export const otherEngineCatalog = {
   docker: { kind: 'docker', oldest: 28, from: testing },
+  'docker-rootless': { kind: 'docker', oldest: 28, from: rootless },
   podman: { kind: 'podman', oldest: 5, from: stable },
   'podman-rootless': { kind: 'podman', oldest: 5, from: testing },
   'podman-cgroup-v1': { kind: 'podman', oldest: 5, from: stable },

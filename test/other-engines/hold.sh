@@ -1,7 +1,8 @@
 #!/bin/sh
 # hold.sh SLOT TREE ENGINE
-# Runs an engine with its data in the folder SLOT until the input ends, which also happens if the caller is killed. Then ends all its processes.
+# Keeps a machine with its data in the folder SLOT until the input ends, which also happens if the caller is killed. Then ends all its processes.
 # Prints "held" once it has the slot. Exit code 75: another process has it.
+# Each line of input is a command, and is answered with "done": boot, power-off, sleep [PID...] or wake.
 set -eu
 slot=$1
 here=$(dirname "$0")
@@ -40,28 +41,60 @@ list_cgroups() {
   done </proc/self/cgroup
 }
 
+machine='' sleepers=''
+
+boot() {
+  list_cgroups >"$slot/cgroups"
+  while read -r group; do
+    mkdir "$group"
+    # With cgroup v1, a new cpuset is empty.
+    [ ! -f "$group/tasks" ] || for file in cpuset.cpus cpuset.mems; do
+      [ ! -f "$group/$file" ] || cat "$group/../$file" >"$group/$file"
+    done
+  done <"$slot/cgroups"
+  # The first process of a PID namespace takes all others with it.
+  setpriv --pdeathsig KILL sh -ec '
+    while read -r group; do echo $$ >"$group/cgroup.procs"; done <"$1/cgroups"
+    exec unshare --cgroup --ipc --mount --net --uts --pid --kill-child sh "$0" "$@"
+  ' "$here/enter.sh" "$@" </dev/null >>"$slot/log" 2>&1 9>&- &
+  machine=$!
+  echo "$machine" >"$slot/pid"
+}
+
+# No program gets the time to save anything, but the kernel keeps what they have written without syncing it.
+power_off() {
+  [ -z "$machine" ] || kill -KILL "$machine" 2>/dev/null || true
+  machine=
+  remove_cgroups
+  rm -f "$slot/run/socket"
+}
+
+# freeze V1_STATE V2_STATE
+freeze() {
+  while read -r group; do
+    [ ! -f "$group/freezer.state" ] || echo "$1" >"$group/freezer.state"
+    [ ! -f "$group/cgroup.freeze" ] || echo "$2" >"$group/cgroup.freeze"
+  done <"$slot/cgroups"
+}
+
+signal_sleepers() {
+  for sleeper in $sleepers; do kill "-$1" "$sleeper" 2>/dev/null || true; done
+}
+
 remove_cgroups
 rm -rf "$slot/run"
-list_cgroups >"$slot/cgroups"
-trap remove_cgroups EXIT
-trap exit INT TERM HUP
-while read -r group; do
-  mkdir "$group"
-  # With cgroup v1, a new cpuset is empty.
-  [ ! -f "$group/tasks" ] || for file in cpuset.cpus cpuset.mems; do
-    [ ! -f "$group/$file" ] || cat "$group/../$file" >"$group/$file"
-  done
-done <"$slot/cgroups"
+trap 'signal_sleepers CONT; power_off' EXIT
+trap exit INT TERM HUP PIPE
 : >"$slot/log"
 echo held
 
-# The first process of a PID namespace takes all others with it.
-setpriv --pdeathsig KILL sh -ec '
-  while read -r group; do echo $$ >"$group/cgroup.procs"; done <"$1/cgroups"
-  echo $$ >"$1/pid"
-  exec unshare --cgroup --ipc --mount --net --uts --pid --kill-child sh "$0" "$@"
-' "$here/enter.sh" "$@" </dev/null >>"$slot/log" 2>&1 9>&- &
-engine=$!
-exec 3<&0
-setpriv --pdeathsig KILL sh -c 'read -r _; kill -KILL "$0"' "$engine" <&3 >/dev/null 2>&1 9>&- &
-wait "$engine" 2>/dev/null || true
+while read -r command processes; do
+  case $command in
+    boot) boot "$@" ;;
+    power-off) power_off ;;
+    sleep) sleepers=$processes; signal_sleepers STOP; freeze FROZEN 1 ;;
+    wake) freeze THAWED 0; signal_sleepers CONT; sleepers= ;;
+    *) echo "Unknown command: $command" >&2; exit 2 ;;
+  esac
+  echo done
+done

@@ -1,16 +1,15 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { createDockerEngine } from '../../electron/engines/docker/docker.ts';
 import { DockerApi } from '../../electron/engines/docker/api.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
-import { hasProgram, thisHost } from '../../electron/lib/host.ts';
+import { thisHost } from '../../electron/lib/host.ts';
 import { otherEngineCatalog, type OtherEngineName } from './catalog.ts';
 import { copyImages, emptyEngine } from './contents.ts';
 import { ensureDebianTree, EngineUnavailableError } from './debian-tree.ts';
-import { holdEngine } from './hold-engine.ts';
+import { assertCanHoldMachine, holdMachine } from './hold-machine.ts';
+import { createLaptop, type Laptop } from './laptop.ts';
 
 /** A container engine that tests run in addition to the machine's own. It starts without labs. */
 export interface OtherEngine {
@@ -21,6 +20,8 @@ export interface OtherEngine {
   readonly engine: Engine;
   /** The ID of the process whose children are in the engine's namespaces. */
   readonly pid: number;
+  /** Reboots the engine's machine, lets it sleep, or quits the engine. The labs are kept. */
+  readonly laptop: Laptop;
   /**
    * Copies these images into the engine if it lacks them, e.g. `ovn`. It cannot build them, because it has no outside
    * network.
@@ -52,7 +53,8 @@ export async function findUnavailabilityReason(name: OtherEngineName): Promise<s
  */
 export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngine> {
   const { kind, oldest } = otherEngineCatalog[name];
-  const { slot, socketPath, release } = await holdEngine(name, await prepare(name));
+  const held = await holdMachine(name, await prepare(name));
+  const { slot, socketPath, release } = held;
   const api = new DockerApi({ socketPath });
   const engine = createDockerEngine({ address: { socketPath }, kind });
   const stop = () => {
@@ -60,14 +62,18 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
     engine.close();
     return release();
   };
-  try {
-    // Docker listens before it has loaded its containers.
-    const { Version: version } = await api.json<{ readonly Version: string }>({
+  // Docker listens before it has loaded its containers, but responds only afterwards.
+  const readVersion = () =>
+    api.json<{ readonly Version: string }>({
       method: 'GET',
       path: '/version',
       purpose: 'read its version',
       timeout: 120_000,
     });
+  try {
+    const laptop = createLaptop(held, readVersion);
+    await laptop.boot();
+    const { Version: version } = await readVersion();
     if (!(Number.parseInt(version) >= oldest))
       throw new Error(`${name} has version ${version}, not ${oldest} or later.`);
     await emptyEngine(api, kind);
@@ -77,12 +83,14 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
       // Quorate's stored state for an engine named `docker` must not mix with its state for the machine's own Docker.
       XDG_STATE_HOME: join(slot, 'run', 'state'),
     };
-    const pid = Number(await readFile(join(slot, 'pid'), 'utf8'));
     return {
       version,
       environment,
       engine,
-      pid,
+      get pid() {
+        return held.pid;
+      },
+      laptop,
       stop,
       provideImages: (names) => copyImages(machine, { api, engine }, names),
     };
@@ -94,16 +102,7 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
 
 /** Checks that this machine can run an engine, and returns the folder with the engine's unpacked packages. */
 async function prepare(name: OtherEngineName): Promise<string> {
-  if (machine.platform !== 'linux') throw new EngineUnavailableError('it needs Linux');
-  if (machine.uid !== 0) throw new EngineUnavailableError('only root can give it namespaces and cgroups of its own');
-  for (const program of ['apt-get', 'dpkg-deb', 'unshare', 'setpriv', 'flock', 'findmnt', 'pivot_root'])
-    if (!(await hasProgram(machine, program))) throw new EngineUnavailableError(`${program} is not installed`);
-  const asUser = otherEngineCatalog[name].kind === 'podman' && name !== 'podman' ? ['--user'] : [];
-  await promisify(execFile)('unshare', [...asUser, '--cgroup', '--mount', '--net', '--pid', '--fork', 'true']).catch(
-    (cause: { stderr: string }) => {
-      throw new EngineUnavailableError(`this machine allows no namespaces: ${cause.stderr.trim()}`, { cause });
-    },
-  );
+  await assertCanHoldMachine({ needsUserNamespace: name !== 'docker' && name !== 'podman' });
   if (name === 'podman-rootless' && !(await readFile('/proc/self/cgroup', 'utf8')).includes('0::'))
     throw new EngineUnavailableError('cgroup v2 is not mounted');
   if (name === 'podman-cgroup-v1' && existsSync('/sys/fs/cgroup/cgroup.controllers'))

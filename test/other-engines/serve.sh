@@ -41,9 +41,19 @@ pass_on() {
 }
 [ ! -f $cgroups/cgroup.controllers ] || pass_on $cgroups
 
+as_user="setpriv --reuid $user --regid $user --clear-groups env HOME=/engine/home XDG_RUNTIME_DIR=/run/user/$user"
+install -d -o $user -g $user -m 700 /engine/home /run/user/$user
+
+docker_options='--host unix:///engine/run/socket --feature containerd-snapshotter'
 if [ "$engine" = docker ]; then
-  exec dockerd --data-root /engine/data --host unix:///engine/run/socket --group root --feature containerd-snapshotter
+  # If Docker is quit, the machine stays on, and a line in this pipe starts Docker again.
+  mkfifo /run/start-engine
+  while :; do
+    dockerd --data-root /engine/data --pidfile /run/docker.pid --group root $docker_options
+    read -r _ </run/start-engine
+  done
 fi
+[ "$engine" != docker-rootless ] || exec $as_user /usr/share/docker.io/contrib/dockerd-rootless.sh $docker_options
 
 cat >/etc/containers/containers.conf <<CONF
 [engine]
@@ -59,6 +69,5 @@ if [ "$engine" = podman ]; then
 fi
 
 printf '[storage]\ndriver = "overlay"\n' >/etc/containers/storage.conf
-install -d -o $user -g $user -m 700 /engine/home /run/user/$user
 [ "$engine" != podman-rootless ] || chown -R $user:$user $cgroups
-exec setpriv --reuid $user --regid $user --clear-groups env HOME=/engine/home XDG_RUNTIME_DIR=/run/user/$user $service
+exec $as_user $service
