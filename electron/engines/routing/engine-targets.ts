@@ -284,7 +284,7 @@ export class EngineTargets {
         close: () => Promise.resolve(),
       };
       const connected = new ConnectedEngine(new EngineWatch(connect, pendingDetection), this.#labStore, storedListing);
-      await withFallback(connected.watch.checkWithRetries(), storedEngineTimeoutMs, undefined, { ref: false });
+      await withFallback(connected.watch.check(), storedEngineTimeoutMs, undefined, { ref: false });
       this.#startUsing(connected);
     });
     await Promise.all(connectionAttempts);

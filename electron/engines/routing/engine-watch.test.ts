@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { FakeEngine } from '../../../test/fakes/engines/fake-engine.ts';
 import { ConnectedEngine } from './connected-engine.ts';
@@ -74,6 +74,59 @@ describe('EngineWatch', () => {
     state.engine.comeBack();
     await back;
     expect(watch.requireEngine()).toBe(state.engine);
+    await watch.close();
+  });
+});
+
+describe('the search for an engine', () => {
+  afterEach(() => vi.useRealTimers());
+  const hourMs = 3_600_000;
+
+  it.for(['was never found', 'was lost'])('goes on for hours if the engine %s, until it is closed', async (past) => {
+    vi.useFakeTimers();
+    const { state, watch } = machine();
+    const engine = new FakeEngine();
+    if (past === 'was lost') state.engine = engine;
+    await watch.check();
+    engine.goAway();
+    await vi.advanceTimersByTimeAsync(2 * hourMs);
+    expect(watch.getHealth().state).toBe('missing');
+    state.engine = engine;
+    engine.comeBack();
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(watch.requireEngine()).toBe(engine);
+    engine.goAway();
+    await vi.advanceTimersByTimeAsync(1000);
+    await watch.close();
+    const { looks } = state;
+    await vi.advanceTimersByTimeAsync(hourMs);
+    expect(state.looks).toBe(looks);
+  });
+
+  it('notices the loss of an engine that came back at once from an earlier restart', async () => {
+    vi.useFakeTimers();
+    const { state, watch } = machine();
+    state.engine = new FakeEngine();
+    await watch.check();
+    state.engine.goAway();
+    state.engine.comeBack();
+    await vi.advanceTimersByTimeAsync(5000);
+    state.engine.goAway();
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(watch.getHealth().state).toBe('missing');
+    await watch.close();
+  });
+
+  it('tries an engine that denies access only once a minute', async () => {
+    vi.useFakeTimers();
+    const denied = { engine: null, health: { ...missing, state: 'denied' as const }, close: () => Promise.resolve() };
+    const detect = vi.fn(() => Promise.resolve(denied));
+    const watch = new EngineWatch(detect);
+    await watch.check();
+    await vi.advanceTimersByTimeAsync(hourMs);
+    detect.mockClear();
+    await vi.advanceTimersByTimeAsync(hourMs);
+    expect(detect).toHaveBeenCalledTimes(60);
     await watch.close();
   });
 });

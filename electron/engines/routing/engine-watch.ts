@@ -5,23 +5,26 @@ import type { Engine } from '../engine.ts';
 import { detectionPendingHealth } from '../discovery/explain-failure.ts';
 import type { DetectedEngine } from '../target.ts';
 
-/**
- * The delays between attempts to detect an engine after its connection was lost. After the last one, the user has to
- * ask for another attempt.
- */
-const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
+/** The delay between two attempts to find an engine doubles from `initial` to `usual`. */
+const retryDelayMs = { initial: 500, usual: 5000, costly: 60_000 };
+/** A slow attempt is followed by a delay of this many times its duration, up to `costly`. */
+const delayPerAttemptDuration = 10;
 
 /**
  * Maintains the connection to one engine and tracks its health. Detection, the search for the engine, starts with the
  * first `check`. It runs in the background, and meanwhile the health state is `looking`. When the engine's event stream
- * closes, the engine may be lost, so it is checked again, with retries for some minutes.
+ * closes, the engine may be lost, so it is checked again. While there is no engine, detection is repeated until
+ * the watch is closed.
  */
 export class EngineWatch {
   private health: EngineHealth = detectionPendingHealth;
   private detection: DetectedEngine | null = null;
   private lastSuccessfulDetection: DetectedEngine | null = null;
   private pendingCheck: Promise<EngineHealth> | null = null;
-  private retryTimer: NodeJS.Timeout | null = null;
+  private retryTimer: NodeJS.Timeout | undefined;
+  private nextRetryDelayMs = retryDelayMs.initial;
+  /** Whether the current engine's event stream is open, so that the loss of the engine would be noticed. */
+  private isWatchingForLoss = false;
   private isClosed = false;
   private readonly listeners = new Set<(health: EngineHealth) => void>();
 
@@ -56,19 +59,12 @@ export class EngineWatch {
 
   /** Checks the health of the current engine, or runs detection if there is none. Concurrent calls share one check. */
   check(): Promise<EngineHealth> {
+    const startedAt = performance.now();
     this.pendingCheck ??= this.checkOrDetect().finally(() => {
       this.pendingCheck = null;
+      this.scheduleRetryIfNeeded(performance.now() - startedAt);
     });
     return this.pendingCheck;
-  }
-
-  /** Like {@link check}, but if no engine is ready, keeps retrying in the background for some minutes. */
-  async checkWithRetries(attempt = 0): Promise<EngineHealth> {
-    const health = await this.check();
-    const delayMs = retryDelaysMs[attempt];
-    if (health.state !== 'ready' && delayMs !== undefined && !this.isClosed)
-      this.retryTimer = setTimeout(() => void this.checkWithRetries(attempt + 1), delayMs).unref();
-    return health;
   }
 
   /** Calls the listener at each change of the health. Returns a function that unsubscribes. */
@@ -102,7 +98,7 @@ export class EngineWatch {
   /** Closes the engine, and the Podman service if this process started it. */
   async close(): Promise<void> {
     this.isClosed = true;
-    if (this.retryTimer !== null) clearTimeout(this.retryTimer);
+    clearTimeout(this.retryTimer);
     await this.pendingCheck?.catch(() => undefined);
     // Reset the health first, because callers expect an engine for as long as the health is `ready`.
     this.health = detectionPendingHealth;
@@ -116,6 +112,7 @@ export class EngineWatch {
       if (health.state === 'ready') return this.setHealth({ ...health, tried: this.health.tried });
       // There is no engine during detection, so the health must not stay `ready`.
       this.setHealth(detectionPendingHealth);
+      this.nextRetryDelayMs = retryDelayMs.initial;
       await this.closeEngine();
     }
     // Search for the same engine again, since a different one would not have the same labs.
@@ -132,17 +129,39 @@ export class EngineWatch {
     this.detection = detection;
     this.health = detection.health;
     if (detection.target !== undefined) this.lastSuccessfulDetection = detection;
+    this.isWatchingForLoss = false;
     if (detection.engine !== null) this.watchForLoss(detection.engine);
   }
 
   /** Subscribes to the engine's events only to learn when the stream closes. */
   private watchForLoss(engine: Engine): void {
-    const onLost = () => void this.handleLoss(engine);
+    this.isWatchingForLoss = true;
+    const onLost = () => {
+      if (this.isClosed || this.detection?.engine !== engine) return;
+      this.isWatchingForLoss = false;
+      void this.check();
+    };
     engine.events(() => undefined, onLost, new AbortController().signal).catch(onLost);
   }
 
-  private async handleLoss(engine: Engine): Promise<void> {
-    if (!this.isClosed && this.detection?.engine === engine) await this.checkWithRetries();
+  /** Schedules another check if there is no engine, or a new subscription if the engine has only closed its stream. */
+  private scheduleRetryIfNeeded(attemptDurationMs: number): void {
+    clearTimeout(this.retryTimer);
+    if (this.isClosed) return;
+    const engine = this.detection?.engine ?? null;
+    if (engine !== null && this.isWatchingForLoss) {
+      this.nextRetryDelayMs = retryDelayMs.initial;
+      return;
+    }
+    // A server can ban a client whose logins keep failing.
+    const mayBeBanned = this.health.state === 'denied' || this.health.tried.some((line) => line.startsWith('ssh://'));
+    const minDelayMs = mayBeBanned ? Infinity : attemptDurationMs * delayPerAttemptDuration;
+    const isBackingOff = this.nextRetryDelayMs < retryDelayMs.usual;
+    const delayMs = Math.max(this.nextRetryDelayMs, isBackingOff ? 0 : Math.min(minDelayMs, retryDelayMs.costly));
+    this.nextRetryDelayMs = Math.min(2 * this.nextRetryDelayMs, retryDelayMs.usual);
+    const retry = () =>
+      engine !== null && this.detection?.engine === engine ? this.watchForLoss(engine) : this.check();
+    this.retryTimer = setTimeout(() => void retry(), delayMs).unref();
   }
 
   private async closeEngine(): Promise<void> {
