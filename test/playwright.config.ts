@@ -3,6 +3,9 @@ import { chromiumPath } from './runner/chromium.ts';
 import { electronBinary } from './e2e/electron-binary.ts';
 import type { Options } from './e2e/app.ts';
 
+// Keeps the backends and desktop apps that tests start from building images in the background.
+process.env['QUORATE_MAKE_IMAGES'] = 'no';
+
 const ofElectron = /electron\.spec\.ts$/;
 /** Tests of one screen against pushed views: no backend and no containers. */
 const ofPage = /\.test\.ts$/;

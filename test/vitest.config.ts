@@ -9,9 +9,9 @@ const kills = 'kill-{ovn-raft,microovn,lxd,active-backup,pacemaker,postgres,open
 
 /**
  * Node's pipes are sockets. Without `SHLVL`, bash takes such an input for a remote login and runs the user's
- * `~/.bashrc`.
+ * `~/.bashrc`. `QUORATE_MAKE_IMAGES` keeps the backends that tests start from building images in the background.
  */
-const env = { SHLVL: '1' };
+const env = { SHLVL: '1', QUORATE_MAKE_IMAGES: 'no' };
 
 /**
  * By default, V8 spends a fifth of the time on optimising code that then hardly runs. Later versions of V8 have no such

@@ -14,7 +14,8 @@ import type { EngineTargets } from '../engines/routing/engine-targets.ts';
 import { sidecarImageName, type Images } from '../engines/images/images.ts';
 import type { Trials } from '../features/trials/trials.ts';
 import type { KeepWritingService } from '../features/trials/writing/keep-writing-service.ts';
-import { watchImages } from '../core/recipes/node-images.ts';
+import { watchImageProgress, watchImages } from '../core/recipes/node-images.ts';
+import { createImageCalls } from './image-handlers.ts';
 import { decodeUserFile } from '../lib/files/read-text-file.ts';
 import { validateWithFallback } from '../lib/error-collector.ts';
 import { checkFile } from './check-file.ts';
@@ -49,7 +50,7 @@ export interface HandlerDependencies {
     check(): Promise<EngineHealth>;
     watch(onHealth: (health: EngineHealth) => void): () => void;
   };
-  readonly targets: Pick<EngineTargets, 'list' | 'forgetRemoved'>;
+  readonly targets: Pick<EngineTargets, 'list' | 'forgetRemoved' | 'inUse'>;
   readonly images: Images;
   readonly recipes: RecipeStore;
   readonly labs: Labs;
@@ -111,8 +112,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'recipe.remove': ({ name }) => recipes.remove(name),
       'recipe.keepTest': ({ hash, result }) => recipes.storeTestResult(hash, result),
       'lab.recipe': ({ lab }) => recipeCards.getLabRecipe(lab),
-      'image.old': () => images.listOutdated(),
-      'image.removeOld': () => images.removeOutdated(),
+      ...createImageCalls(images, targets),
       // Validates a deploy with the engine. If that fails, it also validates without one, to report all invalid values.
       'lab.check': (input) =>
         validateWithFallback(
@@ -253,6 +253,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       recipes: (_input, push, end) => recipeCards.watchList(push, end),
       labRecipe: ({ lab }, push, end) => recipeCards.watchLab(lab, push, end),
       images: (_input, push) => watchImages(images, recipes, onEngineOrRecipeChange, push),
+      imageProgress: (_input, push) => watchImageProgress(images, recipes, push),
       netImage: (_input, push) => images.watchBuildLine(sidecarImageName, push),
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {

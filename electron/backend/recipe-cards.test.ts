@@ -70,7 +70,8 @@ describe('the list of recipes', () => {
     await deployed(own);
     const [first] = own.images();
     await deployed(own, 'Second', 'b');
-    expect(await own.client.call('image.old', {})).toEqual([{ tag: first, usedBy: ['a-node-1'] }]);
+    const oldImages = (await own.client.call('image.list', {})).filter(({ isOld }) => isOld);
+    expect(oldImages).toMatchObject([{ tag: first, usedBy: ['a-node-1'] }]);
   });
 });
 

@@ -54,6 +54,12 @@ export interface EngineImages {
   /** All images named `quorate/…`. */
   list(): Promise<readonly FoundImage[]>;
   /**
+   * Returns the disk space in bytes of each image that this engine itself stores, by tag. A shared layer counts once.
+   * @param removalGroups groups of tags in the order in which they might be removed. The sizes within a group add up
+   *   to what its removal frees once the earlier groups are gone
+   */
+  measure?(removalGroups: readonly (readonly string[])[]): Promise<ReadonlyMap<string, number>>;
+  /**
    * Gives access to the contents of an image. Only container engines implement it.
    * @throws LabError 'image/unavailable'
    */

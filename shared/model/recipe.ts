@@ -183,19 +183,6 @@ export const appliesToSettings = (
   settings: Readonly<Record<string, Setting>>,
 ): boolean => where === undefined || settings[where.setting] === where.is;
 
-/** A node image from another version of Quorate, e.g. `quorate/ovn:3f2a9c81`, and the containers that use it. */
-export interface OldImage {
-  readonly tag: string;
-  readonly usedBy: readonly string[];
-}
-
-/** The result of removing an old image. */
-export interface RemovedImage {
-  readonly tag: string;
-  /** Why it could not be removed. Empty if it was removed. */
-  readonly why: string;
-}
-
 export type ImageState = 'ready' | 'to-build' | 'building' | 'unknown';
 
 /** Id of the action that lets one node continue alone after a majority is lost for good. */

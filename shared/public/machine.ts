@@ -49,6 +49,10 @@ export interface EnginePlace {
 export interface OldImage {
   readonly tag: string;
   readonly usedBy: readonly string[];
+  /** Its disk space. A layer that several images share counts for only one of them. Null if it is unknown. */
+  readonly bytes: number | null;
+  /** The engine target that stores the image. Missing for the engine that Quorate found first. */
+  readonly place?: string;
 }
 
 /** The result of removing an old image. */
@@ -56,6 +60,8 @@ export interface RemovedImage {
   readonly tag: string;
   /** Why it could not be removed. Empty if it was removed. */
   readonly why: string;
+  /** The engine target that stores the image. Missing for the engine that Quorate found first. */
+  readonly place?: string;
 }
 
 /** Which features for link faults and captures the kernel of an engine supports. */
@@ -84,12 +90,16 @@ export interface Diagnosis {
   readonly engine: EngineHealth;
   readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
   readonly oldImages: readonly OldImage[];
+  /** The disk space of all node images, old and current. Null if it is unknown. */
+  readonly imageBytes: number | null;
   readonly snapshots: readonly Snapshot[];
   readonly kernels: readonly Kernel[];
   /** The engine targets. Missing if there is only one. */
   readonly places?: readonly EnginePlace[];
   /** Only with `--clean`: the old images that Quorate has tried to remove. */
   readonly removed?: readonly RemovedImage[];
+  /** Only with `--clean`: the disk space that the removal has freed. Null if it is unknown. */
+  readonly freedBytes?: number | null;
   /** Only with `--clean`: the labs that Quorate has forgotten, because their engine no longer exists. */
   readonly forgotten?: readonly string[];
 }

@@ -14,6 +14,7 @@ import type { LogicalNetwork } from '../network/network.ts';
 import type { LogBatch } from '../model/logs.ts';
 import type { ImageState } from '../model/recipe.ts';
 import type { ResultEntry } from '../model/result.ts';
+import type { ImageBuildProgress } from '../model/stored-image.ts';
 import type { RunView } from '../model/run.ts';
 import type { WritingView } from '../model/writing.ts';
 import type { WalkthroughView } from '../walkthrough/view.ts';
@@ -34,6 +35,8 @@ export const topicSchemas = {
   labRecipe: labNameInput,
   /** The state of the node image of each recipe, or why it could not be built. */
   images: v.strictObject({}),
+  /** The progress of each recipe whose node image is being built. */
+  imageProgress: v.strictObject({}),
   /** The latest output line of the build of the sidecar image. Null while that image is not being built. */
   netImage: v.strictObject({}),
   labs: v.strictObject({}),
@@ -89,6 +92,7 @@ interface TopicValues {
   recipes: readonly RecipeCard[];
   labRecipe: LabRecipe;
   images: Readonly<Record<string, ImageState | WireError>>;
+  imageProgress: Readonly<Record<string, ImageBuildProgress>>;
   netImage: string | null;
   labs: readonly LabSummary[];
   lab: LabView;

@@ -28,7 +28,7 @@ export async function startBenchServer(
 ): Promise<{ child: ChildProcess; url: string }> {
   const child = spawn(process.execPath, [join(folder, 'serve.js'), '--port', '0'], {
     stdio: ['ignore', 'pipe', 'ignore'],
-    env: { ...plainEnvironment, ...environment },
+    env: { ...plainEnvironment, QUORATE_MAKE_IMAGES: 'no', ...environment },
   });
   if (child.stdout === null) throw new Error('no stdout');
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];

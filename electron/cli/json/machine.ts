@@ -1,7 +1,8 @@
 import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
 import type { KernelCheck } from '../../../shared/model/link.ts';
-import type { ImageState, OldImage, RemovedImage } from '../../../shared/model/recipe.ts';
+import type { ImageState } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import type { RemovedImage, StoredImage } from '../../../shared/model/stored-image.ts';
 import type * as Json from '../../../shared/public/index.ts';
 import type { JsonKeys } from '../../core/public-json/keys.ts';
 import { snapshotKeys } from './labs.ts';
@@ -13,13 +14,16 @@ import { snapshotKeys } from './labs.ts';
 export interface DoctorFindings {
   readonly engine: EngineHealth;
   readonly images: readonly { readonly recipe: string; readonly image: ImageState }[];
-  readonly oldImages: readonly OldImage[];
+  readonly oldImages: readonly StoredImage[];
+  readonly imageBytes: number | null;
   readonly snapshots: readonly Snapshot[];
   readonly kernels: readonly { readonly place: string; readonly checks: readonly KernelCheck[] | null }[];
   /** All engine targets. */
   readonly places?: readonly EngineTargetInfo[];
   /** With `--clean`: the old images that Quorate has tried to remove. */
   readonly removed?: readonly RemovedImage[];
+  /** With `--clean`: the disk space that the removal has freed. */
+  readonly freedBytes?: number | null;
   /** With `--clean`: the labs that Quorate has forgotten, because their engine no longer exists. */
   readonly forgotten?: readonly string[];
 }
@@ -42,11 +46,13 @@ const engineHealthKeys: JsonKeys<EngineHealth, Json.EngineHealth> = {
 export const diagnosisKeys: JsonKeys<DoctorFindings, Json.Diagnosis> = {
   engine: engineHealthKeys,
   images: [{ recipe: 'text', image: 'text' }],
-  oldImages: [{ tag: 'text', usedBy: ['text'] }],
+  oldImages: [{ tag: 'text', usedBy: ['text'], bytes: 'number', place: 'text' }],
+  imageBytes: 'number',
   snapshots: [snapshotKeys],
   kernels: [{ place: 'text', checks: [{ ability: 'text', works: 'boolean', why: 'text' }] }],
   places: [{ name: 'text', title: 'text', isDefault: 'boolean', health: engineHealthKeys }],
-  removed: [{ tag: 'text', why: 'text' }],
+  removed: [{ tag: 'text', why: 'text', place: 'text' }],
+  freedBytes: 'number',
   forgotten: ['text'],
 };
 

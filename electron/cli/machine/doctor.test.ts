@@ -14,8 +14,9 @@ const ready: EngineHealth = {
   message: '',
   fix: '',
 };
-const used = { tag: 'quorate/ovn:11111111', usedBy: ['a-node-1'] };
-const unused = { tag: 'quorate/ovn:22222222', usedBy: [] };
+const used = { tag: 'quorate/ovn:11111111', usedBy: ['a-node-1'], isOld: true, isRemovable: false, bytes: 1e8 };
+const unused = { tag: 'quorate/ovn:22222222', usedBy: [], isOld: true, isRemovable: true, bytes: 2e8 };
+const current = { ...unused, tag: 'quorate/ovn:33333333', isOld: false, bytes: 9e8 };
 
 /** Runs `doctor` with these responses. Returns what it printed, and which calls it made. */
 async function run(answers: Readonly<Record<string, unknown>>, options: { clean?: true } = {}) {
@@ -51,16 +52,16 @@ async function run(answers: Readonly<Record<string, unknown>>, options: { clean?
 describe('doctor', () => {
   it('reports problems of an engine that responds, with their fixes', async () => {
     const notes = [{ message: 'The packet filter drops it.', why: 'Its policy is DROP.', fix: 'iptables -I FORWARD' }];
-    const { out, error } = await run({ 'engine.look': { ...ready, notes }, 'image.old': [] });
+    const { out, error } = await run({ 'engine.look': { ...ready, notes }, 'image.list': [] });
     expect(out).toContain('  note: The packet filter drops it. Its policy is DROP.\n    fix: iptables -I FORWARD\n');
     expect(error).toBeNull();
   });
 
   it('mentions AppArmor if the engine uses it', async () => {
-    expect((await run({ 'engine.look': { ...ready, appArmor: true }, 'image.old': [] })).out).toContain(
+    expect((await run({ 'engine.look': { ...ready, appArmor: true }, 'image.list': [] })).out).toContain(
       '  AppArmor is enabled',
     );
-    expect((await run({ 'image.old': [] })).out).not.toContain('AppArmor');
+    expect((await run({ 'image.list': [] })).out).not.toContain('AppArmor');
   });
 
   it('reports the other engines that labs can run on', async () => {
@@ -74,13 +75,13 @@ describe('doctor', () => {
         health: { ...ready, state: 'stopped', message: 'SSH cannot log in to far.', fix: 'ssh me@far' },
       },
     ];
-    const { out } = await run({ 'engine.places': places, 'image.old': [] });
+    const { out } = await run({ 'engine.places': places, 'image.list': [] });
     expect(out).toContain('--on docker: ready\n--on far: SSH cannot log in to far.\n  fix: ssh me@far\n');
     expect(out).not.toContain('--on podman');
   });
 
   it('says what the kernel could not do for links, and how to try it without the image', async () => {
-    const answers = { 'engine.places': [{ name: 'podman', isDefault: true, health: ready }], 'image.old': [] };
+    const answers = { 'engine.places': [{ name: 'podman', isDefault: true, health: ready }], 'image.list': [] };
     const checks = [
       { ability: 'drop', works: true },
       { ability: 'delay', works: false, why: 'nft: Could not process rule' },
@@ -92,21 +93,31 @@ describe('doctor', () => {
   });
 
   it('lists old images, and removes them only with --clean', async () => {
-    const { out, err, asked } = await run({ 'image.old': [used, unused] });
-    expect(out).toContain('old image quorate/ovn:11111111, used by a-node-1\n');
-    expect(out).toContain('old image quorate/ovn:22222222, unused\n');
-    expect(err).toContain('doctor --clean');
-    expect(asked).not.toContain('image.removeOld');
-    expect((await run({ 'image.old': [used] })).err).toBe('');
+    const { out, err, asked } = await run({ 'image.list': [used, unused, current] });
+    expect(out).toContain('3 images: 1.2 GB\n');
+    expect(out).not.toContain(current.tag);
+    expect(out).toContain('old image quorate/ovn:11111111, used by a-node-1: 100 MB\n');
+    expect(out).toContain('old image quorate/ovn:22222222, unused: 200 MB\n');
+    expect(err).toContain('`quorate doctor --clean` removes the unused old images, which frees 200 MB.');
+    expect(asked).not.toContain('image.removeUnused');
+    expect((await run({ 'image.list': [used] })).err).toBe('');
   });
 
   it('removes old images with --clean, and fails if one cannot be removed', async () => {
     const gone = { tag: unused.tag, why: '' };
-    const cleaned = await run({ 'image.removeOld': [gone], 'image.old': [used] }, { clean: true });
+    const cleaned = await run(
+      { 'image.removeUnused': { removed: [gone], freedBytes: 19e7 }, 'image.list': [used] },
+      { clean: true },
+    );
     expect(cleaned).toMatchObject({ err: '', error: null });
-    expect(cleaned.out).toContain('removed quorate/ovn:22222222\nold image quorate/ovn:11111111');
+    expect(cleaned.out).toContain(
+      'removed quorate/ovn:22222222\nfreed 190 MB\n1 image: 100 MB\nold image quorate/ovn:11111111',
+    );
     const stuck = { tag: unused.tag, why: 'In use.' };
-    const { out, error } = await run({ 'image.removeOld': [stuck], 'image.old': [used, unused] }, { clean: true });
+    const { out, error } = await run(
+      { 'image.removeUnused': { removed: [stuck], freedBytes: 0 }, 'image.list': [used, unused] },
+      { clean: true },
+    );
     expect(out).not.toContain('removed');
     expect(error).toMatchObject({ code: 'engine/refused', message: 'quorate/ovn:22222222: In use.' });
   });
@@ -125,8 +136,8 @@ describe('doctor', () => {
       { lab: 'b', bytes: 500_000 },
       { lab: 'a', bytes: 300_000_000 },
     ];
-    const { out } = await run({ 'image.old': [], 'snapshot.list': snapshots.slice(0, 3) });
+    const { out } = await run({ 'image.list': [], 'snapshot.list': snapshots.slice(0, 3) });
     expect(out).toContain('1 snapshot of a: 900 MB\n2 snapshots of b: 2.0 MB\n');
-    expect((await run({ 'image.old': [], 'snapshot.list': snapshots })).out).toContain('2 snapshots of a: 1.2 GB\n');
+    expect((await run({ 'image.list': [], 'snapshot.list': snapshots })).out).toContain('2 snapshots of a: 1.2 GB\n');
   });
 });

@@ -1,18 +1,21 @@
 import { formatDiskSize, sumDiskBytes } from '../../../shared/text/disk-size.ts';
+import { plural } from '../../../shared/text/sentences.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
-import type { OldImage } from '../../../shared/model/recipe.ts';
 import type { Snapshot } from '../../../shared/model/snapshot.ts';
+import type { ImageCleanup, ImageId, StoredImage } from '../../../shared/model/stored-image.ts';
 import { thisHost } from '../../lib/host.ts';
 import { listDamagedFiles, describeDamagedFile } from '../../lib/state/damaged-files.ts';
 import { getStateFolder } from '../../lib/user-folders.ts';
 import { assertEngineReady, printNote, printResult, type CliContext } from '../cli.ts';
 import { formatKernelSupport, checkKernelSupport } from './kernels.ts';
 
+const noCleanup: ImageCleanup = { removed: [], freedBytes: 0 };
+
 /**
  * Runs `quorate doctor`: prints whether labs can run on this machine, which engines were tried, and how to fix
- * problems. It also lists old node images. With `--clean` it removes the unused ones, and forgets the labs of engines
- * that were removed.
+ * problems. It also prints the disk space of node images and snapshots. With `--clean` it removes the old images that
+ * nothing uses, and forgets the labs of engines that were removed.
  * @throws LabError 'engine/*' if labs cannot run, or an image could not be removed
  */
 export async function runDoctorCommand(
@@ -25,40 +28,62 @@ export async function runDoctorCommand(
   const isReady = health.state === 'ready';
   const targets = isReady ? await cli.client.call('engine.places', { check: true }) : [];
   const otherTargets = targets.filter(({ isDefault }) => !isDefault);
-  const imageRemovals = isReady && options.clean ? await cli.client.call('image.removeOld', {}) : [];
+  const cleanup = isReady && options.clean ? await cli.client.call('image.removeUnused', {}) : noCleanup;
   // `why` is the reason why an image could not be removed, and is empty on success.
-  const successfulRemovals = imageRemovals.filter(({ why }) => why === '');
-  const failedRemovals = imageRemovals.filter(({ why }) => why !== '');
+  const failedRemovals = cleanup.removed.filter(({ why }) => why !== '');
   const forgottenLabs = options.clean ? await cli.client.call('engine.forget', {}) : [];
-  const oldImages = isReady ? await cli.client.call('image.old', {}) : [];
+  const storedImages = isReady ? await cli.client.call('image.list', {}) : [];
+  const oldImages = storedImages.filter(({ isOld }) => isOld);
+  const imageBytes = isReady ? sumDiskBytes(storedImages) : null;
   const snapshots = isReady ? await cli.client.call('snapshot.list', {}) : [];
   const shouldBuildSidecarImage = options.links === true;
   const kernels = await checkKernelSupport(cli, targets, shouldBuildSidecarImage);
   const optionalKeys = {
     ...(otherTargets.length === 0 ? {} : { places: targets }),
-    ...(options.clean ? { removed: imageRemovals, forgotten: forgottenLabs } : {}),
+    ...(options.clean ? { ...cleanup, forgotten: forgottenLabs } : {}),
   };
-  printResult(cli, 'doctor', { engine: health, images, oldImages, snapshots, kernels, ...optionalKeys }, () => [
-    ...formatHealth(health),
-    ...otherTargets.flatMap(formatEngineTarget),
-    ...kernels.flatMap(formatKernelSupport),
-    ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
-    ...successfulRemovals.map(({ tag }) => `removed ${tag}`),
-    ...forgottenLabs.map((lab) => `forgot ${lab}, whose engine was removed`),
-    ...oldImages.map(formatOldImage),
-    ...formatSnapshotUsage(snapshots),
-  ]);
+  printResult(
+    cli,
+    'doctor',
+    { engine: health, images, oldImages, imageBytes, snapshots, kernels, ...optionalKeys },
+    () => [
+      ...formatHealth(health),
+      ...otherTargets.flatMap(formatEngineTarget),
+      ...kernels.flatMap(formatKernelSupport),
+      ...images.map(({ recipe, image }) => `image of ${recipe}: ${image}`),
+      ...formatCleanup(cleanup),
+      ...forgottenLabs.map((lab) => `forgot ${lab}, whose engine was removed`),
+      ...(storedImages.length === 0
+        ? []
+        : [`${storedImages.length} ${plural(storedImages.length, 'image', 'images')}: ${formatDiskSize(imageBytes)}`]),
+      ...oldImages.map(formatOldImage),
+      ...formatSnapshotUsage(snapshots),
+    ],
+  );
   for (const file of await listDamagedFiles(getStateFolder(thisHost()))) printNote(cli, describeDamagedFile(file));
   // The engines that were tried are already printed, so the error leaves them out.
   assertEngineReady({ ...health, tried: [] });
   if (failedRemovals.length > 0)
-    throw new LabError('engine/refused', failedRemovals.map(({ tag, why }) => `${tag}: ${why}`).join('\n'));
-  if (oldImages.some(({ usedBy }) => usedBy.length === 0))
-    printNote(cli, '`quorate doctor --clean` removes the unused images.');
+    throw new LabError(
+      'engine/refused',
+      failedRemovals.map((image) => `${formatImageId(image)}: ${image.why}`).join('\n'),
+    );
+  const unusedImages = oldImages.filter(({ isRemovable }) => isRemovable);
+  const unusedBytes = sumDiskBytes(unusedImages);
+  const gain = unusedBytes === null ? '' : `, which frees ${formatDiskSize(unusedBytes)}`;
+  if (unusedImages.length > 0) printNote(cli, `\`quorate doctor --clean\` removes the unused old images${gain}.`);
 }
 
-function formatOldImage({ tag, usedBy }: OldImage): string {
-  return `old image ${tag}, ${usedBy.length === 0 ? 'unused' : `used by ${usedBy.join(', ')}`}`;
+const formatImageId = ({ tag, place }: ImageId) => (place === undefined ? tag : `${tag} on ${place}`);
+
+function formatOldImage(image: StoredImage): string {
+  const use = image.usedBy.length === 0 ? 'unused' : `used by ${image.usedBy.join(', ')}`;
+  return `old image ${formatImageId(image)}, ${use}: ${formatDiskSize(image.bytes)}`;
+}
+
+function formatCleanup({ removed, freedBytes }: ImageCleanup): string[] {
+  const lines = removed.filter(({ why }) => why === '').map((image) => `removed ${formatImageId(image)}`);
+  return lines.length === 0 || freedBytes === null ? lines : [...lines, `freed ${formatDiskSize(freedBytes)}`];
 }
 
 /** Formats the disk space that the snapshots of each lab use. */

@@ -1,5 +1,6 @@
 import type { WireError } from '../../../shared/errors.ts';
 import type { ImageState } from '../../../shared/model/recipe.ts';
+import type { ImageBuildProgress } from '../../../shared/model/stored-image.ts';
 import type { Images } from '../../engines/images/images.ts';
 import type { Catalogue } from './catalogue.ts';
 
@@ -67,5 +68,38 @@ export function watchImages(
     // Makes the updates that are still running outdated.
     latestUpdateId++;
     for (const unsubscribe of unsubscribers) unsubscribe();
+  };
+}
+
+/** The shortest time between two reports of progress. A package manager prints hundreds of lines in a second. */
+const progressIntervalMs = 250;
+
+/**
+ * Calls `onProgress` with the progress of each recipe whose image is being built, at once and after each change.
+ * Returns a function that unsubscribes.
+ */
+export function watchImageProgress(
+  images: Pick<Images, 'findProgress' | 'onProgress'>,
+  recipes: Catalogue,
+  onProgress: (progressByRecipe: Readonly<Record<string, ImageBuildProgress>>) => void,
+): () => void {
+  let latestUpdateId = 0;
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const update = async () => {
+    timer = undefined;
+    const updateId = ++latestUpdateId;
+    const pendingEntries = [...recipes.values()].map(async ({ info: { kind }, image }) => {
+      const progress = await images.findProgress(image);
+      return progress === null ? [] : [[kind, progress] as const];
+    });
+    const entries = (await Promise.all(pendingEntries)).flat();
+    if (updateId === latestUpdateId) onProgress(Object.fromEntries(entries));
+  };
+  const unsubscribe = images.onProgress(() => (timer ??= setTimeout(() => void update(), progressIntervalMs)));
+  void update();
+  return () => {
+    latestUpdateId++;
+    clearTimeout(timer);
+    unsubscribe();
   };
 }

@@ -12,6 +12,7 @@ import { readContainerFileTail, readContainerFolder, copyIntoContainer, listCont
 import { copyLargeInto } from './large-file.ts';
 import { readEngineFacts, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
+import { measureImages } from './image-sizes.ts';
 import { createDockerCommandLines } from './command-lines.ts';
 import { inspectNode, listDockerResources } from './list.ts';
 import {
@@ -110,6 +111,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       build: async (source, onLine, signal) => buildImage(api, await readBuildArguments(), source, onLine, signal),
       remove: (tag) => removeImage(api, tag),
       list: () => listImages(api),
+      measure: (removalGroups) => measureImages(api, removalGroups),
       openFiles: (tag) => openImageFiles(api, tag),
     },
     networks: {

@@ -138,6 +138,17 @@ export async function listImagesWithRetry(
   }
 }
 
+/**
+ * Removes the registry that Podman prefixes: `localhost/quorate/ovn:3f2a` becomes `quorate/ovn:3f2a`. Returns null for
+ * a tag that is not Quorate's.
+ */
+const toQuorateTag = (tag: string | undefined) =>
+  /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? null;
+
+/** Lists the tags of an image that start with `quorate/`. */
+export const listQuorateTags = ({ RepoTags: tags }: Pick<ImageInfo, 'RepoTags'>): readonly string[] =>
+  (tags ?? []).map(toQuorateTag).filter((tag) => tag !== null);
+
 /** Lists all images named `quorate/…`, each with the containers and snapshots that are based on it. */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
@@ -145,10 +156,6 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
     api.withClient({ purpose: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
   const stripDigestPrefix = (id: string) => id.replace(/^sha256:/, '');
-  // Podman prefixes a registry: `localhost/quorate/ovn:3f2a` becomes `quorate/ovn:3f2a`. Returns null for a tag that is
-  // not Quorate's.
-  const toQuorateTag = (tag: string | undefined) =>
-    /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? null;
   // A snapshot stores the disk of each node as an image. Its label `labelKeys.image` names the node's original image.
   const isSavedDisk = ({ RepoTags: tags, Labels: labels }: ImageInfo) =>
     labels?.[labelKeys.snapshot] !== undefined && (tags ?? []).length > 0;
@@ -157,13 +164,12 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
     snapshotName: `snapshot ${labels[labelKeys.snapshot]} of ${labels[labelKeys.snapshotLab]}`,
   }));
   return images
-    .flatMap(({ Id: id, RepoTags: tags }) => {
-      const quorateTags = (tags ?? []).map(toQuorateTag).filter((tag) => tag !== null);
-      return quorateTags.map((tag) => {
+    .flatMap((image) =>
+      listQuorateTags(image).map((tag) => {
         // A restored node runs on its saved disk, so only its label shows that it is based on this image.
         const containersUsingImage = containers.filter(
           ({ ImageID: imageId, Labels: labels }) =>
-            stripDigestPrefix(imageId) === stripDigestPrefix(id) ||
+            stripDigestPrefix(imageId) === stripDigestPrefix(image.Id) ||
             toQuorateTag(labels?.[labelKeys.originalImage]) === tag,
         );
         const containerNames = containersUsingImage.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
@@ -171,8 +177,8 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
           .filter(({ baseTag }) => baseTag === tag)
           .map(({ snapshotName }) => snapshotName);
         return { tag, usedBy: [...new Set([...containerNames, ...snapshotNames])].toSorted() };
-      });
-    })
+      }),
+    )
     .toSorted((a, b) => a.tag.localeCompare(b.tag, 'en'));
 }
 

@@ -37,6 +37,22 @@ describe('Images', () => {
     expect([built().length, await images.state('microovn')]).toEqual([2, 'ready']);
   });
 
+  it('reports which part of an image is being built, with its latest output', async () => {
+    engine.imageTags.add('quorate/base:trixie');
+    const seen: unknown[] = [];
+    engine.images.build = async ({ tag }, onLine) => {
+      onLine(`Unpacking for ${tag.split(':')[0]}`);
+      seen.push(await images.findProgress('microovn'));
+      engine.imageTags.add(tag);
+    };
+    await images.prebuild('microovn', quiet, signal);
+    expect(seen).toEqual([
+      { part: 2, partCount: 3, line: 'Unpacking for quorate/ovn' },
+      { part: 3, partCount: 3, line: 'Unpacking for quorate/microovn' },
+    ]);
+    expect(await images.findProgress('microovn')).toBeNull();
+  });
+
   it('gives a child a new tag when its parent has changed', async () => {
     const before = await images.tag('microovn');
     await writeFile(join(resources, 'ovn', 'more'), 'x');
@@ -177,32 +193,6 @@ describe('Images', () => {
       detail: expect.stringContaining('Pull debian:trixie-slim') as string,
     });
     expect(built()).toEqual([]);
-  });
-
-  it('finds images of earlier versions, and removes those that no container uses', async () => {
-    engine.imageTags.add('quorate/base:trixie');
-    const before = [await images.tag('ovn'), await images.tag('microovn')];
-    await images.ensure('microovn', quiet, signal);
-    expect(await images.listOutdated()).toEqual([]);
-    await writeFile(join(resources, 'ovn', 'more'), 'x');
-    const now = await images.ensure('ovn', quiet, signal);
-    engine.imageTags.add('quorate/contract:test').add('other/ovn:3f2a9c81');
-    const limits = { memoryMiB: 64, pids: 50, needs: [], environment: {}, networks: [], labels: {} };
-    await engine.nodes.create(
-      { ...limits, name: 'a-node-1', lab: 'a', node: 'node-1', image: before[0] ?? '' },
-      signal,
-    );
-    expect(await images.listOutdated()).toEqual([
-      { tag: before[1], usedBy: [] },
-      { tag: before[0], usedBy: ['a-node-1'] },
-    ]);
-    expect(await images.removeOutdated()).toEqual([{ tag: before[1], why: '' }]);
-    expect([...engine.imageTags].toSorted()).toEqual(
-      [before[0], now, 'quorate/base:trixie', 'quorate/contract:test', 'other/ovn:3f2a9c81'].toSorted(),
-    );
-    await engine.nodes.remove((await engine.list('a')).nodes[0]?.id ?? '');
-    engine.fail('removeImage', 1, new LabError('engine/conflict', 'In use.'));
-    expect(await images.removeOutdated()).toEqual([{ tag: before[0], why: 'In use.' }]);
   });
 
   it('reports an unknown state while the engine is unreachable, and refuses names outside its folder', async () => {

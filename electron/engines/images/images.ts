@@ -1,18 +1,15 @@
 import { readdir } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { fromWireError, LabError, toWireError, type WireError } from '../../../shared/errors.ts';
-import type { ImageState, RemovedImage } from '../../../shared/model/recipe.ts';
+import type { ImageState } from '../../../shared/model/recipe.ts';
+import type { ImageBuildProgress } from '../../../shared/model/stored-image.ts';
 import type { Engine } from '../engine.ts';
-import type { FoundImage } from '../found-resources.ts';
 import { ensureBaseImage, findBaseImage, type BaseImageOptions } from './base-image.ts';
 import { findDebianSuite, type DebianSuite } from '../../lib/debian-suites.ts';
 import { addBuildFix } from './build-fix.ts';
 import { BuildScheduler } from './build-scheduler.ts';
 import { readImageFolder, type BuildSource, type ExternalImageSources } from './build-source.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
-
-/** Matches the tags of images that this class builds. */
-const builtTagPattern = /^quorate\/[a-z0-9-]+:([0-9a-f]{8}|[0-9a-f]{32})$/;
 
 /** The name of the sidecar image, which has nftables, iproute2, tcpdump and Perl. It is built on first use. */
 export const sidecarImageName = 'net';
@@ -54,6 +51,9 @@ export class Images {
   private readonly failures = new Map<string, WireError>();
   /** The latest log line of each image that a caller of `ensure` waits for. */
   private readonly latestLogLines = new Map<string, string>();
+  /** The latest log line of each image that the default engine is building right now, as opposed to its ancestors. */
+  private readonly linesOfRunningBuilds = new Map<string, string>();
+  private readonly lineages = new Map<string, readonly string[]>();
   private readonly logLineListeners = new Set<() => void>();
   private readonly buildListeners = new Set<() => void>();
 
@@ -117,7 +117,7 @@ export class Images {
     return null;
   }
 
-  /** Calls the listener when a build starts or ends. Returns a function that removes the listener. */
+  /** Calls the listener when a build starts or ends, or an image is removed. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void {
     this.buildListeners.add(listener);
     return () => this.buildListeners.delete(listener);
@@ -164,9 +164,8 @@ export class Images {
       if (line !== previousLine) onLine(line);
       previousLine = line;
     };
-    this.logLineListeners.add(listener);
     onLine(previousLine);
-    return () => this.logLineListeners.delete(listener);
+    return this.onProgress(listener);
   }
 
   /**
@@ -185,40 +184,38 @@ export class Images {
     }
   }
 
-  /**
-   * Lists outdated images: those built from other versions of the files in `resources/images` or of recipes, by this or
-   * another installation of Quorate.
-   * @throws LabError 'engine/*'
-   */
-  async listOutdated(): Promise<readonly FoundImage[]> {
+  /** Lists the tags that the present files in `resources/images` and the present recipes give their images. */
+  async listCurrentTags(): Promise<ReadonlySet<string>> {
     const folders = await readdir(this.imagesFolder, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     const currentNames = [...names, ...(this.externalSources?.listCurrentNames() ?? [])];
-    const currentTags = new Set(await Promise.all(currentNames.map((name) => this.tag(name))));
-    return (await this.engine.images.list()).filter(({ tag }) => builtTagPattern.test(tag) && !currentTags.has(tag));
+    return new Set(await Promise.all(currentNames.map((name) => this.tag(name))));
+  }
+
+  /** Removes an image from an engine. @throws LabError 'engine/conflict' while a container uses it */
+  async remove(tag: string, engine: Pick<Engine, 'images'>): Promise<void> {
+    await engine.images.remove(tag);
+    this.notifyListeners();
   }
 
   /**
-   * Removes the outdated images that no container uses.
-   * @throws LabError 'engine/*'
+   * Returns the progress of the build of an image on the default engine, or null if it is not being built.
+   * @throws LabError 'input/unknown'
    */
-  async removeOutdated(): Promise<readonly RemovedImage[]> {
-    const unused = (await this.listOutdated()).filter(({ usedBy }) => usedBy.length === 0);
-    const results: RemovedImage[] = [];
-    // One at a time: the engine refuses to remove an image while it is removing another one with the same layers.
-    for (const { tag } of unused) results.push({ tag, why: await this.tryRemove(tag) });
-    return results;
+  async findProgress(name: string): Promise<ImageBuildProgress | null> {
+    if (!this.imagesBeingBuilt.includes(name)) return null;
+    // Reading a lineage reads all files of its images, which is too slow for each line of output.
+    const lineage = this.lineages.get(name) ?? (await this.listLineage(name));
+    this.lineages.set(name, lineage);
+    const index = lineage.findIndex((ancestor) => this.linesOfRunningBuilds.has(ancestor));
+    const line = this.linesOfRunningBuilds.get(lineage[index] ?? '');
+    return line === undefined ? null : { part: index + 1, partCount: lineage.length, line };
   }
 
-  /** Removes an image. Returns why that failed, e.g. because a container has started to use it, or `''` on success. */
-  private async tryRemove(tag: string): Promise<string> {
-    try {
-      await this.engine.images.remove(tag);
-      return '';
-    } catch (error) {
-      if (error instanceof LabError) return error.message;
-      throw error;
-    }
+  /** Calls the listener when {@link findProgress} may have a new result. Returns a function that removes it. */
+  onProgress(listener: () => void): () => void {
+    this.logLineListeners.add(listener);
+    return () => this.logLineListeners.delete(listener);
   }
 
   /** Lists the image and its ancestors, starting with the base image. */
@@ -260,9 +257,8 @@ export class Images {
     if (baseSuite !== null) {
       const options = { ...this.bootstrapOptions, engine, suite: baseSuite };
       const existingTag = await findBaseImage(engine, baseSuite);
-      return (
-        existingTag ?? this.buildRecordingFailure(name, engine, signal, () => ensureBaseImage(options, onLine, signal))
-      );
+      const getBase = (onBuildLine: (line: string) => void) => ensureBaseImage(options, onBuildLine, signal);
+      return existingTag ?? this.runTrackedBuild(name, engine, getBase, onLine, signal);
     }
     const tag = await this.tag(name);
     if (await engine.images.exists(tag)) return tag;
@@ -271,30 +267,43 @@ export class Images {
       const parentTag = await this.joinBuild(source.parent, engine, onLine, signal);
       const tar = Readable.from([await source.pack(parentTag)]);
       onLine(`Build ${tag}`);
-      await this.buildRecordingFailure(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
+      const buildOwnSteps = (onBuildLine: (line: string) => void) =>
+        engine.images.build({ tag, tar }, onBuildLine, signal);
+      await this.runTrackedBuild(name, engine, buildOwnSteps, onLine, signal);
       return tag;
     };
     return engine === this.engine ? this.runMarkedAsBuilding(name, build) : build();
   }
 
-  /** Runs the build of one image, and records its error for `findFailure`. */
-  private async buildRecordingFailure<T>(
+  /** Runs the build of one image, and records its output for `findProgress` and its error for `findFailure`. */
+  private async runTrackedBuild<T>(
     name: string,
     engine: Engine,
+    build: (onLine: (line: string) => void) => Promise<T>,
+    onLine: (line: string) => void,
     signal: AbortSignal,
-    build: () => Promise<T>,
   ): Promise<T> {
     const isDefaultEngine = engine === this.engine;
-    if (isDefaultEngine) {
-      const hadFailed = this.failures.delete(name);
-      if (hadFailed) this.notifyListeners();
-    }
+    const recordLine = (line: string | null) => {
+      if (!isDefaultEngine) return;
+      if (line === null) this.linesOfRunningBuilds.delete(name);
+      else this.linesOfRunningBuilds.set(name, line);
+      for (const listener of this.logLineListeners) listener();
+    };
+    const hadFailed = isDefaultEngine && this.failures.delete(name);
+    if (hadFailed) this.notifyListeners();
+    recordLine('');
     try {
-      return await build();
+      return await build((line) => {
+        recordLine(line);
+        onLine(line);
+      });
     } catch (thrown) {
       const error = addBuildFix(thrown);
       if (isDefaultEngine && !signal.aborted) this.failures.set(name, toWireError(error));
       throw error;
+    } finally {
+      recordLine(null);
     }
   }
 

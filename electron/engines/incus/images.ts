@@ -117,12 +117,8 @@ export class ClusterImages {
    * hosts.
    */
   async list(): Promise<readonly FoundImage[]> {
-    const call = { method: 'GET', path: '/images', query: { recursion: 1 }, purpose: 'list images' } as const;
-    const [images, records] = await Promise.all([
-      this.api.requestJson<readonly ImageResponse[]>(call),
-      listRecords(this.api),
-    ]);
-    return [...new Set(images.flatMap((image) => readImage(image)?.tag ?? []))]
+    const [images, records] = await Promise.all([this.#fetchAll(), listRecords(this.api)]);
+    return [...new Set(images.map(({ tag }) => tag))]
       .toSorted((a, b) => a.localeCompare(b, 'en'))
       .map((tag) => {
         // Records are the Incus profiles that hold Quorate's metadata. The kind `saved` is a node in a snapshot.
@@ -131,6 +127,16 @@ export class ClusterImages {
         );
         return { tag, usedBy: recordsUsingImage.map(({ name }) => name).toSorted() };
       });
+  }
+
+  /**
+   * Returns the size of the image files of each tag. Incus does not report the further copies that the cluster's
+   * members and storage pools make.
+   */
+  async measure(): Promise<ReadonlyMap<string, number>> {
+    const bytesByTag = new Map<string, number>();
+    for (const { tag, size } of await this.#fetchAll()) bytesByTag.set(tag, (bytesByTag.get(tag) ?? 0) + size);
+    return bytesByTag;
   }
 
   /**
@@ -174,6 +180,11 @@ export class ClusterImages {
     await nullIfNotFound(
       this.api.runOperation({ method: 'DELETE', path: `/images/${image.fingerprint}`, purpose: requestPurpose }),
     );
+  }
+
+  async #fetchAll(): Promise<readonly ClusterImage[]> {
+    const call = { method: 'GET', path: '/images', query: { recursion: 1 }, purpose: 'list images' } as const;
+    return (await this.api.requestJson<readonly ImageResponse[]>(call)).flatMap((image) => readImage(image) ?? []);
   }
 
   async #fetchByAlias(name: string): Promise<ClusterImage | null> {

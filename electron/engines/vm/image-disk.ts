@@ -1,5 +1,5 @@
 import { createWriteStream } from 'node:fs';
-import { copyFile, mkdir, rename, rm } from 'node:fs/promises';
+import { copyFile, mkdir, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineImages } from '../engine.ts';
@@ -70,6 +70,17 @@ export async function ensureImageDisk(
   } finally {
     await rm(buildFolder, { recursive: true, force: true });
   }
+}
+
+/** Returns the size in bytes of the disk of each image that has one, by tag. */
+export async function measureImageDisks(folders: VmFolders): Promise<ReadonlyMap<string, number>> {
+  const entries = (await listImagesWithDisks(folders)).map(async (tag) => {
+    // Another process can remove a disk at any time.
+    const stats = await stat(`${getImageDiskFolder(folders, tag)}/disk.qcow2`).catch(() => null);
+    // The unit of `blocks` is 512 bytes on every file system. Unlike `size`, it leaves out the holes of a sparse file.
+    return stats === null ? [] : [[tag, stats.blocks * 512] as const];
+  });
+  return new Map((await Promise.all(entries)).flat());
 }
 
 /** Removes the disks of images that no longer exist. Nodes keep their own disks. */

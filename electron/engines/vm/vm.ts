@@ -16,7 +16,7 @@ import { buildStaticHosts } from '../node-names.ts';
 import { getSavedImageTag } from '../snapshot-names.ts';
 import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { getImageDiskFolder, ownerSocketName, getVmFolders, type VmFolders } from './folders.ts';
-import { ensureImageDisk } from './image-disk.ts';
+import { ensureImageDisk, measureImageDisks } from './image-disk.ts';
 import { ensureKit } from './kit.ts';
 import { createSwitchLinks } from './links.ts';
 import { ensureOwner } from './owner-process.ts';
@@ -87,6 +87,7 @@ export async function openVmEngine({ host, containerImages, ...options }: VmEngi
       import: (source, signal) => containerImages.import(source, signal),
       build: (source, onLine, signal) => containerImages.build(source, onLine, signal),
       list: async () => addMachinesUsingImages(await containerImages.list(), await listImages(api)),
+      measure: () => measureImageDisks(folders),
       remove: async (tag) => {
         const machineNames = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
         if (machineNames.length > 0)

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { EngineHealth, EngineTargetInfo } from '../../model/engine.ts';
-import type { OldImage, RemovedImage } from '../../model/recipe.ts';
+import type { ImageCleanup, StoredImage } from '../../model/stored-image.ts';
 
 /** The input schemas of the RPC calls for engines, node images and damaged state files. */
 export const engineCalls = {
@@ -15,10 +15,12 @@ export const engineCalls = {
   'engine.forget': v.strictObject({}),
   /** Deletes a state file that was damaged, and that Quorate has set aside. */
   'damaged.remove': v.strictObject({ path: v.string() }),
-  /** Lists the node images from other versions of Quorate. */
-  'image.old': v.strictObject({}),
-  /** Removes the old images that no container uses. */
-  'image.removeOld': v.strictObject({}),
+  /** Lists the node images in all engines that respond, with their disk space. */
+  'image.list': v.strictObject({}),
+  /** Removes the images in `only` that nothing uses, or by default the old images that nothing uses. */
+  'image.removeUnused': v.strictObject({
+    only: v.optional(v.array(v.strictObject({ tag: v.string(), place: v.exactOptional(v.string()) }))),
+  }),
 } as const;
 
 /** The results of {@link engineCalls}. */
@@ -27,6 +29,6 @@ export interface EngineOutputs {
   'engine.places': readonly EngineTargetInfo[];
   'engine.forget': readonly string[];
   'damaged.remove': void;
-  'image.old': readonly OldImage[];
-  'image.removeOld': readonly RemovedImage[];
+  'image.list': readonly StoredImage[];
+  'image.removeUnused': ImageCleanup;
 }

@@ -28,6 +28,7 @@ export interface Scene {
   readonly walkthroughFile?: WalkthroughFile;
   readonly results?: TopicValue<'results'>;
   readonly challenge?: TopicValue<'challenge'>;
+  readonly imageProgress?: TopicValue<'imageProgress'>;
   readonly notStored?: string;
   readonly damaged?: TopicValue<'damaged'>;
   /** The backend never responds. */
@@ -179,6 +180,7 @@ function serve(scene: Scene, port: number): Promise<WebServer> {
           )
         : Promise.resolve({ name: input.name ?? 'a', recipe: input.recipe, nodes: 3, memoryMiB: 256, settings: {} }),
     'terminal.list': () => Promise.resolve([]),
+    'image.list': () => Promise.resolve([]),
     'snapshot.list': () => Promise.resolve([]),
     'lab.script': () => Promise.resolve({ script: '#!/bin/sh\nset -eu\ndocker network create a-mgmt\n' }),
     'run.reveal': () => Promise.resolve({ line: 'join swordfish', output: '' }),
@@ -201,6 +203,7 @@ function serve(scene: Scene, port: number): Promise<WebServer> {
         recipes: silent,
         labRecipe: silent,
         images: always<'images'>({}),
+        imageProgress: always<'imageProgress'>(scene.imageProgress ?? {}),
         dataProgress: always<'dataProgress'>(null),
         netImage: always<'netImage'>(null),
         labs: always<'labs'>(scene.labs ?? []),
