@@ -1,4 +1,4 @@
-# Carries all connections of "quorate forward" to TCP ports of a node (electron/cli/nodes/port-pipe.ts). It counts towards the memory
+# Carries all connections of "quorate forward" to TCP ports of a node (electron/features/forwards/port-pipe.ts). It counts towards the memory
 # of the node, so it never waits for one connection, and leaves it to Quorate to hold what a slow reader has not taken.
 #
 # Arguments: the ports, with commas between them, then the addresses of the node. These are tried first, since servers may treat

@@ -1,4 +1,5 @@
-# Sends a file or a folder out of a node (electron/cli/nodes/copy-out.ts). Argument: its path. A link is followed there, but not inside
+# Sends a file or a folder out of a node (electron/engines/nodes/outbound-copy.ts). Arguments: its path, and optionally
+# the word "sizes", which announces the size of each file. A link is followed at that path, but not inside
 # a folder. electron/cli/nodes/copy-source.ts has the same rules for the user's computer.
 #
 # Frames to Quorate: see electron/engines/nodes/copy-frames.ts. The program ends with its input, also after the last frame: an engine can lose
@@ -70,6 +71,7 @@ sub send_sparse {
 sub send_file {
   my ($file, $path, $relative) = @_;
   my ($mode, $size, $time, $blocks) = (stat $file)[2, 7, 9, 12];
+  put('T', $size) if $ARGV[1];
   put('F', $mode & 0777, $relative);
   if ($blocks * 512 < $size && $size > 65536) { send_sparse($file, $path, $size) }
   else { send_range($file, $path, 0, $size || 9**9**9) }

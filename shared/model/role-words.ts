@@ -37,7 +37,7 @@ export interface ParsedRole<D> {
 }
 
 /** Converts a product's role name to the form that users type, e.g. `read-replica` for `Read replica`. */
-const toCommandLineForm = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
+export const toCommandLineForm = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
 
 /**
  * Parses a role name, such as `primary` or `leader-nb`, for a lab with these databases. Returns undefined if the word

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { maxConnectionsPerNode } from '../../electron/cli/nodes/port-pipe.ts';
+import { maxConnectionsPerNode } from '../../electron/features/forwards/port-pipe.ts';
 import { maxRecordedEvents } from '../../electron/core/labs/recorder.ts';
 import { maxRecipeFileBytes } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import { variablesByScriptKind } from '../../electron/core/recipe-folders/format/variables.ts';

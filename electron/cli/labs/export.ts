@@ -1,10 +1,5 @@
-import { LabError } from '../../../shared/errors.ts';
-import { createUnknownLabError } from '../../lib/unknown-errors.ts';
-import { readRequest } from '../../core/requests/request.ts';
-import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
-import { printNote, printResult, type CliContext } from '../cli.ts';
-import { readDeployedLabState } from './deployed-lab-state.ts';
-import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
+import { exportDeployedLab } from '../../features/lab-files/export-lab.ts';
+import { printNote, printResult, requireEngine, type CliContext } from '../cli.ts';
 
 /**
  * Runs `quorate export`: prints a lab file that would deploy the lab again, and warns if the file would not reproduce
@@ -12,35 +7,8 @@ import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
  * @throws LabError 'input/unknown' | 'engine/*'
  */
 export async function exportLab(cli: CliContext, lab: string): Promise<void> {
-  const currentLab = await readDeployedLabState(cli, lab);
-  if (currentLab === null) throw createUnknownLabError(lab);
-  const { recipes } = cli;
-  const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.resources).info);
-  const { card: recipeCard, changed: recipeChangeText } = await cli.client.call('lab.recipe', { lab });
-  // A recipe folder that the user has not added to the list of recipes cannot be deployed by name, so export its path.
-  const unlistedFolder = recipeCard?.version?.origin === 'folder' ? recipeCard.version.folder : undefined;
-  const exportedFile = { ...labFile, recipe: unlistedFolder ?? labFile.recipe };
-  printResult(cli, 'export', exportedFile, () => [formatLabFile(exportedFile).replace(/\n$/, '')]);
-  // Warn if a new lab would get another version of the recipe than this lab has.
-  const folderHasLabVersion =
-    unlistedFolder !== undefined && findFolderVersion(recipes, unlistedFolder) === currentLab.request.recipeVersion;
-  if (recipeChangeText !== undefined && !folderHasLabVersion)
-    printNote(cli, `warning: ${recipeChangeText} A lab from this file does not get it.`);
-  // Validate the exported file as a deploy would.
-  try {
-    readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, takenNames: [] });
-  } catch (error) {
-    if (!(error instanceof LabError)) throw error;
-    printNote(cli, `warning: The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);
-  }
-}
-
-/** Returns the current version hash of a recipe folder, or undefined if the folder is gone or invalid. */
-function findFolderVersion(recipes: Catalogue, folder: string): string | undefined {
-  try {
-    return recipes.folders?.loadFromPath(folder).version;
-  } catch (error) {
-    if (error instanceof LabError) return undefined;
-    throw error;
-  }
+  await requireEngine(cli);
+  const { file, text, warnings } = await exportDeployedLab(cli, lab);
+  printResult(cli, 'export', file, () => [text.replace(/\n$/, '')]);
+  for (const warning of warnings) printNote(cli, `warning: ${warning}`);
 }

@@ -13,11 +13,12 @@ import { encodeFrame } from '../commands/frames.ts';
  * - `W` (only to a node): requests a location to which the engine can upload chunks.
  * - `A` (only to a node): appends an uploaded chunk to the file. The content is the chunk's path, and the number is its
  *   length. With length 0, the uploaded chunk is only deleted.
+ * - `T` (only from a node, on request): the number is the size that the next file reports.
  * - `N` (only from a node): a note for the user.
  * - `S` (only from a node): a message about something that could not be copied.
  * - `E`: the copy is complete.
  */
-export type CopyFrameType = 'D' | 'F' | 'P' | 'L' | 'B' | 'Z' | 'W' | 'A' | 'N' | 'S' | 'E';
+export type CopyFrameType = 'D' | 'F' | 'P' | 'L' | 'B' | 'Z' | 'W' | 'A' | 'T' | 'N' | 'S' | 'E';
 
 /** Encodes a frame of the copy protocol. */
 export const encodeCopyFrame = (type: CopyFrameType, number = 0, content?: Uint8Array): Buffer =>

@@ -3,8 +3,9 @@ import type { BackendClient } from '../../../shared/rpc/client.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**
- * Waits through an RPC client until a run has ended. A failed run is not rolled back, because the lab belongs to the
- * caller, such as a walkthrough. If the signal aborts, the run is cancelled.
+ * Waits through an RPC client until a run has ended. If the signal aborts, the run is cancelled.
+ * @param failureDecision what happens to a failed run. By default it is not rolled back, because the lab belongs to the
+ *   caller, such as a walkthrough
  * @throws the run's LabError if it has failed, or LabError 'cancelled'
  */
 export async function waitForRun(
@@ -12,6 +13,7 @@ export async function waitForRun(
   runId: string,
   signal: AbortSignal,
   onView: (run: RunView) => void = () => undefined,
+  failureDecision: 'run.keep' | 'run.undo' = 'run.keep',
 ): Promise<void> {
   const cancel = () => void client.call('run.cancel', { runId }).catch(() => undefined);
   let unsubscribe = () => {};
@@ -28,7 +30,7 @@ export async function waitForRun(
       if (signal.aborted) cancel();
       else signal.addEventListener('abort', cancel, { once: true });
     });
-    if (endedRun.state === 'failed') await client.call('run.keep', { runId });
+    if (endedRun.state === 'failed') await client.call(failureDecision, { runId });
     if (endedRun.state === 'done') return;
     throw endedRun.error ? fromWireError(endedRun.error) : new LabError('cancelled', 'Cancelled.');
   } finally {

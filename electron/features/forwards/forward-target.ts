@@ -3,11 +3,11 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { listDatabasesForRole, findWritingNode, findDatabaseIdByPort } from '../../../shared/verdict/roles.ts';
 import { qualifyRoleName } from '../../../shared/model/role-words.ts';
 
-/** The node argument of `quorate forward` that selects all nodes. */
+/** The node argument of a forward that selects all nodes. */
 export const allNodesArgument = 'all';
 
 /** The local port that stands for any free one. */
-const anyFreePort = 0;
+export const anyFreePort = 0;
 
 /** A port of a node, and the local port that is forwarded to it. */
 export interface PortMapping {

@@ -7,7 +7,7 @@ import { maxConnectionsPerNode } from './port-pipe.ts';
 const retryIntervalMs = 500;
 
 /**
- * A listening port of `quorate forward` on 127.0.0.1. It can stop listening while its node is unreachable, so that
+ * A listening port of a forward on 127.0.0.1. It can stop listening while its node is unreachable, so that
  * connections are refused, and resume later.
  */
 export class LocalPort {
@@ -21,6 +21,7 @@ export class LocalPort {
   #obstacle: string | null = null;
   #isReopening = false;
   #lastReported = '';
+  #listenError: string | null = null;
 
   /**
    * @param localPort the port number, or 0 for any free one
@@ -32,6 +33,16 @@ export class LocalPort {
     private readonly onClient: (client: Socket) => void,
     private readonly report: (message: string) => void,
   ) {}
+
+  /** The local port number. If any free port was requested, it is known once {@link open} has resolved. */
+  get port(): number {
+    return this.localPort;
+  }
+
+  /** Why the port could not be opened again after an obstacle had gone, or null. */
+  get listenError(): string | null {
+    return this.#listenError;
+  }
 
   /** The local address, e.g. `127.0.0.1:15432`. */
   get address(): string {
@@ -79,6 +90,7 @@ export class LocalPort {
     this.#isReopening = true;
     const listenError = await this.#listen();
     this.#isReopening = false;
+    this.#listenError = listenError;
     // An obstacle may have appeared while the port was being opened.
     if (this.#obstacle !== null) return void this.#server.close();
     this.#reportState(listenError === null ? 'accepts connections.' : `is not forwarded. ${listenError}`);

@@ -30,7 +30,7 @@ interface Events {
 }
 
 /**
- * Maintains the pipes of `quorate forward`, one in each requested node. A pipe is restarted when its node comes back.
+ * Maintains the pipes of a forward, one in each requested node. A pipe is restarted when its node comes back.
  */
 export class NodePipes extends EventEmitter<Events> {
   readonly #states = new Map<string, PipeState>();

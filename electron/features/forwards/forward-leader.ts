@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { printNote, type CliContext } from '../cli.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
 import { selectForwardedDatabase, findForwardedLeader } from './forward-target.ts';
 import type { NodePipes } from './node-pipes.ts';
 import { resetConnection } from './piped-connection.ts';
@@ -14,23 +14,37 @@ export interface LeaderRoute {
    * the leader.
    */
   connect(client: Socket): void;
+  /** Returns the node that leads, or null while none does. */
+  getLeader(): string | null;
   close(): void;
 }
 
+/** What a {@link LeaderRoute} needs from its caller. */
+export interface LeaderRouteContext {
+  /** A client that sees the lab as the user does, so that a forward cannot reveal the roles that a challenge hides. */
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
+  /** Cancels the opening. It does not affect a forward that is open. */
+  readonly signal: AbortSignal;
+  /** Gets a sentence for each event, such as a new leader or a refused connection. */
+  readonly report: (message: string) => void;
+  /** Called when new connections may take another route than before. */
+  readonly onChange?: () => void;
+}
+
 /**
- * Creates the route for `quorate forward LAB leader PORT`, which follows the leader across failovers. Resolves when the
+ * Creates the route of a forward that follows the leader across failovers. Resolves when the
  * current leader can be reached, or is known to be unreachable. `roleName` is the role as typed, e.g. `primary`.
  * @param pipes carry the clients' connections to the nodes
  * @param onRefused called with a message for each client that timed out waiting for a leader
  * @throws LabError 'input/*'
  */
 export async function followLeader(
-  cli: CliContext,
+  context: LeaderRouteContext,
   { lab, roleName, port }: { readonly lab: string; readonly roleName: string; readonly port: number },
   pipes: NodePipes,
   onRefused: (message: string) => void,
 ): Promise<LeaderRoute> {
-  const initialView = await cli.client.call('lab.inspect', { lab, usage: false }, cli.signal);
+  const initialView = await context.client.call('lab.inspect', { lab, usage: false }, context.signal);
   const database = selectForwardedDatabase(initialView, roleName, port);
   const waitingClients = new Map<Socket, NodeJS.Timeout>();
   const connectedClients = new Set<Socket>();
@@ -60,20 +74,22 @@ export async function followLeader(
   };
   // Called with the leader in each view of the lab. After a failover, the clients of the old leader are reset.
   const onLeader = (node: string | null) => {
+    const hasChanged = node !== leader;
     leader = node;
     if (node !== null && node !== lastLeader) {
       lastLeader = node;
-      printNote(cli, `${node} leads.`);
+      context.report(`${node} leads.`);
       for (const client of connectedClients) resetConnection(client);
       void pipes.open(node);
     }
     connectWaitingClients();
+    if (hasChanged) context.onChange?.();
   };
 
   if (leader !== null) await pipes.open(leader);
   onLeader(leader);
   pipes.on('change', connectWaitingClients);
-  const unsubscribe = cli.client.subscribe('lab', { lab, boundPortsOnly: true, usage: false }, (view) =>
+  const unsubscribe = context.client.subscribe('lab', { lab, boundPortsOnly: true, usage: false }, (view) =>
     onLeader(findForwardedLeader(view, database)),
   );
   return {
@@ -85,6 +101,7 @@ export async function followLeader(
       });
       connectWaitingClients();
     },
+    getLeader: () => leader,
     close: unsubscribe,
   };
 }

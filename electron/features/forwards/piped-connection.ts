@@ -41,7 +41,7 @@ export function resetConnection(client: Socket): void {
 }
 
 /**
- * One client connection of `quorate forward`, multiplexed over `pipe.pl` in the node. Each direction has its own flow
+ * One client connection of a forward, multiplexed over `pipe.pl` in the node. Each direction has its own flow
  * control and is closed separately.
  */
 export class PipedConnection {

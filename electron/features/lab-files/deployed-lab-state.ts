@@ -5,9 +5,19 @@ import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { CurrentLab } from '../../core/requests/lab-changes.ts';
 import { readAppliedActions, type AppliedActions } from '../../core/runs/recovery/applied-actions.ts';
-import { requireEngine, type CliContext } from '../cli.ts';
+import type { BackendClient } from '../../../shared/rpc/client.ts';
+import type { Catalogue } from '../../core/recipes/catalogue.ts';
+import type { Engine } from '../../engines/engine.ts';
 
-/** A deployed lab as `quorate apply` and `quorate export` read it. */
+/** What exporting and applying a lab file need. */
+export interface LabFileDeps {
+  /** A client that sees the lab as the user does, so that a challenge conceals as much as it does elsewhere. */
+  readonly client: Pick<BackendClient, 'call' | 'subscribe'>;
+  readonly engine: Pick<Engine, 'list' | 'copyFrom' | 'copyInto'>;
+  readonly recipes: Catalogue;
+}
+
+/** A deployed lab as it is compared with a lab file, or exported to one. */
 export interface DeployedLabState extends CurrentLab {
   readonly appliedActions: AppliedActions;
   readonly resources: FoundResources;
@@ -18,14 +28,16 @@ export interface DeployedLabState extends CurrentLab {
  * files, so the lab may be stopped.
  * @throws LabError 'engine/*'
  */
-export async function readDeployedLabState(cli: CliContext, labName: string): Promise<DeployedLabState | null> {
-  await requireEngine(cli);
-  const resources = await cli.engine.list(labName);
+export async function readDeployedLabState(
+  engine: LabFileDeps['engine'],
+  labName: string,
+): Promise<DeployedLabState | null> {
+  const resources = await engine.list(labName);
   const { listingErrors } = resources;
   if (listingErrors.length > 0) throw new LabError('engine/unreachable', listingErrors.join('\n'));
   if (resources.nodes.length + resources.networks.length === 0) return null;
   const request = readLabRequest(labName, resources);
-  const appliedActions = await readAppliedActions(cli.engine, labName);
+  const appliedActions = await readAppliedActions(engine, labName);
   const members = resources.nodes.filter(({ labels }) => getAuxiliaryRole(labels) === null).map(({ node }) => node);
   const followUps = request.then ?? [];
   const actions = [...followUps, ...appliedActions.actions];

@@ -1,0 +1,13 @@
+import type { AddedRemote } from '../../../shared/model/remote.ts';
+import { thisHost } from '../../lib/host.ts';
+import { IncusRemotes } from './remotes.ts';
+import { addRemote } from './trust.ts';
+
+/**
+ * Adds a remote to those of this user, and returns what the app may see of it, which leaves out its private key.
+ * @throws LabError 'input/*' | 'engine/*'
+ */
+export async function addUserRemote(request: Parameters<typeof addRemote>[1]): Promise<AddedRemote> {
+  const { remote, health } = await addRemote(new IncusRemotes(thisHost()), request);
+  return { target: `incus:${remote.name}`, health };
+}

@@ -1,0 +1,48 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { ExportedLabFile } from '../../../shared/model/lab-file.ts';
+import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
+import { readRequest } from '../../core/requests/request.ts';
+import { exportLabFile, formatLabFile } from '../../core/requests/write-lab-file.ts';
+import { createUnknownLabError } from '../../lib/unknown-errors.ts';
+import { readDeployedLabState, type LabFileDeps } from './deployed-lab-state.ts';
+
+/**
+ * Builds a lab file that would deploy the lab again, with warnings if the file would not reproduce it.
+ * @throws LabError 'input/unknown' | 'engine/*'
+ */
+export async function exportDeployedLab(
+  { client, engine, recipes }: LabFileDeps,
+  lab: string,
+): Promise<ExportedLabFile> {
+  const currentLab = await readDeployedLabState(engine, lab);
+  if (currentLab === null) throw createUnknownLabError(lab);
+  const labFile = exportLabFile(currentLab, getLabRecipe(recipes, currentLab.request, currentLab.resources).info);
+  const { card: recipeCard, changed: recipeChangeText } = await client.call('lab.recipe', { lab });
+  // A recipe folder that the user has not added to the list of recipes cannot be deployed by name, so export its path.
+  const unlistedFolder = recipeCard?.version?.origin === 'folder' ? recipeCard.version.folder : undefined;
+  const exportedFile = { ...labFile, recipe: unlistedFolder ?? labFile.recipe };
+  const warnings: string[] = [];
+  // Warn if a new lab would get another version of the recipe than this lab has.
+  const folderHasLabVersion =
+    unlistedFolder !== undefined && findFolderVersion(recipes, unlistedFolder) === currentLab.request.recipeVersion;
+  if (recipeChangeText !== undefined && !folderHasLabVersion)
+    warnings.push(`${recipeChangeText} A lab from this file does not get it.`);
+  // Validate the exported file as a deploy would.
+  try {
+    readRequest({ ...labFile, recipeVersion: currentLab.request.recipeVersion }, { recipes, takenNames: [] });
+  } catch (error) {
+    if (!(error instanceof LabError)) throw error;
+    warnings.push(`The nodes have changed since the deploy, and this file needs an edit: ${error.message}`);
+  }
+  return { file: exportedFile, text: formatLabFile(exportedFile), warnings };
+}
+
+/** Returns the current version hash of a recipe folder, or undefined if the folder is gone or invalid. */
+function findFolderVersion(recipes: Catalogue, folder: string): string | undefined {
+  try {
+    return recipes.folders?.loadFromPath(folder).version;
+  } catch (error) {
+    if (error instanceof LabError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,109 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabFileChange } from '../../../shared/model/lab-file.ts';
+import { listLabFileActions } from '../../../shared/model/member-actions.ts';
+import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import type { NextAction, RequestInput, Setting } from '../../../shared/model/request.ts';
+import { plural } from '../../../shared/text/sentences.ts';
+import {
+  countNetAddedNodes,
+  diffLabAgainstFile,
+  formatActionLine,
+  type LabFileDiff,
+} from '../../core/requests/lab-changes.ts';
+import { truncateUserInput } from '../../core/requests/read-settings.ts';
+import { getRequestedRecipe, readRequest } from '../../core/requests/request.ts';
+import type { DeployedLabState, LabFileDeps } from './deployed-lab-state.ts';
+
+/** The changes that would make a lab match a lab file. */
+export interface ApplyPlan {
+  readonly currentLab: DeployedLabState;
+  readonly changes: LabFileDiff;
+  /** One sentence for each change that loses data. The user has to confirm these. */
+  readonly losses: readonly string[];
+  /** The first of the actions, if an earlier apply started it and did not finish it. */
+  readonly interruptedAction: NextAction | null;
+}
+
+/** Compares a lab with the contents of a lab file, and changes nothing. @throws LabError 'input/*' */
+export async function planApply(
+  { client, recipes }: LabFileDeps,
+  currentLab: DeployedLabState,
+  input: RequestInput,
+): Promise<ApplyPlan> {
+  // If the file gives no node count, use the lab's count, without the nodes that its actions have added. The recipe's
+  // default could be lower, and apply would then remove nodes.
+  const nodeCount = input.nodes ?? currentLab.members.length - countNetAddedNodes(currentLab.actions);
+  // `takenNames` is empty, because the lab's own name must not count as taken.
+  const desiredRequest = readRequest({ ...input, nodes: nodeCount }, { recipes, takenNames: [] });
+  const { info } = getRequestedRecipe(desiredRequest, { recipes });
+  // The lab's engine target: the one that was requested, else the one that its nodes run on, else the default engine.
+  const engineTarget =
+    currentLab.request.on ??
+    currentLab.resources.nodes[0]?.place?.name ??
+    (await client.call('engine.look', {})).engine ??
+    '';
+  const labWithTarget = { ...currentLab, request: { ...currentLab.request, on: engineTarget } };
+  const changes = diffLabAgainstFile(labWithTarget, desiredRequest, info);
+  // `changes.actions` omits the actions that earlier applies have completed, so an interrupted one comes first.
+  const interruptedAction = currentLab.appliedActions.interrupted ? (changes.actions[0] ?? null) : null;
+  return { currentLab, changes, losses: listDataLosses(changes, info), interruptedAction };
+}
+
+/** Lists the differences for the user: first those that need a new lab, then the changes in their order. */
+export function listPlannedChanges({ needsReplace, add, remove, actions }: LabFileDiff): readonly LabFileChange[] {
+  const formatValue = (value: Setting | null) =>
+    value === null ? 'nothing' : truncateUserInput(JSON.stringify(value));
+  return [
+    ...needsReplace.map(({ key, lab, file }): LabFileChange => ({
+      kind: 'needs-new-lab',
+      text: `${key}: ${formatValue(lab)} in the lab, ${formatValue(file)} in the file`,
+    })),
+    ...(add === 0 ? [] : [{ kind: 'add', text: `add ${add} ${plural(add, 'node', 'nodes')}` } as const]),
+    ...remove.map((node): LabFileChange => ({ kind: 'remove', text: `remove ${node}` })),
+    ...actions.map((action): LabFileChange => ({
+      kind: 'action',
+      text: `run ${formatActionLine(action).replaceAll(/\s+/g, ' ')}`,
+    })),
+  ];
+}
+
+/** Whether a plan would add or remove a node, or run an action. */
+export const hasChanges = ({ changes: { add, remove, actions } }: ApplyPlan): boolean =>
+  add + remove.length + actions.length > 0;
+
+/**
+ * Refuses a plan with a difference that needs a new lab.
+ * @param fix tells the user how to replace the lab
+ * @throws LabError 'input/invalid'
+ */
+export function refuseImmutableChanges({ currentLab, changes }: ApplyPlan, fix: string): void {
+  if (changes.needsReplace.length > 0)
+    throw new LabError(
+      'input/invalid',
+      `${currentLab.request.name} cannot be changed in this way. Nothing was changed.`,
+      { fix },
+    );
+}
+
+/**
+ * Refuses a plan with changes while actions of the deploy's `then:` list have yet to run.
+ * @throws LabError 'input/invalid'
+ */
+export async function refuseUnfinishedDeploy({ client }: LabFileDeps, plan: ApplyPlan): Promise<void> {
+  if (!hasChanges(plan)) return;
+  const lab = plan.currentLab.request.name;
+  const followUps = await client.call('lab.followUps', { lab });
+  if (followUps.some(({ state }) => state === 'todo' || state === 'begun'))
+    throw new LabError('input/invalid', `Not all actions after the deploy of ${lab} have run.`, {
+      fix: `\`quorate finish ${lab}\``,
+    });
+}
+
+/** Returns one sentence for each change that loses data. */
+const listDataLosses = ({ remove: removedNodes, actions }: LabFileDiff, info: RecipeInfo): readonly string[] => [
+  ...removedNodes.map((node) => `${node} is deleted with its data.`),
+  ...actions.flatMap((action) => {
+    const lossText = listLabFileActions(info).find(({ id }) => id === action.do)?.loses;
+    return lossText === undefined ? [] : `${formatActionLine(action)}: ${lossText}`;
+  }),
+];
