@@ -5,6 +5,9 @@ import { withBoundPorts } from '../../shared/network/bound-ports.ts';
 import type { TopicValue } from '../../shared/rpc/topics.ts';
 import type { Captures } from '../features/captures/captures.ts';
 import type { Challenges } from '../features/challenges/challenges.ts';
+import type { Downloads } from '../features/downloads/downloads.ts';
+import type { Forwards } from '../features/forwards/forwards.ts';
+import type { LabFiles } from '../features/lab-files/lab-files.ts';
 import type { CaptureResults } from '../features/trials/capture-results.ts';
 import type { IncidentRecorder } from '../core/labs/incidents.ts';
 import { getLabDocuments } from '../core/labs/documents.ts';
@@ -56,6 +59,9 @@ export interface HandlerDependencies {
   readonly labs: Labs;
   readonly runs: Runs;
   readonly transfers: DataTransfers;
+  readonly downloads: Downloads;
+  readonly forwards: Forwards;
+  readonly labFiles: LabFiles;
   /** The changes that apply at once, without a run, such as stopping a node or cutting a link. */
   readonly directChanges: DirectChanges;
   readonly terminals: Terminals;
@@ -83,7 +89,7 @@ export interface HandlerDependencies {
  */
 export function createHandlers(deps: HandlerDependencies): RpcHandlers {
   const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
-  const { challenges, directChanges, transfers } = deps;
+  const { challenges, directChanges, transfers, downloads, forwards, labFiles } = deps;
   const networks = new Networks(deps);
   const uploads = new Uploads(deps.engine);
   const recipeCards = new RecipeCards(deps);
@@ -105,6 +111,8 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'engine.look': () => health.check(),
       'engine.places': ({ check }) => targets.list(check === true),
       'engine.forget': () => targets.forgetRemoved(),
+      // Imported on demand, because it loads TLS, which would slow down every command.
+      'remote.add': async (request) => (await import('../engines/incus/add-user-remote.ts')).addUserRemote(request),
       'damaged.remove': ({ path }) => deps.damagedFiles.remove(path),
       'recipe.list': () => recipeCards.list(),
       'recipe.look': async (source) => recipes.review(source),
@@ -132,6 +140,9 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
         const text = decodeUserFile(Buffer.from(content, 'base64'), fileName);
         return checkFile(text, fileName, path === undefined ? recipes : withBaseDirectory(recipes, dirname(path)));
       },
+      'labFile.export': ({ lab }) => labFiles.export(lab),
+      'labFile.preview': (upload) => labFiles.preview(upload),
+      'labFile.apply': (application) => labFiles.apply(application),
       // `afresh` uses new observers, so that the view shows what a new process would see.
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
         labs.inspect(lab, {
@@ -163,6 +174,12 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'upload.write': (part) => uploads.write(part),
       'upload.end': ({ id }) => uploads.end(id),
       'upload.cancel': ({ id }) => uploads.cancel(id),
+      'download.open': (request, signal) => downloads.open(request, signal),
+      'download.read': ({ id }, signal) => downloads.read(id, signal),
+      'download.close': ({ id }) => downloads.close(id),
+      'forward.choices': ({ lab }) => forwards.listChoices(lab),
+      'forward.open': (request, signal) => forwards.open(request, signal),
+      'forward.close': ({ id }) => forwards.close(id),
       'link.set': async ({ lab, ...link }, signal) =>
         void (await directChanges.setLinks({ lab, links: [link] }, signal)),
       'links.set': (input, signal) => directChanges.setLinks(input, signal),
@@ -276,6 +293,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       capture: ({ lab }, push) => captures.watch(lab, push),
       writing: ({ lab }, push) => deps.keepWriting.watch(lab, push),
       dataProgress: ({ id }, push) => transfers.watch(id, push),
+      forwards: (_input, push) => forwards.watch(push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
       history: ({ lab }, push) => deps.history.watch(lab, push),

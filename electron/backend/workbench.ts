@@ -31,6 +31,9 @@ import { Runs } from '../core/runs/runs.ts';
 import { DamagedFiles } from '../lib/state/damaged-files.ts';
 import { getStateFolder } from '../lib/user-folders.ts';
 import { buildCommandEvent } from '../features/terminals/command-event.ts';
+import { Downloads } from '../features/downloads/downloads.ts';
+import { Forwards } from '../features/forwards/forwards.ts';
+import { LabFiles } from '../features/lab-files/lab-files.ts';
 import { Terminals } from '../features/terminals/terminals.ts';
 import { createWalkthroughs } from '../features/walkthroughs/create-walkthroughs.ts';
 import { createTrialHooks, findTrialWarning } from '../features/trials/trial-hooks.ts';
@@ -235,6 +238,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     history,
     waitForWarningInBackground: startNoticeJob,
   });
+  // Forwards and lab files act for the user, so their calls must not reveal what a challenge conceals.
+  const userClient = createDirectClient(() => userHandlers);
+  const forwards = new Forwards({ client: userClient, engine, labs, recipes });
+  const labFiles = new LabFiles({ client: userClient, engine, recipes });
+  const downloads = new Downloads(engine);
   const handlers = createHandlers({
     engine,
     health,
@@ -244,6 +252,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     labs,
     runs,
     transfers: new DataTransfers(runs, getStateFolder(thisHost())),
+    downloads,
+    forwards,
+    labFiles,
     directChanges,
     terminals,
     captures,
@@ -257,8 +268,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     walkthroughs,
     challenges,
   });
+  const userHandlers: RpcHandlers = withChallengeConcealment(handlers, challenges);
   return {
-    handlers: withChallengeConcealment(handlers, challenges),
+    handlers: userHandlers,
     engine,
     recipes,
     openCapture: openLabCapture,
@@ -267,6 +279,9 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     close: async () => {
       shutdown.abort();
       await prebuilding;
+      forwards.closeAll();
+      await labFiles.close();
+      await downloads.closeAll();
       await challenges.close();
       await walkthroughs.close();
       await terminals.dispose();

@@ -1,4 +1,5 @@
 import type * as v from 'valibot';
+import { accessCalls, type AccessOutputs } from './calls/access-calls.ts';
 import { challengeCalls, type ChallengeOutputs } from './calls/challenge-calls.ts';
 import { dataCalls, type DataOutputs } from './calls/data-calls.ts';
 import { engineCalls, type EngineOutputs } from './calls/engine-calls.ts';
@@ -16,6 +17,7 @@ import { walkthroughCalls, type WalkthroughOutputs } from './calls/walkthrough-c
  * each change. Terminals are byte streams. The backend validates the input of each call against its schema here.
  */
 export const callSchemas = {
+  ...accessCalls,
   ...challengeCalls,
   ...dataCalls,
   ...engineCalls,
@@ -30,6 +32,7 @@ export const callSchemas = {
 
 interface Outputs
   extends
+    AccessOutputs,
     ChallengeOutputs,
     DataOutputs,
     EngineOutputs,

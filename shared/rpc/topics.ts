@@ -7,6 +7,7 @@ import type { EngineHealth } from '../model/engine.ts';
 import type { WireError } from '../errors.ts';
 import type { LabEvent } from '../model/event.ts';
 import type { StoredExperiment } from '../model/experiment.ts';
+import type { ForwardView } from '../model/forward.ts';
 import type { LabHistory } from '../model/history.ts';
 import type { LabSummary, LabView } from '../model/lab.ts';
 import type { Millis } from '../model/observed.ts';
@@ -61,6 +62,8 @@ export const topicSchemas = {
   writing: labNameInput,
   /** The progress text of a `data.preview` or `data.save` call. Null until there is one. */
   dataProgress: transferId,
+  /** The forwards that are open in this backend, oldest first. */
+  forwards: v.strictObject({}),
   run: runIdInput,
   /** Runs that are running or waiting for the user. */
   runs: v.strictObject({}),
@@ -102,6 +105,7 @@ interface TopicValues {
   capture: CaptureState;
   writing: WritingView | null;
   dataProgress: string | null;
+  forwards: readonly ForwardView[];
   run: RunView;
   runs: readonly RunView[];
   history: LabHistory;

@@ -1,4 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
+import type { ForwardView } from '../../../shared/model/forward.ts';
 import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 import type { RpcHandlers } from '../../lib/rpc/handlers.ts';
@@ -25,6 +26,10 @@ const getChallengeSymptom = (challenges: Challenges, lab: string): string => cha
 
 const concealIfNeeded = (challenges: Challenges, view: LabView): LabView =>
   challenges.isConcealed(view.name) ? concealLabView(view, getChallengeSymptom(challenges, view.name)) : view;
+
+/** Hides why a forward does not reach its server, since that would point at the broken node. */
+const concealForwardIfNeeded = (challenges: Challenges, forward: ForwardView): ForwardView =>
+  challenges.isConcealed(forward.lab) ? { ...forward, obstacle: null } : forward;
 
 /** Returns replacements for the calls that would reveal a challenge's trouble, or that remove its lab or nodes. */
 function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial<RpcHandlers['calls']> {
@@ -72,6 +77,10 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
         isNumberedNodeName(word) ? { node: word, explanation: null } : resolveNode(view, word),
       );
     },
+    'forward.open': async (input, signal) =>
+      concealForwardIfNeeded(challenges, await calls['forward.open'](input, signal)),
+    // A save or a load names the node that accepts writes, or says why none does.
+    'data.open': refuseWhileConcealed(calls['data.open']),
     'lab.drill': refuseWhileConcealed(calls['lab.drill']),
     'lab.prove': refuseWhileConcealed(calls['lab.prove']),
     'proof.preview': refuseWhileConcealed(calls['proof.preview']),
@@ -141,6 +150,8 @@ function wrapTopics(topics: RpcHandlers['topics'], challenges: Challenges): Part
       const unsubscribers = [topics.labs(input, onLabs, end), challenges.onChange(pushLabs)];
       return () => unsubscribers.forEach((unsubscribe) => unsubscribe());
     },
+    forwards: (input, push, end) =>
+      topics.forwards(input, (forwards) => push(forwards.map((one) => concealForwardIfNeeded(challenges, one))), end),
     events: (input, push, end) =>
       resubscribeOnChange(input.lab, (isConcealed) =>
         isConcealed ? sendOnce(() => push([])) : topics.events(input, push, end),

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import type { CheckedFile } from '../../model/checked-file.ts';
+import { labFileApplication, labFileUpload, type ExportedLabFile, type LabFilePreview } from '../../model/lab-file.ts';
 import type { LabView, PastView } from '../../model/lab.ts';
 import { nodeActions } from '../../model/node-action.ts';
 import type { LabDocument } from '../../model/recipe.ts';
@@ -31,6 +32,15 @@ export const labCalls = {
     /** The file's path, if it is known. Only then can the file refer to a recipe as `./folder`. */
     path: v.optional(v.string()),
   }),
+  /** Builds a lab file that would deploy the lab again. */
+  'labFile.export': labNameInput,
+  /** Compares a lab with a lab file, and changes nothing. */
+  'labFile.preview': labFileUpload,
+  /**
+   * Changes a lab to match a lab file, as one run for each change. Returns when the last run has succeeded. It
+   * continues if the client disconnects, and stops if one of its runs is cancelled.
+   */
+  'labFile.apply': labFileApplication,
   /** Returns the lab's view once its observer has polled everything. */
   'lab.inspect': v.strictObject({
     lab: v.string(),
@@ -104,6 +114,9 @@ export interface LabOutputs {
   /** `warning` is set if the deploy has begun, but a task beside it has failed. */
   'lab.deploy': { readonly runId: string; readonly lab: string; readonly warning?: string };
   'file.check': CheckedFile;
+  'labFile.export': ExportedLabFile;
+  'labFile.preview': LabFilePreview;
+  'labFile.apply': void;
   'lab.inspect': LabView;
   'lab.past': PastView;
   'lab.script': { readonly script: string };

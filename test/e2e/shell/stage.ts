@@ -205,6 +205,7 @@ function serve(scene: Scene, port: number): Promise<WebServer> {
         images: always<'images'>({}),
         imageProgress: always<'imageProgress'>(scene.imageProgress ?? {}),
         dataProgress: always<'dataProgress'>(null),
+        forwards: always<'forwards'>([]),
         netImage: always<'netImage'>(null),
         labs: always<'labs'>(scene.labs ?? []),
         runs: always<'runs'>((scene.runs ?? []).filter(({ state }) => state === 'running' || state === 'failed')),
