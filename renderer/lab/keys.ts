@@ -1,4 +1,5 @@
 import { tick } from 'svelte';
+import { isMac, readShortcutKey } from '../lib/key-press.ts';
 import { findShortcut, handlesPlainKeys } from '../lib/keys.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
@@ -26,6 +27,8 @@ export class LabKeys {
    * terminal's program.
    */
   handleTerminalKey(event: KeyboardEvent): boolean {
+    // A Mac has Cmd for shortcuts, so its programs get all control characters, such as Ctrl+3 to Ctrl+8.
+    if (isMac() && event.ctrlKey && !event.shiftKey) return false;
     if (findShortcut('page', event) === 'palette') return true;
     const session = this.#findFocusedSession();
     switch (findShortcut('terminal', event)) {
@@ -40,6 +43,8 @@ export class LabKeys {
         return true;
       case 'find':
         this.dock.searchedShellKey = session?.key ?? null;
+        // A search bar that is already open must get the focus too, or the search text would go to the shell.
+        document.getElementById(`panel-${session?.key}`)?.querySelector<HTMLElement>('[role="search"] input')?.focus();
         break;
       case 'leave':
         // Move the focus out of the terminal, to the active tab of the dock's left half.
@@ -77,7 +82,7 @@ export class LabKeys {
         return true;
       case 'event': {
         // Steps through the flight recorder's events. Without an event to go to, returns to the live view.
-        const direction = event.key === '[' ? -1 : 1;
+        const direction = readShortcutKey(event) === '[' ? -1 : 1;
         const eventTime = findAdjacentEventTime(lab.events, lab.pastViews.cursor, direction);
         if (eventTime === null) lab.pastViews.returnToLive();
         else lab.pastViews.seek(eventTime, /* is the time of an event */ true);
@@ -107,8 +112,7 @@ export class LabKeys {
         lab.maximiseDock(!lab.isDockMaximised);
         break;
       case 'tab': {
-        // `event.code` is e.g. `Digit3` for the third tab.
-        const tabId = dock.showTabAt(Number(event.code.slice('Digit'.length)));
+        const tabId = dock.showTabAt(Number(readShortcutKey(event)));
         if (tabId === null) return false;
         lab.updateLayout({ dockShown: true });
         tabToFocus = tabId;

@@ -1,13 +1,14 @@
+import { isMac, readChord, type KeyPress } from './key-press.ts';
+
 /**
  * All keyboard shortcuts, by the scope in which they work. Event handlers call {@link findShortcut}. The help, the
  * menus and the palette show {@link formatShortcut}.
  *
- * A chord consists of modifiers (`Ctrl+`, `Cmd+`, `Alt+`, `Shift+`) and the `key` of a KeyboardEvent. Where the
- * position on the keyboard matters, it has the event's `code` instead of its `key`. `Ctrl+` also matches Cmd.
+ * Chords are written as {@link readChord} returns them. On a Mac, `Ctrl+` is shown as Cmd, and both keys work.
  */
 export const keyTable = {
   page: {
-    palette: { chords: ['Ctrl+Shift+KeyP'] },
+    palette: { chords: ['Ctrl+Shift+P'] },
     keys: { chords: ['?'] },
     manual: { chords: ['F1'] },
     region: { chords: ['F6', 'Shift+F6'] },
@@ -35,18 +36,19 @@ export const keyTable = {
     live: { chords: ['End'], hiddenChords: ['Escape'] },
   },
   dock: {
-    toggle: { chords: ['Ctrl+Backquote'] },
+    // macOS uses Cmd+` to switch between windows.
+    toggle: { chords: ['Ctrl+`'], macChords: ['Cmd+J'] },
     maximise: { chords: ['Ctrl+Shift+Enter'] },
-    tab: { chords: [1, 2, 3, 4, 5, 6, 7, 8, 9].map((digit) => `Ctrl+Digit${digit}`), label: 'Ctrl+1…9' },
+    tab: { chords: [1, 2, 3, 4, 5, 6, 7, 8, 9].map((digit) => `Ctrl+${digit}`), isRange: true },
   },
   terminal: {
-    copy: { chords: ['Ctrl+Shift+KeyC'] },
-    paste: { chords: ['Ctrl+Shift+KeyV'], hiddenChords: ['Cmd+KeyV'] },
-    find: { chords: ['Ctrl+Shift+KeyF'] },
+    copy: { chords: ['Ctrl+Shift+C'], macChords: ['Cmd+C'] },
+    paste: { chords: ['Ctrl+Shift+V'], macChords: ['Cmd+V'] },
+    find: { chords: ['Ctrl+Shift+F'], macChords: ['Cmd+F'] },
     leave: { chords: ['Ctrl+Shift+ArrowUp'] },
   },
   search: {
-    match: { chords: ['Enter', 'Shift+Enter'] },
+    match: { chords: ['Enter', 'Shift+Enter'], hiddenChords: ['Cmd+G', 'Cmd+Shift+G'] },
     close: { chords: ['Escape'] },
   },
   tab: {
@@ -54,7 +56,8 @@ export const keyTable = {
     ends: { chords: ['Home', 'End'] },
     enter: { chords: ['Enter'], hiddenChords: [' ', 'ArrowDown'] },
     move: { chords: ['Alt+ArrowLeft', 'Alt+ArrowRight'] },
-    close: { chords: ['Delete'] },
+    // The key that a Mac calls Delete is reported as Backspace.
+    close: { chords: ['Delete'], macChords: ['Backspace'] },
   },
   splitter: {
     move: { chords: ['ArrowLeft', 'ArrowRight', 'ArrowUp', 'ArrowDown'] },
@@ -66,34 +69,71 @@ interface Binding {
   readonly chords: readonly string[];
   /** Chords that work too, but are not shown. */
   readonly hiddenChords?: readonly string[];
-  /** A label to show instead of a long list of chords. */
-  readonly label?: string;
+  /** The chords to show on a Mac, where it has another convention. The other chords work there too. */
+  readonly macChords?: readonly string[];
+  /** Whether only the first and the last chord are shown. */
+  readonly isRange?: boolean;
 }
 
 /** A part of the window that has its own shortcuts. */
 export type KeyScope = keyof typeof keyTable;
 /** The name of a shortcut in a scope. */
 export type ShortcutName<S extends KeyScope> = keyof (typeof keyTable)[S] & string;
-type KeyPress = Pick<KeyboardEvent, 'key' | 'code' | 'ctrlKey' | 'metaKey' | 'altKey' | 'shiftKey'>;
 
-const getBindings = (scope: KeyScope): Readonly<Record<string, Binding>> => keyTable[scope];
+function getBindings(scope: KeyScope): Readonly<Record<string, Binding>> {
+  return keyTable[scope];
+}
+
+/** Returns the chords that are shown for a binding on this system. */
+function listShownChords({ chords, macChords }: Binding): readonly string[] {
+  return isMac() ? (macChords ?? chords.map(replaceCtrlWithCmd)) : chords;
+}
+
+/** Returns all chords that trigger a binding on this system. */
+function listWorkingChords({ chords, hiddenChords = [], macChords = [] }: Binding): readonly string[] {
+  const common = [...chords, ...hiddenChords];
+  return isMac() ? [...macChords, ...common, ...common.map(replaceCtrlWithCmd)] : common;
+}
+
+const replaceCtrlWithCmd = (chord: string): string => chord.replace('Ctrl+', 'Cmd+');
 
 /** Returns the name of the scope's shortcut that a key event matches, or null if there is none. */
 export function findShortcut<S extends KeyScope>(scope: S, event: KeyPress): ShortcutName<S> | null {
-  for (const [name, { chords, hiddenChords = [] }] of Object.entries(getBindings(scope)))
-    if ([...chords, ...hiddenChords].some((chord) => matchesChord(chord, event))) return name as ShortcutName<S>;
+  const chord = readChord(event);
+  if (chord === null) return null;
+  for (const [name, binding] of Object.entries(getBindings(scope)))
+    if (listWorkingChords(binding).includes(chord)) return name as ShortcutName<S>;
   return null;
 }
 
-/** Formats a shortcut for display, e.g. `Ctrl+Shift+P`, `F6, Shift+F6`, `Shift+← → ↑ ↓`. */
+/** Formats a shortcut for display on this system, e.g. `Cmd+Shift+P`, `F6, Shift+F6`, `Shift+← → ↑ ↓`, `Ctrl+1…9`. */
 export function formatShortcut<S extends KeyScope>(scope: S, name: ShortcutName<S>): string {
-  const { chords = [], label } = getBindings(scope)[name] ?? {};
-  if (label !== undefined) return label;
-  const parsedChords = chords.map(parseChord);
-  // Arrows and single characters share the modifiers of the first chord, which are shown once.
-  if (parsedChords.every(({ key }) => key.startsWith('Arrow') || key.length === 1))
-    return `${parsedChords[0]?.modifiers ?? ''}${parsedChords.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
-  return parsedChords.map(({ modifiers, key }) => `${modifiers}${getKeyDisplayName(key)}`).join(', ');
+  const binding = getBindings(scope)[name] ?? { chords: [] };
+  const chords = listShownChords(binding)
+    .map(parseChord)
+    .map(({ modifiers, key }) => ({ modifiers: isMac() ? modifiers.replace('Alt+', 'Option+') : modifiers, key }));
+  const keyNames = chords.map(({ key }) => keyDisplayNames[key] ?? key);
+  // A range, arrows and single characters share the modifiers of the first chord, which are shown once.
+  const sharedModifiers = chords[0]?.modifiers ?? '';
+  if (binding.isRange === true) return `${sharedModifiers}${keyNames[0]}…${keyNames.at(-1)}`;
+  if (keyNames.every((keyName) => keyName.length === 1)) return `${sharedModifiers}${keyNames.join(' ')}`;
+  return chords.map(({ modifiers }, index) => `${modifiers}${keyNames[index]}`).join(', ');
+}
+
+/**
+ * Returns the attributes that announce a control's shortcut: a tooltip such as `Hide the dock (Cmd+J)`, and
+ * `aria-keyshortcuts` with the modifier names of WAI-ARIA 1.2.
+ */
+export function getShortcutAttributes<S extends KeyScope>(
+  title: string,
+  scope: S,
+  name: ShortcutName<S>,
+): { readonly title: string; readonly 'aria-keyshortcuts': string } {
+  const chords = listShownChords(getBindings(scope)[name] ?? { chords: [] });
+  return {
+    title: `${title} (${formatShortcut(scope, name)})`,
+    'aria-keyshortcuts': chords.map((chord) => chord.replace('Ctrl+', 'Control+').replace('Cmd+', 'Meta+')).join(' '),
+  };
 }
 
 /**
@@ -105,24 +145,7 @@ export function handlesPlainKeys(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest(selector) !== null;
 }
 
-/** Whether a key event has the chord's key and modifiers. */
-function matchesChord(chord: string, event: KeyPress): boolean {
-  const { modifiers, key } = parseChord(chord);
-  if (event.code !== key && event.key.toLowerCase() !== key.toLowerCase()) return false;
-  // Shift is ignored for a plain character, because the keyboard layout decides which characters need it.
-  const isPlainCharacter = modifiers === '' && key.length === 1;
-  // `Cmd+` needs the Cmd key. `Ctrl+` accepts either Ctrl or Cmd, and any other chord allows neither.
-  const matchesCtrlOrCmd = modifiers.includes('Cmd')
-    ? event.metaKey
-    : (event.ctrlKey || event.metaKey) === modifiers.includes('Ctrl');
-  return (
-    matchesCtrlOrCmd &&
-    event.altKey === modifiers.includes('Alt') &&
-    (isPlainCharacter || event.shiftKey === modifiers.includes('Shift'))
-  );
-}
-
-/** Splits a chord into its modifiers and its key, e.g. `Ctrl+Shift+` and `KeyP`. */
+/** Splits a chord into its modifiers and its key, e.g. `Ctrl+Shift+` and `P`. */
 function parseChord(chord: string): { readonly modifiers: string; readonly key: string } {
   const held = /^(?:(?:Ctrl|Cmd|Alt|Shift)\+)*/.exec(chord)?.[0] ?? '';
   return { modifiers: held, key: chord.slice(held.length) };
@@ -133,8 +156,7 @@ const keyDisplayNames: Readonly<Record<string, string>> = {
   ArrowRight: '→',
   ArrowUp: '↑',
   ArrowDown: '↓',
-  Backquote: '`',
+  Backspace: 'Delete',
   Escape: 'Esc',
   ' ': 'Space',
 };
-const getKeyDisplayName = (key: string): string => keyDisplayNames[key] ?? key.replace(/^Key/, '');

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { Dialog } from 'bits-ui';
+  import { isComposing } from '../lib/key-press.ts';
   import RichText from './rich-text.svelte';
 
   /** A modal dialog with a title, a scrolling body and a row of buttons. */
@@ -36,6 +37,11 @@
     event.preventDefault();
     target.focus();
   }
+
+  /** Hides an input method's keys from all handlers, so that its Esc and Enter do not close or submit the dialog. */
+  function onkeydowncapture(event: KeyboardEvent): void {
+    if (isComposing(event)) event.stopPropagation();
+  }
 </script>
 
 <Dialog.Root
@@ -46,7 +52,13 @@
 >
   <Dialog.Portal>
     <Dialog.Overlay class="dialog-veil" />
-    <Dialog.Content class="dialog" style="width:{width}px" onOpenAutoFocus={autoFocus} preventScroll={false}>
+    <Dialog.Content
+      class="dialog"
+      style="width:{width}px"
+      onOpenAutoFocus={autoFocus}
+      preventScroll={false}
+      {onkeydowncapture}
+    >
       <Dialog.Title level={2} class="dialog-title">{title}</Dialog.Title>
       {#if description !== undefined}
         <Dialog.Description class="dialog-lead"><RichText text={description} /></Dialog.Description>

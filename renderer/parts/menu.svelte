@@ -6,7 +6,7 @@
   import type { MenuEntry, MenuHead } from './kinds.ts';
   import { DropdownMenu } from 'bits-ui';
   import type { Snippet } from 'svelte';
-  import { isPrintableKey } from '../lib/letter.ts';
+  import { isPrintableKey } from '../lib/key-press.ts';
   import MenuEntries from './menu-entries.svelte';
 
   /** A button that opens a dropdown menu. */

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { isMac } from '../lib/key-press.ts';
   import { formatShortcut, keyTable, type ShortcutName, type KeyScope } from '../lib/keys.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -11,6 +12,7 @@
   let { onClose }: Props = $props();
 
   let closeButton = $state<HTMLButtonElement | null>(null);
+  const lead = `${words.keys.introduction} ${isMac() ? words.keys.macNote : words.keys.backquoteNote}`;
   const scopes = Object.keys(keyTable) as KeyScope[];
   const listShortcuts = <S extends KeyScope>(scope: S) =>
     Object.entries<string>(words.keys.descriptions[scope]).map(([name, description]) => ({
@@ -19,7 +21,7 @@
     }));
 </script>
 
-<Dialog open title={words.keys.title} lead={words.keys.introduction} width={992} {onClose} focus={() => closeButton}>
+<Dialog open title={words.keys.title} {lead} width={992} {onClose} focus={() => closeButton}>
   <!-- A region that scrolls must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="scopes" role="group" tabindex="0" aria-label={words.keys.title}>

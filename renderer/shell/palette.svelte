@@ -59,7 +59,7 @@
       event.preventDefault();
       selectedId = matches[targetIndex]?.action.id ?? null;
       document.getElementById(`${id}-${activeIndex}`)?.scrollIntoView({ block: 'nearest' });
-    } else if (event.key === 'Enter' && !event.isComposing && activeMatch !== undefined) {
+    } else if (event.key === 'Enter' && activeMatch !== undefined) {
       event.preventDefault();
       run(activeMatch.action);
     }

@@ -6,6 +6,7 @@
   import Sun from '@lucide/svelte/icons/sun';
   import type { EngineHealth } from '../../shared/model/engine.ts';
   import { buildEngineStatus, unknownEngineStatus } from '../lib/engine-text.ts';
+  import { formatShortcut, getShortcutAttributes } from '../lib/keys.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { themeChoices } from '../lib/theme.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -41,6 +42,7 @@
     if (engineHealth === undefined) return null;
     return isBackendUnreachable ? unknownEngineStatus : buildEngineStatus(engineHealth);
   });
+  const paletteKeys = formatShortcut('page', 'palette').replace('Shift', '⇧').split('+');
   const themeIcons = { system: Monitor, light: Sun, dark: Moon };
   function switchToNextTheme(): void {
     const index = themeChoices.indexOf(shell.theme.choice);
@@ -64,10 +66,17 @@
       {#if labSummary !== undefined}<span class="chip hide-s">{labSummary}</span>{/if}
     </span>
   {/if}
-  <button class="find" onclick={onOpenPalette} title={words.topBar.searchPrompt}>
+  <button
+    class="find"
+    onclick={onOpenPalette}
+    aria-label={words.topBar.searchPrompt}
+    {...getShortcutAttributes(words.topBar.searchPrompt, 'page', 'palette')}
+  >
     <Icon icon={Search} />
     <span>{words.topBar.searchPrompt}</span>
-    <span class="keys" aria-hidden="true"><kbd>Ctrl</kbd><kbd>⇧</kbd><kbd>P</kbd></span>
+    <span class="keys" aria-hidden="true">
+      {#each paletteKeys as key (key)}<kbd>{key}</kbd>{/each}
+    </span>
   </button>
   {#if engineStatus !== null}
     <span class="engine {engineStatus.tone}" role="status">
@@ -87,7 +96,13 @@
     name={words.topBar.theme[shell.theme.choice]}
     onclick={switchToNextTheme}
   />
-  <Button kind="quiet" icon={BookOpen} name={words.manual.title} onclick={onOpenManual} />
+  <Button
+    kind="quiet"
+    icon={BookOpen}
+    name={words.manual.title}
+    {...getShortcutAttributes(words.manual.title, 'page', 'manual')}
+    onclick={onOpenManual}
+  />
 </header>
 
 <style>

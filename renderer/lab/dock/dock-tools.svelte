@@ -6,6 +6,7 @@
   import Maximize2 from '@lucide/svelte/icons/maximize-2';
   import Minimize2 from '@lucide/svelte/icons/minimize-2';
   import Search from '@lucide/svelte/icons/search';
+  import { getShortcutAttributes } from '../../lib/keys.ts';
   import Button from '../../parts/button.svelte';
   import Icon from '../../parts/icon.svelte';
   import { getLab } from '../lab-state.svelte.ts';
@@ -23,6 +24,8 @@
   const openShellCount = $derived([...dock.sessions.values()].filter(({ state }) => state === 'open').length);
   const isSplit = $derived(dock.tabs.right !== null);
   const isLeftTabShell = $derived(dock.sessions.has(dock.tabs.left));
+  const maximiseName = $derived(lab.isDockMaximised ? words.unmaximise : words.maximise);
+  const toggleName = $derived(isDockShown ? words.hide : words.show);
   const runningNodes = $derived(
     lab.liveView?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? [],
   );
@@ -47,6 +50,7 @@
     small
     icon={Search}
     name={words.search}
+    {...getShortcutAttributes(words.search, 'terminal', 'find')}
     disabled={!isLeftTabShell}
     onclick={() => (dock.searchedShellKey = dock.tabs.left)}
   />
@@ -63,14 +67,16 @@
     kind="quiet"
     small
     icon={lab.isDockMaximised ? Minimize2 : Maximize2}
-    name={lab.isDockMaximised ? words.unmaximise : words.maximise}
+    name={maximiseName}
+    {...getShortcutAttributes(maximiseName, 'dock', 'maximise')}
     onclick={() => lab.maximiseDock(!lab.isDockMaximised)}
   />
   <Button
     kind="quiet"
     small
     icon={isDockShown ? ChevronDown : ChevronUp}
-    name={isDockShown ? words.hide : words.show}
+    name={toggleName}
+    {...getShortcutAttributes(toggleName, 'dock', 'toggle')}
     aria-expanded={isDockShown}
     onclick={() => lab.updateLayout({ dockShown: !isDockShown })}
   />

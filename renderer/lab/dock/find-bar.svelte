@@ -54,6 +54,7 @@
     const shortcut = findShortcut('search', event);
     if (shortcut === 'close') onClose();
     else if (shortcut === 'match') find(event.shiftKey ? 'previous' : 'next');
+    else if (findShortcut('terminal', event) === 'find') field?.select();
     else return;
     event.preventDefault();
     event.stopPropagation();

@@ -39,7 +39,8 @@
     try {
       session.terminal.paste(await navigator.clipboard.readText());
     } catch {
-      shell.toasts.show({ mark: 'warn', title: words.clipboardReadDenied, note: words.pasteShortcutHint });
+      const note = words.pasteShortcutHint(formatShortcut('terminal', 'paste'));
+      shell.toasts.show({ mark: 'warn', title: words.clipboardReadDenied, note });
     }
     session.focus();
   }

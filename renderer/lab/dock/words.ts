@@ -68,7 +68,7 @@ export const dockWords = {
     close: 'Close the shell',
     clipboardWriteDenied: 'The browser does not allow this page to write to the clipboard.',
     clipboardReadDenied: 'The browser does not allow this page to read the clipboard.',
-    pasteShortcutHint: 'Press Ctrl+Shift+V in the terminal instead.',
+    pasteShortcutHint: (shortcut: string) => `Press ${shortcut} in the terminal instead.`,
   },
 
   commands: {

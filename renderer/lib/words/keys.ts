@@ -6,7 +6,9 @@ import type { ShortcutName, KeyScope } from '../keys.ts';
 export const keyWords = {
   keys: {
     title: 'Keyboard shortcuts',
-    introduction: 'On a Mac, Cmd works in place of Ctrl. Single-key shortcuts do not work in fields and terminals.',
+    introduction: 'Single-key shortcuts do not work in fields and terminals.',
+    macNote: 'In a terminal, Ctrl goes to the program.',
+    backquoteNote: 'On any keyboard layout, ` is the key below Esc.',
     scopeTitles: {
       page: 'On every screen',
       lab: 'In a lab',
