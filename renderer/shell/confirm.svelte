@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { isPrintableKey } from '../lib/letter.ts';
+  import { isPrintableKey } from '../lib/key-press.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';

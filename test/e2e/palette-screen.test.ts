@@ -78,6 +78,7 @@ test('Enter does not change another lab until its entry is selected', async ({ p
 });
 
 test('? lists every key, but is a character in a field', async ({ page }) => {
+  await page.addInitScript(() => Object.defineProperty(navigator, 'platform', { get: () => 'Linux x86_64' }));
   const list = page.getByRole('dialog', { name: 'Keyboard shortcuts' });
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').press('?');

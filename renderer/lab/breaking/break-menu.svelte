@@ -3,7 +3,7 @@
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
   import Zap from '@lucide/svelte/icons/zap';
   import { DropdownMenu } from 'bits-ui';
-  import { isPrintableKey } from '../../lib/letter.ts';
+  import { isPrintableKey } from '../../lib/key-press.ts';
   import Icon from '../../parts/icon.svelte';
   import Mark from '../../parts/mark.svelte';
   import MenuEntries from '../../parts/menu-entries.svelte';

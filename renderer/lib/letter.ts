@@ -1,1 +1,0 @@
-export { isPrintableKey } from './key-press.ts';
