@@ -4,7 +4,7 @@ import { canBeRoot, isRoot } from './as-root.mjs';
 import * as docker from './docker.mjs';
 import { canInstall } from './packages.mjs';
 import { askPermission, isPreapproved } from './permission.mjs';
-import { isOnPath, SetupError } from './say.mjs';
+import { formatStepFailure, isOnPath, isTolerable, SetupError } from './say.mjs';
 
 /**
  * The part of `EngineHealth` that the set-up reads. `tried` lists the sockets that were tried with their errors, and
@@ -50,10 +50,9 @@ export async function ensureEngine(cliPath, kind) {
       podmanProblem === undefined ? '' : `${podmanProblem.message} `,
     );
   } catch (error) {
-    // The exit code 130 means that the user pressed Ctrl-C.
-    if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
+    if (!isTolerable(error)) throw error;
     // Continue with Podman, which can run some labs. For the other labs, Quorate refuses and shows the fix.
-    return `${describeReady(health)}\n    ${error.message.split('\n')[0]}${error.fix ? `\n    → ${error.fix}` : ''}`;
+    return `${describeReady(health)}\n${formatStepFailure(error)}`;
   }
 }
 

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { SetupError } from './say.mjs';
+import { interruptedExitCode, SetupError } from './say.mjs';
 
 /**
  * The flags that skip confirmation. Before a `--`, npm turns them into `npm_config_yes`. After it, they arrive as
@@ -36,12 +36,18 @@ export async function askPermission(question, command) {
   // Start a new line, since the prompt clears the line that it is on.
   stderr.write('\n');
   const readline = createInterface({ input: stdin, output: stderr });
-  // Ctrl+C and Ctrl+D close the prompt without an answer, which counts as no.
+  let wasInterrupted = false;
+  readline.once('SIGINT', () => {
+    wasInterrupted = true;
+    readline.close();
+  });
+  // Ctrl+D closes the prompt without an answer, which counts as no.
   const closeController = new AbortController();
   readline.once('close', () => closeController.abort());
   const pendingAnswer = readline.question(`    ${question} [Y/n] `, { signal: closeController.signal });
   const answer = await pendingAnswer.catch(() => 'no');
   readline.close();
+  if (wasInterrupted) throw new SetupError('Nothing was changed.', command, interruptedExitCode);
   // `y`, `yes` and an empty answer mean yes.
   if (!/^(y(es)?)?$/i.test(answer.trim())) throw new SetupError('Nothing was changed.', command, /* exit code */ 3);
 }

@@ -34,6 +34,15 @@ export class SetupError extends Error {
   }
 }
 
+/** The exit code after Ctrl+C. */
+export const interruptedExitCode = 130;
+
+/** Whether the set-up may continue after this error: it is a {@link SetupError}, and not caused by Ctrl+C. */
+export const isTolerable = (error) => error instanceof SetupError && error.exitCode !== interruptedExitCode;
+
+/** Formats the first line and the fix of a {@link SetupError}, indented to stand below its step. */
+export const formatStepFailure = ({ message, fix }) => `    ${message.split('\n')[0]}${fix ? `\n    → ${fix}` : ''}`;
+
 /** Prints the message and fix of a SetupError, and exits the process. Rethrows any other error. */
 export function exitOnSetupError(error) {
   if (error instanceof SetupError) {

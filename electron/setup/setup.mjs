@@ -7,7 +7,7 @@ import { ensureEngine, needsDocker, waitForDocker } from './engine.mjs';
 import { checkNode, ensureModules } from './modules.mjs';
 import { ensurePackages } from './packages.mjs';
 import { isPreapproved } from './permission.mjs';
-import { runInTerminal, say, SetupError, runSetupStep } from './say.mjs';
+import { isTolerable, runInTerminal, say, SetupError, runSetupStep } from './say.mjs';
 import { browserPackage, ensureOtherBrowser, usesBrowserPackage } from './test-browser.mjs';
 
 /** The project's top folder. */
@@ -30,6 +30,9 @@ let earlyBaseImage = null;
  * @param {boolean} [options.getsBase] whether the caller will call {@link setUpBaseImage}, so that its work can begin
  *   early
  * @param {readonly string[]} [options.later] parts of the build that the caller builds itself
+ * @param {boolean} [options.needsEngine] false if the caller can do without an engine. A failure to get one is then
+ *   only printed
+ * @returns {Promise<{ hasEngine: boolean }>}
  * @throws SetupError with the fix
  */
 export async function setUp({
@@ -37,6 +40,7 @@ export async function setUp({
   engine = 'any',
   getsBase: willSetUpBaseImage = false,
   later: deferredBuildParts = [],
+  needsEngine = true,
 } = {}) {
   checkNode();
   prepareEnvironment();
@@ -45,8 +49,13 @@ export async function setUp({
   // Some systems, such as Ubuntu, do not use Debian's browser package. They get another browser at the end.
   const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
   const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
+  // Without the need for an engine, a refusal counts as a failed installation, which the engine's step reports.
+  const deferRefusal = (error) => {
+    if (needsEngine || !isTolerable(error)) throw error;
+    return () => Promise.reject(error);
+  };
   // `askToInstallDocker` only asks for permission. It returns the function that does the installation.
-  const installDocker = needsDocker() ? await askToInstallDocker(debianPackages) : null;
+  const installDocker = needsDocker() ? await askToInstallDocker(debianPackages).catch(deferRefusal) : null;
   const isDockerMissing = installDocker !== null;
   // Start the installation in the background. The promise resolves to a summary for the user.
   const dockerSummary = isDockerMissing ? installDocker() : null;
@@ -64,11 +73,19 @@ export async function setUp({
     throw error;
   }
   // A step prints the text that its function returns.
-  await runSetupStep('container engine', async () =>
-    isDockerMissing ? `${await dockerSummary}, ${await waitForDocker(cli)}` : ensureEngine(cli, engine),
+  const setUpEngine = async () =>
+    isDockerMissing ? `${await dockerSummary}, ${await waitForDocker(cli)}` : ensureEngine(cli, engine);
+  const hasEngine = await runSetupStep('container engine', setUpEngine).then(
+    () => true,
+    (error) => {
+      if (needsEngine || !isTolerable(error)) throw error;
+      say(`    ${error.message.trim().replaceAll('\n', '\n    ')}${error.fix ? `\n    → ${error.fix}` : ''}`);
+      return false;
+    },
   );
   if (debianPackages.length > 0) await runSetupStep('Debian packages', () => ensurePackages(debianPackages));
   if (needsOtherBrowser) await runSetupStep('browser', () => ensureOtherBrowser(root));
+  return { hasEngine };
 }
 
 /** Sets the environment variables that this process and the programs that it starts need. */

@@ -7,9 +7,19 @@ import { join } from 'node:path';
 import { runInBrowser } from './browser.mjs';
 import { ensureBuild } from './build.mjs';
 import { yesFlags } from './permission.mjs';
-import { exitOnSetupError, say, SetupError, runSetupStep, runForOutput, runInTerminal } from './say.mjs';
+import { ensureSandbox } from './sandbox.mjs';
+import {
+  exitOnSetupError,
+  formatStepFailure,
+  isTolerable,
+  say,
+  SetupError,
+  runSetupStep,
+  runForOutput,
+  runInTerminal,
+} from './say.mjs';
 import { root, setUp, setUpBaseImage } from './setup.mjs';
-import { findElectronBinary, fetchElectron, hasDisplay, runWindow, findSandboxProblem } from './window.mjs';
+import { findElectronBinary, fetchElectron, hasDisplay, runWindow } from './window.mjs';
 
 const usage = 'npm start [--yes] [-- --port N], or npm start [--yes] -- deploy RECIPE|FILE [OPTION…]';
 
@@ -25,20 +35,22 @@ const findOptionTakenByNpm = () =>
 /**
  * Opens the app in a window or in the browser, and resolves to its exit code.
  * @param {readonly string[]} args none, or `--port N`, which selects the browser
+ * @param {boolean} hasEngine whether a container engine responds
  */
-async function openApp(args) {
+async function openApp(args, hasEngine) {
   const wantsWindow = hasDisplay() && args.length === 0;
   // Electron is downloaded while the base image is prepared. This resolves to why the download failed, or to null.
   const electronDownloadFailure = wantsWindow && findElectronBinary(root) === null ? fetchElectron(root) : null;
-  await setUpBaseImage().catch((error) => {
-    // The exit code 130 means that the user pressed Ctrl-C.
-    if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
-    // A missing base image is not fatal: existing labs work without it, and the recipe cards in the app show the
-    // details.
-    say(`    ${error.message.split('\n')[0]}\n    → ${error.fix}`);
-  });
-  // This tells the app to build the missing node images in the background.
-  process.env.QUORATE_MAKE_IMAGES = 'yes';
+  if (hasEngine)
+    await setUpBaseImage().catch((error) => {
+      if (!isTolerable(error)) throw error;
+      // A missing base image is not fatal: existing labs work without it, and the recipe cards in the app show the
+      // details.
+      say(formatStepFailure(error));
+    });
+  else say('    The app opens without an engine, and waits for one.');
+  // This tells the app to build all missing node images in the background.
+  process.env.QUORATE_MAKE_IMAGES ??= 'yes';
   // The first reason why no window can be opened, or null while there is none.
   let windowProblem = null;
   if (!wantsWindow) windowProblem = hasDisplay() ? '--port is for the browser' : 'there is no display';
@@ -47,7 +59,7 @@ async function openApp(args) {
       windowProblem = await electronDownloadFailure;
       return windowProblem === null ? 'downloaded' : 'failed';
     });
-  windowProblem ??= findSandboxProblem(findElectronBinary(root));
+  windowProblem ??= await ensureSandbox(findElectronBinary(root));
   if (windowProblem === null) {
     const windowResult = await runWindow(findElectronBinary(root), root);
     if (windowResult.problem === null) return windowResult.code;
@@ -86,8 +98,8 @@ try {
   if (!isDeploy && !/^(--port[ =]\d+)?$/.test(args.join(' ')))
     throw new SetupError(`Cannot start with "${args.join(' ')}". Nothing was changed.`, usage, 2);
   // `getsBase` announces that `setUpBaseImage` is called next. `later` leaves the renderer's build to `deploy`.
-  await setUp({ getsBase: true, later: isDeploy ? ['renderer'] : [] });
-  process.exitCode = await (isDeploy ? deploy(args.slice(1)) : openApp(args));
+  const { hasEngine } = await setUp({ getsBase: true, later: isDeploy ? ['renderer'] : [], needsEngine: isDeploy });
+  process.exitCode = await (isDeploy ? deploy(args.slice(1)) : openApp(args, hasEngine));
 } catch (error) {
   exitOnSetupError(error);
 }

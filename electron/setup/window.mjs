@@ -2,9 +2,9 @@
  * Opens the app in Electron from a git clone. Where that cannot work, the functions return the reason as a lower-case
  * clause, which the caller puts into a message.
  */
-import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isRoot } from './as-root.mjs';
 import { runQuietly, waitForChildExit } from './say.mjs';
 
@@ -31,6 +31,24 @@ export function findElectronBinary(root) {
 }
 
 /**
+ * Returns the environment for Electron's installer. Its downloader, `@electron/get` 5.1, ignores the proxy variables
+ * unless `ELECTRON_GET_USE_PROXY` is set, and never reads the proxy and the certificates that are configured in npm.
+ */
+function buildDownloadEnvironment({ env } = process) {
+  const findValue = (...names) => names.map((name) => env[name]).find((value) => value && value !== 'false');
+  const httpProxy = findValue('http_proxy', 'HTTP_PROXY', 'npm_config_proxy');
+  const httpsProxy = findValue('https_proxy', 'HTTPS_PROXY', 'npm_config_https_proxy') ?? httpProxy;
+  const certificates = { NODE_EXTRA_CA_CERTS: findValue('NODE_EXTRA_CA_CERTS', 'npm_config_cafile') };
+  if (httpsProxy === undefined) return { ...env, ...certificates };
+  const noProxy = findValue('no_proxy', 'NO_PROXY', 'npm_config_noproxy');
+  // Both spellings get the value, because Windows has only one variable for them.
+  const proxies = Object.entries({ http_proxy: httpProxy, https_proxy: httpsProxy, no_proxy: noProxy }).flatMap(
+    ([name, value]) => [name, name.toUpperCase()].map((spelling) => [spelling, value]),
+  );
+  return { ...env, ...certificates, ...Object.fromEntries(proxies), ELECTRON_GET_USE_PROXY: 'true' };
+}
+
+/**
  * Downloads Electron's binary with the installer of its package, which checks its hash and stores it in the user's
  * cache.
  * @param {string} root
@@ -42,7 +60,7 @@ export async function fetchElectron(root, timeoutMs = 300_000) {
   const installer = join(root, 'node_modules', 'electron', 'install.js');
   const timeout = AbortSignal.timeout(timeoutMs);
   try {
-    await runQuietly(process.execPath, [installer], { signal: timeout });
+    await runQuietly(process.execPath, [installer], { signal: timeout, env: buildDownloadEnvironment() });
   } catch (error) {
     const reason = timeout.aborted
       ? `it took more than ${timeoutMs / 1000} s`
@@ -50,28 +68,6 @@ export async function fetchElectron(root, timeoutMs = 300_000) {
     return `Electron could not be downloaded (${reason ?? 'run `npx install-electron` to see why'})`;
   }
   return findElectronBinary(root) === null ? "Electron's installer left no binary" : null;
-}
-
-/**
- * Checks whether Chromium's sandbox can start. It needs either user namespaces, which Ubuntu 24.04 restricts, or its
- * helper with the setuid bit.
- * @param {string} binary
- * @returns {string | null} why it cannot start, or null
- */
-export function findSandboxProblem(binary) {
-  if (process.platform !== 'linux' || isRoot()) return null;
-  const helper = join(dirname(binary), 'chrome-sandbox');
-  const helperStats = statSync(helper, { throwIfNoEntry: false });
-  if (helperStats === undefined) return null;
-  // The setuid bit (0o4000) only helps if root (uid 0) owns the helper.
-  const isSetuidRoot = helperStats.uid === 0 && (helperStats.mode & 0o4000) !== 0;
-  if (isSetuidRoot) return null;
-  // If `unshare` is not installed, the status is null. Nothing is known then, so Electron is simply tried.
-  const { status } = spawnSync('unshare', ['-Ur', 'true'], { stdio: 'ignore' });
-  const areUserNamespacesRestricted = status !== null && status !== 0;
-  if (!areUserNamespacesRestricted) return null;
-  const quotedHelper = `'${helper.replaceAll("'", "'\\''")}'`;
-  return `this system restricts Electron's sandbox (to allow it: sudo chown root ${quotedHelper} && sudo chmod 4755 ${quotedHelper})`;
 }
 
 /**

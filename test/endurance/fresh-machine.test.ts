@@ -57,8 +57,8 @@ describe.runIf(canRun).each(['root', 'sudoer', 'typist'] as const)('as %s on a b
     return { code: (await closed)[0], output };
   }
 
-  test('without --yes and a terminal, npm start changes nothing, and says what it needs', async () => {
-    const { code, output } = await run('npm start');
+  test('without --yes and a terminal, npm start deploy changes nothing, and says what it needs', async () => {
+    const { code, output } = await run('npm start deploy microovn');
     expect(output).toMatch(/docker\.io.*nothing was changed.*--yes/s);
     expect(code).toBe(3);
     expect((await run('test -e /usr/sbin/dockerd')).code).toBe(1);
