@@ -13,6 +13,11 @@ export interface EngineTarget {
    * offered.
    */
   isOffered?(): Promise<boolean>;
+  /**
+   * Whether DOCKER_HOST or CONTAINER_HOST has chosen the container engine. Unless this target is in use, Quorate then
+   * only connects to it for `--on`, and does not check its health.
+   */
+  readonly isOverridden?: boolean;
   /** Checks whether labs can run on this target. Without this method, the check connects to the engine. */
   checkHealth?(): Promise<EngineHealth>;
   /**

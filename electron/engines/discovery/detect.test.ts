@@ -77,8 +77,9 @@ describe('detectEngine', () => {
       state: 'missing',
       engine: null,
       tried: [`${home}/none.sock: no such file`],
-      message: `No container engine found. Tried ${home}/none.sock (no such file). DOCKER_HOST is set: unset it to look in the usual places.`,
     });
+    expect(found.health.message).toContain(`No container engine found. Tried ${home}/none.sock (no such file).`);
+    expect(found.health.message).toContain('DOCKER_HOST is set: unset it to look in the usual places.');
     expect(found.health.fix).not.toBe('');
     expect(createNotReadyError(found.health)).toMatchObject({
       code: 'engine/unreachable',
@@ -89,7 +90,7 @@ describe('detectEngine', () => {
   it('says how to install Podman if that was chosen', async () => {
     const env = { CONTAINER_HOST: `unix://${home}/none.sock`, PATH: home };
     const { health } = await createContainerTarget(host(env), 'podman').connect();
-    expect(health).toMatchObject({ state: 'missing', fix: 'sudo apt-get install podman' });
+    expect(health).toMatchObject({ state: 'missing', message: expect.stringContaining('Install Podman.') as string });
   });
 
   it('also finds the other engines that respond', async () => {

@@ -8,8 +8,10 @@ import type { DetectedEngine, EngineTarget } from '../target.ts';
 import { hasUsedPodman, startPodmanService } from './podman-service.ts';
 import { isLocalCandidate, probeEngine, type EngineProbeSuccess, type EngineProbeFailure } from './probe.ts';
 import {
+  addressVariables,
   findEngineCandidates,
   findTargetCandidates,
+  listSetVariables,
   type EngineCandidate,
   type EngineCandidateList,
 } from './sockets.ts';
@@ -37,6 +39,7 @@ export function createContainerTarget(
     name,
     title: getTargetTitle(name),
     connect,
+    isOverridden: listSetVariables(host, addressVariables).length > 0,
     ...(name === 'podman' ? { checkHealth: () => checkPodmanHealth(host) } : {}),
   };
 }

@@ -2,7 +2,10 @@ import { readFile, stat } from 'node:fs/promises';
 import { delimiter } from 'node:path';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
+import { adviseOnEngine } from './engine-advice.ts';
 import type { EngineProbeFailure } from './probe.ts';
+import { addressVariables, listSetVariables } from './sockets.ts';
+import { localSystemFiles, type SystemFiles } from './system-files.ts';
 
 const unknownEngineFacts = { engine: null, version: null, apiVersion: null, cores: null, memoryMiB: null };
 
@@ -17,8 +20,8 @@ export const detectionPendingHealth: EngineHealth = {
 
 /**
  * Builds the engine health for a discovery that found no usable engine: what was tried, the most informative failure,
- * and the command that fixes that failure on this platform. The cases, in order of precedence: permission denied, an
- * unresponsive endpoint, only unusable settings, no socket at all.
+ * and the command that fixes that failure on this platform. The cases, in order of precedence: permission denied,
+ * only unusable settings, an unresponsive endpoint, no socket at all.
  * @param failures one for each address that was probed
  * @param settingErrors one message for each of the user's settings that cannot be used, e.g. a malformed DOCKER_HOST
  */
@@ -26,68 +29,65 @@ export async function explainDiscoveryFailure(
   host: HostEnvironment,
   failures: readonly EngineProbeFailure[],
   settingErrors: readonly string[],
+  files: SystemFiles = localSystemFiles,
 ): Promise<EngineHealth> {
   const tried = [...settingErrors, ...failures.map(({ displayAddress, reason }) => `${displayAddress}: ${reason}`)];
   const deniedFailure = failures.find(({ outcome }) => outcome === 'denied');
   if (deniedFailure !== undefined)
-    return { ...unknownEngineFacts, ...(await explainDenied(deniedFailure)), state: 'denied', tried };
+    return { ...unknownEngineFacts, ...(await explainDenied(host, deniedFailure)), state: 'denied', tried };
+  const [firstFailure] = failures;
+  if (firstFailure === undefined) {
+    const message = ['No container engine can be used', ...settingErrors].map((sentence) => `${sentence}.`).join(' ');
+    const variables = listSetVariables(host, [...addressVariables, 'QUORATE_ENGINE']);
+    const fix = variables.length === 0 ? '' : `unset ${variables.join(' ')}`;
+    return { ...unknownEngineFacts, state: 'missing', tried, message, fix };
+  }
   const unresponsiveFailure = failures.find(({ outcome }) => outcome === 'silent');
-  if (unresponsiveFailure !== undefined) {
-    const title = unresponsiveFailure.kind === 'podman' ? 'Podman' : 'Docker';
-    const message = `${title} is not responding. ${unresponsiveFailure.displayAddress}: ${unresponsiveFailure.reason}.${describeHostVariable(host)}`;
-    return {
-      ...unknownEngineFacts,
-      engine: unresponsiveFailure.kind,
-      state: 'stopped',
-      tried,
-      message,
-      fix: unresponsiveFailure.fix ?? (await getStartCommand(host, unresponsiveFailure.kind)),
-    };
+  const { text, fix } =
+    unresponsiveFailure !== undefined && isOnOtherMachine(unresponsiveFailure)
+      ? { text: 'Check the connection, and start the engine on that machine.', fix: '' }
+      : await adviseOnEngine(host, failures, files);
+  const advice = `${text}${describeHostVariable(host)}`;
+  if (unresponsiveFailure === undefined) {
+    const message = `No container engine found. Tried ${firstFailure.displayAddress} (${firstFailure.reason}). ${advice}`;
+    return { ...unknownEngineFacts, state: 'missing', tried, message, fix };
   }
-  if (settingErrors.length > 0 && failures.length === 0) {
-    const message = `No container engine can be used. ${settingErrors.join('. ')}.`;
-    return {
-      ...unknownEngineFacts,
-      state: 'missing',
-      tried,
-      message,
-      fix: 'unset DOCKER_HOST CONTAINER_HOST QUORATE_ENGINE',
-    };
-  }
-  const firstFailure = failures[0];
-  const message =
-    firstFailure === undefined
-      ? 'No container engine found.'
-      : `No container engine found. Tried ${firstFailure.displayAddress} (${firstFailure.reason}).${describeHostVariable(host)}`;
-  const wasOnlyPodmanTried = failures.length > 0 && failures.every(({ kind }) => kind === 'podman');
-  return {
-    ...unknownEngineFacts,
-    state: 'missing',
-    tried,
-    message,
-    fix: await getInstallOrStartCommand(host, wasOnlyPodmanTried ? 'podman' : 'docker'),
-  };
+  const { kind, displayAddress, reason, fix: ownFix } = unresponsiveFailure;
+  const message = `${kind === 'podman' ? 'Podman' : 'Docker'} is not responding. ${displayAddress}: ${reason}. ${advice}`;
+  return { ...unknownEngineFacts, engine: kind, state: 'stopped', tried, message, fix: ownFix ?? fix };
 }
+
+/** Checks whether an address is a URL with another host than this one. */
+const isOnOtherMachine = ({ displayAddress }: EngineProbeFailure): boolean =>
+  /^\w+:\/\/(?!(localhost|127\.0\.0\.1|\[::1\])(:|$))/.test(displayAddress);
 
 /**
  * Returns a hint if DOCKER_HOST or CONTAINER_HOST is set, because starting the system's engine does not help while such
  * a variable points elsewhere.
  */
-function describeHostVariable({ env }: HostEnvironment): string {
-  const name = ['DOCKER_HOST', 'CONTAINER_HOST'].find((variable) => (env[variable] ?? '') !== '');
+function describeHostVariable(host: HostEnvironment): string {
+  const [name] = listSetVariables(host, addressVariables);
   return name === undefined ? '' : ` ${name} is set: unset it to look in the usual places.`;
 }
 
-async function explainDenied({ kind, displayAddress }: EngineProbeFailure): Promise<{ message: string; fix: string }> {
-  const group = await getSocketGroup(displayAddress);
-  if (kind === 'podman') {
-    const message =
-      `You do not have permission to use this Podman. ${displayAddress} belongs to another user. ` +
-      'Your own Podman needs no permission.';
-    return { message, fix: 'systemctl --user start podman.socket' };
+async function explainDenied(
+  host: HostEnvironment,
+  { kind, displayAddress }: EngineProbeFailure,
+): Promise<{ message: string; fix: string }> {
+  const title = kind === 'podman' ? 'this Podman' : 'Docker';
+  const denial = `You do not have permission to use ${title}.`;
+  if (kind === 'podman' || host.platform === 'darwin') {
+    const message = `${denial} ${displayAddress} belongs to another user. An engine that you start yourself needs no permission.`;
+    return { message, fix: host.platform === 'linux' ? 'systemctl --user start podman.socket' : '' };
   }
+  if (host.platform === 'win32') {
+    const message = `${denial} Docker Desktop admits the group docker-users. Run the command as an administrator, then sign in again.`;
+    // Double quotes keep a name with a space together in cmd and in PowerShell.
+    return { message, fix: `net localgroup docker-users "${host.env['USERNAME'] ?? 'USER'}" /add` };
+  }
+  const group = await getSocketGroup(displayAddress);
   const message =
-    `You do not have permission to use Docker. ${displayAddress} belongs to the group ${group}. ` +
+    `${denial} ${displayAddress} belongs to the group ${group}. ` +
     'Run the command, then log in again. Members of this group have root access.';
   return { message, fix: `sudo usermod -aG ${group} $USER` };
 }
@@ -109,43 +109,3 @@ async function getSocketGroup(socketPath: string): Promise<string> {
 /** Checks whether Docker's daemon is installed. Debian puts it in `/usr/sbin`, which only root has on the PATH. */
 export const hasDockerDaemon = (host: HostEnvironment): Promise<boolean> =>
   hasProgram({ ...host, env: { PATH: [host.env['PATH'] ?? '', '/usr/sbin'].join(delimiter) } }, 'dockerd');
-
-/**
- * Returns the command that installs the engine on Linux. If it is installed, or on other platforms, the one that starts
- * it.
- */
-async function getInstallOrStartCommand(host: HostEnvironment, kind: EngineProbeFailure['kind']): Promise<string> {
-  if (host.platform !== 'linux') return getStartCommand(host, kind);
-  const isInstalled = await (kind === 'docker' ? hasDockerDaemon(host) : hasProgram(host, kind));
-  if (isInstalled) return getStartCommand(host, kind);
-  if (kind === 'podman') return `${getSudoPrefix(host)}apt-get install podman`;
-  const osRelease = await readFile('/etc/os-release', 'utf8').catch(() => '');
-  return `${getSudoPrefix(host)}apt-get install ${getDockerPackages(osRelease)}`;
-}
-
-/**
- * Returns the apt packages for Docker and its CLI, which is a separate package since Debian 13.
- * @param osRelease the content of `/etc/os-release`
- */
-export function getDockerPackages(osRelease: string): string {
-  const version = /^VERSION_ID="?(\d+)/m.exec(osRelease)?.[1];
-  // Debian's testing and unstable releases have no version number.
-  const hasSeparateCliPackage = /^ID=debian$/m.test(osRelease) && (version === undefined || Number(version) >= 13);
-  return hasSeparateCliPackage ? 'docker.io docker-cli' : 'docker.io';
-}
-
-async function getStartCommand(host: HostEnvironment, kind: 'docker' | 'podman'): Promise<string> {
-  if (host.platform === 'darwin') return kind === 'podman' ? 'podman machine start' : 'open -a Docker';
-  if (host.platform === 'win32') return kind === 'podman' ? 'podman machine start' : 'docker desktop start';
-  if (kind === 'podman')
-    return host.uid === 0 ? 'systemctl start podman.socket' : 'systemctl --user start podman.socket';
-  const hasSystemd = await stat('/run/systemd/system').then(
-    () => true,
-    () => false,
-  );
-  return hasSystemd ? `${getSudoPrefix(host)}systemctl start docker` : `${getSudoPrefix(host)}service docker start`;
-}
-
-function getSudoPrefix(host: HostEnvironment): string {
-  return host.uid === 0 ? '' : 'sudo ';
-}

@@ -19,7 +19,7 @@ export interface EngineProbeSuccess extends EngineFacts {
 }
 
 /** The result of a probe that has found no usable engine. */
-export interface EngineProbeFailure extends Pick<EngineCandidate, 'displayAddress' | 'kind'> {
+export interface EngineProbeFailure extends Pick<EngineCandidate, 'displayAddress' | 'kind' | 'isChosen'> {
   /** `none`: no such file. `denied`: no permission. `silent`: unresponsive, or any other failure. */
   readonly outcome: 'none' | 'denied' | 'silent';
   /** The reason as shown in messages, e.g. `no such file`. */

@@ -15,6 +15,8 @@ export interface EngineCandidate {
    * program creates.
    */
   readonly targetName: string;
+  /** Set if a variable or a Docker context has named the address. */
+  readonly isChosen?: true;
 }
 
 /** The addresses to probe in order, and a message for each setting that cannot be used. */
@@ -27,6 +29,13 @@ export interface EngineCandidateList {
 
 /** A candidate, or a message that says why the setting that names it cannot be used. */
 type CandidateOrError = EngineCandidate | string;
+
+/** The environment variables that name the address of the one engine to use. */
+export const addressVariables = ['DOCKER_HOST', 'CONTAINER_HOST'] as const;
+
+/** Returns those of the environment variables that are set and not empty. */
+export const listSetVariables = ({ env }: HostEnvironment, names: readonly string[]): readonly string[] =>
+  names.filter((name) => (env[name] ?? '') !== '');
 
 const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://USER@HOST';
 
@@ -64,10 +73,8 @@ export async function findEngineCandidates(host: HostEnvironment): Promise<Engin
 
 /** Checks whether the user has selected an engine, with an environment variable or Docker's current context. */
 export async function hasChosenEngine(host: HostEnvironment): Promise<boolean> {
-  const isSet = (name: string) => (host.env[name] ?? '') !== '';
-  return (
-    ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await getCurrentDockerContext(host)) !== null
-  );
+  const hasVariable = listSetVariables(host, [...addressVariables, 'QUORATE_ENGINE']).length > 0;
+  return hasVariable || (await getCurrentDockerContext(host)) !== null;
 }
 
 /**
@@ -132,7 +139,7 @@ async function readCandidateFromUrl(
   const endpoint = await readEndpoint(url, options);
   if (endpoint === null) return `${settingName} ${stripUrlPassword(url)}: ${formatHint}`;
   const text = 'socketPath' in endpoint ? endpoint.socketPath : stripUrlPassword(url);
-  return { endpoint, displayAddress: text, ...target };
+  return { endpoint, displayAddress: text, ...target, isChosen: true };
 }
 
 const listDefaultCandidates = (host: HostEnvironment): readonly EngineCandidate[] =>
