@@ -8,7 +8,7 @@ import { withChallengeConcealment } from './conceal.ts';
 const obstacle = 'Nothing listens on port 80 of node-2.';
 const createForward = (lab: string) => ({ lab, obstacle }) as ForwardView;
 const handlers = createStubHandlers({
-  calls: { 'data.open': async () => ({ id: 'a' }), 'forward.open': async ({ lab }) => createForward(lab) },
+  calls: { 'forward.open': async ({ lab }) => createForward(lab) },
   topics: { forwards: (_input, push) => (push(['quiz', 'demo'].map(createForward)), () => undefined) },
 });
 const challenges = { isConcealed: (lab: string) => lab === 'quiz' } as unknown as Challenges;
@@ -18,10 +18,4 @@ it("does not say why a forward into a challenge's lab reaches no server", async 
   const forwards = await new Promise<readonly ForwardView[]>((resolve) => client.subscribe('forwards', {}, resolve));
   expect(forwards.map((forward) => forward.obstacle)).toEqual([null, obstacle]);
   expect((await client.call('forward.open', { lab: 'quiz', target: 'node-2', port: 80 })).obstacle).toBeNull();
-});
-
-it("refuses to save or load the data of a challenge's lab", async () => {
-  const open = (lab: string) => client.call('data.open', { lab, inputs: [], bytes: 0, add: false });
-  await expect(open('quiz')).rejects.toThrow('give away');
-  expect(await open('demo')).toEqual({ id: 'a' });
 });

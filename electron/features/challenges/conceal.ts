@@ -79,8 +79,6 @@ function wrapCalls(calls: RpcHandlers['calls'], challenges: Challenges): Partial
     },
     'forward.open': async (input, signal) =>
       concealForwardIfNeeded(challenges, await calls['forward.open'](input, signal)),
-    // A save or a load names the node that accepts writes, or says why none does.
-    'data.open': refuseWhileConcealed(calls['data.open']),
     'lab.drill': refuseWhileConcealed(calls['lab.drill']),
     'lab.prove': refuseWhileConcealed(calls['lab.prove']),
     'proof.preview': refuseWhileConcealed(calls['proof.preview']),
