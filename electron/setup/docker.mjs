@@ -10,6 +10,7 @@ import {
   listMissingPackages,
   readSystemFile,
 } from './packages.mjs';
+import { SetupError } from './say.mjs';
 import { isOnPath } from './say.mjs';
 
 export const dockerSocket = '/var/run/docker.sock';
@@ -19,9 +20,30 @@ const hasSystemd = () => existsSync('/run/systemd/system');
 /** Returns the log (a command or a file) to consult if Docker does not start. */
 export const describeDockerLog = () => (hasSystemd() ? 'journalctl -u docker' : dockerdLogPath);
 
+/** @throws SetupError if the user id has no account, as in some CI containers */
+function getUserName() {
+  try {
+    return userInfo().username;
+  } catch {
+    throw new SetupError(
+      'Your user id has no account, so it cannot join the group docker.',
+      'Run Quorate as a user who may use Docker.',
+    );
+  }
+}
+
+/** Returns the home folder, or an empty string for a user id that has neither an account nor `HOME`. */
+function findHomeFolder() {
+  try {
+    return homedir();
+  } catch {
+    return '';
+  }
+}
+
 /** Describes the effect of {@link joinDockerGroup}, as part of a permission prompt. */
 export const describeJoiningDockerGroup = () =>
-  `add ${userInfo().username} to the group docker, whose members have root access`;
+  `add ${getUserName()} to the group docker, whose members have root access`;
 
 /**
  * Lists paths that reveal a container engine. Every engine in `engines/discovery/known-sockets.ts`, and every Docker
@@ -29,7 +51,7 @@ export const describeJoiningDockerGroup = () =>
  */
 export function listEngineTracePaths() {
   const runtimeDir = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
-  const homePaths = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${homedir()}/${name}`);
+  const homePaths = ['.docker', '.rd', '.colima', '.config/colima'].map((name) => `${findHomeFolder()}/${name}`);
   return [dockerSocket, '/run/podman', `${runtimeDir}/docker.sock`, `${runtimeDir}/podman`, ...homePaths];
 }
 
@@ -104,7 +126,7 @@ export const isSocketInDockerGroup = () =>
  * the socket until Docker recreates it. This lets the current run and later commands in the same shell use Docker.
  */
 export async function joinDockerGroup() {
-  const { username } = userInfo();
+  const username = getUserName();
   await runAsRoot(['gpasswd', '--add', username, 'docker']);
   await runAsRoot(['chown', username, dockerSocket]);
 }
