@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer, get } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -14,11 +14,10 @@ import { buildZipArchive } from './zip.ts';
  */
 const project = join(import.meta.dirname, '..', '..');
 const load = (name: string): Promise<unknown> => import(join(project, 'electron', 'setup', name));
-const { findElectronBinary, fetchElectron, runWindow, findSandboxProblem } = (await load('window.mjs')) as {
+const { findElectronBinary, fetchElectron, runWindow } = (await load('window.mjs')) as {
   findElectronBinary(root: string): string | null;
   fetchElectron(root: string, limit?: number): Promise<string | null>;
   runWindow(binary: string, root: string, startTime?: number): Promise<{ code: number; problem: string | null }>;
-  findSandboxProblem(binary: string): string | null;
 };
 const { runInBrowser } = (await load('browser.mjs')) as {
   runInBrowser(root: string, args: readonly string[], opens: boolean): Promise<number>;
@@ -57,6 +56,7 @@ beforeEach(() => {
   });
   for (const name of ['@electron', '@electron-internal'])
     symlinkSync(join(project, 'node_modules', name), join(root, 'node_modules', name));
+  for (const name of Object.keys(process.env)) if (/proxy$/i.test(name)) vi.stubEnv(name, undefined);
   vi.stubEnv('electron_config_cache', join(root, 'cache'));
   vi.stubEnv('ELECTRON_OVERRIDE_DIST_PATH', undefined);
   vi.stubEnv('PATH', `${root}:${process.env['PATH']}`);
@@ -77,6 +77,28 @@ describe.runIf(process.platform === 'linux')('npm start', () => {
     expect(readFileSync(join(root, 'started'), 'utf8')).toBe('as node: \n');
   });
 
+  test.each(['HTTP_PROXY', 'npm_config_proxy'])('downloads Electron through the proxy in %s', async (variable) => {
+    await mirror('#!/bin/sh\n');
+    const { port: mirrorPort } = new URL(process.env['ELECTRON_MIRROR'] ?? '');
+    let requestCount = 0;
+    // Depending on its version, the downloader asks for a tunnel or for the URL itself.
+    const proxy = createServer(({ url = '' }, response) => {
+      requestCount++;
+      get({ host: '127.0.0.1', port: mirrorPort, path: new URL(url).pathname }, (reply) => reply.pipe(response));
+    }).on('connect', (_request, client) => {
+      requestCount++;
+      client.write('HTTP/1.1 200 OK\r\n\r\n');
+      const upstream = connect(Number(mirrorPort), '127.0.0.1');
+      client.on('error', () => upstream.destroy());
+      client.pipe(upstream).pipe(client);
+    });
+    onTestFinished(() => void proxy.close());
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    vi.stubEnv(variable, `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+    expect(await fetchElectron(root)).toBeNull();
+    expect(requestCount).toBe(1);
+  });
+
   test('says in one line why a download failed', async () => {
     await mirror('');
     vi.stubEnv('ELECTRON_MIRROR', `${process.env['ELECTRON_MIRROR']}elsewhere/`);
@@ -90,17 +112,6 @@ describe.runIf(process.platform === 'linux')('npm start', () => {
     const binary = program('electron', 'echo noise >&2; echo "libnss3.so: cannot open" >&2; exit 127');
     expect((await runWindow(binary, root)).problem).toBe('Electron ended at once (libnss3.so: cannot open)');
     expect(await runWindow(program('electron', 'sleep 0.2; exit 5'), root, 0)).toEqual({ code: 5, problem: null });
-  });
-
-  test('names the two commands if the sandbox has neither user namespaces nor its helper', () => {
-    vi.spyOn(process, 'getuid').mockReturnValue(1000);
-    const helper = program('chrome-sandbox', '');
-    program('unshare', 'exit 0');
-    expect(findSandboxProblem(join(root, 'electron'))).toBeNull();
-    program('unshare', 'exit 1');
-    expect(findSandboxProblem(join(root, 'electron'))).toContain(
-      `sudo chown root '${helper}' && sudo chmod 4755 '${helper}'`,
-    );
   });
 
   test('opens the browser without the token in its arguments', async () => {

@@ -218,12 +218,15 @@ export class EngineTargets {
     );
     const isOfferedByIndex = await Promise.all(unusedTargets.map(isTargetOffered));
     const choices = [...targetsInUse, ...unusedTargets.filter((_target, index) => isOfferedByIndex[index])];
+    const overriddenNames = unusedTargets.filter(({ isOverridden }) => isOverridden === true).map(({ name }) => name);
     return Promise.all(
       choices.map(async ({ name, title }) => ({
         name,
         title,
         isDefault: name === this.preferred.target?.name,
-        ...(shouldCheckHealth ? { health: await this.#checkTargetHealth(name) } : {}),
+        ...(shouldCheckHealth && !overriddenNames.includes(name)
+          ? { health: await this.#checkTargetHealth(name) }
+          : {}),
       })),
     );
   }
