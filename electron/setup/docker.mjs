@@ -10,8 +10,7 @@ import {
   listMissingPackages,
   readSystemFile,
 } from './packages.mjs';
-import { SetupError } from './say.mjs';
-import { isOnPath } from './say.mjs';
+import { isOnPath, SetupError } from './say.mjs';
 
 export const dockerSocket = '/var/run/docker.sock';
 const dockerdLogPath = '/var/log/quorate-dockerd.log';
