@@ -22,6 +22,8 @@ export const labelKeys = {
   recipeFile: 'io.quorate.recipe-file',
   /** On a network: who deployed the lab, e.g. `anna@laptop`. Absent on labs deployed by earlier versions. */
   owner: 'io.quorate.owner',
+  /** On a network, if a Mac deployed the lab: identifies the owner even after the host name has changed. */
+  ownerId: 'io.quorate.owner-id',
   /** Addresses by network name as JSON, e.g. `{"a-mgmt":"172.28.0.11"}`. Reconnecting a node restores them. */
   addresses: 'io.quorate.addresses',
   /** Names of the volumes of a node as JSON, e.g. `["a-node-1-data"]`. */

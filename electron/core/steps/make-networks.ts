@@ -1,6 +1,5 @@
 import { LabError } from '../../../shared/errors.ts';
-import { labelKeys } from '../../engines/labels.ts';
-import { getCurrentOwner } from '../../engines/owner.ts';
+import { withOwnerLabels } from '../../engines/owner.ts';
 import type { StepRecord } from './execution-record.ts';
 import type { ExecutionContext } from './execution.ts';
 import { createAndRecord } from './create-and-record.ts';
@@ -16,11 +15,10 @@ export async function runNetworksStep(
   record: StepRecord,
   execution: ExecutionContext,
 ): Promise<void> {
-  const owner = getCurrentOwner();
   for (const [index, planned] of step.networks.entries()) {
     // The label that names this user is added here, not in the plan, because the plan can be exported as a script for
     // other people.
-    const network = { ...planned, labels: { ...planned.labels, [labelKeys.owner]: owner } };
+    const network = { ...planned, labels: withOwnerLabels(planned.labels) };
     const command = record.commands[index];
     execution.signal.throwIfAborted();
     if (execution.networkNames.has(network.name)) await skipCommand(command);

@@ -3,7 +3,7 @@ import { shortenHash, type RecipeApproval } from '../../../../shared/model/recip
 import { usesVirtualMachines, type LabRequest } from '../../../../shared/model/request.ts';
 import { formatList } from '../../../../shared/text/sentences.ts';
 import { labelKeys } from '../../../engines/labels.ts';
-import { getCurrentOwner } from '../../../engines/owner.ts';
+import { isOwnedByUser } from '../../../engines/owner.ts';
 import type { NodeSpec } from '../../../engines/specs.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import type { RecipeNetworks } from '../../recipes/catalogue.ts';
@@ -168,9 +168,7 @@ export class RecipeApprovals {
     // In the user's own lab, the approval given for the deploy holds for as long as the lab or one of its snapshots
     // exists.
     const isOwnLab = labNetworks.some(
-      ({ labels }) =>
-        labels[labelKeys.owner] === getCurrentOwner() &&
-        parseRecipeManifest(labels[labelKeys.recipeFile], hash) !== null,
+      ({ labels }) => isOwnedByUser(labels) && parseRecipeManifest(labels[labelKeys.recipeFile], hash) !== null,
     );
     if (isOwnLab) return;
     const version = this.versions.getLabVersion(request.recipe, hash, labNetworks);
