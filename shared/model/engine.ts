@@ -18,6 +18,11 @@ export interface EngineHealth {
    * Set if the engine runs containers with an AppArmor profile. A recipe's privileges say whether its nodes are exempt.
    */
   readonly appArmor?: true;
+  /**
+   * How far the engine's clock is ahead of this computer's, in milliseconds; negative if it is behind. Missing if the
+   * difference is too small to measure, or the engine does not report its time.
+   */
+  readonly clockOffsetMs?: number;
   /** The addresses that were tried, each with its result, e.g. `/var/run/docker.sock: no such file`. */
   readonly tried: readonly string[];
   readonly message: string;

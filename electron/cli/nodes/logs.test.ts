@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import type { LogBatch, LogLine } from '../../../shared/model/logs.ts';
 import { runCommandLineInProcess } from '../../../test/fakes/cli/command-line.ts';
 import { parseSinceOption } from './logs.ts';
@@ -20,6 +20,10 @@ const batch = (lines: readonly LogLine[], more: Partial<LogBatch> = {}): LogBatc
   ...more,
 });
 
+let clockOffsetMs = 0;
+afterEach(() => void (clockOffsetMs = 0));
+const engine = { getForLab: () => ({ health: () => ({ clockOffsetMs }) }) };
+
 /** The lab is destroyed after the last batch. */
 function logs(batches: readonly LogBatch[], ...words: readonly string[]) {
   const subscribe = (_topic: string, _input: object, push: (value: LogBatch) => void, end: (error: null) => void) => {
@@ -27,7 +31,7 @@ function logs(batches: readonly LogBatch[], ...words: readonly string[]) {
     return () => timers.forEach((timer) => clearTimeout(timer));
   };
   return runCommandLineInProcess(
-    { client: { call: () => Promise.resolve({ state: 'ready' }), subscribe } },
+    { client: { call: () => Promise.resolve({ state: 'ready' }), subscribe }, engine },
     'logs',
     'x',
     ...words,
@@ -47,6 +51,12 @@ it('filters by age, level and log', async () => {
   const { stdout } = await logs([batch(lines)], '--since', '1m', '--level', 'warning', '--file', 'a', '--json');
   expect(stdout).toBe(`${JSON.stringify(wanted)}\n`);
   expect((await logs([batch(lines)], '--file', 'b')).error).toMatchObject({ fix: 'Available logs: a, long.' });
+});
+
+it("counts an age on the engine's clock", async () => {
+  clockOffsetMs = -3_600_000;
+  const { stdout } = await logs([batch([line(4_000_000, 'old'), line(3_601_000, 'recent')])], '--since', '5m');
+  expect(stdout).toMatch(/^[^\n]* recent\n$/);
 });
 
 it('ends with 1 if a log cannot be read, and says which lines are missing', async () => {

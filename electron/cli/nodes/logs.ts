@@ -26,10 +26,12 @@ export async function runLogsCommand(
   nodeArg: string | undefined,
   options: LogsOptions,
 ): Promise<number> {
-  const since = options.since === undefined ? null : parseSinceOption(options.since, Date.now());
+  // Reject a malformed value even if there is no engine.
+  if (options.since !== undefined) parseSinceOption(options.since, Date.now());
   const { file = null, level = null } = options;
   await requireEngine(cli);
   const node = await resolveNodeArgument(cli, lab, nodeArg);
+  const since = options.since === undefined ? null : parseSinceOption(options.since, await readEngineTime(cli, lab));
   let previousNotes: readonly string[] = [];
   // Prints the lines of a batch to stdout, and its new notes (such as "a log cannot be read") to stderr.
   const printBatch = ({ lines, files, notes, completeFrom }: LogBatch) => {
@@ -79,6 +81,14 @@ export async function runLogsCommand(
   } finally {
     unsubscribe();
   }
+}
+
+/**
+ * Returns the time on the clock of a lab's engine, which stamps the log lines. In a virtual machine, it can be far off.
+ */
+async function readEngineTime(cli: CliContext, lab: string): Promise<Millis> {
+  const { clockOffsetMs = 0 } = await (await cli.engine.getForLab(lab)).health();
+  return Date.now() + clockOffsetMs;
 }
 
 /** Formats a log line. An `untimed` line has no timestamp of its own, so its time column is blank. */

@@ -37,6 +37,18 @@ it.each([
   expect(asked).toEqual(['/version', `/v${expected}/info`]);
 });
 
+it.each([
+  [-3_600_000, "The clock of Docker is 1 h behind this computer's."],
+  [300_000, "The clock of Docker is 5 min ahead of this computer's."],
+  [30_000, undefined],
+  [0, undefined],
+])('measures a clock that is %i ms ahead, and notes a large difference', async (offsetMs, message) => {
+  const json = <T>() => Promise.resolve({ SystemTime: new Date(Date.now() + offsetMs).toISOString() } as T);
+  const { health } = await readEngineFacts({ json }, { triedAddresses: [], isLocal: false });
+  expect(Math.round((health.clockOffsetMs ?? 0) / 30_000)).toBe(offsetMs / 30_000);
+  expect(health.notes?.[0]?.message).toBe(message);
+});
+
 const lacks = (value: string | null, enforce = '1') =>
   detectSelinuxProblems((file) => Promise.resolve(file === 'enforce' ? enforce : value));
 

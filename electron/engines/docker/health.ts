@@ -11,6 +11,7 @@ import {
 import { detectForwardingProblems } from './forwarding.ts';
 import { buildHealthNotes } from '../unsupported-features.ts';
 import type { UnsupportedFeature } from '../specs.ts';
+import { compareEngineClock } from './clock-offset.ts';
 
 interface VersionResponse {
   readonly Version: string;
@@ -25,6 +26,7 @@ interface InfoResponse {
   /** Host name. */
   readonly Name?: string;
   readonly DockerRootDir?: string;
+  readonly SystemTime?: string;
   readonly NCPU: number;
   readonly MemTotal: number;
   /** E.g. `name=apparmor`, `name=seccomp,profile=default`, `name=rootless`. */
@@ -85,6 +87,7 @@ export async function readEngineFacts(
   const infoPath = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
   const isPodman = (versionResponse.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
   const infoRequestOptions = { method: 'GET', purpose: 'read its properties', timeout: 6000 } as const;
+  const sentAt = Date.now();
   const [info, podmanInfo] = await Promise.all([
     api.json<InfoResponse>({ ...infoRequestOptions, path: infoPath }),
     isPodman
@@ -96,6 +99,10 @@ export async function readEngineFacts(
   const rootless = hasSecurityOption('rootless') || info.Rootless === true;
   const isOnThisLinuxMachine = isLocal && process.platform === 'linux';
   const engineTitle = isPodman ? 'Podman' : 'Docker';
+  const { notes: clockNotes = [], ...clock } = compareEngineClock(engineTitle, info.SystemTime, {
+    sentAt,
+    endedAt: Date.now(),
+  });
   const tunProblem = isOnThisLinuxMachine && rootless ? await findTunProblem() : null;
   // An engine behind a local socket can still run in a virtual machine or a container, with another firewall and
   // SELinux policy. If it has this machine's host name, it does not.
@@ -112,6 +119,7 @@ export async function readEngineFacts(
     }),
   ];
   const identity = isPodman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
+  const notes = [...(buildHealthNotes(allUnsupportedFeatures).notes ?? []), ...clockNotes];
   const health: EngineHealth = {
     state: 'ready',
     engine: isPodman ? 'podman' : 'docker',
@@ -123,7 +131,8 @@ export async function readEngineFacts(
     tried: triedAddresses,
     message: `${engineTitle} ${versionResponse.Version} is ready.`,
     fix: '',
-    ...buildHealthNotes(allUnsupportedFeatures),
+    ...clock,
+    ...(notes.length === 0 ? {} : { notes }),
   };
   return { health, unsupportedFeatures: allUnsupportedFeatures, identity, apiVersion };
 }
