@@ -43,6 +43,15 @@ test('standbys count, because they take over', () => {
   });
 });
 
+test('after a start of the lab, northd is not taken to work before one is active and connected', () => {
+  const disconnected = running('standby', false);
+  const findDependency = (...each: Partial<NorthdFacts>[]) => after(1, each, { isStarting: true }).dependency;
+  expect(after(1, [disconnected, disconnected, standby]).dependency).toEqual({ name: 'northd', nodes: all });
+  expect(findDependency(disconnected, disconnected, standby)).toEqual({ name: 'northd', nodes: [], asking: true });
+  expect(findDependency(disconnected, active, standby)).toEqual({ name: 'northd', nodes: all });
+  expect(findDependency(paused, paused, paused)).not.toHaveProperty('asking');
+});
+
 test('one that is paused, frozen or stopped does not count, and has a repair', () => {
   const { dependency, warnings } = after(2, [paused, { state: 'frozen' }, stopped]);
   expect(dependency).toEqual({

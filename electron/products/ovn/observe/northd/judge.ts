@@ -33,6 +33,8 @@ export interface NorthdInputs {
   readonly databases: Readonly<Record<'nb' | 'sb', DatabaseView>>;
   /** A change that northd has not applied. Null if there is none, or the contents of a database are unknown. */
   readonly backlog: NorthdBacklog | null;
+  /** True if all nodes have just started, and no northd has been seen active and without a fault since then. */
+  readonly isStarting?: boolean;
 }
 
 /**
@@ -62,6 +64,10 @@ export interface NorthdJudgement {
    * The nodes of the standbys, if none of them has been granted the Southbound lock for a long time. Otherwise empty.
    */
   readonly nodesBlockedOnLock: readonly string[];
+  /** Whether a northd is active and has no fault, while clients can use both databases. */
+  readonly isActiveOneWorking: boolean;
+  /** Whether the lab has just started, and it is still open whether northd will work. */
+  readonly isUnproven: boolean;
 }
 
 /**
@@ -97,7 +103,16 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
   const hasStuckInstance = faulty.some(({ fault }) => fault.kind === 'stuck');
   // A stuck northd keeps the lock, so the standbys are blocked at once. Otherwise they get some time to obtain it.
   const isBlocked = hasOnlyStandbys && (hasStuckInstance || isDue('lock', 'stalled', standbys));
-  const workingNodes = isBlocked ? [] : working.map(({ node }) => node);
+  const isActiveOneWorking =
+    areDatabasesUsable &&
+    classified.some(
+      ({ instance: { state }, health }) =>
+        health === 'working' && typeof state === 'object' && state?.role === 'active',
+    );
+  // A fault that is not due yet is excused because northd worked a moment ago. After a start of the lab, it has not.
+  const isUnproven =
+    inputs.isStarting === true && areDatabasesUsable && !isActiveOneWorking && !isBlocked && working.length > 0;
+  const workingNodes = isBlocked || isUnproven ? [] : working.map(({ node }) => node);
   const faultSummary = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
   const expectedCount = instances.filter(({ isExpected }) => isExpected).length;
   const canPredict = !isUndecided && workingNodes.length > 0;
@@ -111,7 +126,7 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
       ...(faultSummary === '' ? {} : { why: faultSummary }),
       // `asking` tells the headline that the result is not known yet. That is unnecessary once two instances work (or
       // all, if there are fewer), because undecided ones would add nothing to surviving the loss of one node.
-      ...(isUndecided && workingNodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
+      ...(isUnproven || (isUndecided && workingNodes.length < Math.min(2, expectedCount)) ? { asking: true } : {}),
     },
     predictions: canPredict
       ? [
@@ -121,6 +136,8 @@ export function judgeNorthd(inputs: NorthdInputs, isDue: IsDue): NorthdJudgement
       : [],
     faultyInstances: faulty,
     nodesBlockedOnLock: isWaitingForLock ? standbys.map(({ node }) => node) : [],
+    isActiveOneWorking,
+    isUnproven,
   };
 }
 

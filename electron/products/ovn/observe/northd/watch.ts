@@ -50,6 +50,9 @@ const wrongPorts: Readonly<Record<string, readonly string[]>> = {
 /** Returns the status that a northd has reported. Null before the initial poll, and while it is unresponsive. */
 const getReportedStatus = (state: NorthdFacts['state']) => (typeof state === 'string' ? null : state);
 
+/** By this time after the start of all nodes, any fault of northd has lasted long enough to be reported. */
+const labStartupMs = 60_000;
+
 const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
 /**
@@ -65,6 +68,9 @@ export class NorthdWatch implements ObserverPart {
   readonly #faultDelays: FaultDelays;
   readonly #failedCommitDetector = new FailedCommitDetector();
   #hasRunAnywhere = false;
+  /** When a northd was last seen active and without a fault. */
+  #lastWorkedAt = -Infinity;
+  #isWaitingForStart = false;
   #lastLeadersKey = '';
 
   constructor(
@@ -79,7 +85,7 @@ export class NorthdWatch implements ObserverPart {
   }
 
   get waiting(): boolean {
-    return this.#faultDelays.waiting;
+    return this.#faultDelays.waiting || this.#isWaitingForStart;
   }
 
   /** Whether northd has a process on this node. */
@@ -117,8 +123,12 @@ export class NorthdWatch implements ObserverPart {
       failedCommits === null
         ? comparison.backlog
         : { ...(comparison.backlog ?? failedCommits), changeId: failedCommits.changeId };
-    const inputs = { instances, databases: { nb, sb }, backlog };
+    const firstStartedAt = Math.min(...instances.map(({ since }) => since ?? 0));
+    const isStarting = this.#lastWorkedAt < firstStartedAt && this.lab.now() - firstStartedAt < labStartupMs;
+    const inputs = { instances, databases: { nb, sb }, backlog, isStarting };
     const judgement = this.#faultDelays.runRound((isDue) => judgeNorthd(inputs, isDue));
+    this.#isWaitingForStart = judgement.isUnproven;
+    if (judgement.isActiveOneWorking) this.#lastWorkedAt = this.lab.now();
     // If the Northbound has no members or no leader, it is unknown where northd should run.
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
     this.#hasRunAnywhere ||= instances.some(({ hasRun }) => hasRun);
