@@ -16,6 +16,10 @@ export interface FoundNode {
   /** When a stopped node was last started. Only set if its engine does not know when it stopped. */
   readonly lastStartedAt?: Millis | null;
   readonly exitCode: number | null;
+  /**
+   * Set if the node is stopped, and its engine was restarted since it last ran. Only listings of stopped labs have it.
+   */
+  readonly restart?: EngineRestart | undefined;
   readonly createdAt: Millis;
   readonly memoryMiB: number;
   readonly labels: Readonly<Record<string, string>>;
@@ -29,6 +33,14 @@ export interface FoundNode {
   readonly attachedNetworks: readonly { readonly network: string; readonly address: string }[];
   /** The MAC address of the node's interface in each network. Only set for running containers. */
   readonly macs?: Readonly<Record<string, string>>;
+}
+
+/** A restart of an engine, as it concerns one stopped node. */
+export interface EngineRestart {
+  /** What was restarted, for the start of a sentence, e.g. `Docker`. */
+  readonly subject: string;
+  /** Whether the node is known to have run until then. If not, it exited earlier, perhaps as the engine shut down. */
+  readonly hasStoppedNode: boolean;
 }
 
 /** The engine target on which a lab runs. */

@@ -34,6 +34,7 @@ export function listExperimentFindings(view: ExperimentView): readonly string[] 
   const existsOrExist = (count: number) => plural(count, 'exists', 'exist');
   return [
     ...(view.complete ? [] : ['The schedule did not run to its end.']),
+    ...(view.interruption === undefined ? [] : [`${view.interruption}. The report ends there.`]),
     ...view.lost.map(({ node, count, from, to }) =>
       count === 1
         ? `Lost: 1 write from ${node}, acknowledged at ${formatExperimentTime(from)}.`

@@ -13,6 +13,7 @@ import { isLinkSymptom } from '../verdict/link-warnings.ts';
 import { getTally } from '../verdict/quorum.ts';
 import { findOnsetTime, getEventTime, dropRepeatedLinkEvents } from './onset.ts';
 import { getFirstSentence, summariseWarning } from './warning-text.ts';
+import { isAboutInterruption } from '../verdict/interruption.ts';
 
 /**
  * A root cause of an incident: something that is wrong with a lab, and does not follow from anything else that is
@@ -42,6 +43,8 @@ export interface FaultAnalysis {
   /** Oldest first. A fault's number is its position, counted from 1. */
   readonly faults: readonly IncidentFault[];
   readonly explainedWarnings: readonly Warning[];
+  /** The warning about an interruption, such as sleep or a restart of the engine, which is no fault. Null if none. */
+  readonly notice: Warning | null;
 }
 
 type FaultInput = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
@@ -56,6 +59,9 @@ const effectCodes: readonly WarningCode[] = [
   'database/no-quorum',
   'lab/at-risk',
 ];
+
+/** Whether any fault can cause this warning, e.g. a lost quorum. */
+export const isEffectWarning = ({ code }: Warning): boolean => effectCodes.includes(code);
 
 /** The number of characters that fit in a title. */
 const maxStateLength = 44;
@@ -75,12 +81,18 @@ const maxUngroupedNodes = 3;
  * @param events the lab's events, oldest first. They supply the times of faults, and show which primary of a split
  *   brain is the new one
  */
-export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
+export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
+  const notice = view.warnings.find(isAboutInterruption) ?? null;
+  const lab = {
+    ...view,
+    nodes: view.nodes.filter(({ name }) => notice?.stoppedNodes?.includes(name) !== true),
+    warnings: view.warnings.filter((warning) => warning !== notice),
+  };
   // A snapshot pauses the nodes, which is no fault. So while one is being saved, use the nodes' earlier states.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
   const pastEvents = events.filter((event) => getEventTime(event) <= lab.at);
   const faultsOfNodes = buildNodeFaults(nodes, lab.warnings, pastEvents);
-  const faultsOfLinks = buildLinkFaults(lab, pastEvents);
+  const faultsOfLinks = buildLinkFaults(view, pastEvents);
   const nodeAndLinkFaults = [...faultsOfNodes, ...faultsOfLinks];
   const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
   // `node/away` only repeats that a node is down.
@@ -98,6 +110,7 @@ export function analyseFaults(lab: FaultInput, events: readonly LabEvent[]): Fau
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
     explainedWarnings: unassignedWarnings.filter((warning) => !rootWarnings.includes(warning)),
+    notice,
   };
 }
 

@@ -9,12 +9,19 @@ import { changeSettleMs } from './onset.ts';
 import { analyseFaults, isAftermath, type IncidentFault } from './faults.ts';
 import { findWorstWriteEffect, getWriteEffect } from './write-effect.ts';
 import { isChangedByOtherProcess } from '../verdict/other-process.ts';
+import { findInterruption, splitInterruptionMessage } from '../verdict/interruption.ts';
 
 /** A lab must be healthy for this long before its next fault starts a new incident. */
 export const incidentGapMs = 2000;
 
 /** Servers can report the aftermath of a fault this long after the lab seemed healthy. */
 const aftermathMs = 15_000;
+
+/** An engine that shuts down stops its nodes one by one, for up to this long before it stops responding. */
+const engineShutdownMs = 20_000;
+
+/** After a restart of the engine, the lab has this long from the start of its first node to work again. */
+const startUpMs = 60_000;
 
 /** An incident records at most this many faults, and as many headlines, even if the lab flaps. */
 const maxEntries = 12;
@@ -32,6 +39,8 @@ const hasActiveRun = (view: LabView): boolean => view.runId !== null || isChange
  * A fault is a node that is down, faulty links, or (kind `warning`) a problem that only a warning shows. *Aftermath* is
  * a fault of the last kind that may just be left over from an earlier fault. One change of a lab can take
  * `changeSettleMs` to show in full.
+ * During an interruption, such as sleep, the lab counts as not observed. Only a restart of the engine is recorded, as
+ * an incident with one entry, which lasts until the lab works again.
  */
 export class IncidentTracker {
   #incident: StoredIncident | null = null;
@@ -53,6 +62,10 @@ export class IncidentTracker {
     lastDecreaseAt: -Infinity,
   };
   #wasUnobserved = false;
+  /** When the current interruption was first seen, or null. */
+  #interruptedAt: Millis | null = null;
+  /** While the current incident is a restart of the engine: when the lab was last seen stopped. */
+  #stoppedByRestartAt: Millis | null = null;
 
   /** The current incident, or else the last one. */
   get incident(): StoredIncident | null {
@@ -64,10 +77,14 @@ export class IncidentTracker {
    * @returns the previous incident, if this view shows that a new one has replaced it before it was repaired
    */
   observe(view: LabView, now: Millis): StoredIncident | null {
+    const interruption = findInterruption(view);
+    if (interruption !== null) return this.#observeInterruption(view, interruption, now);
+    this.#interruptedAt = null;
     // A snapshot (`saving`) pauses nodes without a fault, and a lab has no headline during its initial poll
     // (`unsettled`).
     if (view.saving !== undefined || view.unsettled === true) return null;
     const verdict = computeVerdict(view, now);
+    if (this.#isStartingAfterRestart(view, verdict, now)) return null;
     const isRunActive = hasActiveRun(view);
     // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
     // incident that has been observed without a break continues during it.
@@ -105,6 +122,55 @@ export class IncidentTracker {
     if (faults.length > 0) this.#lastFaultKeys = faults.map(({ key }) => key);
     const hasReplacedOpenIncident = startsNewIncident && previous?.isRepaired === false;
     return hasReplacedOpenIncident ? { ...previous, isReplaced: true } : null;
+  }
+
+  /** Updates the current incident from a view with an interruption. Returns the same as {@link observe}. */
+  #observeInterruption(view: LabView, interruption: Warning, now: Millis): StoredIncident | null {
+    this.#interruptedAt ??= now;
+    const isRestart = interruption.code === 'engine/restarted';
+    const isKnownRestart = isRestart && this.#stoppedByRestartAt !== null;
+    // After sleep, `now` is long after the last view, and that time belongs to no headline of the cluster.
+    if (isKnownRestart) this.#accumulateHeadlineTime(now);
+    this.#timedHeadline = null;
+    this.#wasUnobserved = true;
+    if (!isRestart) return null;
+    const verdict = computeVerdict(view, now);
+    this.#timedHeadline = { text: verdict.text, since: now };
+    this.#stoppedByRestartAt = now;
+    if (isKnownRestart) return null;
+    const previous = this.#incident;
+    // What the shutdown did to the nodes looked like faults at first. The same `at` replaces their stored record.
+    const shutdownAt = this.#interruptedAt - engineShutdownMs;
+    const wasShutdown =
+      previous !== null &&
+      !previous.isRepaired &&
+      previous.at >= shutdownAt &&
+      analyseFaults(view, []).faults.length === 0;
+    const at = wasShutdown ? previous.at : now;
+    const { title } = splitInterruptionMessage(interruption);
+    this.#incident = {
+      ...createIncident(view.name, at),
+      until: now,
+      faults: [{ kind: 'warning', happened: title, at, quote: null }],
+      headlines: addHeadline([], verdict),
+    };
+    return previous === null || previous.isRepaired || wasShutdown ? null : { ...previous, isReplaced: true };
+  }
+
+  /**
+   * Follows the start of a lab that a restart of the engine has stopped. Nodes that are still down, and elections, are
+   * part of that start.
+   * @returns whether the view belongs to the start, and so needs no further analysis
+   */
+  #isStartingAfterRestart(view: LabView, { healthy }: Verdict, now: Millis): boolean {
+    if (this.#stoppedByRestartAt === null || this.#incident === null) return false;
+    if (view.nodes.every(({ state }) => state !== 'running') || this.#wasUnobserved) this.#stoppedByRestartAt = now;
+    this.#wasUnobserved = false;
+    this.#accumulateHeadlineTime(now);
+    const isOverdue = now - this.#stoppedByRestartAt > startUpMs;
+    this.#incident = { ...this.#incident, until: now, isRepaired: healthy };
+    if (healthy || isOverdue) this.#stoppedByRestartAt = null;
+    return !isOverdue;
   }
 
   /**

@@ -20,7 +20,8 @@ export interface LabEvent {
    *   `heal` when no faulty link is left.
    * - run: `start`, `step`, `end`. `end` has the attribute `refused` if a check has refused the run.
    * - terminal: `command`.
-   * - recorder: `start`, `stop`.
+   * - recorder: `start`, `stop`. After an interruption such as sleep, `stop` has the code of its warning in the
+   *   attribute `cause`, and a description in `reason`.
    */
   readonly action: string;
   /**

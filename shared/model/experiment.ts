@@ -186,6 +186,8 @@ export const experimentView = v.object({
   why: v.nullable(v.string()),
   /** False if the schedule has not run to its end: not yet, or because it was cancelled or a step failed. */
   complete: v.boolean(),
+  /** What has ended the schedule from outside, e.g. `This computer slept for 3 min`. Nothing after it is included. */
+  interruption: v.exactOptional(v.string()),
   faults: list(faultSpan),
   writes: v.object({
     ...writeCountFields,

@@ -14,6 +14,9 @@ export const genericWarnings: WarningCodes = {
   'change/running': 'Another Quorate process is changing the lab, which is not complete yet.',
   'client/refused': 'A server refuses the login or the write of a client on another node.',
   'client/unreachable': 'A server works, but clients on other nodes cannot reach it.',
+  'computer/overloaded': 'Polls time out because this computer or the engine is too busy, so the state is unknown.',
+  'computer/slept': 'This computer has woken up within the last minute. The state is current again.',
+  'computer/waking': 'This computer has just woken up, and the servers are not back to their earlier state yet.',
   'database/commits-wait': 'Commits wait for synchronous standbys that the lab does not have.',
   'database/disagreement': 'Servers name different leaders.',
   'database/even-voters': 'The number of voters is even, so one of them adds no fault tolerance.',
@@ -23,6 +26,8 @@ export const genericWarnings: WarningCodes = {
   'disk/fault': 'The disk of a node was made slow, full or failing. Healing the lab ends that.',
   'host/away': 'A host does not respond. Its nodes may still run.',
   'drill/interrupted': 'A drill did not bring its node back. Finishing the lab does.',
+  'engine/away': 'The engine does not respond. Its nodes may still run.',
+  'engine/restarted': 'The nodes are stopped, and the engine or its computer was restarted. Start the lab.',
   'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',
   'experiment/running': 'Another Quorate process is running an experiment in the lab.',
   'lab/at-risk':

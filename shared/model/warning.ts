@@ -9,6 +9,8 @@ export interface Warning extends Advice {
   readonly message: string;
   /** The node that the warning is about. */
   readonly node?: string;
+  /** In the warning about a restart of the engine: the nodes that it has stopped. They are no faults of their own. */
+  readonly stoppedNodes?: readonly string[];
   /** The id of the database that the warning is about. */
   readonly database?: string;
   /**

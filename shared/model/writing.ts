@@ -24,6 +24,8 @@ export type WritingWait =
   | 'snapshot'
   // Another run is in progress, e.g. one that compares the replicas of a split brain.
   | 'change'
+  // The computer is waking up or overloaded, or the engine is away or was restarted.
+  | 'interruption'
   // So many writes are at risk that no more can be tracked.
   | 'copies';
 

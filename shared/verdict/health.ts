@@ -3,12 +3,14 @@ import type { VerdictInput } from './verdict-types.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
+import { findInterruptionHeadline } from './interruption.ts';
 
 /**
  * The codes of informational warnings, which do not make a lab unhealthy. They describe how the lab was built, nodes
- * outside the cluster, or a fault that the node states or the headline already show.
+ * outside the cluster, a past sleep, or a fault that the node states or the headline already show.
  */
 const informationalCodes: readonly WarningCode[] = [
+  'computer/slept',
   'database/even-voters',
   'database/one-domain',
   'lab/at-risk',
@@ -62,6 +64,7 @@ export function explainUnhealthy(
   if (lab.concealed === true) return 'a challenge hides its status';
   if (lab.saving !== undefined) return 'a snapshot is being taken';
   return (
+    findInterruptionHeadline(lab)?.detail ??
     describeDownNode(lab) ??
     obstacles[0]?.why ??
     (lab.state === 'complete' ? null : unfinishedReasons[lab.state]) ??

@@ -9,6 +9,7 @@ import { findRejoinRemedy, findSecondPrimaryRisk, findRemedySecondPrimaryRisk } 
 import { computeVerdict } from './verdict.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import { isChangedByOtherProcess } from './other-process.ts';
+import { findInterruption } from './interruption.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
@@ -25,17 +26,18 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     return [];
   // Finishing an interrupted proof restores its snapshot, which would discard any other repair.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
+  // During an interruption, only what the engine reports about the nodes is certain enough to act on.
+  const isInterrupted = findInterruption(lab) !== null;
   // An incomplete lab, whose run was interrupted or has failed, only needs finishing if its headline shows a problem.
   const isIncompleteAndUnhealthy = () => lab.state === 'incomplete' && computeVerdict(lab, /* now */ 0).mark !== 'ok';
   const candidates: readonly Remedy[] = [
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
-    ...oldPrimaryRepairs(lab, actions),
+    ...(isInterrupted ? [] : oldPrimaryRepairs(lab, actions)),
     ...nodeRepairs(lab),
     ...warningRepairs(lab),
-    ...serverRepairs(lab, actions),
-    ...quorumRecoveryRepairs(lab, actions),
+    ...(isInterrupted ? [] : [...serverRepairs(lab, actions), ...quorumRecoveryRepairs(lab, actions)]),
     ...(isIncompleteAndUnhealthy() ? [{ do: 'finish' } as const] : []),
   ];
   // Two remedies are duplicates if they have the same command line.

@@ -10,6 +10,7 @@ import { listObstacles } from './write-requirements.ts';
 import { getTally } from './quorum.ts';
 import { buildStripCell, hasNoReplicas, type SeverityColour } from './strip-cell.ts';
 import { buildOutageHeadline } from './outage-headline.ts';
+import { findInterruptionHeadline } from './interruption.ts';
 
 const concealedVerdict: Verdict = {
   ...buildFormingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
@@ -19,7 +20,7 @@ const concealedVerdict: Verdict = {
 /**
  * Computes a lab's verdict (its headline). If something keeps clients from writing now (an *obstacle*), the verdict
  * says why. Otherwise it says which nodes the lab can lose (`expendable`), and how many at once (`margin`). A
- * challenge, a snapshot or unfinished checks replace that text.
+ * challenge, a snapshot, an interruption or unfinished checks replace that text.
  *
  * A verdict's `mark` is its status icon, where `run` means in progress, and `todo` means not known. Its `databaseCells`
  * are the summaries of the databases in the strip.
@@ -35,6 +36,9 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   const databaseCells = lab.databases.map((database) =>
     buildStripCell(database, now, unformedDatabases.includes(database)),
   );
+  const interruption = findInterruptionHeadline(lab);
+  if (interruption !== null)
+    return { ...buildFormingVerdict(interruption.text, interruption.detail, databaseCells), mark: interruption.mark };
   const requirements = listWriteRequirements(lab);
   const obstacles = listObstacles(requirements, /* lost nodes */ []);
   const partialVerdict =

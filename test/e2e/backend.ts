@@ -20,6 +20,7 @@ export interface Backend {
   address(route: string): string;
   /** A second client next to the page, used by the test itself. */
   readonly client: RpcClient;
+  readonly pid: number;
   /** The log so far. */
   log(): string;
   /** Stops the backend and waits until it has exited. With SIGKILL it cannot clean up. */
@@ -55,6 +56,7 @@ export async function startBackend(
   return {
     address: (route) => `${origin}/#token=${token}&${route}`,
     client,
+    pid: child.pid ?? 0,
     log: () => logLines.join('\n'),
     close: async (signal = 'SIGTERM') => {
       // With SIGKILL the client stays connected, so that the backend sees no disconnect before it dies.

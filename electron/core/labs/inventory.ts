@@ -55,7 +55,7 @@ export class EngineInventory {
   #listingAfterScopeChange: Promise<void> | null = null;
 
   constructor(
-    private readonly engine: LabListing,
+    private readonly engine: Omit<LabListing, 'health'>,
     private readonly callbacks: {
       readonly onEvent: (event: EngineEvent) => void;
       /** Called with the current nodes and networks of a lab, which are empty if it is gone. */
@@ -160,6 +160,8 @@ export class EngineInventory {
       const onEnd = () => {
         hasStreamEnded = true;
         this.#isSubscribed = false;
+        // A new subscription waits for an engine, so only a listing shows meanwhile that this one is gone.
+        for (const lab of [...this.#resourcesByLab.keys()]) void this.refresh(lab);
         this.#scheduleResubscribe();
       };
       await this.engine.events((event) => this.#handleEvent(event), onEnd, signal);
@@ -210,7 +212,10 @@ export class EngineInventory {
           this.#replaceNode(lab, id, node);
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
-          if (!this.#abort.signal.aborted) this.#scheduleListingRetry();
+          if (this.#abort.signal.aborted) return;
+          // An engine that shuts down still reports the exits of its nodes, but takes no more requests.
+          if (error.code === 'engine/unreachable') void this.refresh(lab);
+          this.#scheduleListingRetry();
         }
       });
     } while (this.#refreshingNodes.get(id) === true);

@@ -13,10 +13,11 @@ import {
 } from './lab-view.ts';
 import type { LabWatch } from './lab-watch.ts';
 import { findLabRecipe, type Catalogue } from '../recipes/catalogue.ts';
+import { findEngineInterruption } from './engine-interruptions.ts';
 
 /**
  * Builds a lab's entry for lists, from the engine's listing and the lab's last observation. Without an observation, the
- * entry has no databases, and only the warnings about lack of memory.
+ * entry has no databases, and only the warnings about lack of memory and about the engine.
  */
 export function buildLabSummary(
   name: string,
@@ -36,6 +37,7 @@ export function buildLabSummary(
     runId,
     recipe?.formsCluster?.(request) ?? true,
   );
+  const engineWarning = runId === null ? findEngineInterruption(listing) : null;
   return {
     name,
     recipe: request.recipe,
@@ -54,7 +56,10 @@ export function buildLabSummary(
     state: stateWithoutObservation === 'unknown' ? (lastObservation?.state ?? 'unknown') : stateWithoutObservation,
     runId,
     ...readLabOwner(listing),
-    warnings: lastObservation?.warnings ?? listOutOfMemoryWarnings(listing.nodes, exitTracker),
+    warnings: lastObservation?.warnings ?? [
+      ...listOutOfMemoryWarnings(listing.nodes, exitTracker),
+      ...(engineWarning === null ? [] : [engineWarning]),
+    ],
     ...(lastObservation?.snapshotPause === undefined ? {} : { saving: lastObservation.snapshotPause }),
     ...(engineTarget === undefined ? {} : { place: engineTarget.name }),
   };

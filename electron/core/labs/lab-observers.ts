@@ -63,9 +63,8 @@ export class LabObservers {
     recipe: Recipe,
     private readonly onChange: () => void,
   ) {
-    const { lab, engine, recorder, records, now } = dependencies;
+    const { lab, engine, records, now } = dependencies;
     const { findSnapshotInProgress, watchHistory } = records;
-    recorder.setObserving(lab, true);
     this.productObserver = recipe.observe({
       request: resources.request,
       engine,
@@ -130,7 +129,6 @@ export class LabObservers {
       this.openRunWatch,
     ])
       source?.close();
-    this.dependencies.recorder.setObserving(this.dependencies.lab, false);
   }
 
   /**

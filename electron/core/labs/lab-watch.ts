@@ -21,6 +21,10 @@ import { ViewThrottle, type ViewDemand } from './view-throttle.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
+import { InterruptionMask } from './interruption-mask.ts';
+import { suspensions, type Suspension } from '../../lib/suspensions.ts';
+import { isAboutInterruption } from '../../../shared/verdict/interruption.ts';
+import type { Recipe } from '../recipes/recipe.ts';
 
 /** A subscriber to the views of a lab. */
 export interface LabWatcher {
@@ -48,6 +52,8 @@ export interface LabWatchDependencies extends LabObserverDependencies {
   readonly exitTracker: NodeExitTracker;
   /** Called when the lab's entry in lists may have changed. */
   readonly onSummaryChange: () => void;
+  /** Called after the computer has slept, when the listing may be out of date. */
+  readonly onWake?: () => void;
 }
 
 /** A view, and what it was made from. */
@@ -94,9 +100,15 @@ export class LabWatch {
   readonly #quotes = new QuoteStabiliser();
   readonly #throttle = new ViewThrottle(() => this.#publishView());
   #closeTimer: NodeJS.Timeout | null = null;
+  /** Names sleep, overload or a restart of the engine in place of the faults that they seem to be. */
+  #interruptions: InterruptionMask;
+  /** The last sleep of the computer that the observers know about. */
+  #lastSleep: Suspension | null = null;
+  #stopWatchingForSleep: () => void = () => {};
 
   constructor(private readonly dependencies: LabWatchDependencies) {
     this.#resources = new LabResources(dependencies.lab, dependencies.recipes);
+    this.#interruptions = this.#createInterruptionMask();
   }
 
   get runId(): string | null {
@@ -139,7 +151,11 @@ export class LabWatch {
 
   /** True while a warning that is not in the last view may still appear. */
   get hasPendingWarnings(): boolean {
-    return this.#observers?.productObserver.awaitsWarnings?.() === true || this.#debouncer.waiting;
+    return (
+      this.#observers?.productObserver.awaitsWarnings?.() === true ||
+      this.#debouncer.waiting ||
+      this.#interruptions.isWaiting
+    );
   }
 
   /** Records that a run of this backend begins, or ends if `runId` is null. */
@@ -171,6 +187,7 @@ export class LabWatch {
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
+    this.#restartObserversAfterSleep();
     const view = this.#isSnapshotStateUnknown ? null : this.buildView();
     if (view !== null) watcher.onView(view);
     return () => {
@@ -238,7 +255,7 @@ export class LabWatch {
 
   /**
    * Applies the post-processing that all recipes share. It adds the general warnings that the product has not given,
-   * stops offering repairs that have failed, and hides that nodes are paused for a snapshot.
+   * stops offering repairs that have failed, and hides the effects of a snapshot or an interruption.
    */
   #postProcess(view: LabView): LabView {
     const isProductSettled = this.#observers?.productObserver.isSettled() === true;
@@ -252,7 +269,9 @@ export class LabWatch {
       },
     );
     const withoutFailedRepairs = this.#observers?.failedRepairs?.withoutFailedRepairs(withWarnings) ?? withWarnings;
-    return this.#observers?.snapshotMask?.maskView(withoutFailedRepairs, isProductSettled) ?? withoutFailedRepairs;
+    const withoutSnapshot =
+      this.#observers?.snapshotMask?.maskView(withoutFailedRepairs, isProductSettled) ?? withoutFailedRepairs;
+    return this.#interruptions.maskView(withoutSnapshot, this.#resources.listing, this.settled);
   }
 
   /**
@@ -279,10 +298,45 @@ export class LabWatch {
     if (listing.nodes.length === 0) return;
     if (this.#observers === null) {
       if (recipe === undefined) return;
-      this.#observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#scheduleView());
-      this.#observers.followOpenRuns(this.#runId);
+      this.#stopWatchingForSleep = suspensions.subscribe(() => this.#scheduleView());
+      this.#lastSleep = suspensions.findLatest();
+      this.dependencies.recorder.setObserving(this.dependencies.lab, true);
+      this.#observers = this.#openObservers(recipe);
     }
     this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ needsUsage }) => needsUsage) });
+  }
+
+  #openObservers(recipe: Recipe): LabObservers {
+    const observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#scheduleView());
+    observers.followOpenRuns(this.#runId);
+    return observers;
+  }
+
+  #createInterruptionMask(): InterruptionMask {
+    return new InterruptionMask(this.dependencies.engine, this.dependencies.now, () => this.#scheduleView());
+  }
+
+  /**
+   * Replaces the observers if the computer has slept since they were opened. Their responses, their connections, and
+   * the times for which they have seen each problem all date from before the sleep.
+   */
+  #restartObserversAfterSleep(): void {
+    const sleep = suspensions.findLatest();
+    const { recipe } = this.#resources;
+    if (this.#observers === null || recipe === undefined || sleep === null || sleep === this.#lastSleep) return;
+    this.#lastSleep = sleep;
+    this.#observers.close();
+    this.#resetDebouncer();
+    this.#interruptions.handleSleep(sleep);
+    this.dependencies.recorder.recordSleep(this.dependencies.lab, sleep);
+    this.#observers = this.#openObservers(recipe);
+    this.#observe();
+    this.dependencies.onWake?.();
+  }
+
+  #resetDebouncer(): void {
+    this.#debouncer.close();
+    this.#debouncer = new ProblemDebouncer(() => this.#scheduleView());
   }
 
   #closeObservers(): void {
@@ -292,11 +346,15 @@ export class LabWatch {
     if (this.#observers === null) return;
     this.#observers.close();
     this.#observers = null;
-    this.#debouncer.close();
-    this.#debouncer = new ProblemDebouncer(() => this.#scheduleView());
+    this.dependencies.recorder.setObserving(this.dependencies.lab, false);
+    this.#stopWatchingForSleep();
+    this.#resetDebouncer();
+    this.#interruptions.close();
+    this.#interruptions = this.#createInterruptionMask();
     // Without observers, the end of a snapshot or of another process's run would never be noticed, so forget that
-    // state.
-    if (this.#lastSeen?.snapshotPause !== undefined || isChangedByOtherProcess(this.#lastSeen ?? {}))
+    // state. The same goes for an interruption.
+    const { snapshotPause, warnings = [] } = this.#lastSeen ?? {};
+    if (snapshotPause !== undefined || isChangedByOtherProcess({ warnings }) || warnings.some(isAboutInterruption))
       this.#lastSeen = null;
   }
 
@@ -325,10 +383,11 @@ export class LabWatch {
 
   /** Builds a view, records it, and sends it to all watchers. */
   #publishView(): void {
+    this.#restartObserversAfterSleep();
     if (this.#isSnapshotStateUnknown) return;
     const observations = this.#readObservations();
     const view = this.buildView(observations);
-    if (view === null) return;
+    if (view === null || this.#interruptions.isCausePending) return;
     // A view that was built without observers only has the engine's listing, and is not worth keeping.
     if (view.observed) {
       this.dependencies.recorder.recordView(view, observations?.network ?? null);

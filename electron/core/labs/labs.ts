@@ -18,6 +18,8 @@ import { LabWatch, type RunFacts, type LabWatcher } from './lab-watch.ts';
 import { FlightRecorder } from './recorder.ts';
 import { waitForSettledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
+import type { HistoryEntry } from '../../../shared/model/history.ts';
+import { unmarkUserStops } from './engine-interruptions.ts';
 
 /** Changes of the lab list within this time are sent as one. While a lab is deployed, many come together. */
 const listBatchMs = 33;
@@ -67,7 +69,11 @@ export class Labs {
     this.#now = deps.now ?? Date.now;
     this.#recorder = new FlightRecorder(this.#now, deps.retainsPastViews);
     this.#inventory = new EngineInventory(
-      deps.engine,
+      {
+        list: async (lab) => unmarkUserStops(await deps.engine.list(lab), (name) => this.#readHistory(name)),
+        inspectNode: (id) => deps.engine.inspectNode(id),
+        events: (...args) => deps.engine.events(...args),
+      },
       {
         onEvent: (event) => {
           this.#exitTracker.record(event);
@@ -241,6 +247,17 @@ export class Labs {
     this.#listListeners.clear();
   }
 
+  #readHistory(lab: string): Promise<readonly HistoryEntry[]> {
+    const { watchHistory } = this.#records;
+    if (watchHistory === undefined) return Promise.resolve([]);
+    return new Promise((resolve) => {
+      const unwatch = watchHistory(lab, ({ entries }) => {
+        queueMicrotask(() => unwatch());
+        resolve(entries);
+      });
+    });
+  }
+
   /** Like {@link requireResources}, but also updates the inventory, so that views reflect the result. */
   async #refreshResources(lab: string): Promise<FoundResources> {
     await this.#inventory.refresh(lab);
@@ -285,6 +302,7 @@ export class Labs {
       now: this.#now,
       records: this.#records,
       onSummaryChange: () => this.#scheduleListUpdate(),
+      onWake: () => void this.#inventory.refresh(lab),
     });
   }
 

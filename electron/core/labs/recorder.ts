@@ -7,6 +7,8 @@ import type { EngineEvent, FoundResources } from '../../engines/found-resources.
 import { isNodeDisconnected } from './lab-view.ts';
 import { PastViews } from './past-views.ts';
 import { ViewChanges } from './view-changes.ts';
+import { findInterruption, splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
+import { describeSuspension, type Suspension } from '../../lib/suspensions.ts';
 
 /** The number of events stored per lab. The oldest are dropped first. */
 export const maxRecordedEvents = 5000;
@@ -54,6 +56,8 @@ interface LabHistory {
   unsentEvents: LabEvent[];
   /** Turns successive views into events. Null while the lab is not observed. */
   changeDetector: ViewChanges | null;
+  /** The code of the interruption, such as sleep, for which the recording has stopped. Null if there is none. */
+  interruption: string | null;
   readonly pastViews: PastViews;
   readonly pastNetworks: PastNetworks;
   /** Whether each node was cut when the engine last listed the lab's resources. */
@@ -68,7 +72,7 @@ interface LabHistory {
 /**
  * The flight recorder: the events of each lab since this backend started. Node events are always recorded; those of
  * databases and members only while the lab is observed. The events `recorder start` and `recorder stop` mark each
- * period of observation, so that a gap is not mistaken for a quiet period.
+ * period of observation, so that a gap is not mistaken for a quiet period. An interruption, such as sleep, is a gap.
  */
 export class FlightRecorder {
   readonly #historyByLab = new Map<string, LabHistory>();
@@ -103,25 +107,45 @@ export class FlightRecorder {
   setObserving(lab: string, isObserving: boolean): void {
     const history = this.#getOrCreateHistory(lab);
     const wasObserving = history.changeDetector !== null;
+    history.interruption = null;
     if (isObserving === wasObserving) return;
-    history.changeDetector = isObserving ? new ViewChanges() : null;
-    if (!isObserving) {
-      history.haltTimeByNode.clear();
-      history.pastViews.markUnobserved(this.now());
-      history.pastNetworks.store(null, this.now());
-    }
-    this.add(lab, {
-      type: 'recorder',
-      action: isObserving ? 'start' : 'stop',
-      actor_id: lab,
-      actor_name: lab,
-      attributes: {},
-    });
+    if (!isObserving) return this.#stopRecording(lab, this.now(), {});
+    history.changeDetector = new ViewChanges();
+    this.add(lab, { type: 'recorder', action: 'start', actor_id: lab, actor_name: lab, attributes: {} });
+  }
+
+  /**
+   * Records that nothing was observed since the computer fell asleep. The next view without an interruption ends that.
+   */
+  recordSleep(lab: string, sleep: Suspension): void {
+    this.#interrupt(lab, 'computer/waking', describeSuspension(sleep), sleep.from);
+  }
+
+  #interrupt(lab: string, cause: string, reason: string, since: Millis): void {
+    const history = this.#getOrCreateHistory(lab);
+    history.interruption = cause;
+    // Events stay in the order of their times.
+    const lastEventAt = Date.parse(history.events.at(-1)?.timestamp ?? '') || since;
+    this.#stopRecording(lab, Math.max(since, lastEventAt), { cause, reason });
+  }
+
+  #stopRecording(lab: string, at: Millis, attributes: LabEvent['attributes']): void {
+    const history = this.#getOrCreateHistory(lab);
+    history.changeDetector = null;
+    history.haltTimeByNode.clear();
+    history.pastViews.markUnobserved(at);
+    history.pastNetworks.store(null, at);
+    this.add(lab, { type: 'recorder', action: 'stop', actor_id: lab, actor_name: lab, attributes }, at);
   }
 
   /** Stores a view of an observed lab, and records what has changed since the last one as events. */
   recordView(view: LabView, network: LogicalNetwork | null = null): void {
     const history = this.#getOrCreateHistory(view.name);
+    if (history.changeDetector === null && history.interruption === null) return;
+    const interruption = findInterruption(view);
+    if (interruption === null) this.setObserving(view.name, true);
+    else if (interruption.code !== history.interruption)
+      this.#interrupt(view.name, interruption.code, splitInterruptionMessage(interruption).title, view.at);
     if (history.changeDetector === null) return;
     const validFrom = getValidFrom(view, history.haltTimeByNode);
     const runningNodes = view.nodes.filter(({ state }) => state === 'running');
@@ -181,7 +205,7 @@ export class FlightRecorder {
     if (history === undefined) return;
     this.#flush(history);
     if (history.listeners.size === 0) this.#historyByLab.delete(lab);
-    else history.changeDetector = null;
+    else history.changeDetector = history.interruption = null;
   }
 
   #getOrCreateHistory(lab: string): LabHistory {
@@ -192,6 +216,7 @@ export class FlightRecorder {
       listeners: new Set(),
       unsentEvents: [],
       changeDetector: null,
+      interruption: null,
       pastViews: new PastViews(),
       pastNetworks: new PastNetworks(),
       isCutByNodeId: new Map(),

@@ -109,17 +109,17 @@ export class SnapshotMask {
 }
 
 /**
- * Whether the lab has the same headline as before the snapshot, and no more warnings than before. If there is no view
- * from before the snapshot, the lab must be healthy.
+ * Whether the lab has the same headline as in an earlier view, and no more warnings than then. If there is no earlier
+ * view, the lab must be healthy.
  */
-function hasRecovered(viewBeforeSnapshot: LabView | null, view: LabView): boolean {
+export function hasRecovered(earlierView: LabView | null, view: LabView): boolean {
   const getVerdict = (labView: LabView) => computeVerdict({ ...labView, state: 'complete' }, 0);
-  const verdictBefore = viewBeforeSnapshot === null ? null : getVerdict(viewBeforeSnapshot);
+  const verdictBefore = earlierView === null ? null : getVerdict(earlierView);
   const verdictNow = getVerdict(view);
-  if (viewBeforeSnapshot === null) return verdictNow?.healthy === true;
+  if (earlierView === null) return verdictNow?.healthy === true;
   return (
     verdictBefore?.text === verdictNow?.text &&
     verdictBefore?.mark === verdictNow?.mark &&
-    view.warnings.length <= viewBeforeSnapshot.warnings.length
+    view.warnings.length <= earlierView.warnings.length
   );
 }

@@ -10,6 +10,7 @@ import { labelKeys, parseAddressLabel } from '../labels.ts';
 import { listSidecars } from './sidecars/containers.ts';
 import { addLinksToNetworks } from '../link-program.ts';
 import { readSidecarFaults } from './sidecars/sidecar-faults.ts';
+import { markEngineRestart } from './restarts.ts';
 
 /** The fields that Quorate reads from the inspection of a container. */
 interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
@@ -29,7 +30,7 @@ interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 
 export async function listDockerResources(api: DockerApi, engineName: string, lab?: string): Promise<FoundResources> {
   try {
     const [nodes, networks, sidecars] = await Promise.all([
-      listNodes(api, lab),
+      listNodes(api, lab).then((listed) => markEngineRestart(api, engineName, listed)),
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);

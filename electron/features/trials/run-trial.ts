@@ -5,6 +5,7 @@ import type { RunPlan } from '../../core/runs/run-plan.ts';
 import { TrialStage } from './trial-stage.ts';
 import type { RollbackFailure } from './trial.ts';
 import type { Cancellable } from './condition-waiter.ts';
+import { SleepGuard } from './sleep-guard.ts';
 
 /**
  * Runs one part of a lab's rollback. A failure is added to `TrialSubject.rollbackFailures`, and does not stop the later
@@ -148,7 +149,10 @@ export function buildTrialRunPlan(
     // A conducted run is never retried, so there is nothing to plan again.
     replan: () => Promise.resolve(null),
     conductedRun: {
-      conduct: (stepConductor) => trials.conduct(new TrialStage(deps, run.lab, stepConductor)),
+      conduct: (stepConductor) => {
+        const sleepGuard = new SleepGuard();
+        return trials.conduct(new TrialStage(deps, run.lab, stepConductor, sleepGuard)).finally(sleepGuard.close);
+      },
       isRolledBack: () => trials.isRolledBack(),
     },
     // This closes no terminal, and returns their number. They stay open, because the nodes come back.

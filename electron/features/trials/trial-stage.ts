@@ -4,6 +4,8 @@ import type { RunsDeps } from '../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../core/runs/read-lab.ts';
 import type { StepConductor } from '../../core/runs/run-plan.ts';
 import type { Step, StepOf, StepTaskContext } from '../../core/steps/step.ts';
+import type { Suspension } from '../../lib/suspensions.ts';
+import type { SleepGuard } from './sleep-guard.ts';
 
 /** A generous timeout for steps that enforce their own, shorter timeouts. */
 const outerTimeoutMs = 900_000;
@@ -37,7 +39,14 @@ export class TrialStage {
     readonly deps: RunsDeps,
     readonly lab: string,
     private readonly conductor: StepConductor,
+    /** Ends the cancellable steps after the computer has slept. A rollback still runs. */
+    private readonly sleepGuard?: SleepGuard,
   ) {}
+
+  /** The sleep of the computer that ends this trial, or null. */
+  get sleep(): Suspension | null {
+    return this.sleepGuard?.sleep ?? null;
+  }
 
   /**
    * Adds steps to the run and executes them. Duplicate step ids get a prefix.
@@ -51,8 +60,10 @@ export class TrialStage {
       this.#usedStepIds.add(id);
       return { ...step, id };
     });
-    const defersCancellation = mustFinish || this.#isUncancellable;
-    await (defersCancellation ? this.conductor.runUncancellable(uniqueSteps) : this.conductor.run(uniqueSteps));
+    const { conductor, sleepGuard } = this;
+    if (mustFinish || this.#isUncancellable) await conductor.runUncancellable(uniqueSteps);
+    else if (sleepGuard === undefined) await conductor.run(uniqueSteps);
+    else await sleepGuard.run(() => conductor.run(uniqueSteps.map((step) => sleepGuard.guardStep(step))));
   }
 
   /** Runs a function as one step. @throws LabError */

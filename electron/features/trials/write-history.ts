@@ -70,6 +70,13 @@ export class WriteHistory {
     );
   }
 
+  /** Returns a copy with only the writes that had their result by this time. */
+  copyUntil(at: Millis): WriteHistory {
+    const copy = new WriteHistory(this.pace);
+    for (const write of this.#writes) if (write.endedAt !== null && write.endedAt <= at) copy.#writes.push(write);
+    return copy;
+  }
+
   /** Adds a write that is being sent. @returns a function that records its result */
   recordSend(n: number, sentAt: Millis): (result: WriteResult, endedAt: Millis, why?: string) => void {
     const absoluteIndex = this.sentCount;

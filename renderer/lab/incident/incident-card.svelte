@@ -1,5 +1,6 @@
 <script lang="ts">
   import CornerDownRight from '@lucide/svelte/icons/corner-down-right';
+  import { splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
   import { formatTimeOfDay } from '../../lib/format.ts';
   import Fold from '../../parts/fold.svelte';
   import Icon from '../../parts/icon.svelte';
@@ -27,7 +28,7 @@
    *
    * It shows two kinds of warning. A *cause* describes a fault itself, e.g. a full disk. An *effect* follows from the
    * faults, e.g. a lost quorum. "Why" shows the causes. If there are none, as after a kill or a cut, one effect stands
-   * in for them.
+   * in for them. A *notice* about an interruption, such as sleep, comes before everything else.
    */
   interface Props {
     incident: IncidentCardModel;
@@ -39,6 +40,12 @@
   const words = labWords.incident;
   const keepWriting = getWriting();
   const { faults, verdict, riskyRepairs } = $derived(incident);
+  /** Without faults, the notice's first sentence is already the card's title. */
+  const notice = $derived(
+    incident.notice === null || faults.length > 0
+      ? incident.notice
+      : { ...incident.notice, message: splitInterruptionMessage(incident.notice).body },
+  );
   /** The warnings that the faults explain. */
   const effects = $derived(incident.explainedWarnings);
   const timeline = $derived(lab.view === null ? [] : buildIncidentTimeline(lab.view, faults, lab.events));
@@ -81,6 +88,7 @@
     <div class="upper">
       <ScrollPart label={incident.title}>
         <div class="story">
+          {#if notice !== null}<WarningText warning={notice} {commandsWithButton} />{/if}
           {#if faults.length > 0}
             <h3>{words.whatHappened}</h3>
             <ol>

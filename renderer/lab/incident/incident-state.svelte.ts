@@ -6,6 +6,7 @@ import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
 import type { RepairOption } from '../actions/repair.ts';
 import type { LabState } from '../lab-state.svelte.ts';
+import { findInterruption, splitInterruptionMessage } from '../../../shared/verdict/interruption.ts';
 
 /** The content of the incident card: the faults, the headline, the risks and the repairs. */
 export interface IncidentCardModel extends FaultAnalysis {
@@ -30,16 +31,18 @@ export class IncidentState {
     const { view, events, pastViews } = this.lab;
     if (view === null || view.concealed === true) return null;
     const verdict = computeVerdict(view, view.at);
-    const { faults, explainedWarnings } = analyseFaults(view, events);
+    const { faults, explainedWarnings, notice } = analyseFaults(view, events);
     const isLive = pastViews.shownTime === null;
     const repairs = isLive ? this.repairTasks.listIncidentRepairs(verdict) : [];
-    if (faults.length + repairs.length === 0) return null;
+    if (faults.length + repairs.length === 0 && notice === null) return null;
+    const titleWithoutFaults = notice === null ? verdict.text : splitInterruptionMessage(notice).title;
     return {
       faults,
       explainedWarnings,
+      notice,
       verdict,
-      title: faults.length === 0 ? verdict.text : formatFaultsTitle(faults),
-      risks: listIncidentRisks(view, verdict),
+      title: faults.length === 0 ? titleWithoutFaults : formatFaultsTitle(faults),
+      risks: findInterruption(view) === null ? listIncidentRisks(view, verdict) : [],
       // A repair's `riskWarning` describes the data that it loses.
       safeRepairs: repairs.filter(({ riskWarning }) => riskWarning === null),
       riskyRepairs: repairs.filter(({ riskWarning }) => riskWarning !== null),

@@ -13,6 +13,21 @@ it('labels the end of a node once, although the engine reports several events', 
   ]);
 });
 
+it('labels a restart of the engine calmly, and not the exits that it has caused', () => {
+  const marks = buildRecorderMarks([
+    buildRecorderEvent(1, 'node', 'kill', 'node-1'),
+    buildRecorderEvent(19, 'node', 'kill', 'node-2'),
+    buildRecorderEvent(20, 'recorder', 'stop', 'a', { cause: 'engine/away', reason: 'away' }),
+    buildRecorderEvent(22, 'node', 'die', 'node-3'),
+    buildRecorderEvent(60, 'recorder', 'stop', 'a', { cause: 'engine/restarted', reason: 'restarted' }),
+  ]);
+  expect(marks.map(({ label, isDanger }) => [label, isDanger])).toEqual([
+    ['node-1 killed', true],
+    ['away', false],
+    ['restarted', false],
+  ]);
+});
+
 it('labels the cause if a node stopped responding shortly before', () => {
   const silent = buildRecorderEvent(59.9, 'node', 'silent', 'node-1');
   expect(buildRecorderMarks([silent, ...failoverRecording])).toEqual([

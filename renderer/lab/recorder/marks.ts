@@ -50,6 +50,7 @@ function findEventLabel(event: LabEvent): string | null {
     if (action === 'removed') return words.memberLeft(name);
     return words.subjectWithAction(name, attributes['is'] ?? action);
   }
+  if (type === 'recorder') return attributes['reason'] ?? null;
   if (type === 'link') return action === 'heal' ? labWords.links.healed : name;
   if (type === 'terminal') return words.commandEntered(name, truncateCommand(attributes['command'] ?? ''));
   if (type === 'run' && action === 'step') return null;
@@ -74,7 +75,7 @@ export function describeLabEvent(
   const { type, action, actor_name: name, attributes } = event;
   const attribute = (key: string): string => attributes[key] ?? '';
   const termSuffix = attribute('term') === '' ? '' : words.termSuffix(attribute('term'));
-  if (type === 'recorder') return words.recorderActions[action] ?? action;
+  if (type === 'recorder') return attributes['reason'] ?? words.recorderActions[action] ?? action;
   if (type === 'terminal') return words.commandEntered(name, attribute('command'));
   if (type === 'database' && action === 'leader') return words.leaderElected(name, attribute('node'), termSuffix);
   if (type === 'database' && action === 'split') return words.databaseSplit(name, attribute('nodes'));
@@ -105,24 +106,43 @@ export function describeLabEvent(
 /**
  * Builds the marks: the labels of events on the flight recorder's axis. Related events share one mark:
  * - A snapshot or a restore gets one mark, at its end. Its effects on the nodes get none.
+ * - A restart of the engine gets one mark, and the exits of nodes that it has caused get none.
  * - A normal stop is reported as `kill` followed by `stop`, and is marked as a stop.
  * - {@link MarkCollector} merges the events of one node fault, and those of one link change.
  */
 export function buildRecorderMarks(events: readonly LabEvent[]): readonly RecorderMark[] {
   const collector = new MarkCollector();
   const snapshotEvents = collectSnapshotEvents(events, eventBurstMs);
+  const shutdownEvents = collectEngineShutdownEvents(events);
   for (const [index, event] of events.entries()) {
-    if (snapshotEvents.has(event)) continue;
+    if (snapshotEvents.has(event) || shutdownEvents.has(event)) continue;
     const label = isKillOfNormalStop(events, index)
       ? words.subjectWithAction(event.actor_name, words.stopped)
       : findEventLabel(event);
     if (label === null) continue;
-    const mark = { at: getEventTime(event), label, isDanger: dangerActions.has(event.action) };
+    const mark = {
+      at: getEventTime(event),
+      label,
+      isDanger: event.type !== 'recorder' && dangerActions.has(event.action),
+    };
     if (event.type === 'node') collector.addNodeMark(event, mark);
     else if (event.type === 'link') collector.addLinkMark(event, mark);
     else collector.marks.push(mark);
   }
   return collector.marks;
+}
+
+/** Collects the events of nodes from just before the engine stopped responding until it was found restarted. */
+function collectEngineShutdownEvents(events: readonly LabEvent[]): ReadonlySet<LabEvent> {
+  const gaps = events.filter(({ type }) => type === 'recorder');
+  const shutdowns = gaps.flatMap((gap, index) => {
+    const next = gaps[index + 1];
+    const isShutdown = gap.attributes['cause'] === 'engine/away' && next?.attributes['cause'] === 'engine/restarted';
+    return isShutdown ? [{ from: getEventTime(gap) - changeSettleMs, to: getEventTime(next) }] : [];
+  });
+  const isInShutdown = (event: LabEvent) =>
+    shutdowns.some(({ from, to }) => getEventTime(event) >= from && getEventTime(event) <= to);
+  return new Set(events.filter((event) => event.type === 'node' && isInShutdown(event)));
 }
 
 /**

@@ -34,6 +34,7 @@ export const writingWords = {
     trial: 'Waiting for the test',
     snapshot: 'Waiting for the snapshot',
     change: 'Waiting for the change',
+    interruption: 'Waiting for the lab',
     copies: 'Too many writes at risk',
   } satisfies Record<WritingWait, string>,
   ongoingOutage: (ms: number) => `Failing for ${formatRoughDuration(ms)}`,

@@ -55,6 +55,9 @@ export class DrillMeasurement {
   #faultAt: Millis | null = null;
   #outcome: DrillOutcome | null = null;
   #stoppedAt: Millis | null = null;
+  #outcomeAt: Millis = Infinity;
+  /** When the computer fell asleep, if that has cut the measurement short. */
+  #sleptAt: Millis | null = null;
   #pings: DataPathMonitor | null = null;
 
   constructor(
@@ -78,14 +81,17 @@ export class DrillMeasurement {
   view(): DrillView {
     const { lab, recipe, database, clientRoute, target, wasLeader, writerNode, parameters, getRepairCommands } =
       this.subject;
-    const { history, readStates } = this.#canary;
+    const { readStates } = this.#canary;
+    const history = this.#sleptAt === null ? this.#canary.history : this.#canary.history.copyUntil(this.#sleptAt);
     const { eventRecorder } = this.#failover;
     const faultAt = this.#faultAt;
 
     const timelineOrigin = faultAt ?? history.writes[0]?.sentAt ?? 0;
     const leftoverRowsMessage =
       this.cleanupError && `The canary's rows are still in ${database.title}: ${this.cleanupError}`;
-    const pingResults = this.#pings?.view(faultAt) ?? null;
+    const pingResults = this.#sleptAt === null ? (this.#pings?.view(faultAt) ?? null) : null;
+    const sleptAfterMs = (this.#sleptAt ?? Infinity) - (faultAt ?? 0);
+    const events = eventRecorder?.sortedEvents.filter(({ ms }) => ms <= sleptAfterMs);
     return {
       lab,
       recipe,
@@ -96,8 +102,8 @@ export class DrillMeasurement {
       at: faultAt,
       outcome: this.#outcome,
       ...(this.#stoppedAt === null ? {} : { stoppedAt: this.#stoppedAt }),
-      laps: eventRecorder === null ? [] : addWriteEvents(eventRecorder.sortedEvents, history, faultAt ?? 0),
-      ...this.#writes.getCounts(faultAt),
+      laps: events === undefined ? [] : addWriteEvents(events, history, faultAt ?? 0),
+      ...this.#writes.getCounts(faultAt, history),
       reads: readStates,
       canary: { from: writerNode, every: history.pace, ticks: toWriteSamples(history, timelineOrigin) },
       path: pingResults,
@@ -204,6 +210,7 @@ export class DrillMeasurement {
     );
     if (hasSettledInTime) this.#outcome = wasInterrupted(history, faultAt) ? 'recovered' : 'uninterrupted';
     else this.#outcome = 'limit';
+    this.#outcomeAt = Date.now();
     this.#pings?.close();
     task.note(formatDrillOutcome(this.#outcome, history, faultAt, timeoutSeconds, describeUnsettled()));
   }
@@ -220,8 +227,16 @@ export class DrillMeasurement {
     task.note(`all clients: ${countAcknowledgedWrites(counts)} acknowledged, ${counts.writes.lost?.length} lost`);
   }
 
-  /** Records the end time of a drill that is cancelled or fails after the fault, and therefore has no outcome. */
-  stopClock(): void {
+  /**
+   * Records the end time of a drill that is cancelled or fails after the fault, and therefore has no outcome.
+   * @param sleptAt when the computer fell asleep, if it did. Whatever was measured after that is discarded
+   */
+  stopClock(sleptAt?: Millis): void {
+    if (sleptAt !== undefined && sleptAt < this.#outcomeAt) {
+      this.#sleptAt = sleptAt;
+      this.#outcome = null;
+      if (this.#faultAt !== null) this.#stoppedAt = Math.max(sleptAt, this.#faultAt);
+    }
     if (this.#faultAt !== null && this.#outcome === null) this.#stoppedAt ??= Date.now();
   }
 

@@ -81,7 +81,7 @@ export class DrillRun implements TrialConductor {
     const { measurement } = this.dependencies;
     try {
       await runTrial(stage, trial, {
-        runSchedule: () => this.#schedule(stage).finally(() => measurement.stopClock()),
+        runSchedule: () => this.#schedule(stage).finally(() => measurement.stopClock(stage.sleep?.from)),
         endFaults: (attemptRollback, isComplete) => this.#repairIfIncomplete(stage, attemptRollback, isComplete),
         // If the canary's rows cannot be removed, the user need not run `quorate finish`, because the next trial
         // removes them.

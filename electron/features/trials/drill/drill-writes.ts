@@ -60,9 +60,10 @@ export class DrillWrites {
    * Returns the counts for the canary (`writes`) and for each node's client (`clients`). The canary's `lost` is the
    * list of all clients' lost writes. The counts that need the rows are null until `recordLostWrites` has run.
    * @param faultAt null before the fault
+   * @param history the canary's writes that count
    */
-  getCounts(faultAt: Millis | null): Required<Pick<DrillView, 'writes' | 'clients'>> {
-    const { history, series } = this.canary;
+  getCounts(faultAt: Millis | null, history = this.canary.history): Required<Pick<DrillView, 'writes' | 'clients'>> {
+    const { series } = this.canary;
     const canaryRows = this.#rows === null ? null : (this.#rows.get(series) ?? new Set<number>());
     const counts = countWrites(history.writes, canaryRows);
     // A write fails if it is `refused`, or if its result is `unknown` for lack of a response. Its row can be present

@@ -142,7 +142,12 @@ export class ExperimentRun implements TrialConductor {
       if (!(error instanceof LabError) || !error.code.startsWith('input/')) throw error;
       throw new LabError('command/failed', error.message, { ...toWireError(error), cause: error });
     } finally {
-      if (this.#haveClientsStarted) this.#updateProgress({ stoppedAt: Date.now() });
+      const { startedAt } = this.#progress;
+      const { sleep } = stage;
+      if (startedAt !== null)
+        this.#updateProgress(
+          sleep === null ? { stoppedAt: Date.now() } : { stoppedAt: Math.max(startedAt, sleep.from), sleep },
+        );
     }
   }
 

@@ -6,6 +6,7 @@ import type { ResolvedExperiment } from './preview.ts';
 import type { RowReadResult } from '../clients/trial-rows.ts';
 import { findWrittenDatabase } from '../trial-lab.ts';
 import { describeRollbackFailure, type Trial } from '../trial.ts';
+import { describeSuspension, type Suspension } from '../../../lib/suspensions.ts';
 
 /**
  * The maximum number of points of one kind in each client's row of the plot, which is roughly the plot's width in
@@ -19,6 +20,8 @@ export interface ExperimentProgress {
   startedAt: Millis | null;
   /** When the clients stopped. Null until then. */
   stoppedAt: Millis | null;
+  /** The sleep of the computer that has ended the schedule, if any. */
+  sleep?: Suspension;
   /** Whether the schedule has run to its end. */
   isScheduleComplete: boolean;
   /**
@@ -36,7 +39,7 @@ export function buildExperimentReport(
 ): ExperimentReport {
   return {
     ...buildExperimentView(trial, resolved, progress),
-    history: collectClientHistories(trial, progress.startedAt ?? 0),
+    history: collectClientHistories(trial, progress),
   };
 }
 
@@ -53,7 +56,7 @@ export function buildExperimentView(
   const { startedAt, stoppedAt, isScheduleComplete, finalRead } = progress;
   const { request, view: labView } = trial.lab;
   const durationMs = startedAt === null ? 0 : (stoppedAt ?? Date.now()) - startedAt;
-  const histories = collectClientHistories(trial, startedAt ?? 0);
+  const histories = collectClientHistories(trial, progress);
   const successfulRead = finalRead !== null && 'rowsBySeries' in finalRead ? finalRead : null;
   const rowsByNode = successfulRead === null ? null : getRowsByClientNode(trial, successfulRead.rowsBySeries);
   const analysis = checkHistory(histories, rowsByNode, durationMs);
@@ -75,6 +78,7 @@ export function buildExperimentView(
     verdict: finalRead === null ? null : analysis.verdict,
     why: finalRead !== null && analysis.verdict === 'unknown' ? explainUnknownVerdict(finalRead) : null,
     complete: isScheduleComplete,
+    ...(progress.sleep === undefined ? {} : { interruption: describeSuspension(progress.sleep) }),
     faults: trial.timeline.listSpans(startedAt ?? 0),
     writes: analysis.writes,
     lost: analysis.lost,
@@ -109,9 +113,19 @@ function explainUnknownVerdict(finalRead: RowReadResult): string {
   return 'failureReason' in finalRead ? finalRead.failureReason : 'No write was acknowledged.';
 }
 
-/** Returns the writes and reads of each client, with times relative to `originAt`. */
-const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
-  clients.nodeClients.map((client) => client.getHistory(originAt));
+/**
+ * Returns the writes and reads of each client, with times relative to their start. Those after a sleep are left out.
+ */
+function collectClientHistories({ clients }: Trial, { startedAt, sleep }: ExperimentProgress) {
+  const histories = clients.nodeClients.map((client) => client.getHistory(startedAt ?? 0));
+  if (sleep === undefined) return histories;
+  const endMs = sleep.from - (startedAt ?? 0);
+  return histories.map((history) => ({
+    ...history,
+    writes: history.writes.filter(({ ms, took }) => ms + took <= endMs),
+    reads: history.reads.filter(({ ms }) => ms <= endMs),
+  }));
+}
 
 /**
  * Lists how the lab differed from its recipe's defaults at the start of the experiment: changed settings, and link

@@ -3,6 +3,8 @@ import type { StoredWriting, WritingView } from '../../../../shared/model/writin
 import { ExperimentLab } from '../../../../test/fakes/trials/experiment-lab.ts';
 import { createSeriesPrefix } from '../../../core/recipes/series.ts';
 import { KeepWritingService } from './keep-writing-service.ts';
+import { useFakeSleep } from '../../../../test/fakes/sleep.ts';
+import { suspensions } from '../../../lib/suspensions.ts';
 
 const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
 
@@ -63,6 +65,23 @@ it('knows no count before a check, then counts, and removes only its own rows', 
   expect(kept.at(-1)).toMatchObject({ hasEnded: true, lost: 0, atRisk: 0, unchecked: 0, problem: null });
   expect(await rows()).toEqual(Array(3).fill(`mine,${other},users/1`));
   expect(lab.stores.writingRecords.byLab.size).toBe(0);
+});
+
+it('does not count the time asleep as an outage', async ({ onTestFinished }) => {
+  const sleep = useFakeSleep();
+  onTestFinished(suspensions.subscribe(() => undefined));
+  await writings.start('a');
+  await seconds(5);
+  await lab.isolate('node-1');
+  await seconds(3);
+  expect(view.lastPause).toMatchObject({ to: null });
+  sleep(180_000);
+  await seconds(3);
+  await lab.isolate(null);
+  await seconds(10);
+  await stop();
+  expect(view.longestPause).toBeGreaterThan(0);
+  expect(Math.max(...kept.map(({ longestPause }) => longestPause ?? 0))).toBeLessThan(20_000);
 });
 
 it('has a client on each side, and loses exactly the writes of the old primary when it rejoins', async () => {

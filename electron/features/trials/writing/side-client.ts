@@ -135,8 +135,10 @@ export class SideClient {
       // Results are passed on in order, so a write that is held back also holds back the later ones.
       if (!isAcknowledged && !isLastFlush && isPendingOrRecent) break;
       this.#lastFlushedWriteNumber = n;
-      if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime, leader);
-      else if (countsFailures && result !== null) this.#recordFailed(ledger, write, tracksDowntime);
+      const isMeasurable = ledger.isMeasurable(write.sentAt);
+      if (isAcknowledged)
+        this.#recordAcknowledged(ledger, { ...write, endedAt }, tracksDowntime && isMeasurable, leader);
+      else if (countsFailures && isMeasurable && result !== null) this.#recordFailed(ledger, write, tracksDowntime);
     }
     history.forgetUpTo(this.#lastFlushedWriteNumber - retainedWriteCount);
   }

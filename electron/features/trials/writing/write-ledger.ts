@@ -2,6 +2,7 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritesAtRisk, WriteSpan } from '../../../../shared/model/writing.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { WritePauseTracker, WriteSpans } from './spans.ts';
+import { suspensions } from '../../../lib/suspensions.ts';
 
 /** A write is tracked for at least this long. */
 const minTrackedMs = 30_000;
@@ -50,6 +51,8 @@ export class WriteLedger {
   /** The number of writes that stopped being tracked before a check had confirmed them. */
   uncheckedCount = 0;
   #tracked: TrackedWrite[] = [];
+  /** The last moment of the last interruption. */
+  #interruptedAt: Millis = -Infinity;
   readonly #sentSpans = new WriteSpans();
   readonly #lostSpans = new WriteSpans();
 
@@ -80,6 +83,28 @@ export class WriteLedger {
     for (const { isAtRisk, lane, acknowledgedAt } of this.#tracked)
       if (isAtRisk) atRisk.add(lane, 'at-risk', acknowledgedAt);
     return [...this.#sentSpans.all, ...atRisk.all, ...this.#lostSpans.all];
+  }
+
+  /**
+   * Records that the lab was interrupted until this time, e.g. by sleep. The ongoing pause is not the cluster's then.
+   */
+  recordInterruption(at: Millis): void {
+    if (at <= this.#interruptedAt) return;
+    this.#interruptedAt = at;
+    this.pauses.discardOngoingPause();
+  }
+
+  /** Records the computer's latest sleep as an interruption. Call it before reading `pauses`. */
+  checkForSleep(): void {
+    this.recordInterruption(suspensions.findLatest()?.to ?? -Infinity);
+  }
+
+  /**
+   * Whether a write's failure or latency says something about the cluster: no interruption has come since it was sent.
+   */
+  isMeasurable(sentAt: Millis): boolean {
+    this.checkForSleep();
+    return sentAt > this.#interruptedAt;
   }
 
   recordAcknowledged(write: Omit<TrackedWrite, 'wasFoundInLastCheck' | 'isAtRisk'>): void {

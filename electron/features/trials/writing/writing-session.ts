@@ -11,6 +11,7 @@ import { WriteLedger } from './write-ledger.ts';
 import { runBackgroundTrial } from './leftover-rows.ts';
 import type { WritingCoordinator } from './writing-coordinator.ts';
 import { WritingClientPool } from './writing-client-pool.ts';
+import { findInterruption } from '../../../../shared/verdict/interruption.ts';
 
 /** The interval between two passes of the session's loop. */
 const tickIntervalMs = 250;
@@ -87,6 +88,8 @@ export class WritingSession {
    * replicas.
    */
   #isRunInProgress = false;
+  /** Whether the writes are suspended for an interruption, such as waking up, in which they would measure nothing. */
+  #isInterrupted = false;
   #isStopped = false;
   #currentCheck: Promise<void> = Promise.resolve();
   /** The at-risk counts at the end of the last trial, which the view shows once the session has ended. */
@@ -103,6 +106,7 @@ export class WritingSession {
   }
 
   view(): WritingView {
+    this.#ledger.checkForSleep();
     const { total, pauses, uncheckedCount, spans, atRiskGroups } = this.#ledger;
     // For each of the two counts, whether a recent check backs it.
     const isCountFresh = this.#clientPool?.freshCounts ?? { lost: false, atRisk: false };
@@ -112,7 +116,7 @@ export class WritingSession {
     const isAtRiskCountKnown = isCountFresh.atRisk || atRisk > 0;
     return {
       state,
-      waitsFor: state === 'waiting' ? this.#waitReason : null,
+      waitsFor: state === 'waiting' ? (this.#waitReason ?? 'interruption') : null,
       startedAt: this.#startedAt,
       endedAt: this.#ending?.at ?? null,
       ...total,
@@ -166,7 +170,7 @@ export class WritingSession {
     const { acknowledged, failed } = this.#ledger.total;
     if (this.#ending !== null) return 'ended';
     if (this.#isStopped) return 'stopping';
-    if (this.#waitReason !== null) return 'waiting';
+    if (this.#waitReason !== null || this.#isInterrupted) return 'waiting';
     const hasNoResultYet = acknowledged + failed === 0 && this.#ledger.pauses.latestPause === null;
     return hasNoResultYet ? 'starting' : 'writing';
   }
@@ -230,8 +234,11 @@ export class WritingSession {
         const { view } = latest;
         const database = view === null ? undefined : findWrittenDatabase(lab, view);
         const isPausedForSnapshot = view?.saving !== undefined;
+        this.#isInterrupted = view !== null && findInterruption(view) !== null;
+        if (this.#isInterrupted) this.#ledger.recordInterruption(Date.now());
         const shouldWrite = this.#waitReason === null;
-        if (view === null || database === undefined || isPausedForSnapshot) clientPool.setWriting(false);
+        if (view === null || database === undefined || isPausedForSnapshot || this.#isInterrupted)
+          clientPool.setWriting(false);
         // A failure to move the clients is ignored, because the next tick tries again.
         else await catchFailureMessage(clientPool.updatePlacements(view, database, shouldWrite));
         this.#startCheckIfDue(clientPool, checkSchedule);
@@ -240,6 +247,7 @@ export class WritingSession {
       return null;
     } finally {
       unsubscribeFromViews();
+      this.#isInterrupted = false;
       const { atRisk, atRiskGroups } = this.view();
       this.#lastRisks = { atRisk, atRiskGroups };
       const writersClosed = clientPool.close();

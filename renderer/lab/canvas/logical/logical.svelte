@@ -22,7 +22,14 @@
   const logicalNetwork = $derived(canvas.positions.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
     const { layout, positions, lowerLayerTop } = canvas;
-    const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
+    // A port keeps its last known state while nothing is known about its node.
+    const isNodeUnknown = (name: string) =>
+      lab.view?.nodes.some(
+        (node) =>
+          node.name === name &&
+          (node.state === 'unreachable' || (node.state === 'running' && !node.cut && node.answers.asking === true)),
+      ) === true;
+    const isRunning = (node: string) => lab.cards.get(node)?.state === 'running' || isNodeUnknown(node);
     return logicalNetwork === undefined
       ? []
       : buildPortPills({ layout, positions, arcsBottomY: lowerLayerTop, isRunning }, logicalNetwork);
