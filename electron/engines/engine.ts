@@ -125,6 +125,22 @@ export interface EngineVolumes {
   remove(name: string): Promise<void>;
 }
 
+/**
+ * A copy of a running node's disk and volumes, from which the node is saved. The node only has to be paused for the
+ * last update of the copy. Call either `save` or `discard` in the end.
+ */
+export interface StagedNode {
+  /**
+   * Copies what has changed since the last update. If the node is paused, the copy is exact afterwards.
+   * @throws LabError 'engine/refused' if it cannot be made exact
+   */
+  update(nodeState: 'running' | 'paused', signal: AbortSignal): Promise<void>;
+  /** Adds the copy to the snapshot. The node may run again meanwhile. */
+  save(signal: AbortSignal): Promise<void>;
+  /** Removes the copy. Does nothing once it has been saved. */
+  discard(): Promise<void>;
+}
+
 /** Stores the disks and volumes of a lab's nodes as named snapshots. */
 export interface EngineSnapshots {
   /**
@@ -135,6 +151,11 @@ export interface EngineSnapshots {
   begin(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
+  /**
+   * Begins to save a running node without pausing it, by making a first copy. Returns null if the engine cannot.
+   * @throws LabError 'engine/refused' if this node cannot be copied, which `save` may still be able to do
+   */
+  stage(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<StagedNode | null>;
   /**
    * Lists the snapshots of one lab or of all labs, including labs that no longer exist. Measuring the size of their
    * volumes can be slow. Skipping the list of their saved nodes is faster.

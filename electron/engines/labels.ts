@@ -46,6 +46,8 @@ export const labelKeys = {
   snapshotOperation: 'io.quorate.under-way',
   /** On a saved node, and on nodes restored from it: the original node image, e.g. `quorate/lxd:3f2a9c81`. */
   originalImage: 'io.quorate.image',
+  /** `yes` on the temporary container into which a node is copied for a snapshot. Empty on the saved disk. */
+  isStaging: 'io.quorate.staging',
   /** `yes` on a restored node that was not running when its snapshot was taken, and so is not started. */
   staysStopped: 'io.quorate.idle',
   /** On the temporary container through which an image's files are exported: the tag of that image. */
@@ -84,6 +86,12 @@ export function buildLabLabels(request: LabRequest, part: { node?: string; role:
     ...(part.node === undefined ? {} : { [labelKeys.node]: part.node, 'com.docker.compose.service': part.node }),
   };
 }
+
+/** Builds the labels that every part of a snapshot has. */
+export const buildSnapshotLabels = ({ lab, name }: { readonly lab: string; readonly name: string }) => ({
+  [labelKeys.snapshotLab]: lab,
+  [labelKeys.snapshot]: name,
+});
 
 /**
  * Parses a node's addresses, keyed by network name, from its labels. Returns an empty object if the label is missing or

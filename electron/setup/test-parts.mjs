@@ -80,7 +80,7 @@ export const longParts = [
   },
   {
     name: 'engines',
-    files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab',
+    files: 'engine/contract engine/other-engines engine/incus-contract engine/vm-lab engine/snapshot-staging',
     packages: `${podman} ${keyring} ${qemu}`,
   },
   platforms,
@@ -117,6 +117,12 @@ export const parts = [
     files: 'engine/daily-work*',
     images: 'ovn postgres',
     packages: `postgresql-client ovn-common ${qemu} ${keyring}`,
+  },
+  {
+    name: 'snapshots',
+    files: 'engine/snapshot-*',
+    images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey',
+    packages: keyring,
   },
   { name: 'prove', files: 'engine/prove*', images: 'postgres ovn net' },
   { name: 'capture', files: 'engine/capture*', images: 'ovn postgres net', packages: keyring },

@@ -7,9 +7,12 @@ const nodes = ['node-1', 'node-2', 'node-3'];
 /** The timeout for both databases to accept writes. */
 const writableTimeoutMs = 60_000;
 
+/** The recipes whose pause is measured. OVN has the shortest election timer, and Patroni the largest files. */
+const pausedRecipes = ['ovn-raft', 'lxd', 'postgres', 'etcd', 'patroni'];
+
 /**
- * How long taking a snapshot pauses a lab of `ovn-raft`, according to the engine's events. Time from the start of a
- * restore until both databases accept writes, compared with a restart of the same lab.
+ * How long taking a snapshot pauses a lab, according to the engine's events. Time from the start of a restore of
+ * `ovn-raft` until both databases accept writes, compared with a restart of the same lab.
  */
 export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result[]> {
   const subject = await openSubject();
@@ -17,16 +20,19 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
   const results: Result[] = [];
   const take = async (name: string) => ended(client, (await client.call('snapshot.take', { lab, name })).runId);
   try {
-    await subject.deploy({ recipe: 'ovn-raft', name: lab });
-    if (parts.has('snapshot')) {
+    for (const recipe of parts.has('snapshot') ? pausedRecipes : []) {
+      await subject.deploy({ recipe, name: lab });
       const samples: number[] = [];
       for (let round = 1; round <= rounds; round++) {
         samples.push(await frozenFor(subject, lab, () => take(`round-${round}`)));
         await client.call('snapshot.remove', { lab, name: `round-${round}` });
       }
-      results.push(limit({ name: 'freeze of a snapshot', unit: 'ms', judged: 'median', bar: 1000, samples }));
+      const name = `pause of ${recipe} for a snapshot`;
+      results.push(limit({ name, unit: 'ms', judged: 'median', bar: 1000, samples }));
+      await subject.destroy(lab);
     }
     if (parts.has('restore')) {
+      await subject.deploy({ recipe: 'ovn-raft', name: lab });
       await take('saved');
       const runs: Timed[] = [];
       const restored = async () => {

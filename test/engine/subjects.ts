@@ -77,6 +77,13 @@ function openFake(): Promise<EngineUnderTest> {
   return Promise.resolve({ engine, image, close: () => Promise.resolve() });
 }
 
+/** Describes the Docker engine that the environment selects at the time when it is opened. */
+export const createDockerSource = (net: string): EngineUnderTestSource => ({
+  name: 'docker',
+  net,
+  open: () => openReal('docker'),
+});
+
 /** The engine that runs nodes as virtual machines on this computer, with the images of its container engine. */
 export const vmEngineSource: EngineUnderTestSource = { name: 'vm', net: '10.213', open: () => openReal('vm') };
 

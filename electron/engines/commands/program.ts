@@ -3,7 +3,17 @@ import { join } from 'node:path';
 import { packageRoot } from '../../lib/package-root.ts';
 
 /** The name of a Perl program in `resources/node-programs/`. */
-export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files';
+export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files' | 'stage-files';
+
+/** The libraries that precede each program. `frames.pl` has the protocol, and `drafts.pl` helps to transfer files. */
+const librariesByProgram: Readonly<Record<NodeProgram, readonly string[]>> = {
+  agent: ['frames'],
+  relay: ['frames'],
+  pipe: ['frames'],
+  'receive-files': ['frames', 'drafts'],
+  'send-files': ['frames', 'drafts'],
+  'stage-files': [],
+};
 
 const commandCache = new Map<NodeProgram, readonly string[]>();
 
@@ -19,10 +29,7 @@ export function buildNodeProgramCommand(name: NodeProgram): readonly string[] {
     // The `#line` directive makes Perl report errors with this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
-  // The program is preceded by its libraries. `frames.pl` has the protocol, and `drafts.pl` has helpers for
-  // transferring files.
-  const transfersFiles = name.endsWith('-files');
-  const files = ['frames', ...(transfersFiles ? ['drafts'] : []), name];
+  const files = [...librariesByProgram[name], name];
   const command = [
     'perl',
     '-e',

@@ -3,10 +3,21 @@ import type { DockerApi } from './api.ts';
 import { StreamDemultiplexer } from '../commands/demux.ts';
 import { buildUlimit } from './needs.ts';
 import type { SnapshotId } from '../found-resources.ts';
-import { labelKeys } from '../labels.ts';
+import { buildSnapshotLabels } from '../labels.ts';
 
 /** How long copying the data of one node may take. LXD has about 25 MB without instances. */
 const copyTimeoutMs = 600_000;
+
+/** The capabilities that a process needs to copy any file with its owner, mode and attributes. */
+export const fileCopyCapabilities = ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'] as const;
+
+/** Builds the entry of a container's `Mounts` that mounts a volume. */
+export const buildVolumeMount = (name: string, path: string, isReadOnly: boolean) => ({
+  Type: 'volume' as const,
+  Source: name,
+  Target: path,
+  ReadOnly: isReadOnly,
+});
 
 /** The source and destination of a volume copy, and the snapshot that it belongs to. */
 export interface VolumeCopy {
@@ -27,27 +38,21 @@ export interface VolumeCopy {
  */
 export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: AbortSignal): Promise<void> {
   const purpose = `copy the volume ${copy.sourceVolume}`;
-  const buildMount = (name: string, path: string, isReadOnly: boolean) => ({
-    Type: 'volume' as const,
-    Source: name,
-    Target: path,
-    ReadOnly: isReadOnly,
-  });
   const { id } = await api.withClient({ purpose, signal }, (docker) =>
     docker.createContainer({
       Image: copy.helperImage,
       Entrypoint: ['cp', '--archive', '--reflink=auto', '/from/.', '/to/'],
       Cmd: [],
-      Labels: { [labelKeys.snapshotLab]: copy.snapshot.lab, [labelKeys.snapshot]: copy.snapshot.name },
+      Labels: buildSnapshotLabels(copy.snapshot),
       HostConfig: {
         NetworkMode: 'none',
         CapDrop: ['ALL'],
-        CapAdd: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'MKNOD', 'SETFCAP'],
+        CapAdd: [...fileCopyCapabilities],
         SecurityOpt: ['no-new-privileges'],
         Ulimits: [buildUlimit('nofile'), buildUlimit('nproc')],
         Mounts: [
-          buildMount(copy.sourceVolume, '/from', /* isReadOnly */ true),
-          buildMount(copy.targetVolume, '/to', /* isReadOnly */ false),
+          buildVolumeMount(copy.sourceVolume, '/from', /* isReadOnly */ true),
+          buildVolumeMount(copy.targetVolume, '/to', /* isReadOnly */ false),
         ],
       },
     }),

@@ -33,6 +33,7 @@ import {
   unpauseDockerNode,
 } from './nodes.ts';
 import { PauseCoordinator } from './pause-coordinator.ts';
+import { saveNode } from './save-node.ts';
 import { createDockerSessions } from './sessions.ts';
 import { SidecarLinks } from './sidecars/links.ts';
 import { createDockerSidecars } from './sidecars/sidecars.ts';
@@ -40,9 +41,10 @@ import { findUnsupportedFeature, assertEngineSupports } from '../unsupported-fea
 import { NodeAgents } from '../commands/agents.ts';
 import { attachToCommand } from '../commands/attach.ts';
 import { execInNode } from '../commands/exec.ts';
+import { stageNode } from './stage-node.ts';
 import { createStaggeredScheduler } from './staggered.ts';
 import { ContainerStatsReader } from './stats.ts';
-import { beginSnapshot, listSnapshots, markSnapshotOperation, removeSnapshot, saveNode } from './snapshots.ts';
+import { beginSnapshot, listSnapshots, markSnapshotOperation, removeSnapshot } from './snapshots.ts';
 import { removeVolume, listLabVolumes } from './volumes.ts';
 
 export interface DockerEngineOptions {
@@ -156,6 +158,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     snapshots: {
       begin: (snapshot, record) => beginSnapshot(api, snapshot, record),
       save: (id, snapshot, signal) => saveNode(api, id, snapshot, signal),
+      // Only Docker stages nodes. On Podman, a node is saved while it is paused.
+      stage: async (id, snapshot, signal) => (kind === 'docker' ? stageNode(api, id, snapshot, signal) : null),
       list: (lab, listOptions) => listSnapshots(api, lab, listOptions),
       remove: (snapshot) => removeSnapshot(api, kind, snapshot),
       markOperation: (snapshot, operation) => markSnapshotOperation(api, snapshot, operation),

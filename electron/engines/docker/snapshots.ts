@@ -3,11 +3,12 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { copyVolume } from './copy-volume.ts';
 import { listImagesWithRetry } from './images.ts';
+import { removeStagingContainers } from './staging-container.ts';
 import { measureVolumeSizes } from './volume-sizes.ts';
-import { createVolume, removeVolume, listLabVolumes, listNodeVolumes } from './volumes.ts';
+import { createVolume, removeVolume, listLabVolumes } from './volumes.ts';
 import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
 import type { NodeSpec } from '../specs.ts';
-import { labelKeys } from '../labels.ts';
+import { buildSnapshotLabels, labelKeys } from '../labels.ts';
 import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 
 /**
@@ -21,14 +22,6 @@ import { getRecordVolumeName, getSavedImageTag, getSavedVolumeName, getSnapshotM
  * While a snapshot is being taken or restored, the lab also has an empty marker volume that names this operation.
  */
 
-/** How long committing a node's disk may take. Most nodes have changed about 0.3 MB. */
-const commitTimeoutMs = 120_000;
-
-const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
-  [labelKeys.snapshotLab]: lab,
-  [labelKeys.snapshot]: name,
-});
-
 /**
  * Begins a snapshot by creating the volume that holds its record.
  * @throws LabError 'engine/conflict' if the lab already has a snapshot with that name
@@ -40,70 +33,6 @@ export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record
   await createVolume(api, getRecordVolumeName(snapshot), {
     ...buildSnapshotLabels(snapshot),
     [labelKeys.snapshotRecord]: record,
-  });
-}
-
-/** Saves the volumes of a node, then its disk. */
-export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-  const { node, image: originalImage } = await inspectNodeImage(api, id, signal);
-  for (const volume of await listNodeVolumes(api, id)) {
-    const copy = getSavedVolumeName(volume, snapshot);
-    await createVolume(api, copy, {
-      ...buildSnapshotLabels(snapshot),
-      [labelKeys.node]: node,
-      [labelKeys.originalVolume]: volume,
-    });
-    await copyVolume(api, { helperImage: originalImage, sourceVolume: volume, targetVolume: copy, snapshot }, signal);
-  }
-  signal.throwIfAborted();
-  await saveDisk(api, id, snapshot, signal);
-}
-
-/** Returns the short name of a node and its original image. */
-async function inspectNodeImage(
-  api: DockerApi,
-  id: string,
-  signal: AbortSignal,
-): Promise<{ readonly node: string; readonly image: string }> {
-  const { Config: config } = await api.withClient({ purpose: 'inspect the node', signal }, (docker) =>
-    docker.getContainer(id).inspect(),
-  );
-  return {
-    node: config.Labels?.[labelKeys.node] ?? '',
-    image: config.Labels?.[labelKeys.originalImage] ?? config.Image,
-  };
-}
-
-/**
- * Saves the disk of a node as an image. The engine for local virtual machines also calls this, through its own Docker
- * API. There, the image includes the node's volumes and memory.
- */
-export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-  const { node, image } = await inspectNodeImage(api, id, signal);
-  // The image inherits the labels of the container. The `lab` label is cleared so that a container started from it by
-  // hand is not taken for a node of that lab.
-  const labels = { ...buildSnapshotLabels(snapshot), [labelKeys.originalImage]: image, [labelKeys.lab]: '' };
-  const tag = getSavedImageTag(snapshot, node);
-  const colonIndex = tag.lastIndexOf(':');
-  // This call takes no signal: the engine would finish a cancelled commit and leave its image behind.
-  await api.json({
-    method: 'POST',
-    path: '/commit',
-    query: {
-      container: id,
-      repo: tag.slice(0, colonIndex),
-      tag: tag.slice(colonIndex + 1),
-      // The caller has paused all nodes together. Docker also accepts `0` here, Podman only `false`.
-      pause: false,
-      // One instruction per label: Podman ignores a second label in an instruction.
-      changes: Object.entries(labels)
-        .map(([key, value]) => `LABEL ${key}="${value}"`)
-        .join('\n'),
-    },
-    // Podman refuses a call without a body, and dockerode's `commit` sends no empty one.
-    body: {},
-    purpose: `save the disk of ${node}`,
-    timeout: commitTimeoutMs,
   });
 }
 
@@ -179,6 +108,7 @@ export async function removeSnapshot(
   engineKind: 'docker' | 'podman',
   snapshot: SnapshotId,
 ): Promise<void> {
+  await removeStagingContainers(api, snapshot);
   const { volumes: allVolumes, images } = await listSnapshotParts(api, snapshot.lab);
   for (const image of images.filter((candidate) => belongsToSnapshot(candidate, snapshot))) {
     await untagImage(api, engineKind, getSavedImageTag(snapshot, getSavedNodeName(image) ?? ''), image.Id);
@@ -231,6 +161,8 @@ export async function markSnapshotOperation(
   snapshot: SnapshotId,
   operation: SnapshotOperation | null,
 ): Promise<void> {
+  // A process that was killed after its last commit has left its staging containers beside a complete snapshot.
+  if (operation === null) await removeStagingContainers(api, snapshot);
   const markerName = getSnapshotMarkerName(snapshot.lab);
   if ((await listLabVolumes(api, snapshot.lab)).includes(markerName)) await removeVolume(api, markerName);
   if (operation === null) return;

@@ -1,6 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../found-resources.ts';
-import { labelKeys } from '../labels.ts';
+import { buildSnapshotLabels, labelKeys } from '../labels.ts';
 import { getRecordVolumeName, getSavedVolumeName, getSnapshotMarkerName } from '../snapshot-names.ts';
 import { createHostOfflineError } from './hosts.ts';
 import type { ClusterImages } from './images.ts';
@@ -16,11 +16,6 @@ import type { ClusterVolumes } from './volumes.ts';
  * How long saving a node's disk may take. The disk is copied in full if the storage pool does not support snapshots.
  */
 const copyTimeoutMs = 600_000;
-
-const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({
-  [labelKeys.snapshotLab]: lab,
-  [labelKeys.snapshot]: name,
-});
 
 /**
  * Implements snapshots on Incus. Incus's own snapshots are not used, because they are removed with the node. Metadata
@@ -51,6 +46,11 @@ export class ClusterSnapshots {
       facts,
       labels: buildSnapshotLabels(snapshot),
     });
+  }
+
+  /** Incus can only copy a node as a whole, so it is saved while it is paused. */
+  stage(): Promise<null> {
+    return Promise.resolve(null);
   }
 
   /** Saves the volumes of a node, then its disk. */

@@ -6,7 +6,7 @@ import { StateFile } from '../../lib/state/state-file.ts';
 import { DockerApi } from '../docker/api.ts';
 import { listImages } from '../docker/images.ts';
 import { createDockerCommandLines } from '../docker/command-lines.ts';
-import { saveDisk } from '../docker/snapshots.ts';
+import { saveDisk } from '../docker/save-node.ts';
 import { createDockerEngine } from '../docker/docker.ts';
 import type { Engine, EngineImages } from '../engine.ts';
 import type { FoundImage } from '../found-resources.ts';
@@ -132,7 +132,12 @@ export async function openVmEngine({ host, containerImages, ...options }: VmEngi
         return dockerClient.nodes.create(spec, signal);
       },
     },
-    snapshots: { ...dockerClient.snapshots, save: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal) },
+    snapshots: {
+      ...dockerClient.snapshots,
+      save: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal),
+      // A paused machine's clock stops too, so its cluster does not notice even a long pause.
+      stage: () => Promise.resolve(null),
+    },
 
     list: async (lab) => {
       const resources = await dockerClient.list(lab);

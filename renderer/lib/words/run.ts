@@ -101,7 +101,7 @@ export const runWords = {
     restoringNote: (lab: string) =>
       `The nodes of ${lab} are created from the snapshot. Open terminals reconnect automatically.`,
     retryRestore: 'Retry restores the rest.',
-    savingSnapshotNote: 'The nodes are paused until they are saved.',
+    savingSnapshotNote: 'The nodes are paused together, so that they are saved at the same moment.',
     undoRemovesSnapshot: 'Undo removes what was saved so far.',
     labUnchanged: (lab: string) => `${lab} itself did not change.`,
     cancel: 'Cancel…',

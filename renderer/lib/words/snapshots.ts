@@ -13,14 +13,15 @@ export const snapshotWords = {
     takeNamedForLab: (lab: string) => `Take a snapshot of ${lab} as…`,
     restoreForLab: (lab: string) => `Restore ${lab} to a snapshot…`,
 
-    inProgress: (name: string) => `Taking snapshot ${name}. The nodes are paused until it is saved.`,
+    inProgress: (name: string) => `Taking snapshot ${name}, for which the nodes are paused once.`,
     unavailableWhileTaking: 'a snapshot is being taken',
     succeeded: (lab: string, name: string) => `${lab} is saved as ${name}`,
     failed: (lab: string, name: string) => `Snapshot ${name} of ${lab} failed`,
     showButton: 'Show',
 
     nameDialogTitle: (lab: string) => `Take a snapshot of ${lab}`,
-    nameDialogExplanation: 'Saves all nodes with their disks. They are paused until it is done.',
+    nameDialogExplanation:
+      'Saves all nodes with their disks. They are paused together, so that they are saved at the same moment.',
     nameLabel: 'Name',
     nameHelp: 'Lowercase letters, digits and hyphens. Leave it empty for the next free name.',
 

@@ -16,7 +16,8 @@ export type FakeCall =
   | 'subnets'
   | 'volumes'
   | 'removeVolume'
-  | 'saveNode'
+  | `${'save' | 'stage'}Node`
+  | `${'update' | 'save' | 'discard'}Staged`
   | 'listSnapshots';
 
 /**
@@ -28,10 +29,19 @@ export class FakeCalls {
   readonly lines: string[] = [];
   away = false;
   private readonly failures: { method: string; left: number; error: LabError }[] = [];
+  private readonly hangs: { method: string; left: number; onReached: () => void }[] = [];
 
   /** Schedules `error` for the `nth` call of `method`, counted from this point. */
   fail(method: FakeCall, nth: number, error: LabError): void {
     this.failures.push({ method, left: nth, error });
+  }
+
+  /**
+   * Makes the `nth` call of `method`, counted from this point, never return, as if the backend were killed during it.
+   * Resolves when that call is made.
+   */
+  hang(method: FakeCall, nth: number): Promise<void> {
+    return new Promise((onReached) => this.hangs.push({ method, left: nth, onReached }));
   }
 
   /** Logs a call, then throws a scheduled failure or returns the result of `act`. */
@@ -42,6 +52,10 @@ export class FakeCalls {
     for (const failure of this.failures.filter((each) => each.method === method)) {
       failure.left -= 1;
       if (failure.left === 0) throw failure.error;
+    }
+    for (const hang of this.hangs.filter((each) => each.method === method)) {
+      hang.left -= 1;
+      if (hang.left === 0) return new Promise(() => hang.onReached());
     }
     return act();
   }

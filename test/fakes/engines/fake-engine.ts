@@ -81,6 +81,11 @@ export class FakeEngine implements Engine, Engines {
     this.callLog.fail(method, nth, error);
   }
 
+  /** Makes the `nth` call of `method` never return. Resolves when that call is made. */
+  hang(method: FakeCall, nth = 1): Promise<void> {
+    return this.callLog.hang(method, nth);
+  }
+
   /** Makes the engine unreachable: all calls fail with `engine/unreachable`, and events end. */
   goAway(): void {
     this.callLog.away = true;
@@ -243,6 +248,10 @@ export class FakeEngine implements Engine, Engines {
         assertFakeCallNotCancelled(signal);
         this.storedSnapshots.save(node, snapshot);
       }),
+    stage: (id, snapshot) =>
+      this.runNodeCall('stageNode', id, [snapshot.name], (node) =>
+        this.storedSnapshots.stage(node, snapshot, this.callLog),
+      ),
     list: (lab) =>
       this.callLog.run('listSnapshots', lab === undefined ? [] : [lab], () => this.storedSnapshots.list(lab)),
     remove: (snapshot) =>

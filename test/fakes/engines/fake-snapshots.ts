@@ -1,7 +1,9 @@
+import type { StagedNode } from '../../../electron/engines/engine.ts';
 import type { FoundSnapshot, SnapshotId, SnapshotOperation } from '../../../electron/engines/found-resources.ts';
 import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { LabError } from '../../../shared/errors.ts';
-import { fakeConflictError, type FakeNode } from './fake-node.ts';
+import type { FakeCalls } from './fake-calls.ts';
+import { assertFakeCallNotCancelled, fakeConflictError, type FakeNode } from './fake-node.ts';
 
 type Files = ReadonlyMap<string, Uint8Array>;
 
@@ -25,8 +27,23 @@ export class FakeSnapshots {
     this.snapshots.set(key, { lab, name, record, disks: new Map() });
   }
 
-  save({ spec, files }: FakeNode, { lab, name }: SnapshotId): void {
+  save({ spec, files }: Pick<FakeNode, 'spec' | 'files'>, { lab, name }: SnapshotId): void {
     this.snapshots.get(`${lab} ${name}`)?.disks.set(spec.node, new Map(files));
+  }
+
+  /** Stages a node. The copy holds the node's files as of its last update. */
+  stage(node: FakeNode, snapshot: SnapshotId, calls: FakeCalls): StagedNode {
+    let files = new Map(node.files);
+    const { name } = node.spec;
+    return {
+      update: (state) => calls.run('updateStaged', [name, state], () => void (files = new Map(node.files))),
+      save: (signal) =>
+        calls.run('saveStaged', [name], () => {
+          assertFakeCallNotCancelled(signal);
+          this.save({ spec: node.spec, files }, snapshot);
+        }),
+      discard: () => calls.run('discardStaged', [name], () => undefined),
+    };
   }
 
   list(lab?: string): readonly FoundSnapshot[] {

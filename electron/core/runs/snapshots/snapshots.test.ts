@@ -1,5 +1,7 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { LabError } from '../../../../shared/errors.ts';
 import { deferred } from '../../../lib/deferred.ts';
+import type { FakeCall } from '../../../../test/fakes/engines/fake-calls.ts';
 import { RunsOnFake } from '../../../../test/fakes/runs/runs-on-fake.ts';
 import { actOnNode } from '../../../engines/node-actions.ts';
 import { listLinkFaultsOfResources } from '../../../engines/links.ts';
@@ -35,11 +37,9 @@ async function restore(name: string): Promise<RunView> {
   return fake.runs.waitUntilSettled((await fake.runs.restoreSnapshot('a', name)).runId);
 }
 /** Simulates a backend that is killed during this call to the engine, and starts another backend. */
-async function killedIn(method: 'save' | 'unpause' | 'create' | 'start' | 'remove', begin: () => Promise<unknown>) {
-  const { nodes, snapshots } = fake.engine;
+async function killedIn(method: 'create' | 'start' | 'remove', begin: () => Promise<unknown>) {
   const inside = deferred();
-  const call = method === 'save' ? vi.spyOn(snapshots, method) : vi.spyOn(nodes, method);
-  call.mockImplementation(() => {
+  const call = vi.spyOn(fake.engine.nodes, method).mockImplementation(() => {
     inside.resolve();
     return new Promise<never>(() => undefined);
   });
@@ -48,28 +48,79 @@ async function killedIn(method: 'save' | 'unpause' | 'create' | 'start' | 'remov
   call.mockRestore();
   fake.runs = fake.makeRuns();
 }
+/** Like `killedIn`, for the nth call of this kind while the snapshot `one` is taken. */
+async function killedWhileTaking(call: FakeCall, nth: number) {
+  const isReached = fake.engine.hang(call, nth);
+  await fake.runs.takeSnapshot('a', 'one');
+  await isReached;
+  fake.runs = fake.makeRuns();
+}
 
 describe('taking a snapshot', () => {
-  it('pauses all nodes, saves them and resumes them', async () => {
-    fake.engine.calls.length = 0;
+  /** The calls that concern the saving of one node, without the node's name. */
+  const callsOf = (node: string) =>
+    fake.engine.calls
+      .filter((call) => /^(pause|unpause|stageNode|saveNode|updateStaged|saveStaged) /.test(call))
+      .filter((call) => call.includes(`a-${node}`))
+      .map((call) => call.replace(` a-${node}`, '').replace(' snapshot-1', ''));
+
+  it('pauses the nodes only for the last update of their copies', async () => {
     expect(await take()).toMatchObject({
       kind: 'take-snapshot',
       state: 'done',
       title: 'Take snapshot snapshot-1 of a',
     });
-    const calls = fake.engine.calls
-      .filter((call) => /^(pause|saveNode|unpause)/.test(call))
-      .map((call) => call.split(' ')[0]);
-    expect(calls).toEqual([...Array(3).fill('pause'), ...Array(3).fill('saveNode'), ...Array(3).fill('unpause')]);
+    expect(callsOf('node-2')).toEqual([
+      'stageNode',
+      'updateStaged running',
+      'pause',
+      'updateStaged paused',
+      'unpause',
+      'saveStaged',
+    ]);
     expect(await fake.runs.listSnapshots('a')).toMatchObject([
       { name: 'snapshot-1', recipe: 'ovn-raft', complete: true },
     ]);
   });
 
-  it('leaves no snapshot and resumes all nodes if one of them cannot be saved', async () => {
-    fake.engine.fail('saveNode', 2);
+  it('copies no node for the last time before all are paused, and resumes none before all are copied', async () => {
+    await take();
+    const calls = fake.engine.calls.filter((call) => /^(un)?pause |^updateStaged .* paused/.test(call));
+    expect(calls.map((call) => call.split(' ')[0])).toEqual(
+      ['pause', 'updateStaged', 'unpause'].flatMap((call) => [call, call, call]),
+    );
+  });
+
+  it('saves a stopped node before the pause', async () => {
+    await act('node-3', 'stop');
+    await take();
+    const calls = fake.engine.calls.filter((call) => /^(pause|saveNode) /.test(call));
+    expect(calls).toEqual(['saveNode a-node-3 snapshot-1', 'pause a-node-1', 'pause a-node-2']);
+  });
+
+  it.each([
+    ['stageNode', 1],
+    ['updateStaged', 1],
+    ['updateStaged', 4],
+  ] as const)('saves a node during the pause, and says why, if %s call %i is refused', async (call, nth) => {
+    await write('then');
+    fake.engine.fail(call, nth, new LabError('engine/refused', 'node-1 could not be copied.'));
+    const run = await take();
+    expect(run.steps[0]?.note).toMatch(/^paused for [\d.]+ s for a full save, because node-1 could not be copied\.$/);
+    expect(callsOf('node-1').slice(-2)).toEqual(['saveNode', 'unpause']);
+    await write('later');
+    await restore('snapshot-1');
+    expect(await read()).toEqual(['then', 'then', 'then']);
+  });
+
+  it.each([
+    ['saveStaged', 2],
+    ['updateStaged', 5],
+  ] as const)('leaves no snapshot and resumes all nodes if %s call %i fails', async (call, nth) => {
+    fake.engine.fail(call, nth, new LabError('engine/unreachable', 'The engine is away.'));
     const run = await take();
     expect(run.state).toBe('failed');
+    expect(fake.engine.calls.filter((line) => line.startsWith('discardStaged'))).toHaveLength(3);
     await fake.runs.undo(run.id);
     expect(await fake.runs.listSnapshots()).toEqual([]);
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
@@ -104,7 +155,7 @@ describe('taking a snapshot', () => {
   });
 
   it('leaves paused nodes if it is killed, and the next snapshot resumes them', async () => {
-    await killedIn('save', () => fake.runs.takeSnapshot('a', 'one'));
+    await killedWhileTaking('updateStaged', 4);
     expect(await states()).toEqual({ 'node-1': 'paused', 'node-2': 'paused', 'node-3': 'paused' });
     expect(await fake.runs.listSnapshots()).toMatchObject([{ name: 'one', complete: false }]);
     expect((await take('two')).state).toBe('done');
@@ -112,9 +163,16 @@ describe('taking a snapshot', () => {
     expect((await fake.runs.listSnapshots()).map(({ name }) => name)).toEqual(['two']);
   });
 
-  it('keeps the snapshot if it is killed after saving all nodes, and a finish resumes them', async () => {
-    await killedIn('unpause', () => fake.runs.takeSnapshot('a', 'one'));
+  it('has no complete snapshot if it is killed while it resumes the nodes, and a finish resumes them', async () => {
+    await killedWhileTaking('unpause', 1);
     expect(Object.values(await states())).toContain('paused');
+    await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
+    expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
+    expect(await fake.runs.listSnapshots()).toEqual([]);
+  });
+
+  it('keeps the snapshot if it is killed after saving all nodes', async () => {
+    await killedWhileTaking('noteSnapshot', 2);
     await fake.runs.waitUntilSettled((await fake.runs.finish('a')).runId);
     expect(await states()).toEqual({ 'node-1': 'running', 'node-2': 'running', 'node-3': 'running' });
     expect(await fake.runs.listSnapshots()).toMatchObject([{ name: 'one', complete: true }]);

@@ -8,7 +8,6 @@ import type { EngineCommandLines } from '../../../engines/traits.ts';
 import { labelKeys } from '../../../engines/labels.ts';
 import { assertEngineSupports } from '../../../engines/unsupported-features.ts';
 import { getRecordVolumeName, getSavedVolumeName } from '../../../engines/snapshot-names.ts';
-import { waitForAll } from '../../../lib/wait-for-all.ts';
 import { runGuard, fallbackComparer } from '../../recipes/guard/guard.ts';
 import { createUnrecordedOperator } from '../../steps/unrecorded-operator.ts';
 import type { StepOf } from '../../steps/step.ts';
@@ -18,6 +17,7 @@ import type { RunsDeps } from '../deps.ts';
 import { readLab, type LabWithRecipe } from '../read-lab.ts';
 import type { RunPlan } from '../run-plan.ts';
 import type { SnapshotNodeRecord, SnapshotRecord } from './record.ts';
+import { saveNodes } from './save-nodes.ts';
 import { captureSettledState } from './settled.ts';
 import { readLabOwner } from '../../../engines/owner.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';
@@ -96,8 +96,8 @@ export function assertCanTakeSnapshot(
 }
 
 /**
- * Builds the step that takes a snapshot: it stores the snapshot's record, pauses the running nodes, saves all nodes,
- * and resumes them. Meanwhile, a marker shows that the snapshot is unfinished.
+ * Builds the step that takes a snapshot: it stores the snapshot's record, and saves all nodes. Meanwhile, a marker
+ * shows that the snapshot is unfinished.
  * @param proof set if a proof takes the snapshot; identifies the proof's process
  * @throws LabError as {@link assertCanTakeSnapshot}
  */
@@ -110,7 +110,7 @@ export function buildTakeSnapshotStep(
   const { nodes } = lab.resources;
   assertCanTakeSnapshot(engine, lab.request.name, nodes);
   const snapshot = { lab: lab.request.name, name };
-  const runningNodes = nodes.filter(({ state }) => state === 'running');
+  const hasRunningNodes = nodes.some(({ state }) => state === 'running');
   return {
     kind: 'work',
     id: 'save',
@@ -123,17 +123,12 @@ export function buildTakeSnapshotStep(
         JSON.stringify({ ...buildSnapshotRecord(lab, Date.now()), taker: thisProcess(), proof }),
       );
       await engine.snapshots.markOperation(snapshot, 'take');
-      const pausedAt = performance.now();
-      try {
-        await waitForAll(runningNodes.map(({ id }) => engine.nodes.pause(id)));
-        await waitForAll(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
-      } finally {
-        await waitForAll(runningNodes.map(({ id }) => engine.nodes.unpause(id)));
-      }
+      const { pausedMs, stagingFailures } = await saveNodes(engine, nodes, snapshot, signal);
       // Remove the marker, since the snapshot is complete.
       await engine.snapshots.markOperation(snapshot, null);
-      const seconds = ((performance.now() - pausedAt) / 1000).toFixed(1);
-      if (runningNodes.length > 0) note(`paused for ${seconds} s`);
+      const pauseText = `paused for ${(pausedMs / 1000).toFixed(1)} s`;
+      const [failure] = stagingFailures;
+      if (hasRunningNodes) note(failure === undefined ? pauseText : `${pauseText} for a full save, because ${failure}`);
     },
     undo: async () => {
       await engine.snapshots.markOperation(snapshot, null);

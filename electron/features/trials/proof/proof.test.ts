@@ -169,7 +169,7 @@ describe('a proof that does not end', () => {
   );
 
   it('leaves no snapshot and no paused node if taking the snapshot fails', async () => {
-    lab.engine.fail('saveNode', 2);
+    lab.engine.fail('saveStaged', 2);
     expect(await prove()).toMatchObject({ state: 'undone', error: {} });
     expect(await left()).toEqual(untouched);
   });
@@ -209,8 +209,10 @@ describe('a proof that does not end', () => {
   it('is only resumed by finish if it was killed while it took its snapshot', async () => {
     await stop('node-3');
     const before = await ids();
-    vi.spyOn(lab.engine.snapshots, 'save').mockReturnValue(new Promise(() => undefined));
+    // Two nodes run, so the third update is the first one of a paused node.
+    const isPaused = lab.engine.hang('updateStaged', 3);
     await lab.follow(await start(), 'save');
+    await isPaused;
     expect((await left()).states).toBe('paused,paused,stopped');
     lab.newBackend();
     await lab.follow(await lab.runs.finish('a'));
