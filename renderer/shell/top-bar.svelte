@@ -66,12 +66,7 @@
       {#if labSummary !== undefined}<span class="chip hide-s">{labSummary}</span>{/if}
     </span>
   {/if}
-  <button
-    class="find"
-    onclick={onOpenPalette}
-    aria-label={words.topBar.searchPrompt}
-    {...getShortcutAttributes(words.topBar.searchPrompt, 'page', 'palette')}
-  >
+  <button class="find" onclick={onOpenPalette} {...getShortcutAttributes(words.topBar.searchPrompt, 'page', 'palette')}>
     <Icon icon={Search} />
     <span>{words.topBar.searchPrompt}</span>
     <span class="keys" aria-hidden="true">
