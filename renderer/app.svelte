@@ -13,6 +13,7 @@
   import { words } from './lib/words.ts';
   import Sprite from './parts/sprite.svelte';
   import ReviewDialog from './recipes/review-dialog.svelte';
+  import AddRemoteDialog from './remotes/add-remote-dialog.svelte';
   import Results from './results/results.svelte';
   import LabRoute from './run/lab-route.svelte';
   import RunPage from './run/run-page.svelte';
@@ -22,6 +23,7 @@
   import { buildGlobalPaletteActions } from './shell/page-actions.ts';
   import DropZone from './shell/drop-zone.svelte';
   import KeyList from './shell/key-list.svelte';
+  import LabDialogs from './shell/lab-dialogs.svelte';
   import Manual from './shell/manual/manual.svelte';
   import { firstManualPage } from './shell/manual/pages.ts';
   import Palette from './shell/palette.svelte';
@@ -50,6 +52,7 @@
   }
   let isPaletteOpen = $state(false);
   let isAboutOpen = $state(false);
+  let isAddRemoteOpen = $state(false);
   let isKeyListOpen = $state(false);
   /** The manual page that is open, or null while the manual is closed. */
   let manualPage = $state<string | null>(null);
@@ -91,6 +94,7 @@
           openScript: (name) => (scriptLab = name),
           openDocuments: showDocuments,
           openImport: () => runOnHome((page) => page.pickFile()),
+          openAddRemote: () => (isAddRemoteOpen = true),
           openManual: (page = firstManualPage, heading = '') => {
             manualPage = page;
             anchor = heading;
@@ -272,6 +276,8 @@
 {#if isAboutOpen}<About onClose={() => (isAboutOpen = false)} />{/if}
 {#if isKeyListOpen}<KeyList onClose={() => (isKeyListOpen = false)} />{/if}
 {#if isPaletteOpen}<Palette {lab} onClose={() => (isPaletteOpen = false)} />{/if}
+{#if isAddRemoteOpen}<AddRemoteDialog onClose={() => (isAddRemoteOpen = false)} />{/if}
+<LabDialogs />
 <SnapshotDialogs />
 <WalkthroughDialogs />
 {#if shell.isChallengeDialogOpen}<ChallengeDialog />{/if}

@@ -1,4 +1,5 @@
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
+import { isIgnoredRecipeFile } from '../../shared/model/recipe-folder.ts';
 import { uploadLimits } from '../../shared/model/upload.ts';
 import type { DataSource } from '../../shared/rpc/transfer-data.ts';
 import { readFileChunk } from '../lab/upload/send-files.ts';
@@ -35,6 +36,24 @@ export function buildDataSources(droppedEntries: readonly PickedEntry[]): readon
         read: file === null ? null : () => readBase64Chunks(file, path),
       })),
   }));
+}
+
+/**
+ * Makes the files from the system's dialog look like a drop. That dialog lists no folders, so each is added before its
+ * contents. It also lists what a drop leaves out, such as `.git`.
+ */
+export function withFolderEntries(files: readonly PickedEntry[]): readonly PickedEntry[] {
+  const entriesByPath = new Map<string, PickedEntry>();
+  for (const entry of files.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
+    const names = entry.path.split('/');
+    if (names.slice(1).some(isIgnoredRecipeFile)) continue;
+    for (let depth = 1; depth < names.length; depth++) {
+      const path = names.slice(0, depth).join('/');
+      entriesByPath.set(path, { path, file: null });
+    }
+    entriesByPath.set(entry.path, entry);
+  }
+  return [...entriesByPath.values()];
 }
 
 async function* readBase64Chunks(file: File, path: string): AsyncGenerator<string> {

@@ -8,6 +8,7 @@
   import Button from '../parts/button.svelte';
   import Choice from '../parts/choice.svelte';
   import Dialog from '../parts/dialog.svelte';
+  import ErrorNotice from '../parts/error-notice.svelte';
   import Fold from '../parts/fold.svelte';
   import Mark from '../parts/mark.svelte';
   import Notice from '../parts/notice.svelte';
@@ -16,8 +17,8 @@
   import { PendingLoad } from './pending-load.svelte.ts';
 
   /**
-   * The dialog that opens when data files are dropped on a lab. It checks the files, previews what they contain and
-   * replace, and starts the load on confirmation. The props are read once, so each drop needs a new instance.
+   * The dialog for data files that were chosen or dropped on a lab. It checks the files, previews what they contain and
+   * replace, and starts the load on confirmation. The props are read once, so each load needs a new instance.
    */
   interface Props {
     lab: string;
@@ -85,9 +86,7 @@
       </ol>
     {/if}
     {#if load.error !== null}
-      <Notice kind="danger" urgent title={load.error.message} text={load.error.fix ?? ''}>
-        {#if load.error.detail}<pre class="listing">{load.error.detail}</pre>{/if}
-      </Notice>
+      <ErrorNotice error={load.error} />
     {:else if load.preview === null}
       <p class="row sub t12"><Mark kind="run" />{load.progressMessage || dataWords.checking(load.sourceNames)}</p>
     {:else}
@@ -141,9 +140,5 @@
     /* Limit the height of the file list, so that the preview below it stays in view. */
     max-height: 20vh;
     overflow-y: auto;
-  }
-  .listing {
-    margin-top: 6px;
-    white-space: pre-wrap;
   }
 </style>

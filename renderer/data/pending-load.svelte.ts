@@ -4,7 +4,7 @@ import { withCheckedFiles, type DataSource } from '../../shared/rpc/transfer-dat
 import type { Shell } from '../lib/shell.svelte.ts';
 
 /**
- * The state behind the load dialog. It has the backend check the files that were dropped on a lab, exposes the preview,
+ * The state behind the load dialog. It has the backend check the user's files, exposes the preview,
  * and waits until the user confirms or cancels the load.
  */
 export class PendingLoad {

@@ -1,5 +1,6 @@
 import type { PaletteAction } from '../lib/actions.svelte.ts';
 import { formatShortcut } from '../lib/keys.ts';
+import { words as pageWords } from '../lib/words.ts';
 import { describeLeadership, listDatabaseLeaders } from './breaking/forecast.ts';
 import type { NodeTasks } from './breaking/node-tasks.svelte.ts';
 import type { DockState } from './dock/dock-state.svelte.ts';
@@ -52,6 +53,13 @@ export function buildLabPaletteActions(
               title: `${labWords.upload.title(name)}…`,
               group: name,
               run: () => openers.openUpload(name),
+            },
+            {
+              id: `download:${name}`,
+              title: `${pageWords.download.title(name)}…`,
+              group: name,
+              keywords: pageWords.download.paletteKeywords,
+              run: () => nodeTasks.openDownload(name),
             },
           ]
         : []),

@@ -6,6 +6,7 @@ import type { CallInput, CallName, CallOutput } from '../../shared/rpc/rpc.ts';
 import { PaletteActions } from './actions.svelte.ts';
 import type { BackendConnection } from './connection.svelte.ts';
 import type { DesktopBridge } from './dial.ts';
+import { LabDialogs } from './lab-dialogs.svelte.ts';
 import { ConfirmationDialogs } from './questions.svelte.ts';
 import { RecipeDialogs } from './recipe-dialogs.svelte.ts';
 import { RemedyHandover } from './remedy-handover.svelte.ts';
@@ -32,6 +33,7 @@ export class Shell {
   readonly questions = new ConfirmationDialogs();
   readonly actions = new PaletteActions();
   readonly remedyHandover = new RemedyHandover();
+  readonly labDialogs = new LabDialogs();
   readonly recipeDialogs = new RecipeDialogs();
   readonly snapshotDialogs = new SnapshotDialogs();
   readonly walkthroughDialogs = new WalkthroughDialogs();

@@ -1,9 +1,11 @@
 import type { ReplicaKind } from '../../shared/model/replica.ts';
+import { accessWords } from './words/access.ts';
 import { challengeWords } from './words/challenge.ts';
 import { dataWords } from './words/data.ts';
 import { documentWords } from './words/documents.ts';
 import { homeWords } from './words/home.ts';
 import { keyWords } from './words/keys.ts';
+import { labFileWords } from './words/lab-files.ts';
 import { pageWords } from './words/page.ts';
 import { recipeWords } from './words/recipes.ts';
 import { runWords } from './words/run.ts';
@@ -43,7 +45,9 @@ export const words = {
     countMore: (count: number) => `${count} more`,
     showAll: (count: number) => `Show all ${count}`,
     showFewer: 'Show fewer',
+    downloadStarted: (file: string) => `Started the download of ${file}`,
     home: 'Home',
+    labIsBusy: 'The lab is being changed',
     openLinkQuestion: 'Open this link?',
     openLinkConfirm: 'Open link',
   },
@@ -56,6 +60,8 @@ export const words = {
   ...runWords,
   ...snapshotWords,
   ...dataWords,
+  ...labFileWords,
+  ...accessWords,
   ...walkthroughWords,
   ...challengeWords,
 } as const;

@@ -1,10 +1,9 @@
 <script lang="ts">
   import { isIgnoredRecipeFile } from '../../shared/model/recipe-folder.ts';
-  import type { DataSource } from '../../shared/rpc/transfer-data.ts';
-  import { isDataFile, mayLoadData, buildDataSources } from '../data/dropped-data.ts';
-  import LoadDialog from '../data/load-dialog.svelte';
+  import { askToLoad } from '../data/ask-to-load.ts';
+  import { isDataFile, mayLoadData } from '../data/dropped-data.ts';
   import { readDroppedFile } from '../lib/chosen-file.ts';
-  import { listDroppedFiles, isFileDrag, isFolderDrop, type PickedEntry } from '../lib/picked-files.ts';
+  import { listDroppedFiles, isFileDrag, isFolderDrop } from '../lib/picked-files.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import { openDroppedRecipe, isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
@@ -21,13 +20,6 @@
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isDraggingOver = $state(false);
-  /** The props of the load dialog while it is open. */
-  let pendingLoad = $state.raw<{
-    lab: string;
-    sources: readonly DataSource[];
-    /** Whether the recipe can add to the lab's data instead of replacing it. */
-    canAdd: boolean;
-  } | null>(null);
   const openLabName = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
   const openLabRecipe = $derived(
     openLabName === null ? undefined : shell.stores.recipe(shell.stores.lab(openLabName)?.recipe ?? ''),
@@ -57,7 +49,8 @@
   // accessible during its event, so this function and `openFile` read them before their first `await`.
   async function openFolder(drop: DataTransfer): Promise<void> {
     const [folder] = drop.files;
-    if (openLabName === null || !mayLoadData(openLabRecipe))
+    const lab = openLabName;
+    if (lab === null || !mayLoadData(openLabRecipe))
       return openDroppedRecipe(shell, folder, () => listDroppedFiles(drop, isIgnoredRecipeFile));
     const droppedEntries = await listDroppedFiles(drop, isIgnoredRecipeFile);
     // A recipe has its `recipe.yaml` directly in the dropped folder, at a path such as `nats/recipe.yaml`.
@@ -65,7 +58,7 @@
       ({ path, file }) => file !== null && path.split('/').length === 2 && isRecipeFile(file),
     );
     if (isRecipe) await openDroppedRecipe(shell, folder, async () => droppedEntries);
-    else await askToLoad(droppedEntries);
+    else await askToLoad(shell, lab, droppedEntries);
   }
 
   async function openFile(drop: DataTransfer): Promise<void> {
@@ -75,18 +68,8 @@
       await openWalkthrough(shell, (await readDroppedFile(drop)) ?? { file: firstFile, handle: null });
     else if (isRecipeFile(firstFile)) openRecipeFile(shell, firstFile);
     else if (openLabName !== null && isDataFile(firstFile, openLabRecipe))
-      await askToLoad(await listDroppedFiles(drop, isIgnoredRecipeFile));
+      await askToLoad(shell, openLabName, await listDroppedFiles(drop, isIgnoredRecipeFile));
     else onLabFile(firstFile);
-  }
-
-  /** Opens the dialog that asks whether to load the dropped files into the open lab. */
-  async function askToLoad(droppedEntries: readonly PickedEntry[]): Promise<void> {
-    const labName = openLabName;
-    if (labName === null) return;
-    // The list of recipes lacks a recipe folder that was deployed but never added. In that case, ask the backend for
-    // the lab's recipe.
-    const labRecipe = openLabRecipe ?? (await shell.client.call('lab.recipe', { lab: labName })).card;
-    pendingLoad = { lab: labName, sources: buildDataSources(droppedEntries), canAdd: labRecipe?.addsData === true };
   }
 </script>
 
@@ -98,10 +81,6 @@
     if (event.relatedTarget === null) isDraggingOver = false;
   }}
 />
-
-{#key pendingLoad}
-  {#if pendingLoad !== null}<LoadDialog {...pendingLoad} onClose={() => (pendingLoad = null)} />{/if}
-{/key}
 
 {#if isDraggingOver}<div class="zone" class:clear={openLabName !== null} aria-hidden="true">
     <p>{openLabName === null ? words.files.drop : hintInLab}</p>

@@ -12,6 +12,7 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import { isUserRecipe } from '../../shared/model/recipe-folder.ts';
 import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
+import { buildLabDialogPaletteActions } from './lab-dialog-items.ts';
 import { manualPages } from './manual/pages.ts';
 import { buildManualSectionActions } from './manual/section-actions.ts';
 
@@ -21,6 +22,7 @@ export interface DialogOpeners {
   openScript(lab: string): void;
   openDocuments(lab: string, recipe: RecipeCard): void;
   openImport(): void;
+  openAddRemote(): void;
   openManual(page?: string, anchor?: string): void;
   openShortcuts(): void;
   openAbout(): void;
@@ -63,6 +65,13 @@ export function buildGlobalPaletteActions(
     ]),
     { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => dialogs.openImport() },
     ...buildRecipeFolderActions(shell),
+    {
+      id: 'remote:add',
+      group: groups.deploy,
+      title: words.remote.openDialog,
+      keywords: words.remote.paletteKeywords,
+      run: () => dialogs.openAddRemote(),
+    },
     ...labs.flatMap((lab) =>
       buildLabOperationActions(shell, lab, dialogs).map((action) => ({ ...action, lab: lab.name })),
     ),
@@ -201,6 +210,7 @@ function buildLabOperationActions(
       run: () => dialogs.openDocuments(lab, recipe),
     })),
     ...labChangingActions.map((action): PaletteAction => ({ ...action, changesLab: true })),
+    ...buildLabDialogPaletteActions(shell, lab, shell.stores.recipe(kind)),
   ];
 }
 

@@ -72,13 +72,13 @@ export function withCheckedFiles<T>(
 
 /**
  * Streams the data of a lab into a file.
- * @param writeFile gets the file's content as parts in Base64
+ * @param writeFile gets the file's content as parts in Base64, and a summary of it
  * @throws LabError
  */
 export function saveLabData(
   context: TransferContext,
   lab: string,
-  writeFile: (parts: AsyncIterable<string>) => Promise<void>,
+  writeFile: (parts: AsyncIterable<string>, saved: SavedData) => Promise<void>,
 ): Promise<SavedData> {
   const { client, signal, onProgress } = context;
   async function* readParts(id: string): AsyncGenerator<string> {
@@ -93,7 +93,7 @@ export function saveLabData(
   // A transfer without inputs is a save.
   return withTransfer(context, { lab, inputs: [], bytes: 0, add: false }, async (id) => {
     const saved = await client.call('data.save', { id }, signal);
-    await writeFile(readParts(id));
+    await writeFile(readParts(id), saved);
     return saved;
   });
 }
@@ -115,7 +115,7 @@ async function withTransfer<T>(
 }
 
 /** Returns the number of bytes that a Base64 text encodes. */
-function countDecodedBytes(base64: string): number {
+export function countDecodedBytes(base64: string): number {
   let paddingLength = 0;
   if (base64.endsWith('==')) paddingLength = 2;
   else if (base64.endsWith('=')) paddingLength = 1;

@@ -1,3 +1,4 @@
+import { fromWireError, LabError, toWireError } from '../../../shared/errors.ts';
 import type { AddedRemote } from '../../../shared/model/remote.ts';
 import { thisHost } from '../../lib/host.ts';
 import { IncusRemotes } from './remotes.ts';
@@ -8,6 +9,11 @@ import { addRemote } from './trust.ts';
  * @throws LabError 'input/*' | 'engine/*'
  */
 export async function addUserRemote(request: Parameters<typeof addRemote>[1]): Promise<AddedRemote> {
-  const { remote, health } = await addRemote(new IncusRemotes(thisHost()), request);
+  const { remote, health } = await addRemote(new IncusRemotes(thisHost()), request).catch((error: unknown) => {
+    if (!(error instanceof LabError) || error.field !== 'project' || request.project !== undefined) throw error;
+    // The original message names an option of the command line.
+    const message = 'This token needs a project, and is used up now. Ask for a new one.';
+    throw fromWireError({ ...toWireError(error), message });
+  });
   return { target: `incus:${remote.name}`, health };
 }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import ChevronRight from '@lucide/svelte/icons/chevron-right';
+  import Lock from '@lucide/svelte/icons/lock';
   import Zap from '@lucide/svelte/icons/zap';
   import { DropdownMenu } from 'bits-ui';
   import { isPrintableKey } from '../../lib/key-press.ts';
@@ -60,14 +61,14 @@
   }
 </script>
 
-{#snippet rowContent({ title, icon, outlook }: BreakRow)}
-  <span class="icon"><Icon {icon} /></span>
+{#snippet rowContent({ title, icon, outlook, isDisabled }: BreakRow)}
+  <span class="icon" class:disabled={isDisabled}><Icon {icon} /></span>
   <span class="fault-title">{title}</span>
   <span class="outlook">
-    {#if outlook.mark === undefined}<Icon icon={ChevronRight} size={14} />{:else}<Mark
-        kind={outlook.mark}
+    {#if isDisabled}<Icon icon={Lock} size={14} />{:else if outlook.mark === undefined}<Icon
+        icon={ChevronRight}
         size={14}
-      />{/if}
+      />{:else}<Mark kind={outlook.mark} size={14} />{/if}
     {outlook.text}
   </span>
 {/snippet}
@@ -83,6 +84,8 @@
           class: 'menu-item',
           'aria-describedby': `${id}-details`,
           onfocus: () => (highlightedId = row.id),
+          // A disabled row gets no focus, but is explained too.
+          onpointerenter: () => (highlightedId = row.id),
         }}
         {#if 'items' in row}
           <DropdownMenu.Sub>
@@ -94,7 +97,9 @@
             </DropdownMenu.Portal>
           </DropdownMenu.Sub>
         {:else}
-          <DropdownMenu.Item {...itemProps} onSelect={() => row.run()}>{@render rowContent(row)}</DropdownMenu.Item>
+          <DropdownMenu.Item {...itemProps} disabled={row.isDisabled === true} onSelect={() => row.run()}>
+            {@render rowContent(row)}
+          </DropdownMenu.Item>
         {/if}
       {/each}
     </DropdownMenu.Group>
@@ -160,6 +165,9 @@
   .icon {
     padding-top: 2px;
     color: var(--ink-2);
+  }
+  .icon.disabled {
+    color: inherit;
   }
   .fault-title {
     flex: 1;

@@ -49,6 +49,8 @@ export type BreakRow = {
   readonly outlook: Pick<FaultOutlook, 'text'> & Partial<FaultOutlook>;
   /** Returns what the fault does and its consequences, as sentences without a full stop. */
   listDetails(): readonly string[];
+  /** Set if the lab lacks a setting that the fault needs. The outlook and the details then name that setting. */
+  readonly isDisabled?: true;
 } & ({ run(): void } | { readonly items: readonly MenuItem[] });
 
 /**
@@ -152,7 +154,6 @@ export class BreakState {
   #buildDiskRows(view: LabView, node: NodeView, nodeLossOutlook: FaultOutlook): readonly BreakRow[] {
     const { diskTasks } = this;
     const diskFaults = diskTasks.listFaults(view, node);
-    const settingHint = diskTasks.needsDiskFaultsSetting ? [words.disk.needsSetting] : [];
     const createInjector = (kind: DiskFaultChoice) => () => void diskTasks.confirmAndInject(node.name, kind);
     const buildRow = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
       id: kind,
@@ -161,7 +162,7 @@ export class BreakState {
       outlook: nodeLossOutlook,
       listDetails: () => [
         words.disk.explanations[kind],
-        ...(kind === 'power' ? forecastNodeLoss(view, [node.name], false) : settingHint),
+        ...(kind === 'power' ? forecastNodeLoss(view, [node.name], false) : []),
       ],
       run: createInjector(kind),
     });
@@ -178,10 +179,19 @@ export class BreakState {
         run: createInjector(kind),
       })),
     };
+    const disableIfSettingIsMissing = (row: BreakRow, kind: DiskFaultChoice): BreakRow => {
+      const setting = diskTasks.findMissingSetting(kind);
+      if (setting === null) return row;
+      const { id, title, icon } = row;
+      const outlook = { text: words.disk.needsSetting(setting.title) };
+      const listDetails = () => [words.disk.howToGetSetting(setting.title, setting.key)];
+      return { id, title, icon, outlook, listDetails, isDisabled: true, run: () => undefined };
+    };
+    const [firstPersistentFault] = persistentFaults;
     return [
-      ...(diskFaults.includes('power') ? [buildRow('power', PowerOff)] : []),
+      ...(diskFaults.includes('power') ? [disableIfSettingIsMissing(buildRow('power', PowerOff), 'power')] : []),
       ...(diskFaults.includes('wipe') ? [buildRow('wipe', Eraser)] : []),
-      ...(persistentFaults.length > 0 ? [badDiskRow] : []),
+      ...(firstPersistentFault === undefined ? [] : [disableIfSettingIsMissing(badDiskRow, firstPersistentFault)]),
     ];
   }
 

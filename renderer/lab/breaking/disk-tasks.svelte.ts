@@ -1,7 +1,7 @@
 import { diskFaultsKey, type DiskFault } from '../../../shared/model/disk.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
-import { usesVirtualMachines } from '../../../shared/model/request.ts';
+import { usesVirtualMachines, type Parameter } from '../../../shared/model/request.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { labWords } from '../words.ts';
@@ -29,7 +29,7 @@ const faultByChoice = {
  * `disk` says which are supported:
  * - Missing: none.
  * - `can be wiped`: only `wipe`.
- * - `can fail`: all, if the lab was deployed with the setting `diskFaults`, and otherwise only `wipe`.
+ * - `can fail`: all. But apart from `wipe`, they need a lab that was deployed with the setting `diskFaults`.
  */
 export class DiskTasks {
   constructor(
@@ -37,21 +37,24 @@ export class DiskTasks {
     private readonly lab: LabState,
   ) {}
 
-  /**
-   * Whether the recipe supports more disk faults, but this lab was deployed without the setting that enables them.
-   * Reactive.
-   */
-  get needsDiskFaultsSetting(): boolean {
-    return this.lab.recipe?.disk === 'can fail' && this.lab.liveView?.request.settings[diskFaultsKey] !== true;
+  /** Returns the setting that a fault needs, if the lab was deployed without it. Otherwise returns null. Reactive. */
+  findMissingSetting(choice: DiskFaultChoice): Pick<Parameter, 'key' | 'title'> | null {
+    if (choice === 'wipe' || this.lab.liveView?.request.settings[diskFaultsKey] === true) return null;
+    return (
+      this.lab.recipe?.parameters.find(({ key }) => key === diskFaultsKey) ?? {
+        key: diskFaultsKey,
+        title: diskFaultsKey,
+      }
+    );
   }
 
-  /** Lists the disk faults that can be injected into this node at present. Reactive. */
+  /** Lists the disk faults that apply to this node at present, including those that lack their setting. Reactive. */
   listFaults({ request, runId }: LabView, { state, auxiliary }: NodeView): readonly DiskFaultChoice[] {
     const diskFaultSupport = this.lab.recipe?.disk;
     const isRunningMember = state === 'running' && auxiliary === undefined;
     const hasActiveRun = runId !== null;
     if (diskFaultSupport === undefined || !isRunningMember || hasActiveRun) return [];
-    if (diskFaultSupport === 'can be wiped' || this.needsDiskFaultsSetting) return ['wipe'];
+    if (diskFaultSupport === 'can be wiped') return ['wipe'];
     // Labs of virtual machines get no separate `power` fault, because killing a machine already has that effect.
     return (Object.keys(faultByChoice) as DiskFaultChoice[]).filter(
       (choice) => choice !== 'power' || !usesVirtualMachines(request),

@@ -9,6 +9,8 @@ import RotateCw from '@lucide/svelte/icons/rotate-cw';
 import Square from '@lucide/svelte/icons/square';
 import SquareTerminal from '@lucide/svelte/icons/square-terminal';
 import ListChecks from '@lucide/svelte/icons/list-checks';
+import Cable from '@lucide/svelte/icons/cable';
+import FileDown from '@lucide/svelte/icons/file-down';
 import FileText from '@lucide/svelte/icons/file-text';
 import FileUp from '@lucide/svelte/icons/file-up';
 import UserMinus from '@lucide/svelte/icons/circle-minus';
@@ -20,6 +22,7 @@ import type { NodeAction } from '../../../shared/model/node-action.ts';
 import { bringsNodeBack, findSecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
 import { RemedyRunner } from '../../lib/remedies.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
+import { words as pageWords } from '../../lib/words.ts';
 import type { MenuItem } from '../../parts/menu.svelte';
 import type { RepairOption } from '../actions/repair.ts';
 import { captureWords } from '../capture/words.ts';
@@ -191,6 +194,11 @@ export class NodeTasks {
     if (startedRun !== undefined) this.shell.followRun(lab, startedRun.runId);
   }
 
+  /** Opens the dialog that copies a file or a folder out of a node. */
+  openDownload(node: string): void {
+    this.shell.labDialogs.open({ kind: 'download', lab: this.lab.name, node });
+  }
+
   /** Returns a short title for a button next to the node's name, e.g. `Reconnect`. */
   getShortTitle(node: string, action: NodeAction): string {
     return this.#markIfConfirmationNeeded(words.titles[action], node, action);
@@ -279,6 +287,18 @@ export class NodeTasks {
       icon: FileUp,
       run: () => this.callbacks.openUpload(node),
     };
+    const downloadItem = {
+      id: 'download',
+      title: pageWords.download.menuItem,
+      icon: FileDown,
+      run: () => this.openDownload(node),
+    };
+    const forwardItem = {
+      id: 'forward',
+      title: pageWords.forward.menuItem,
+      icon: Cable,
+      run: () => this.shell.labDialogs.open({ kind: 'forward', lab: this.lab.name, node }),
+    };
     const breakItem = {
       id: 'break',
       title: words.menuItem,
@@ -298,7 +318,7 @@ export class NodeTasks {
       },
       { id: 'logs', title: words.logs, icon: FileText, run: () => this.callbacks.openLogs(node) },
       ...(nodeView.state === 'running' || nodeView.state === 'paused' ? [captureItem] : []),
-      ...(nodeView.state === 'running' ? [uploadItem] : []),
+      ...(nodeView.state === 'running' ? [uploadItem, downloadItem, forwardItem] : []),
       ...this.#listRecipeActionItems(nodeView),
       ...changeItems.map((item, index) => ({ ...item, hasSeparatorAbove: index === 0 })),
       ...this.#listMemberItems(nodeView),

@@ -40,8 +40,9 @@ export const breakWords = {
       persistentKinds: 'Slow, full or failing',
       effects:
         'A slow disk delays its commits. On a full or failing one, a write of its server fails, so the headline no longer counts on it',
-      needsSetting:
-        'A slow, full or failing disk, and a power failure, need a lab that was deployed with Faults of disks',
+      needsSetting: (title: string) => `Needs the setting “${title}”`,
+      howToGetSetting: (title: string, key: string) =>
+        `This lab was deployed without that setting, which cannot be added later. Deploy another lab with “${title}” turned on in Options. In a lab file, its key is ${key}`,
       durationNote: 'The fault lasts until you heal the lab, even if the node restarts',
       titles: {
         power: 'Cut the power',

@@ -1,7 +1,24 @@
-/** The user interface texts for loading a user's data file into a lab. */
+/** The user interface texts for loading a user's data files into a lab, and for saving its data. */
 export const dataWords = {
   data: {
     dropHint: 'Drop a database file or a backup to load it into this lab. Drop files on a node to copy them there.',
+    loadMenuItem: 'Load data…',
+    loadPaletteTitle: (lab: string) => `Load data into ${lab}…`,
+    loadKeywords: 'dump database file',
+    chooseTitle: (lab: string) => `Load data into ${lab}`,
+    chooseExplanation:
+      'Choose a database file, a dump or a backup. Quorate checks it, and shows what it would replace before anything changes.',
+    chooseFiles: 'Choose files…',
+    chooseFolder: 'Choose a folder…',
+    saveMenuItem: 'Save data…',
+    savePaletteTitle: (lab: string) => `Save the data of ${lab}…`,
+    saveKeywords: 'dump export database file',
+    saveTitle: (lab: string) => `Save the data of ${lab}`,
+    saveExplanation: 'The file has the data as it is now. Keep it private, because it can contain password hashes.',
+    saving: 'Saving…',
+    saveAs: 'Save as…',
+    saved: (lab: string, file: string) => `Saved the data of ${lab} as ${file}`,
+    unavailableInChallenge: 'Not during a challenge',
     checking: (file: string) => `Checking ${file}…`,
     loadQuestion: (file: string, lab: string) => `Load ${file} into ${lab}?`,
     loadExplanation: 'The data that this replaces is kept until the next load. Your files are not changed.',

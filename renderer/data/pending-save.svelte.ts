@@ -1,0 +1,73 @@
+import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
+import { formatDataCounts, type SavedData } from '../../shared/model/data.ts';
+import { saveLabData } from '../../shared/rpc/transfer-data.ts';
+import { chooseSaveTarget, type SaveTarget } from '../lib/save-stream.ts';
+import type { Shell } from '../lib/shell.svelte.ts';
+import { words } from '../lib/words.ts';
+
+/**
+ * The state behind the dialog that saves a lab's data. The product first dumps the data in a node (`dumping`). The user
+ * then sees what it contains and chooses a file (`choosing`), to which it is streamed (`writing`).
+ */
+export class PendingSave {
+  stage = $state<'dumping' | 'choosing' | 'writing' | 'failed'>('dumping');
+  /** The latest progress message. Empty before the first one. */
+  progressMessage = $state('');
+  contents = $state.raw<SavedData | null>(null);
+  error = $state.raw<WireError | null>(null);
+
+  readonly #aborter = new AbortController();
+  /** Ends the wait for the user's choice. Null cancels the save. */
+  #resolveTarget: (target: SaveTarget | null) => void = () => undefined;
+
+  constructor(
+    private readonly shell: Shell,
+    private readonly lab: string,
+  ) {}
+
+  /** Runs the whole save, and reports its success in a toast. @returns whether the file was written */
+  async run(): Promise<boolean> {
+    const { shell, lab } = this;
+    const { signal } = this.#aborter;
+    const context = {
+      client: shell.client,
+      signal,
+      onProgress: (text: string) => void (this.progressMessage = text),
+      onCleanupError: (error: unknown) => shell.showError(toWireError(error)),
+    };
+    try {
+      await saveLabData(context, lab, async (parts, contents) => {
+        signal.throwIfAborted();
+        this.contents = contents;
+        this.stage = 'choosing';
+        const target = await new Promise<SaveTarget | null>((resolve) => (this.#resolveTarget = resolve));
+        if (target === null) throw new LabError('cancelled', 'Cancelled.');
+        this.stage = 'writing';
+        this.progressMessage = '';
+        await target.write(parts);
+        shell.toasts.show({
+          mark: 'ok',
+          title: target.isDownload ? words.common.downloadStarted(target.name) : words.data.saved(lab, target.name),
+          note: formatDataCounts(contents.has),
+        });
+      });
+      return true;
+    } catch (thrown) {
+      this.stage = 'failed';
+      if (!signal.aborted) this.error = toWireError(thrown);
+      return false;
+    }
+  }
+
+  /** Asks where to save the file. Only works right after a click or a key press. */
+  async chooseFile(): Promise<void> {
+    const target = await this.shell.awaitOrShowError(chooseSaveTarget(this.shell, `${this.lab}.db`));
+    if (target != null) this.#resolveTarget(target);
+  }
+
+  /** Stops the save, and removes the dump from the node. */
+  cancel(): void {
+    this.#aborter.abort();
+    this.#resolveTarget(null);
+  }
+}

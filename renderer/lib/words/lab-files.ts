@@ -1,0 +1,31 @@
+/** The user interface texts for saving a lab as a lab file, and for applying a lab file to a lab. */
+export const labFileWords = {
+  labFile: {
+    saveMenuItem: 'Save the lab file…',
+    savePaletteTitle: (lab: string) => `Save the lab file of ${lab}…`,
+    saveKeywords: 'export yaml',
+    saveTitle: (lab: string) => `The lab file of ${lab}`,
+    saveLead: 'It deploys a lab like this one, without its data. You can also edit it, and apply it to this lab.',
+    notReproducible: 'This file does not reproduce the lab',
+    save: 'Save',
+    applyMenuItem: 'Apply a lab file…',
+    applyPaletteTitle: (lab: string) => `Apply a lab file to ${lab}…`,
+    applyKeywords: 'change update yaml',
+    applyQuestion: (file: string, lab: string) => `Apply ${file} to ${lab}?`,
+    applyLead: 'The changes run one after another. If one fails, the later ones do not run.',
+    comparing: (lab: string) => `Comparing ${lab} with the file…`,
+    changesLabel: 'Changes',
+    needsNewLab: 'needs a new lab',
+    noChanges: (lab: string) => `${lab} does not differ from the file.`,
+    losesData: 'This can lose data',
+    interrupted: (action: string) => `An earlier apply did not finish \`${action}\`. It may be partly done.`,
+    interruptedLabel: 'What happens to the unfinished action',
+    interruptedChoices: {
+      repeat: { title: 'Repeat it', note: 'It runs again from its start.' },
+      skip: { title: 'Skip it', note: 'It counts as done.' },
+    },
+    chooseOther: 'Choose another file…',
+    confirmApply: (lab: string) => `Apply to ${lab}`,
+    applied: (file: string, lab: string) => `Applied ${file} to ${lab}`,
+  },
+} as const;
