@@ -4,6 +4,7 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import ParameterField from '../parts/parameter-field.svelte';
+  import AddRemoteButton from '../remotes/add-remote-button.svelte';
 
   /**
    * The fields of the deploy dialog that choose the engine target and, on an Incus cluster, whether the nodes are
@@ -24,7 +25,10 @@
   /** Querying the health of the engines can take seconds, so it waits until the user has chosen a target. */
   const shouldCheckHealth = $derived(hasChosenTarget);
   let isChecking = $state(false);
+  /** The remote that was added last. A new one is not in `targets` yet, so they are requested again. */
+  let addedRemote = $state('');
   $effect(() => {
+    void addedRemote;
     isChecking = shouldCheckHealth;
     // If the request fails, no choice is offered, and the lab runs on the default engine.
     shell.client
@@ -77,6 +81,7 @@
     onValue={(value) => (targetName = String(value))}
   />
 {/if}
+<div class="add-remote"><AddRemoteButton onAdded={(target) => (targetName = addedRemote = target)} /></div>
 {#if offersContainersAndVms(targetName)}
   <ParameterField
     parameter={vmParameter}
@@ -85,3 +90,10 @@
     onValue={(value) => (usesVms = value === true)}
   />
 {/if}
+
+<style>
+  /* Aligned with the controls of the fields. */
+  .add-remote {
+    margin: -8px 0 8px 136px;
+  }
+</style>

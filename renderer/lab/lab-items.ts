@@ -24,6 +24,8 @@ interface LabMenuDependencies {
   readonly isTakingSnapshot: boolean;
   readonly onShowScript: (lab: string) => void;
   readonly onShowDocuments: () => void;
+  /** The menu items for ports, data and lab files. */
+  readonly dialogItems: readonly MenuItem[];
   /** The menu items for taking and restoring snapshots. */
   readonly snapshotItems: readonly MenuItem[];
   /** The menu entries for the walkthroughs that apply to this lab. */
@@ -39,6 +41,7 @@ export function buildLabMenuItems({
   isTakingSnapshot,
   onShowScript,
   onShowDocuments,
+  dialogItems,
   snapshotItems,
   walkthroughEntries,
   recording,
@@ -66,6 +69,7 @@ export function buildLabMenuItems({
     recording.isOn
       ? { id: 'record', title: pageWords.walkthrough.endRecording, icon: CircleStop, run: () => void recording.end() }
       : { id: 'record', title: pageWords.walkthrough.record, icon: CircleDot, run: () => recording.begin() },
+    ...dialogItems,
     {
       id: 'start',
       hasSeparatorAbove: true,

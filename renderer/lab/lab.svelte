@@ -8,6 +8,7 @@
   import { getShell } from '../lib/shell.svelte.ts';
   import Results from '../results/results.svelte';
   import ActionRun from '../run/action-run.svelte';
+  import { buildLabDialogMenuItems } from '../shell/lab-dialog-items.ts';
   import { buildSnapshotMenuItems } from '../snapshots/items.ts';
   import Highlight from '../walkthrough/highlight.svelte';
   import Pane from '../walkthrough/pane.svelte';
@@ -121,6 +122,7 @@
     buildLabMenuItems({
       lab,
       actions,
+      dialogItems: buildLabDialogMenuItems(shell, labName, lab.recipe),
       snapshotItems: buildSnapshotMenuItems(shell, labName, !isLabIdle),
       onShowScript,
       onShowDocuments: showDocuments,

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
+import { createInvalidCopyError } from '../../engines/nodes/outbound-copy.ts';
 import { joinBytePath, resolveBytePathFolder, resolveBytePath } from '../../lib/files/byte-paths.ts';
 import { FileDrafts, hasFsErrorCode, createFsError, writeFully } from '../../lib/files/drafts.ts';
 import type { ByteOutput } from '../special-files.ts';
@@ -227,7 +228,3 @@ export class LocalCopyTarget {
       if (fs.lstatSync(path).isDirectory()) fs.chmodSync(path, mode);
   }
 }
-
-/** Creates the error for something that a node has sent and that no valid copy contains. */
-export const createInvalidCopyError = (what: string): LabError =>
-  new LabError('source/unreadable', `The node has sent ${what}, which cannot be copied. Nothing was changed.`);
