@@ -4,11 +4,12 @@ import { CommanderError } from 'commander';
 import { toWireError } from '../../shared/errors.ts';
 import { createInterruptSignal } from '../lib/interrupt.ts';
 import { packageRoot } from '../lib/package-root.ts';
-import { formatErrorLines } from './cli.ts';
+import { formatErrorLines, type EngineCliContext } from './cli.ts';
 import { getExitCodeForError } from './process/exit-code.ts';
 import { escapeControlCharactersOnWrite } from './process/guard-output.ts';
 import { createProgram } from './program/program.ts';
 import { withHelpOption, withOptionNames } from './program/usage.ts';
+import type { WorkbenchVerb } from './program/verb-parts.ts';
 import { formatJsonOutput } from './json/outputs.ts';
 
 /**
@@ -23,10 +24,16 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
   let exitCode = 0;
   let isJsonOutput = false;
   let hasWrittenOutput = false;
+  let typedLabs: readonly string[] = [];
   const write = (text: string) => {
     hasWrittenOutput = true;
     process.stdout.write(text);
   };
+  const rethrowWithLabSuggestion =
+    ({ engine }: EngineCliContext) =>
+    async (error: unknown): Promise<never> => {
+      throw await (await import('./labs/suggest-lab.ts')).withLabSuggestion(error, engine, typedLabs);
+    };
   // Declares the commands for the Commander library. Each command runs through one of these callbacks.
   const program = createProgram(
     {
@@ -38,14 +45,16 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
         exitCode = await withEngine(signal, async (cli, engineTargets) => {
           await prepareWithEngine?.(cli);
           const { runWithWorkbench } = await import('./process/in-workbench.ts');
-          return (await runWithWorkbench({ json: wantsJson, write, signal }, runCommand, engineTargets)) ?? 0;
+          // The backend closes the engines, so the suggestion has to be made while it runs.
+          const verb: WorkbenchVerb = (...args) => runCommand(...args).catch(rethrowWithLabSuggestion(cli));
+          return (await runWithWorkbench({ json: wantsJson, write, signal }, verb, engineTargets)) ?? 0;
         });
       },
       // Runs a command that needs only the engine.
       withEngine: async (runCommand, wantsJson = false) => {
         isJsonOutput = wantsJson;
         const { withEngine } = await import('./process/with-engine.ts');
-        exitCode = await withEngine(signal, runCommand);
+        exitCode = await withEngine(signal, (cli) => runCommand(cli).catch(rethrowWithLabSuggestion(cli)));
       },
       print: write,
       serve: async (port) => {
@@ -55,6 +64,11 @@ export async function runCli(argv: readonly string[], outputClosed: AbortSignal)
     },
     readVersion(),
   );
+  program.hook('preAction', (_program, { registeredArguments, processedArgs }) => {
+    typedLabs = registeredArguments.flatMap((argument, index) =>
+      argument.name() === 'lab' ? ((processedArgs[index] as string | string[] | undefined) ?? []) : [],
+    );
+  });
   try {
     await program.parseAsync(withHelpOption(program, argv), { from: 'user' });
     return exitCode;

@@ -18,7 +18,7 @@ export async function showLabNamesDraft({
 }
 
 /** Reads the names from the labs' networks, which an engine lists in one request. */
-async function readLabNames(engines: EngineCliContext['engine']): Promise<readonly string[]> {
+export async function readLabNames(engines: EngineCliContext['engine']): Promise<readonly string[]> {
   try {
     // Check only the default engine: `engines.health()` would also wait for the engines of earlier labs, which can be
     // on other machines.
@@ -28,7 +28,7 @@ async function readLabNames(engines: EngineCliContext['engine']): Promise<readon
     return [...new Set(networks.map(({ lab }) => lab))].toSorted(compareNames);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    // The full listing follows, and it reports an engine that fails.
+    // The names are only a convenience. The command itself reports an engine that fails.
     return [];
   }
 }
