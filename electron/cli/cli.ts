@@ -1,11 +1,14 @@
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import { fromWireError, LabError, type WireError } from '../../shared/errors.ts';
 import type { BackendClient } from '../../shared/rpc/client.ts';
+import { adaptAdvice, adaptCommandsInText } from '../../shared/shell/printed-commands.ts';
+import type { CommandHistory } from '../core/runs/history/history.ts';
 import type { OpenCapture } from '../features/captures/open-capture.ts';
 import type { Engines, LabListing } from '../engines/engine.ts';
 import type { NodeAccess } from '../engines/node-access.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
 import { formatJsonOutput, type OutputName, type OutputSource } from './json/outputs.ts';
+import { getUserShell } from './process/user-shell.ts';
 import { askInWindowsConsole, isInWindowsConsole } from './process/windows-console.ts';
 import type { OpenTrials } from '../features/trials/open-trials.ts';
 
@@ -29,6 +32,8 @@ export interface CliContext {
   readonly openCapture: OpenCapture;
   /** Opens the trials of `quorate recipe test`. */
   readonly openTrials: OpenTrials;
+  /** The command history, for the one change that bypasses `client`: a repair that is a command in a node. */
+  readonly history: Pick<CommandHistory, 'store'>;
   /** The backend's recipe catalogue, for parsing the user's files. */
   readonly recipes: Catalogue;
   readonly stdin: NodeJS.ReadStream;
@@ -54,9 +59,13 @@ export interface EngineCliContext extends Pick<CliContext, 'stdin' | 'stdout' | 
   readonly withBackend: <T>(request: (cli: CliContext) => Promise<T>) => Promise<T>;
 }
 
+/** The outputs whose text is a file or a transcript, in which nothing may be rewritten. */
+const verbatimOutputs: readonly OutputName[] = ['do', 'export', 'files', 'graph', 'recipe-show', 'script'];
+
 /**
  * Prints a command's result to stdout. With `--json`, it prints one JSON document with only the public keys of the
- * output `outputName`. Otherwise it prints the lines from `formatLines`.
+ * output `outputName`. Otherwise it prints the lines from `formatLines`, with the commands in backticks adapted to
+ * the user's shell.
  */
 export function printResult<Name extends OutputName>(
   cli: CliContext,
@@ -65,13 +74,16 @@ export function printResult<Name extends OutputName>(
   formatLines: () => readonly string[],
 ): void {
   const jsonIndent = 2;
-  const outputLines = cli.json ? [formatJsonOutput(outputName, result, jsonIndent)] : formatLines();
+  const shell = verbatimOutputs.includes(outputName) ? 'posix' : getUserShell();
+  const outputLines = cli.json
+    ? [formatJsonOutput(outputName, result, jsonIndent)]
+    : formatLines().map((line) => adaptCommandsInText(line, shell));
   cli.write(outputLines.map((line) => `${line}\n`).join(''));
 }
 
-/** Prints a message that is not part of the result to stderr. */
+/** Prints a message that is not part of the result to stderr. Commands in backticks are adapted to the user's shell. */
 export function printNote(cli: CliContext, line: string): void {
-  cli.stderr.write(`${line}\n`);
+  cli.stderr.write(`${adaptCommandsInText(line, getUserShell())}\n`);
 }
 
 /**
@@ -100,7 +112,7 @@ export function assertEngineReady(health: EngineHealth): void {
 
 /** Formats an error for stderr: its message, detail and fix, followed by the further errors in `error.others`. */
 export function formatErrorLines(error: WireError): string[] {
-  const lines = [`quorate: ${error.message}`];
+  const lines = [`quorate: ${adaptCommandsInText(error.message, getUserShell())}`];
   if (error.detail !== undefined && error.detail.trim() !== '')
     lines.push(
       ...error.detail
@@ -110,7 +122,7 @@ export function formatErrorLines(error: WireError): string[] {
         .filter((line) => line !== error.message && line !== `Error: ${error.message}`)
         .map((line) => `  ${line}`),
     );
-  if (error.fix !== undefined && error.fix !== '') lines.push(`  fix: ${error.fix}`);
+  if (error.fix !== undefined && error.fix !== '') lines.push(`  fix: ${adaptAdvice(error.fix, getUserShell())}`);
   return [...lines, ...(error.others ?? []).flatMap(formatErrorLines)];
 }
 

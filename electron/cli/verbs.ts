@@ -29,6 +29,7 @@ export { runRecipeNewCommand } from './recipes/new.ts';
 export { runProveCommand } from './labs/prove.ts';
 export { addRecipe, showRecipe } from './recipes/add.ts';
 export { removeRecipe } from './recipes/remove.ts';
+export { runRepairCommand } from './repair/repair.ts';
 export { runReportCommand } from './labs/report.ts';
 export { runShellCommand } from './nodes/shell.ts';
 export { runRecipesCommand, runScriptCommand } from './labs/show.ts';

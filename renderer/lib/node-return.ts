@@ -4,7 +4,7 @@ import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { findRemedySecondPrimaryRisk, type SecondPrimaryRisk } from '../../shared/verdict/second-primary.ts';
 import { fetchCurrentLabView } from './first-view.ts';
 import type { ConfirmationQuestion } from './questions.svelte.ts';
-import { formatRemedyTitle } from './remedy-title.ts';
+import { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
 import type { Shell } from './shell.svelte.ts';
 import { words } from './words.ts';
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Remedy } from '../../shared/verdict/remedy.ts';
-  import { formatRemedyTitle } from './remedy-title.ts';
+  import { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
   import { getShell } from './shell.svelte.ts';
   import { RemedyRunner } from './remedies.ts';
 

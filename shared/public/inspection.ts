@@ -65,14 +65,35 @@ export interface Lab {
   };
 }
 
+/** A repair that Quorate advises for a lab. */
+export interface Repair {
+  /** The argument of `quorate repair` that selects it, counted from 1. It changes with the state of the lab. */
+  readonly number: number;
+  /** The command line that runs this repair, in POSIX syntax on every system. */
+  readonly command: string;
+  readonly remedy: Remedy;
+  /** The data loss or split brain that it can cause, in whole sentences. Missing if it is safe. */
+  readonly risk?: string;
+}
+
+/** What `quorate repair` has run, and the state of the lab afterwards. */
+export interface RepairResult {
+  readonly lab: string;
+  /** Null if no repair was advised, so that nothing has run. */
+  readonly repair: Repair | null;
+  /** Whether the lab was healthy at the last observation. */
+  readonly healthy: boolean;
+  /** Missing, like `headline`, if the repair has removed a lab that a recipe test had left. */
+  readonly verdict?: Verdict;
+  readonly headline?: Lab['headline'];
+  /** The repairs that are advised now. */
+  readonly repairs: readonly Repair[];
+}
+
 /** A lab, with its possible repairs and details of its deploy. */
 export interface Inspection extends Lab {
   /** Alternatives that repair the lab, the least destructive first. */
-  readonly repairs: readonly {
-    /** The command line that runs this repair. */
-    readonly command: string;
-    readonly remedy: Remedy;
-  }[];
+  readonly repairs: readonly Repair[];
   /** The actions in `then:` of the lab file, and whether they have run. Missing if there are none. */
   readonly followUps?: readonly FollowUp[];
   /** The lab's recipe folder. Missing if the recipe is built in. */

@@ -4,7 +4,7 @@ import type { ExperimentCard, ExperimentFigures, ExperimentPreview, ExperimentRe
 import type { Challenge } from './challenge.ts';
 import type { CheckedFile, LabChanges, LabFile, StepReport, WalkthroughCard } from './files.ts';
 import type { Graph } from './graph.ts';
-import type { Inspection, LabSummary, Verdict } from './inspection.ts';
+import type { Inspection, LabSummary, RepairResult, Verdict } from './inspection.ts';
 import type { RequestedLink, LabLink, LinksChanged } from './link.ts';
 import type { Diagnosis, Remote } from './machine.ts';
 import type { Proof } from './proof.ts';
@@ -87,6 +87,8 @@ export interface Outputs {
   readonly partition: LinksChanged;
   /** `quorate link` and `quorate partition` with `--forecast`. The sentences have no full stop. */
   readonly forecast: { readonly lab: string; readonly title: string; readonly forecast: readonly string[] };
+  /** `quorate repair`. */
+  readonly repair: RepairResult;
   /** `quorate drill`. */
   readonly drill: Drill;
   /** `quorate prove`. */

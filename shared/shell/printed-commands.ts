@@ -15,11 +15,11 @@ export interface PrintedCommand {
 }
 
 /**
- * Whether a command is meant for the user's shell: it runs `quorate`, or sets up its environment. Any other command in
- * a text may be meant for a node, which has a POSIX shell.
+ * Whether a command is meant for the user's shell: it runs `quorate` or a container engine, or sets up their
+ * environment. Any other command may be meant for a node, which has a POSIX shell.
  */
 export const isForUserShell = (command: string): boolean =>
-  /^(?:quorate |(?:export |unset )?(?:QUORATE|DOCKER|CONTAINER)_[A-Z_]+(?:=| |$))/.test(command);
+  /^(?:(?:quorate|docker|podman) |(?:export |unset )?(?:QUORATE|DOCKER|CONTAINER)_[A-Z_]+(?:=| |$))/.test(command);
 
 /**
  * Adapts a POSIX command line to the user's shell. A line with a syntax that cannot be translated, such as a usage line

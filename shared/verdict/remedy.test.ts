@@ -18,6 +18,7 @@ test.each<[string, Remedy]>([
     { do: 'type', node: 'node-1', command: "rm 'a b' && sv up $(cat name)" },
   ],
   ['quorate exec a node-1 -- sv up chassis', { do: 'type', node: 'node-1', command: 'sv up chassis' }],
+  ["quorate do a name --set 'to=b c'", { do: 'action', action: 'name', settings: { to: 'b c' } }],
   ['quorate finish a', { do: 'finish' }],
   ['quorate finish a --from 2', { do: 'finish', from: 2 }],
   ['quorate member add a', { do: 'add-member' }],

@@ -1,6 +1,7 @@
 import { assertNever } from '../errors.ts';
 import type { Quote } from '../model/quote.ts';
 import type { Setting } from '../model/request.ts';
+import { parseArguments } from '../shell/parse-line.ts';
 import { formatShellLine } from '../text/shell-line.ts';
 
 const nodeVerbs = ['start', 'resume', 'reconnect', 'restart', 'kill'] as const;
@@ -96,7 +97,9 @@ export function formatRemedyCommand(lab: string, remedy: Remedy): string {
     case 'kill':
       return remedy.nodes.map((node) => `quorate ${remedy.do} ${lab} ${node}`).join(' && ');
     case 'action': {
-      const setOptions = Object.entries(remedy.settings ?? {}).map(([key, value]) => `--set ${key}=${String(value)}`);
+      const setOptions = Object.entries(remedy.settings ?? {}).map(([key, value]) =>
+        formatShellLine(['--set', `${key}=${String(value)}`]),
+      );
       return [
         'quorate do',
         lab,
@@ -166,7 +169,10 @@ function parseRemedyArguments(verb: string, args: readonly string[]): Remedy | n
     case 'do': {
       // `ACTION [NODE] [--set KEY=VALUE]…`
       const splitAtFirstEquals = (assignment: string) => assignment.split(/=(.*)/s, 2);
-      const settingEntries = args.filter((_, index) => args[index - 1] === '--set').map(splitAtFirstEquals);
+      const unquotedArgs = parseArguments(args.join(' ')) ?? [];
+      const settingEntries = unquotedArgs
+        .filter((_, index) => unquotedArgs[index - 1] === '--set')
+        .map(splitAtFirstEquals);
       return {
         do: 'action',
         action: firstArg,

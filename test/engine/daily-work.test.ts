@@ -177,7 +177,7 @@ it('libpq with the addresses of all nodes finds the new primary after a kill', a
   onTestFinished(async () => void (child.kill('SIGINT'), await ended));
   const map: { forwards: { node: string; address: string }[] } = JSON.parse(String(await once(child.stdout, 'data')));
   expect(map.forwards.map(({ node }) => node)).toEqual(['node-1', 'node-2']);
-  const password = `$(quorate exec -n ${sql} node-2 -- sed -n 's/^.*:app://p' /root/.pgpass)`;
+  const password = `$(quorate exec -n ${sql} node-2 -- sed -n 's/.*:app://p' /root/.pgpass)`;
   const url = `postgresql://app@${map.forwards.map(({ address }) => address).join(',')}/app?target_session_attrs=read-write`;
   const primary = () => bash(`PGPASSWORD=${password} psql '${url}' -Atc 'select inet_server_addr()'`);
   const first = await primary();

@@ -98,7 +98,7 @@ test('after kill -9 the lab says that it needs finish, which puts it back', long
   await exited;
   const view = await inspectWithCli(lab);
   expect([view.state, view.warnings[0]?.code]).toEqual(['incomplete', 'proof/interrupted']);
-  expect((await quorate('inspect', lab)).stdout).toContain(`fix: quorate finish ${lab}`);
+  expect((await quorate('inspect', lab)).stdout).toContain(`fix 1: quorate finish ${lab}`);
   expect((await quorate('list')).stdout).toMatch(new RegExp(`${lab} .* incomplete`));
   expect(await sql("SELECT to_regclass('quorate_canary')")).toBe('quorate_canary');
   await sql('CREATE TABLE later AS SELECT 1');

@@ -4,11 +4,16 @@ import {
   type ChallengeGoalView,
   type ChallengeHintView,
 } from '../../../shared/model/challenge.ts';
+import { formatCommandForShell, isForUserShell } from '../../../shared/shell/printed-commands.ts';
 import { challengeTexts as words } from '../../../shared/text/challenge-texts.ts';
 import { formatTable } from '../cli.ts';
+import { getUserShell } from '../process/user-shell.ts';
 
 const indent = (lines: readonly string[]): string[] =>
   lines.flatMap((line) => line.split('\n')).map((line) => `  ${line}`);
+
+const adaptRepair = (command: string): string =>
+  isForUserShell(command) ? formatCommandForShell(command, getUserShell()) : command;
 
 /** Formats the task of a challenge: its problem report, and the goals that solve it. */
 export const formatChallengeTask = ({
@@ -40,7 +45,7 @@ export const formatChallengeGoals = (goals: readonly ChallengeGoalView[]): strin
 /** Formats one hint under a numbered heading. */
 export const formatChallengeHint = ({ kind, lines }: ChallengeHintView): string[] => [
   `Hint ${hintKinds.indexOf(kind) + 1} of ${hintKinds.length}. ${words.hintTitles[kind]}:`,
-  ...indent(lines),
+  ...indent(kind === 'repair' ? lines.map(adaptRepair) : lines),
 ];
 
 /**
@@ -51,7 +56,7 @@ export function formatChallengeEnding({ ending, state }: ChallengeView): string[
   if (ending === null) return [];
   // A command without a node is one of Quorate's own.
   const typedCommands = formatTable(ending.typed.map(({ node, text }) => [node ?? 'quorate', text]));
-  const repairCommands = ending.causes.flatMap((cause) => cause.repair);
+  const repairCommands = ending.causes.flatMap((cause) => cause.repair).map(adaptRepair);
   // After giving up, the repair is left out here, because the last hint already shows it.
   const repairSection =
     state === 'given-up'

@@ -7,6 +7,7 @@ import { remedyKeys, warningKeys } from '../../core/public-json/advice.ts';
 import { databaseKeys, observedKeys } from '../../core/public-json/database.ts';
 import { fromModelKey, type JsonKeys } from '../../core/public-json/keys.ts';
 import { entityKeys, labJsonKeys, nextActionKeys, verdictKeys } from '../../core/public-json/lab.ts';
+import type { HeadlineWithRepairs, NumberedRepair } from '../labs/headline.ts';
 import type { LabInspection } from '../labs/inspection.ts';
 
 /** A lab in `quorate list`: its summary, plus the headline (`verdict`), which requires querying its nodes. */
@@ -23,11 +24,36 @@ export const recipeVersionKeys: JsonKeys<RecipeVersion, Json.RecipeVersion> = {
   test: { passed: 'boolean', scope: 'text', endedAt: 'number', cases: 'number', failed: ['text'], warnings: ['text'] },
 };
 
+const repairKeys: JsonKeys<NumberedRepair, Json.Repair> = {
+  number: 'number',
+  command: 'text',
+  remedy: remedyKeys,
+  risk: 'text',
+};
+
+/** The result of `quorate repair`. It has no headline if the repair has removed the lab. */
+export interface RepairOutcome extends Partial<HeadlineWithRepairs> {
+  readonly lab: string;
+  readonly repair: NumberedRepair | null;
+  readonly healthy: boolean;
+  readonly repairs: readonly NumberedRepair[];
+}
+
+/** The keys that `quorate repair --json` prints. */
+export const repairOutcomeKeys: JsonKeys<RepairOutcome, Json.RepairResult> = {
+  lab: 'text',
+  repair: repairKeys,
+  healthy: 'boolean',
+  verdict: verdictKeys,
+  headline: labJsonKeys.headline,
+  repairs: [repairKeys],
+};
+
 /** The keys that `quorate inspect --json` prints. */
 export const inspectionKeys: JsonKeys<LabInspection, Json.Inspection> = {
   ...labJsonKeys,
   entities: { entities: [entityKeys], replicated: 'flag', ...observedKeys },
-  repairs: [{ command: 'text', remedy: remedyKeys }],
+  repairs: [repairKeys],
   followUps: [{ ...nextActionKeys, title: 'text', state: 'text' }],
   recipe: { version: recipeVersionKeys, problem: 'text', changed: 'text' },
 };

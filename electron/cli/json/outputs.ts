@@ -36,7 +36,14 @@ import {
 } from './files.ts';
 import { challengeKeys } from './challenge.ts';
 import { dataFileKeys, loadedDataKeys } from './data.ts';
-import { inspectionKeys, labSummaryKeys, snapshotKeys, type ListedLab } from './labs.ts';
+import {
+  inspectionKeys,
+  labSummaryKeys,
+  repairOutcomeKeys,
+  snapshotKeys,
+  type ListedLab,
+  type RepairOutcome,
+} from './labs.ts';
 import { diagnosisKeys, remoteKeys, type DoctorFindings } from './machine.ts';
 import { graphKeys, traceKeys, type DrawnNetwork } from './network.ts';
 import { actionKeys, recipeKeys, recipeReviewKeys } from './recipes.ts';
@@ -73,6 +80,7 @@ interface InternalTypeByOutput {
   readonly graph: DrawnNetwork;
   readonly link: { readonly lab: string; readonly links: readonly LinkInput[]; readonly faults: readonly LabLink[] };
   readonly partition: Omit<LinksChanged, 'links'> & { readonly lab: string; readonly faults: readonly LabLink[] };
+  readonly repair: RepairOutcome;
   readonly drill: DrillView;
   readonly prove: ProofView;
   readonly experiments: readonly ExperimentCard[];
@@ -157,6 +165,7 @@ export const outputKeys: { readonly [Name in OutputName]: JsonKeys<OutputSource<
   },
   partition: { lab: 'text', title: 'text', startedAt: 'number', endedAt: 'number', faults: [labLinkKeys] },
   forecast: { lab: 'text', title: 'text', forecast: ['text'] },
+  repair: repairOutcomeKeys,
   drill: drillKeys,
   prove: proofKeys,
   experiments: [experimentCardKeys],

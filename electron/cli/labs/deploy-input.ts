@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { RequestInput } from '../../../shared/model/request.ts';
 import { combineValidationErrors, type ValidationError } from '../../lib/files/validation-errors.ts';
@@ -101,7 +102,7 @@ function classifyTarget(cli: CliContext, target: string): 'recipe-name' | 'recip
   if (isExistingDirectory(target) && ![...cli.recipes.keys()].includes(target))
     throw new LabError('input/unknown', `There is no recipe "${target}".`, {
       field: 'recipe',
-      fix: `For the folder of this name: \`quorate deploy ./${target}\``,
+      fix: `For the folder of this name: \`${formatShellLine(['quorate', 'deploy', `./${target}`])}\``,
     });
   return 'recipe-name';
 }

@@ -1,33 +1,44 @@
+import { formatRepairCommand, listAdvisedRepairs } from '../../../shared/incident/advised-repairs.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { formatRemedyCommand, type Remedy } from '../../../shared/verdict/remedy.ts';
-import { listHeadlineRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import { translateCommandLine } from '../../../shared/shell/translate-line.ts';
+import type { Remedy } from '../../../shared/verdict/remedy.ts';
 import { summariseVerdict, type VerdictSummary } from '../../../shared/verdict/summary.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
+import { getUserShell } from '../process/user-shell.ts';
 
-/**
- * A lab's headline and its repairs, as the app shows them in the strip above a lab. `inspect --json` prints these keys.
- */
+/** An advised repair, as the command line presents it. */
+export interface NumberedRepair {
+  /** The argument of `quorate repair` that selects it, counted from 1. */
+  readonly number: number;
+  /** The POSIX command line that applies the remedy. */
+  readonly command: string;
+  readonly remedy: Remedy;
+  /** The data loss or split brain that it can cause, in whole sentences. Missing if it is safe. */
+  readonly risk?: string;
+}
+
+/** A lab's headline and its repairs, as the app shows them. `inspect --json` prints these keys. */
 export interface HeadlineWithRepairs {
   /** Whether clients can write, and which nodes the lab can lose now. */
   readonly verdict: VerdictSummary;
   /** The same facts in the words that the user sees. */
   readonly headline: Pick<Verdict, 'text' | 'detail' | 'mark'>;
   /** Alternative ways to repair the lab, each by one remedy. The one that loses the least data is first. */
-  readonly repairs: readonly {
-    /** The command line that applies the remedy. */
-    readonly command: string;
-    readonly remedy: Remedy;
-  }[];
+  readonly repairs: readonly NumberedRepair[];
 }
 
 /** Computes a lab's headline, which says how many nodes it can lose now, and the commands that repair the lab. */
 export function buildHeadlineWithRepairs(view: LabView, recipe?: RecipeInfo): HeadlineWithRepairs {
   const verdict = computeVerdict(view, Date.now());
   const { text, detail, mark } = verdict;
-  const remedies = listHeadlineRepairs(view, verdict, recipe);
-  const repairs = remedies.map((remedy) => ({ command: formatRemedyCommand(view.name, remedy), remedy }));
+  const repairs = listAdvisedRepairs(view, verdict, recipe).map(({ remedy, riskWarning }, index) => ({
+    number: index + 1,
+    command: formatRepairCommand(view, remedy),
+    remedy,
+    ...(riskWarning === null ? {} : { risk: riskWarning }),
+  }));
   return { verdict: summariseVerdict(view), headline: { text, detail, mark }, repairs };
 }
 
@@ -35,16 +46,43 @@ export function buildHeadlineWithRepairs(view: LabView, recipe?: RecipeInfo): He
 export const formatHeadlineText = ({ text, detail }: Pick<Verdict, 'text' | 'detail'>): string =>
   detail === '' ? text : `${text} (${detail})`;
 
-/** Formats the headline, followed by a line for each repair. The repairs are alternatives, not consecutive steps. */
-export function formatHeadlineWithRepairs({ headline, repairs }: HeadlineWithRepairs): string[] {
+type LabWithRepairs = Pick<LabView, 'name'> & HeadlineWithRepairs;
+
+/**
+ * Formats the headline, followed by the numbered repairs and the command that runs one. The repairs are alternatives,
+ * not consecutive steps.
+ */
+export function formatHeadlineWithRepairs(lab: LabWithRepairs): string[] {
+  const { name, headline, repairs } = lab;
+  const hint =
+    repairs.length === 1 ? `To run it: quorate repair ${name} 1` : `To run one of them: quorate repair ${name} NUMBER`;
   return [
     formatHeadlineText(headline),
-    ...repairs.flatMap(({ command, remedy }, index) => {
-      const label = index === 0 ? 'fix' : ' or';
-      // A remedy of the kind `type` is a command that the user types in a node's shell.
-      const runsOnAnyMember = remedy.do === 'type' && remedy.node === undefined;
-      const location = runsOnAnyMember ? 'on any member, ' : '';
-      return [`  ${label}: ${location}${command}`, ...('caution' in remedy ? [`       ${remedy.caution}`] : [])];
-    }),
+    ...repairs.flatMap(formatRepair),
+    ...(repairs.length === 0 ? [] : [`  ${hint}`]),
   ];
 }
+
+function formatRepair(repair: NumberedRepair): string[] {
+  const label = `  ${repair.number === 1 ? 'fix' : ' or'} ${repair.number}: `;
+  const risks = repair.risk === undefined ? [] : [`${' '.repeat(label.length)}${repair.risk}`];
+  return [`${label}${describeRepair(repair)}`, ...risks];
+}
+
+/** Returns a repair's command for the user's shell. If that shell cannot quote it, returns what runs on which node. */
+export function describeRepair({ command, remedy }: NumberedRepair): string {
+  // A remedy of the kind `type` is a command that the user types in a node's shell.
+  if (remedy.do === 'type' && remedy.node === undefined) return `on any member, ${remedy.command}`;
+  const shellCommand = translateCommandLine(command, getUserShell());
+  if (shellCommand !== null) return shellCommand;
+  return remedy.do === 'type' ? `on ${remedy.node}, ${remedy.command}` : command;
+}
+
+/** Replaces each repair in a text whose command the user's shell cannot quote by `quorate repair LAB NUMBER`. */
+export const withRepairNumbers = ({ name, repairs }: LabWithRepairs, text: string): string =>
+  repairs
+    .filter(({ command }) => translateCommandLine(command, getUserShell()) === null)
+    .reduce(
+      (result, { command, number }) => result.replaceAll(`\`${command}\``, `\`quorate repair ${name} ${number}\``),
+      text,
+    );

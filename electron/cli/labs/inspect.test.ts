@@ -150,10 +150,11 @@ it('prints the headline and what repairs the lab', async () => {
   }));
   const databases = [cluster(['up', 'cut', 'silent'], false)];
   const lines = await printed([], { nodes, databases } as unknown as LabView);
-  expect(lines.split('\n').slice(1, 4)).toEqual([
+  expect(lines.split('\n').slice(1, 5)).toEqual([
     expect.stringMatching(/^OVN NB has no quorum \(.*2 are needed\)$/),
-    '  fix: quorate start a node-3',
-    '   or: quorate reconnect a node-2',
+    '  fix 1: quorate start a node-3',
+    '   or 2: quorate reconnect a node-2',
+    '  To run one of them: quorate repair a NUMBER',
   ]);
 });
 

@@ -9,10 +9,12 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
 import { isUnlistedNode } from '../../../shared/model/members.ts';
 import { listLabLinks } from '../../../shared/links/reach.ts';
+import { formatCommandForShell } from '../../../shared/shell/printed-commands.ts';
 import { describeDatabaseStatus } from '../../../shared/verdict/strip-cell.ts';
 import { requireEngine, printResult, formatTable, type CliContext } from '../cli.ts';
+import { getUserShell } from '../process/user-shell.ts';
 import { formatFollowUps } from './follow-ups.ts';
-import { formatHeadlineWithRepairs } from './headline.ts';
+import { formatHeadlineWithRepairs, withRepairNumbers } from './headline.ts';
 import { buildLabInspection, type LabInspection } from './inspection.ts';
 import { formatLinkFaults } from './link-lines.ts';
 import type { LabRecipe } from '../../../shared/model/recipe-card.ts';
@@ -41,7 +43,7 @@ export async function runInspectCommand(cli: CliContext, lab: string): Promise<v
   const view = await cli.client.call('lab.inspect', { lab, usage: cli.json }, cli.signal);
   const hasFollowUps = view.request.then !== undefined;
   const followUps = hasFollowUps ? await cli.client.call('lab.followUps', { lab }, cli.signal) : [];
-  const inspection = buildLabInspection(view, followUps, await getRecipe(cli, view));
+  const inspection = buildLabInspection(view, followUps, await getLabRecipe(cli, view));
   printResult(cli, 'inspect', inspection, () => [...formatInspection(inspection), ...formatFollowUps(lab, followUps)]);
 }
 
@@ -49,7 +51,7 @@ export async function runInspectCommand(cli: CliContext, lab: string): Promise<v
  * Returns the lab's recipe. A built-in recipe is looked up locally, because the `lab.recipe` call also waits for the
  * engine to report on the recipe's image.
  */
-async function getRecipe(cli: CliContext, { name: lab, request }: LabView): Promise<LabRecipe> {
+export async function getLabRecipe(cli: CliContext, { name: lab, request }: LabView): Promise<LabRecipe> {
   const builtIn = usesRecipeFolder(request) ? undefined : findLabRecipe(cli.recipes, request);
   if (builtIn !== undefined) return { card: { ...builtIn.info, image: 'unknown' } };
   return cli.client.call('lab.recipe', { lab }, cli.signal);
@@ -95,7 +97,9 @@ function formatInspection(view: LabInspection): string[] {
     ...formatEntities(view.entities?.entities ?? []),
     ...(view.connections ?? []).flatMap(formatConnection),
     ...(view.warnings.length === 0 ? [] : ['']),
-    ...view.warnings.flatMap((warning) => formatWarning(view.name, warning)),
+    ...view.warnings
+      .flatMap((warning) => formatWarning(view.name, warning))
+      .map((line) => withRepairNumbers(view, line)),
   ];
 }
 
@@ -106,7 +110,7 @@ const formatConnection = ({
 }: LabConnection): string[] => [
   '',
   `To connect to ${title}, leave the first command running:`,
-  ...[portForwardCommand, ...clientCommands].map((line) => `  ${line}`),
+  ...[portForwardCommand, ...clientCommands].map((line) => `  ${formatCommandForShell(line, getUserShell())}`),
 ];
 
 /** Formats the result of the client check, in which Quorate tries to use the database as a client would. */

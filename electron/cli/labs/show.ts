@@ -1,3 +1,4 @@
+import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { resolve } from 'node:path';
 import type { RecipeCard } from '../../../shared/model/recipe-card.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
@@ -33,7 +34,7 @@ export async function runRecipesCommand(cli: CliContext, nameOrPath?: string): P
       ...formatRecipeCard({ ...card, parameters: [], actions: [] }),
       ...(card.parameters.length === 0
         ? []
-        : ['', `Settings (\`quorate deploy ${isPathArgument(nameOrPath) ? nameOrPath : kind}\`):`]),
+        : ['', `Settings (\`quorate deploy ${formatShellLine([isPathArgument(nameOrPath) ? nameOrPath : kind])}\`):`]),
       ...card.parameters.flatMap((parameter) => [...formatSettingLines([parameter]), `      ${parameter.help}`]),
       ...(card.actions.length === 0 ? [] : ['', 'Actions (`quorate do LAB ACTION`):']),
       ...card.actions.flatMap((action) => formatActionHelp(action).map((line) => `  ${line}`)),

@@ -7,7 +7,8 @@ import { awaitFirstValue } from '../first-value.ts';
 import { retryCommandUntilSuccess } from './wait-command.ts';
 import { checkWaitGoal, parseWaitGoal, explainUnmetGoal, type ViewGoal, type WaitControl } from './wait-goal.ts';
 
-const timeoutRange = { unit: 's', min: 0, max: 86_400, allowsFractions: true } as const;
+/** The values that `--timeout` accepts. */
+export const waitTimeoutRange = { unit: 's', min: 0, max: 86_400, allowsFractions: true } as const;
 
 /** The options of `quorate wait`. */
 export interface WaitOptions {
@@ -21,7 +22,7 @@ export interface WaitOptions {
  */
 export async function runWaitCommand(cli: CliContext, lab: string, options: WaitOptions): Promise<void> {
   const goal = parseWaitGoal(options.for ?? [], cli.recipes);
-  const timeoutSeconds = parseOptionAmount('timeout', options.timeout, timeoutRange);
+  const timeoutSeconds = parseOptionAmount('timeout', options.timeout, waitTimeoutRange);
   await requireEngine(cli);
   const startedAt = performance.now();
   const initialView = await awaitFirstValue(cli, 'lab', { lab }, { subject: `the nodes of ${lab}` });
@@ -85,7 +86,7 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
  * So the loop inspects the lab, and then waits for a published view that reaches the goal. If the goal depends on
  * warnings, another inspection must confirm that view.
  */
-async function watchUntilGoalReached(cli: CliContext, lab: string, goal: ViewGoal, control: WaitControl) {
+export async function watchUntilGoalReached(cli: CliContext, lab: string, goal: ViewGoal, control: WaitControl) {
   const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, control.signal);
   const dependsOnWarnings = goal.kind === 'healthy' || ['warnings', 'verdict'].includes(goal.path[0]?.name ?? '');
   const subscription = subscribeToGoal(cli, lab, goal, control);

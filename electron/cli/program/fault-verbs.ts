@@ -5,8 +5,10 @@ import { bringsNodeBack } from '../../../shared/verdict/second-primary.ts';
 import { proofTimeoutSeconds } from '../../../shared/model/proof.ts';
 import type { DrillOptions } from '../labs/drill.ts';
 import type { ProveOptions } from '../labs/prove.ts';
+import type { RepairOptions } from '../repair/repair.ts';
 import { addLinkVerbs } from './link-verbs.ts';
 import {
+  addApprovalOptions,
   jsonOption,
   wantsJson,
   yesOption,
@@ -66,6 +68,18 @@ export function addFaultVerbs(program: Command, runner: CommandRunner): void {
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runDiskCommand(cli, lab, nodes, options)),
     );
   addLinkVerbs(program, runner);
+  addApprovalOptions(
+    program
+      .command('repair')
+      .description('run a repair that `quorate inspect` advises, and see whether the lab recovers')
+      .argument('<lab>')
+      .argument('[number]', 'the number that `quorate inspect` shows; default: the first repair, if it is safe')
+      .option('--timeout <duration>', 'wait this long for the lab to be healthy, in seconds or with a unit', '60'),
+  )
+    .addOption(jsonOption())
+    .action((lab: string, number: string | undefined, options: WithJsonOption<RepairOptions>) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.runRepairCommand(cli, lab, number, options)),
+    );
   program
     .command('drill')
     .description('break a node while a client writes, and measure the failover')

@@ -1,3 +1,6 @@
+import { translateCommandLine } from '../../../shared/shell/translate-line.ts';
+import type { UserShell } from '../../../shared/shell/user-shell.ts';
+
 /** The notes and examples that `--help` and the reference manual show for a command, after its options. */
 export interface CommandGuide {
   /** Explanatory paragraphs. */
@@ -225,6 +228,17 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
     notes: ['It does not start, resume or reconnect nodes that are stopped, paused or disconnected.'],
     examples: { 'heal demo': 'all links are normal again' },
   },
+  repair: {
+    notes: [
+      'It inspects the lab again, and prints the repair before it runs it, because the numbers change with the state of the lab. It asks for confirmation whenever the button in the app does. Without a terminal, such a repair needs `--yes`. A repair that can lose or delete data only runs if you give its number.',
+      'The exit code is 0 if the lab is healthy in the end, 1 if it is not or the repair has failed, and 2 if the repair was refused before it began.',
+    ],
+    examples: {
+      'repair demo': 'the recommended repair',
+      'repair demo 2': 'the second one that `quorate inspect demo` lists',
+      'repair demo --yes --timeout 5m': 'in a script',
+    },
+  },
   prove: {
     notes: [
       'Takes a snapshot, and kills one node at a time while a test client on another node writes and reads its earlier rows back. The table compares the outcome with the headline as it was just before each kill. The exit code is 1 if the headline promised too much.',
@@ -329,8 +343,12 @@ export const commandGuides: Readonly<Record<string, CommandGuide>> = {
   completion: { examples: { 'completion bash >> ~/.bashrc': 'complete commands, labs and nodes with Tab' } },
 };
 
-/** Formats the examples of a guide as shell command lines, with aligned comments. */
-export function formatGuideExamples({ examples = {} }: CommandGuide): string[] {
-  const width = Math.max(...Object.keys(examples).map((line) => line.length));
-  return Object.entries(examples).map(([line, comment]) => `quorate ${line.padEnd(width)}  # ${comment}`);
+/** Formats the examples of a guide as command lines of a shell, with aligned comments. */
+export function formatGuideExamples({ examples = {} }: CommandGuide, shell: UserShell = 'posix'): string[] {
+  const rows = Object.entries(examples).map(([args, comment]) => {
+    const line = translateCommandLine(`quorate ${args}`, shell);
+    return line === null ? { line: `quorate ${args}`, comment: `${comment} (in a POSIX shell)` } : { line, comment };
+  });
+  const width = Math.max(...rows.map(({ line }) => line.length));
+  return rows.map(({ line, comment }) => `${line.padEnd(width)}  # ${comment}`);
 }

@@ -1,4 +1,5 @@
 import { Command, type Argument } from 'commander';
+import { getUserShell } from '../process/user-shell.ts';
 import { addExperimentVerbs } from './experiment-verbs.ts';
 import { addFaultVerbs } from './fault-verbs.ts';
 import { addFileVerbs } from './file-verbs.ts';
@@ -59,7 +60,7 @@ export function formatArgumentName(argument: Argument): string {
 
 function formatGuide(command: Command, guide: CommandGuide): string {
   const width = command.configureOutput().getOutHelpWidth?.() ?? 80;
-  const examples = formatGuideExamples(guide).map((line) => `\n  ${line}`);
+  const examples = formatGuideExamples(guide, getUserShell()).map((line) => `\n  ${line}`);
   return [
     ...(guide.notes ?? []).map((text) => `\n${command.createHelp().boxWrap(text, width)}`),
     ...(examples.length === 0 ? [] : [`\nExamples:${examples.join('')}`]),

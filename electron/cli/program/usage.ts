@@ -22,6 +22,7 @@ const synonyms: readonly (readonly [foreignNames: string, suggestions: string])[
   ['tcpdump sniff pcap wireshark', 'capture'],
   ['topology network', 'graph'],
   ['unpause', 'resume'],
+  ['fix recover', 'repair'],
   ['promote switchover upgrade action', 'do'],
   ['failover', 'drill do'],
   ['rto rpo downtime', 'drill'],

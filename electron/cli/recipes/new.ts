@@ -1,7 +1,9 @@
 import { isAbsolute, relative, sep } from 'node:path';
+import { formatCommandForShell } from '../../../shared/shell/printed-commands.ts';
 import { formatShellLine } from '../../../shared/text/shell-line.ts';
 import { writeNewRecipe } from '../../core/recipe-folders/format/new-recipe.ts';
 import { printResult, formatTable, type CliContext } from '../cli.ts';
+import { getUserShell } from '../process/user-shell.ts';
 
 /**
  * Runs `quorate recipe new`: creates a folder with a small working recipe to start from.
@@ -13,14 +15,16 @@ export async function runRecipeNewCommand(cli: CliContext, path: string): Promis
   // The new recipe may only share its name with a recipe that the user has added.
   const reservedNames = recipes.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
   const written = await writeNewRecipe(path, reservedNames);
-  const folder = formatShellLine([toPathArgument(written.folder)]);
+  const folder = toPathArgument(written.folder);
+  const formatCommand = (...verb: string[]) =>
+    `  ${formatCommandForShell(formatShellLine(['quorate', ...verb, folder]), getUserShell())}`;
   printResult(cli, 'recipe-new', written, () => [
     `Wrote ${written.files.join(' and ')} to ${folder}. The recipe works as it is: replace its commands with those of your product.`,
     '',
     ...formatTable([
-      [`  quorate validate ${folder}`, 'find mistakes'],
-      [`  quorate deploy ${folder}`, 'deploy a lab'],
-      [`  quorate recipe test ${folder}`, 'check its headline with real faults'],
+      [formatCommand('validate'), 'find mistakes'],
+      [formatCommand('deploy'), 'deploy a lab'],
+      [formatCommand('recipe', 'test'), 'check its headline with real faults'],
     ]),
   ]);
 }

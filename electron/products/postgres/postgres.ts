@@ -22,7 +22,7 @@ import { postgresData } from './data.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streamingReplication } as const;
 
-const printPasswordCommand = `sed -n 's/^.*:${appRoleName}://p' ${clientPasswordFile}`;
+const printPasswordCommand = `sed -n 's/.*:${appRoleName}://p' ${clientPasswordFile}`;
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'postgres',

@@ -8,7 +8,7 @@
   import { forecastPromotion } from '../../../shared/verdict/promotion-forecast.ts';
   import { findRemedySecondPrimaryRisk } from '../../../shared/verdict/second-primary.ts';
   import { RemedyRunner } from '../../lib/remedies.ts';
-  import { formatRemedyTitle } from '../../lib/remedy-title.ts';
+  import { formatRemedyTitle } from '../../../shared/text/remedy-title.ts';
   import { getShell } from '../../lib/shell.svelte.ts';
   import { findErrorField, omitEmptyValues, replaceKeysWithTitles, listParameterTitles } from '../../lib/parameters.ts';
   import Button from '../../parts/button.svelte';

@@ -1,11 +1,12 @@
 import { untrack } from 'svelte';
+import { listAdvisedRepairs } from '../../../shared/incident/advised-repairs.ts';
 import { describeRepairCost, listPromotionsBeyondCut } from '../../../shared/incident/cost.ts';
 import { formatRemedyCommand, type Remedy } from '../../../shared/verdict/remedy.ts';
 import { listRepairs } from '../../../shared/verdict/repairs.ts';
-import { listHeadlineRepairs } from '../../../shared/verdict/strip-repairs.ts';
+import { chooseCommandNode } from '../../../shared/verdict/command-node.ts';
 import type { Verdict } from '../../../shared/verdict/verdict-types.ts';
 import type { PendingRemedy } from '../../lib/remedy-handover.svelte.ts';
-import { formatRemedyTitle, canRunWithoutDialog } from '../../lib/remedy-title.ts';
+import { formatRemedyTitle, canRunWithoutDialog } from '../../../shared/text/remedy-title.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { NodeTasks } from '../breaking/node-tasks.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
@@ -54,11 +55,8 @@ export class RepairTasks {
   listIncidentRepairs(verdict: Verdict): readonly RepairOption[] {
     const { liveView, recipe } = this.lab;
     if (liveView === null || this.#isBeingChanged(liveView)) return [];
-    // A green headline has no repairs of its own, but a warning may still have one.
-    if (verdict.mark === 'ok') return this.all;
-    // These are the repairs of the warnings or, for a healthy lab that is too small to lose a node, adding one.
-    const advisedRepairs = listHeadlineRepairs(liveView, verdict, recipe).map((remedy) => this.createRepair(remedy));
-    if (advisedRepairs.length === 0) return [];
+    const advisedRepairs = listAdvisedRepairs(liveView, verdict, recipe).map(({ remedy }) => this.createRepair(remedy));
+    if (advisedRepairs.length === 0 || verdict.mark === 'ok') return advisedRepairs;
     // If a standby is cut off from its primary, an administrator might promote it, which causes split brain. No warning
     // advises that. It is only offered as an alternative to an advised repair, and only with a warning about its risk.
     const riskyPromotions = listPromotionsBeyondCut(liveView, recipe?.actions ?? [])
@@ -126,10 +124,7 @@ export class RepairTasks {
 
   /** Types a command into the given node's shell, or else into that of a responsive member. */
   #typeCommand(command: string, targetNode: string | undefined): void {
-    // A node is `outside` if it has not joined the cluster yet, or was removed from it.
-    const members = this.lab.liveView?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
-    const responsiveMember = members.find(({ answers: status, cut }) => status.answers && !cut);
-    const node = targetNode ?? responsiveMember?.name ?? members[0]?.name;
+    const node = targetNode ?? chooseCommandNode({ nodes: this.lab.liveView?.nodes ?? [] });
     if (node !== undefined) this.dependencies.typeInto(node, command);
   }
 }

@@ -24,10 +24,11 @@ export class DirectEntry {
   /**
    * Adds a row for an engine call that is in progress, and updates the row when the call settles. The caller must still
    * handle a failure of the call.
+   * @param on the node on which the commands run, if they are not the engine's
    */
-  addRow(commandLines: readonly string[], engineCall: Promise<unknown>): void {
+  addRow(commandLines: readonly string[], engineCall: Promise<unknown>, on = 'engine'): void {
     const row: HistoryRow = {
-      on: 'engine',
+      on,
       lines: [...commandLines],
       state: 'running',
       startedAt: Date.now(),

@@ -1,0 +1,75 @@
+import { LabError } from '../../../shared/errors.ts';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { ActionInfo } from '../../../shared/model/recipe.ts';
+import { formatRemedyTitle, needsConfirmation } from '../../../shared/text/remedy-title.ts';
+import { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
+import { chooseCommandNode } from '../../../shared/verdict/command-node.ts';
+import { forecastPromotion } from '../../../shared/verdict/promotion-forecast.ts';
+import { isNodeRemoval } from '../../../shared/verdict/remedy.ts';
+import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
+import { describeRepair, type NumberedRepair } from '../labs/headline.ts';
+
+/** A repair that is about to run, with the lab's state and the actions of its recipe. */
+interface ChosenRepair {
+  readonly view: LabView;
+  readonly actions: readonly ActionInfo[];
+  readonly repair: NumberedRepair;
+}
+
+/**
+ * Prints the repair that is about to run, with its warnings, and asks for confirmation if its button in the app does.
+ * @throws LabError 'cancelled' if the user says no; 'input/invalid' if there is neither a terminal nor `--yes`
+ */
+export async function confirmRepair(
+  cli: CliContext,
+  chosen: ChosenRepair,
+  options: { readonly yes?: true },
+): Promise<void> {
+  const { view, actions, repair } = chosen;
+  const warnings = await listWarnings(cli, chosen);
+  for (const line of [...describeChosenRepair(chosen), ...warnings.map((text) => `warning: ${text}`)])
+    printNote(cli, line);
+  if (repair.risk === undefined && !needsConfirmation(repair.remedy, actions)) return;
+  // Other verbs take a missing terminal for a yes, because their arguments say what they do. A number does not, and its
+  // meaning changes with the lab.
+  if (options.yes !== true && !canPrompt(cli))
+    throw new LabError('input/invalid', 'This repair needs your confirmation, so nothing was changed.', {
+      field: 'yes',
+      fix: `Run it in a terminal, or add \`--yes\`: \`quorate repair ${view.name} ${repair.number} --yes\``,
+    });
+  await requireConsent(cli, options, 'Run this repair?', 'Nothing was changed.');
+}
+
+/** Formats the repair's title and command and, for a promotion, its forecast. */
+function describeChosenRepair({ view, actions, repair }: ChosenRepair): readonly string[] {
+  const { remedy } = repair;
+  const heading = `Repair ${repair.number} of ${view.name}:`;
+  if (remedy.do === 'type')
+    return [
+      `${heading} Run a command on ${remedy.node ?? chooseCommandNode(view) ?? 'a member'}`,
+      `  ${remedy.command}`,
+    ];
+  const lines = [`${heading} ${formatRemedyTitle(remedy, actions).replace(/…$/, '')}`, `  ${describeRepair(repair)}`];
+  if (remedy.do !== 'action') return lines;
+  const { node, settings = {} } = remedy;
+  const promotes = actions.find(({ id }) => id === remedy.action)?.promotes;
+  if (promotes === undefined || node === undefined) return lines;
+  const nodesBeyondPartition = listNodesBeyondCut(view, node);
+  const forecast = forecastPromotion(view.databases, { node, promotes, settings, nodesBeyondPartition });
+  return forecast === null ? lines : [...lines, [forecast.lead, ...forecast.effects].join(' ')];
+}
+
+/** Lists the repair's risk, followed by the further warnings of the dialog that its button opens. */
+async function listWarnings(cli: CliContext, { view, actions, repair }: ChosenRepair): Promise<readonly string[]> {
+  const { remedy, risk } = repair;
+  const risks = risk === undefined ? [] : [risk];
+  if (isNodeRemoval(remedy)) return risk === undefined ? [`The data of ${remedy.node} is deleted.`] : risks;
+  if (remedy.do !== 'action' || !needsConfirmation(remedy, actions)) return risks;
+  const { action, node, settings = {} } = remedy;
+  const { loses, warns } = actions.find(({ id }) => id === action) ?? {};
+  const request = { lab: view.name, action, settings, ...(node === undefined ? {} : { node }) };
+  // An action with `warns` can have a caution that depends on the lab's current state, so the backend is asked for it.
+  const caution = warns ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
+  const losses = loses === undefined || risk?.includes(loses) === true ? [] : [`What is lost: ${loses}`];
+  return [...risks, ...losses, ...(caution === null ? [] : [caution])];
+}
