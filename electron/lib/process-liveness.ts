@@ -23,8 +23,15 @@ export interface OwnerProcess {
   readonly at: number;
 }
 
+/** The host names that this process has put into records. macOS changes the name when it joins another network. */
+const ownHostNames = new Set<string>();
+
 /** Identifies this process as the owner of work that begins at this moment. */
-export const thisProcess = (): OwnerProcess => ({ host: hostname(), pid: process.pid, at: Date.now() });
+export function thisProcess(): OwnerProcess {
+  const host = hostname();
+  ownHostNames.add(host);
+  return { host, pid: process.pid, at: Date.now() };
+}
 
 /**
  * Whether the owner of a record is still running on this machine. Its PID may since have been given to another process.
@@ -34,5 +41,6 @@ export const thisProcess = (): OwnerProcess => ({ host: hostname(), pid: process
 export function isOwnerRunning({ host, pid, at: workBeganAt }: OwnerProcess): boolean {
   const uptimeSeconds = pid === process.pid ? process.uptime() : uptime();
   const earliestValidAt = Date.now() - uptimeSeconds * 1000;
-  return host === hostname() && workBeganAt > earliestValidAt && isPidAlive(pid);
+  const isThisMachine = host === hostname() || ownHostNames.has(host);
+  return isThisMachine && workBeganAt > earliestValidAt && isPidAlive(pid);
 }
