@@ -39,6 +39,16 @@ test('a healthy lab shows its headline and a button to open it', () => {
   ]);
 });
 
+test('the row names an interruption instead of an outage', () => {
+  const describe = (state: NodeState, code: `${string}/${string}`) => {
+    const summary = lab([state, state, state], { warnings: [{ code, message: 'It happened. Details.' }] });
+    const row = buildLabRowContent(summary, { ...healthy, databases: [northbound([true, false, false])] });
+    return [row.headline, row.note, row.tone, row.suggestedAction.do];
+  };
+  expect(describe('stopped', 'engine/restarted')).toEqual(['Stopped', 'It happened.', 'plain', 'start-all']);
+  expect(describe('running', 'computer/overloaded')).toEqual(['Unknown', 'It happened.', 'plain', 'open']);
+});
+
 test('with one stopped node, the row names it and offers to start it', () => {
   const row = buildLabRowContent(lab(['running', 'running', 'stopped']), {
     ...healthy,

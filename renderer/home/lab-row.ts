@@ -1,5 +1,6 @@
 import type { DatabaseView } from '../../shared/model/database.ts';
 import type { LabSummary } from '../../shared/model/lab.ts';
+import { findInterruption } from '../../shared/verdict/interruption.ts';
 import { getQuorum } from '../../shared/verdict/quorum.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
@@ -163,6 +164,10 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
   if (lab.state === 'incomplete' && (hasNeverStartedNode || hasNothingElseToReport))
     return { ...base, ...buildIncompleteContent(lab) };
 
+  // Sleep, overload and a restart of the engine are no fault of the lab, and its verdict names them.
+  const interruption = findInterruption(lab)?.code;
+  if (downNodes === null && interruption !== undefined)
+    return { ...buildVerdictContent(lab, verdict), isBasedOnObservation: false, mark: verdict.mark, group: 'running' };
   if (downNodes === null) return selectAllRunningContent(lab, facts, health);
   if (runningCount === 0 && downNodes.isStoppedOrNeverStarted)
     return {
@@ -170,7 +175,7 @@ function selectHealthContent(lab: LabSummary, facts: LabRowFacts): LabRowContent
       mark: 'stopped',
       group: 'stopped',
       headline: words.row.stopped,
-      note: words.row.allStopped,
+      note: interruption === undefined ? words.row.allStopped : `${verdict.detail}.`,
       suggestedAction: { do: 'start-all', title: words.row.start },
     };
   return buildNodesDownContent(lab, downNodes.headline, health);
