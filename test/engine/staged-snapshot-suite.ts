@@ -131,9 +131,11 @@ export function testStagedSnapshots(source: EngineUnderTestSource): void {
         () => writeCount,
       );
     };
+    // Creating a container flushes the file system, so the page must become dirty after that.
+    const staged = await stage('first');
     await write('first');
     await letFilesAge();
-    const staged = await stage('first');
+    await staged.update('running', signal);
     await write('second');
     await expectExactRestore(staged, 'first');
     expect(await run('head -qc 6 /srv/mapped /var/lib/data/mapped')).toBe('secondsecond');
