@@ -18,7 +18,8 @@ export interface LabEvent {
    * `state` and `on` (the nodes that have it). For `link`: `change` (the attribute `is` lists all bad links of the lab,
    * and `sides` is the number of sides of a partition) and `heal` (no bad link is left). For `run`: `start`, `step` and
    * `end`. In the events of a lab, `end` has the attribute `refused` if a check has refused the run. For `terminal`:
-   * `command`. For `recorder`: `start` and `stop`.
+   * `command`. For `recorder`: `start` and `stop`. If sleep, overload or the engine has stopped the recording, `stop`
+   * has the code of that warning in the attribute `cause`, and a description in `reason`.
    */
   readonly action: string;
   /**

@@ -19,7 +19,6 @@ import type { RunPlan } from '../run-plan.ts';
 import type { SnapshotNodeRecord, SnapshotRecord } from './record.ts';
 import { saveNodes } from './save-nodes.ts';
 import { captureSettledState } from './settled.ts';
-import { readLabOwner } from '../../../engines/owner.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';
 
 /** How long saving all nodes may take. The data of LXD's nodes can contain instances and images. */
@@ -204,11 +203,13 @@ function deriveSpecs({ recipe, ...lab }: LabWithRecipe): {
   const { resources } = lab;
   const unstartedNodes = resources.nodes.map((node) => ({ ...node, state: 'created' as const }));
   const plan = recipe.planDeploy({ ...lab, image: '', resources: { ...resources, nodes: unstartedNodes }, view: null });
-  // The networks keep the label that says which user owns the lab, because that user need not approve the lab's recipe
+  // The networks keep the labels that say which user owns the lab, because that user need not approve the lab's recipe
   // folder, even after the lab was destroyed.
-  const owner = readLabOwner(resources).owner?.name;
-  const withOwner = (network: NetworkSpec) =>
-    owner === undefined ? network : { ...network, labels: { ...network.labels, [labelKeys.owner]: owner } };
+  const ownerKeys: readonly string[] = [labelKeys.owner, labelKeys.ownerId];
+  const ownerLabels = Object.fromEntries(
+    resources.networks.flatMap(({ labels }) => Object.entries(labels)).filter(([key]) => ownerKeys.includes(key)),
+  );
+  const withOwner = (network: NetworkSpec) => ({ ...network, labels: { ...network.labels, ...ownerLabels } });
   const specsByNode = new Map<string, NodeSpec>();
   const networks: NetworkSpec[] = [];
   for (const step of plan) {
