@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
+import { removePathSync, renamePathSync } from '../file-in-use.ts';
 import { isPidAlive } from '../process-liveness.ts';
 import { getBytePathFolder, joinBytePath, resolveBytePathFolder, resolveBytePath } from './byte-paths.ts';
 import { DraftGuard } from './draft-guard.ts';
@@ -65,6 +67,20 @@ export class FileDrafts {
     if (this.#drafts.at(-1)?.draft === draft) this.#drafts.pop();
   }
 
+  /**
+   * Whether names that differ only in case are the same in this folder, as is usual on Windows and macOS. False if the
+   * folder is not writable.
+   */
+  isCaseIgnoredIn(folder: Buffer): boolean {
+    try {
+      const name = basename(this.#ensureWorkFolder(folder).toString());
+      return fs.existsSync(joinBytePath(folder, name.toUpperCase()));
+    } catch (error) {
+      if (hasFsErrorCode(error, 'EACCES', 'EPERM', 'EROFS')) return false;
+      throw error;
+    }
+  }
+
   /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
   commit(): void {
     const symlinksLast = this.#drafts.toSorted((a, b) => Number(a.isSymlink) - Number(b.isSymlink));
@@ -74,7 +90,7 @@ export class FileDrafts {
   /** Removes the remaining drafts. Must always be called. */
   close(): void {
     try {
-      for (const folder of this.#workFolders.values()) removeTree(folder);
+      for (const folder of this.#workFolders.values()) removePathSync(folder);
     } finally {
       this.#startedWatchdog?.dismiss();
     }
@@ -83,9 +99,9 @@ export class FileDrafts {
   /** Moves one draft to its target: by a rename if possible, and otherwise by copying its content. */
   #moveIntoPlace({ draft, path, isSymlink }: Draft): void {
     const oldStats = fs.lstatSync(path, { throwIfNoEntry: false });
-    if (oldStats === undefined) return fs.renameSync(draft, path);
+    if (oldStats === undefined) return renamePathSync(draft, path);
     // A symbolic link simply replaces a file or another symbolic link.
-    if (isSymlink && (oldStats.isFile() || oldStats.isSymbolicLink())) return fs.renameSync(draft, path);
+    if (isSymlink && (oldStats.isFile() || oldStats.isSymbolicLink())) return renamePathSync(draft, path);
     // Any other draft of an existing target was made for a regular file, so something else must have appeared since.
     const areBothRegularFiles = oldStats.isFile() && fs.lstatSync(draft).isFile();
     if (!areBothRegularFiles) throw createFsError(path, 'It has appeared during the copy');
@@ -98,12 +114,16 @@ export class FileDrafts {
 
   /** Registers a draft for `path`, and returns the draft's path in the work folder below `folder`. */
   #add(folder: Buffer, path: Buffer, isLink: boolean): Buffer {
+    const draft = joinBytePath(this.#ensureWorkFolder(folder), String(this.#drafts.length));
+    this.#drafts.push({ draft, path, isSymlink: isLink });
+    return draft;
+  }
+
+  #ensureWorkFolder(folder: Buffer): Buffer {
     const key = folder.toString('latin1');
     const workFolder = this.#workFolders.get(key) ?? this.#makeWorkFolder(folder);
     this.#workFolders.set(key, workFolder);
-    const draft = joinBytePath(workFolder, String(this.#drafts.length));
-    this.#drafts.push({ draft, path, isSymlink: isLink });
-    return draft;
+    return workFolder;
   }
 
   #makeWorkFolder(folder: Buffer): Buffer {
@@ -131,7 +151,7 @@ export class FileDrafts {
         );
       }),
     );
-    fs.unlinkSync(draft);
+    removePathSync(draft);
   }
 }
 
@@ -192,7 +212,7 @@ function tryRenameOver(draft: Buffer, path: Buffer, oldStats: fs.Stats): boolean
     if (draftStats.uid !== oldStats.uid || draftStats.gid !== oldStats.gid)
       fs.chownSync(draft, oldStats.uid, oldStats.gid);
     fs.chmodSync(draft, oldStats.mode & 0o7777);
-    fs.renameSync(draft, path);
+    renamePathSync(draft, path);
     return true;
   } catch (error) {
     if (hasFsErrorCode(error, 'EPERM', 'EACCES', 'EINVAL', 'EBUSY', 'EXDEV', 'EROFS', 'ENOTSUP')) return false;
@@ -244,8 +264,6 @@ function copyRange(sourceFd: number, targetFd: number, start: number, end: numbe
   }
 }
 
-const removeTree = (path: Buffer) => fs.rmSync(path, { recursive: true, force: true });
-
 /**
  * Removes the work folders that dead processes have left in `folder`. `DraftGuard` cannot remove them on Windows, or
  * after a power failure.
@@ -256,7 +274,7 @@ function removeAbandonedWorkFolders(folder: Buffer): void {
       const ownerPid = name.startsWith(workFolderPrefix)
         ? /^(\d+)-/.exec(name.slice(workFolderPrefix.length))?.[1]
         : undefined;
-      if (ownerPid !== undefined && !isPidAlive(Number(ownerPid))) removeTree(joinBytePath(folder, name));
+      if (ownerPid !== undefined && !isPidAlive(Number(ownerPid))) removePathSync(joinBytePath(folder, name));
     }
   } catch (error) {
     // Ignore a folder that cannot be listed, and the drafts of another user.

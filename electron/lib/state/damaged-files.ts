@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { watch, type FSWatcher } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { removePath } from '../file-in-use.ts';
 import type { DamagedFile } from '../../../shared/model/damaged-file.ts';
 import { LabError } from '../../../shared/errors.ts';
 
@@ -89,7 +90,7 @@ export class DamagedFiles {
   async remove(path: string): Promise<void> {
     if (!(await listDamagedFiles(this.folder)).includes(path))
       throw new LabError('input/unknown', `${path} is not a damaged file that Quorate has kept.`, { field: 'path' });
-    await rm(path, { force: true });
+    await removePath(path);
   }
 }
 

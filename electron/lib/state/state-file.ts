@@ -1,6 +1,7 @@
 import { readFileSync, watch, type FSWatcher } from 'node:fs';
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, open, readFile } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
+import { removePath, renamePath } from '../file-in-use.ts';
 import { createDamagedFilePath, describeDamagedFile } from './damaged-files.ts';
 import { withProcessLock } from './process-lock.mjs';
 
@@ -62,7 +63,7 @@ export class StateFile {
       const currentValue = tryParseJson(currentText);
       if (currentValue !== undefined) return currentValue;
       await this.#backUpDamagedFile();
-      await rm(this.path);
+      await removePath(this.path);
       return undefined;
     });
   }
@@ -84,7 +85,7 @@ export class StateFile {
   /** Removes the file, and any temporary file that a killed writer has left. Succeeds if they do not exist. */
   remove(): Promise<void> {
     return this.#withLock(async () => {
-      for (const path of [this.path, `${this.path}.next`]) await rm(path, { force: true });
+      for (const path of [this.path, `${this.path}.next`]) await removePath(path);
     });
   }
 
@@ -138,7 +139,7 @@ export class StateFile {
   async #writeAtomically(content: string | Uint8Array, destinationPath = this.path): Promise<void> {
     // The temporary file always has the same name, so that the next writer removes what a killed one has left.
     const tempPath = `${this.path}.next`;
-    await rm(tempPath, { force: true });
+    await removePath(tempPath);
     const file = await open(tempPath, 'wx', this.options.mode ?? 0o600);
     try {
       await file.writeFile(content);
@@ -146,7 +147,7 @@ export class StateFile {
     } finally {
       await file.close();
     }
-    await rename(tempPath, destinationPath);
+    await renamePath(tempPath, destinationPath);
   }
 
   async #backUpDamagedFile(): Promise<void> {

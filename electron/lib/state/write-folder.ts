@@ -1,5 +1,6 @@
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { removePath, renamePath } from '../file-in-use.ts';
 import type { TarFile } from '../tar.ts';
 
 /**
@@ -9,10 +10,10 @@ import type { TarFile } from '../tar.ts';
  *   left
  */
 export async function writeFolder(folder: string, draft: string, files: readonly TarFile[]): Promise<void> {
-  for (const old of [draft, folder]) await rm(old, { recursive: true, force: true });
+  for (const old of [draft, folder]) await removePath(old);
   for (const { path, content, mode } of files) {
     await mkdir(dirname(join(draft, path)), { recursive: true, mode: 0o700 });
     await writeFile(join(draft, path), content, { mode: mode & 0o700, flush: true });
   }
-  await rename(draft, folder);
+  await renamePath(draft, folder);
 }

@@ -1,6 +1,7 @@
 import { realpathSync } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removePath } from '../../../lib/file-in-use.ts';
 import * as v from 'valibot';
 import { LabError } from '../../../../shared/errors.ts';
 import { recipeHash, recipeTestResult } from '../../../../shared/model/recipe-folder.ts';
@@ -146,7 +147,7 @@ export class ApprovalStore {
   async #removeCopiesExcept(hashes: readonly string[]): Promise<void> {
     for (const name of await readdir(this.folder))
       if (name === stagingFolderName || (v.is(recipeHash, name) && !hashes.includes(name)))
-        await rm(join(this.folder, name), { recursive: true, force: true });
+        await removePath(join(this.folder, name));
   }
 }
 

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rm } from 'node:fs/promises';
+import { mkdir, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { removePath } from '../../../lib/file-in-use.ts';
 import { LabError } from '../../../../shared/errors.ts';
 import { hasFsErrorCode, replaceFile } from '../../../lib/files/drafts.ts';
 import type { ByteChunks } from '../../../engines/nodes/stream-file.ts';
@@ -43,7 +44,7 @@ export class DataBackup {
 
   /** Deletes the backup, for a load that did not replace the data after all. */
   async remove(): Promise<void> {
-    await rm(this.path, { force: true });
+    await removePath(this.path);
     this.isWritten = false;
   }
 
@@ -64,6 +65,6 @@ export async function removeDataBackups(stateFolder: string, lab: string, except
     const path = join(folder, name);
     // Matches `LAB-MILLISECONDS.db`, and the same with `.next`, which an interrupted write leaves behind.
     const labOfBackup = /^(.+)-\d+\.db(?:\.next)?$/.exec(name)?.[1];
-    if (labOfBackup === lab && path !== except) await rm(path, { force: true });
+    if (labOfBackup === lab && path !== except) await removePath(path);
   }
 }
