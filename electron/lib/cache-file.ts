@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import zlib from 'node:zlib';
+import { thisHost } from './host.ts';
 import { getCacheFolder } from './user-folders.ts';
 
 /**
@@ -24,9 +24,8 @@ export const checksumCacheSource = (source: Buffer | string): number => zlib.crc
 export function getCacheFilePath(name: string): string | null {
   if (zlib.crc32 === undefined) return null;
   return tryOrNull(() => {
-    const { platform, env } = process;
-    const home = homedir();
-    return isOwnedByUser(home) ? join(getCacheFolder({ platform, env, home }), 'code', name) : null;
+    const host = thisHost();
+    return isOwnedByUser(host.home) ? join(getCacheFolder(host), 'code', name) : null;
   });
 }
 

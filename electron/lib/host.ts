@@ -1,4 +1,4 @@
-import { homedir, userInfo } from 'node:os';
+import { homedir } from 'node:os';
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
@@ -13,7 +13,19 @@ export interface HostEnvironment {
 
 /** Returns the host that this process runs on. */
 export function thisHost(): HostEnvironment {
-  return { platform: process.platform, env: process.env, home: homedir(), uid: userInfo().uid };
+  return { platform: process.platform, env: process.env, home: findHomeFolder(), uid: process.geteuid?.() ?? -1 };
+}
+
+/**
+ * Returns the user's home folder. A user id without an account, as in many CI containers, has none unless `HOME` is
+ * set. It gets `/`, as it would from Docker. A shared folder such as `/tmp` would let others plant its state.
+ */
+function findHomeFolder(): string {
+  try {
+    return homedir();
+  } catch {
+    return '/';
+  }
 }
 
 /** Whether a program is on the PATH. */

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
 import type { UnsupportedFeature } from '../specs.ts';
 
@@ -84,7 +83,7 @@ export async function detectForwardingProblems(
   const dropsBetweenNodes = filtersBridges && !acceptBetweenBridgesPattern.test(forwardRules);
   if (!dropsOutgoing && !dropsBetweenNodes) return [];
   const policyExplanation = 'Docker sets the policy of the FORWARD chain to DROP, which also affects Podman.';
-  const sudo = userInfo().uid === 0 ? '' : 'sudo ';
+  const sudo = process.geteuid?.() === 0 ? '' : 'sudo ';
   const formatAcceptCommand = (rule: string) => `${sudo}iptables -I FORWARD ${rule} -j ACCEPT`;
   if (dropsOutgoing)
     return [
