@@ -75,7 +75,9 @@ export class LocalCopySource {
     try {
       const statsBefore = fs.fstatSync(fd);
       const { size } = statsBefore;
-      await this.#sendFrame(encodeCopyFrame(frameTypes.file, getMode(statsBefore), relativePath));
+      await this.#sendFrame(
+        encodeCopyFrame(frameTypes.file, getMode(statsBefore) | guessExecuteBits(fd), relativePath),
+      );
       // A file with fewer blocks than its size needs may have holes. A compressing file system also reports fewer
       // blocks, so this only decides whether to scan for holes.
       const isSparse = statsBefore.blocks * statBlockBytes < size;
@@ -117,6 +119,17 @@ function getMode(stats: fs.Stats): number {
   if (!stats.isDirectory()) return stats.mode & 0o777;
   const searchBits = process.platform === 'win32' ? 0o111 : 0;
   return (stats.mode & 0o1777) | searchBits;
+}
+
+/**
+ * Returns the execute bits for a file on Windows, which has none of its own: all of them for a script or a Linux
+ * program. Returns 0 on other systems.
+ */
+function guessExecuteBits(fd: number): number {
+  if (process.platform !== 'win32') return 0;
+  const [start] = readChunks(fd, 0, 4, 4);
+  const text = start?.toString('latin1') ?? '';
+  return text.startsWith('#!') || text === '\x7fELF' ? 0o111 : 0;
 }
 
 /** Reads a byte range of a file in chunks, and stops early if the file is shorter. All chunks reuse the same buffer. */

@@ -1,11 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { LabError } from '../../../shared/errors.ts';
+import { escapeControlCharacters } from '../../../shared/text/printable.ts';
 import { createInvalidCopyError } from '../../engines/nodes/outbound-copy.ts';
-import { joinBytePath, resolveBytePathFolder, resolveBytePath } from '../../lib/files/byte-paths.ts';
+import { getBytePathFolder, joinBytePath, resolveBytePathFolder, resolveBytePath } from '../../lib/files/byte-paths.ts';
 import { FileDrafts, hasFsErrorCode, createFsError, writeFully } from '../../lib/files/drafts.ts';
 import type { ByteOutput } from '../special-files.ts';
 import type { CopyRemarks } from './copy-source.ts';
+import { findWindowsNameProblem } from './windows-names.ts';
 
 /** Where a file, folder or link of the copy goes. */
 interface Destination {
@@ -17,9 +19,11 @@ interface Destination {
 
 /**
  * Matches the names from a node that are refused because they could lead out of the target: an empty name, `.`, `..`,
- * and a name with a zero byte. On Windows, a backslash or a colon could do so too.
+ * and a name with a zero byte. On Windows, a backslash or a colon could do so too, but such names are skipped.
  */
-const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\.{0,2}$|\0/;
+const unsafeNamePattern = /^\.{0,2}$|\0/;
+
+const findNameProblem = (name: Buffer) => (process.platform === 'win32' ? findWindowsNameProblem(name) : null);
 
 /**
  * The receiving side of `quorate cp` out of a node: writes the copy to this computer, as `cp -r` does. The node sends
@@ -32,8 +36,12 @@ const unsafeNamePattern = process.platform === 'win32' ? /^[. ]*$|[\0\\:]/ : /^\
  */
 export class LocalCopyTarget {
   readonly #drafts = new FileDrafts();
-  /** The folders received so far, by their relative path in the copy. */
-  readonly #folders = new Map<string, Destination>();
+  /** The folders received so far, by their relative path in the copy. Null for one that was skipped. */
+  readonly #folders = new Map<string, Destination | null>();
+  /** The names of the entries so far, by their relative path in lower case. */
+  readonly #namesByLowerCasePath = new Map<string, Buffer>();
+  /** Whether the bytes that arrive belong to a file that was skipped. */
+  #isSkippingFile = false;
   /**
    * The new folders whose final mode denies their owner some access, innermost first. That mode is only applied at the
    * end.
@@ -67,6 +75,7 @@ export class LocalCopyTarget {
    * @throws LabError, and the errors of `node:fs`
    */
   async receiveFrame(type: string, modeOrLength: number, content: Buffer): Promise<void> {
+    if (this.#isSkippingFile && (type === 'B' || type === 'Z')) return;
     if (type === 'B') return this.#addBytes(content);
     if (type === 'Z') return this.#addHole(modeOrLength);
     if (type === 'N') return this.remarks.reportNote(content.toString());
@@ -79,6 +88,11 @@ export class LocalCopyTarget {
     // Latin-1 preserves every byte, even of a name that is not UTF-8.
     const relativePath = content.toString('latin1', 0, pathEnd);
     const destination = this.#resolveDestination(type, relativePath);
+    if (destination === null) {
+      if (type === 'D') this.#folders.set(relativePath, null);
+      this.#isSkippingFile = type === 'F';
+      return;
+    }
     this.currentPath = destination.path;
     const isInNewFolder = destination.draftPath !== null;
     const existingStats = isInNewFolder ? undefined : fs.lstatSync(destination.path, { throwIfNoEntry: false });
@@ -98,9 +112,9 @@ export class LocalCopyTarget {
 
   /**
    * Returns where an entry goes. The first entry is the root. Any other must have a safe name, in a folder received
-   * earlier.
+   * earlier. Returns null for an entry that is skipped because of its name, or that of a folder above it.
    */
-  #resolveDestination(type: string, relativePath: string): Destination {
+  #resolveDestination(type: string, relativePath: string): Destination | null {
     if (!this.#hasRoot && relativePath === '' && (type === 'D' || type === 'F')) {
       this.#hasRoot = true;
       return { path: this.#resolveRoot(type), draftPath: null };
@@ -110,11 +124,33 @@ export class LocalCopyTarget {
     const folder = this.#folders.get(parent);
     if (folder === undefined || unsafeNamePattern.test(name))
       throw createInvalidCopyError(`the path ${JSON.stringify(relativePath)}`);
+    if (folder === null) return null;
     const nameBytes = Buffer.from(name, 'latin1');
+    const problem = findNameProblem(nameBytes) ?? this.#findCaseConflict(relativePath, nameBytes);
+    if (problem !== null) {
+      const shownPath = Buffer.from(relativePath, 'latin1').toString();
+      this.remarks.reportSkipped(`${shownPath} was left out. This computer cannot store its name, because ${problem}.`);
+      return null;
+    }
     return {
       path: joinBytePath(folder.path, nameBytes),
       draftPath: folder.draftPath === null ? null : joinBytePath(folder.draftPath, nameBytes),
     };
+  }
+
+  /** Records an entry's name, and describes the conflict if this file system takes it for that of an earlier entry. */
+  #findCaseConflict(relativePath: string, name: Buffer): string | null {
+    const key = Buffer.from(relativePath, 'latin1').toString().toLowerCase();
+    const earlierName = this.#namesByLowerCasePath.get(key);
+    if (earlierName === undefined) this.#namesByLowerCasePath.set(key, name);
+    if (earlierName === undefined || !this.#isCaseIgnored()) return null;
+    return `it differs from ${earlierName.toString()} only in case`;
+  }
+
+  #isCaseIgnored(): boolean {
+    const root = this.#folders.get('');
+    if (!root) return false;
+    return this.#drafts.isCaseIgnoredIn(root.draftPath === null ? root.path : getBytePathFolder(root.path));
   }
 
   /**
@@ -123,8 +159,14 @@ export class LocalCopyTarget {
    */
   #resolveRoot(type: 'D' | 'F'): Buffer {
     const target = Buffer.from(this.target);
-    if (fs.statSync(target, { throwIfNoEntry: false })?.isDirectory() === true)
-      return joinBytePath(resolveBytePath(target), this.nameInTarget);
+    if (fs.statSync(target, { throwIfNoEntry: false })?.isDirectory() === true) {
+      const problem = this.nameInTarget === '.' ? null : findNameProblem(Buffer.from(this.nameInTarget));
+      if (problem === null) return joinBytePath(resolveBytePath(target), this.nameInTarget);
+      const message = `This computer cannot store the name ${this.nameInTarget}, because ${problem}.`;
+      throw new LabError('input/invalid', escapeControlCharacters(message), {
+        fix: 'End the target with another name for the copy.',
+      });
+    }
     if (type === 'F' && /[/\\]$/.test(this.target))
       throw new LabError('input/invalid', `There is no folder ${this.target}.`);
     return resolveBytePathFolder(target);
@@ -214,7 +256,7 @@ export class LocalCopyTarget {
 
   async #endFile(succeeded: boolean): Promise<void> {
     const [file, pipeOrDevice] = [this.#openFile, this.#pipeOrDevice];
-    [this.#openFile, this.#pipeOrDevice] = [null, null];
+    [this.#openFile, this.#pipeOrDevice, this.#isSkippingFile] = [null, null, false];
     if (file !== null) fs.closeSync(file.fd);
     await pipeOrDevice?.close(succeeded);
   }

@@ -2,10 +2,12 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, statSync, truncateSync, appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { startLocalNode, type LocalNode } from '../../../test/fakes/engines/local-node.ts';
+import { pretendPlatform } from '../../../test/fakes/platform.ts';
 import { encodeCopyFrame } from '../../engines/nodes/copy-frames.ts';
+import { FileDrafts } from '../../lib/files/drafts.ts';
 import { runCopyCommand } from './copy.ts';
 
 let node: LocalNode;
@@ -229,4 +231,40 @@ describe('a node that sends something else', () => {
     await expect(run('out', 's/.', 't')).rejects.toThrow(why);
     expect([readdirSync(at()), readdirSync(at('outside'))]).toEqual([['outside', 't'], []]);
   });
+});
+
+describe('on Windows', () => {
+  it('makes scripts and Linux programs executable in the node', async () => {
+    sh("mkdir s; echo '#!/bin/sh' >s/script; printf '\\177ELF' >s/program; echo text >s/text; : >s/empty");
+    pretendPlatform('win32');
+    await run('in', 's', 't');
+    expect(sh('find . -type f -perm -100 | sort', 't')).toBe('./program\n./script\n');
+  });
+
+  it('reports the names that it cannot store, and copies the rest', async () => {
+    sh('mkdir -p s/aux/d; for name in a a:b aux/d/file z; do echo $name >s/$name; done');
+    pretendPlatform('win32');
+    const message = await wordsOf(run('out', 's', 't'));
+    expect(message.match(/\S+(?= was left out)/g)).toEqual(['a:b', 'aux']);
+    expect(sh('ls; cat *', 't')).toBe('a\nz\na\nz\n');
+  });
+
+  it('refuses a single file whose name it cannot store, unless the copy gets another name', async () => {
+    sh('echo new >a:b; mkdir t');
+    pretendPlatform('win32');
+    await expect(run('out', 'a:b', 't')).rejects.toThrow('cannot store the name a:b');
+    await run('out', 'a:b', 't/a-b');
+    expect(readdirSync(at('t'))).toEqual(['a-b']);
+  });
+});
+
+it('skips a name that differs from another only in case, but only where case is ignored', async () => {
+  sh('mkdir s t; echo first >s/NAME; echo second >s/name');
+  await run('out', 's', 'both');
+  expect(readdirSync(at('both'))).toEqual(['NAME', 'name']);
+
+  const ignoresCase = vi.spyOn(FileDrafts.prototype, 'isCaseIgnoredIn').mockReturnValue(true);
+  onTestFinished(() => ignoresCase.mockRestore());
+  expect(await wordsOf(run('out', 's/.', 't'))).toMatch(/name was left out.* differs from NAME only in case/);
+  expect(sh('ls; cat *', 't')).toBe('NAME\nfirst\n');
 });
