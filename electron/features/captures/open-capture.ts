@@ -12,7 +12,7 @@ import { CaptureLabPoller } from './capture-lab-poller.ts';
 import { selectCapturePoints, type CapturePoint } from './capture-points.ts';
 import { createSwitchTapSource } from './taps/switch-source.ts';
 import { PacketTap, type TapSource } from './taps/tap.ts';
-import { buildTcpdumpCommand } from './taps/tcpdump.ts';
+import { buildTcpdumpCommand, createTcpdumpSource } from './taps/tcpdump.ts';
 import { findLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 export interface CaptureDependencies {
@@ -122,7 +122,7 @@ async function createSourceOpener(
     // Aborting would kill the sidecar. A tap is stopped gracefully instead, so that tcpdump reports how many packets it
     // dropped.
     const neverAborted = new AbortController().signal;
-    return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, neverAborted);
+    return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, neverAborted).then(createTcpdumpSource);
   };
 }
 

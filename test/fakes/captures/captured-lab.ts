@@ -47,7 +47,7 @@ export async function createCaptureFixture() {
     }
     program.printError('tcpdump: listening on eth0, link-type EN10MB (Ethernet)\n');
     program.print(buildPcapHeader());
-    program.onInputEnd(() => {
+    program.onInput(() => {
       program.printError(`${kernel.dropped} packets dropped by kernel\n`);
       program.exit(0);
     });

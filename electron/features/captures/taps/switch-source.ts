@@ -18,7 +18,7 @@ export function createSwitchTapSource(stream: Readable): TapSource {
     pause: () => stream.pause(),
     resume: () => stream.resume(),
     // Close after a delay, because the count of dropped frames arrives after the frames that are still queued.
-    endInput: () => setTimeout(() => stream.destroy(), 300),
+    requestStop: () => setTimeout(() => stream.destroy(), 300),
     kill: async () => void stream.destroy(),
   };
 }

@@ -13,11 +13,11 @@ export interface TapPoint {
 /** A captured frame, and the interface on which it was captured. "Packet" and "frame" mean the same here. */
 export type TappedPacket = CapturedFrame & TapPoint;
 
-/**
- * The capture process. It writes pcap to stdout, and exits when its input is closed. Its stderr has the format of
- * tcpdump's.
- */
-export type TapSource = Omit<AttachedProcess, 'write' | 'resize'>;
+/** The capture process. It writes pcap to stdout, and its stderr has the format of tcpdump's. */
+export interface TapSource extends Omit<AttachedProcess, 'write' | 'resize' | 'endInput'> {
+  /** Asks it to write its remaining frames and its statistics, and to exit. */
+  requestStop(): void;
+}
 
 /** When the queued frames exceed this size, the source is paused, so that the kernel drops packets and counts them. */
 const maxQueuedBytes = 4 * 2 ** 20;
@@ -79,7 +79,7 @@ export class PacketTap {
       }
     } catch (error) {
       this.#parseError = (error as Error).message;
-      this.source.endInput();
+      this.source.requestStop();
     }
     if (reader.hasReadHeader) this.#whenListening.resolve(true);
     const shouldPause = this.#queuedBytes > maxQueuedBytes && !this.#isPaused && this.#shutdownPromise === null;
@@ -137,9 +137,9 @@ export class PacketTap {
     return this.#shutdownPromise;
   }
 
-  /** Closes the source's input, lets it write its remaining output, and kills it if it outlasts the grace period. */
+  /** Asks the source to stop, lets it write its remaining output, and kills it if it outlasts the grace period. */
   async #shutDownSource(): Promise<void> {
-    if (!this.#hasEnded) this.source.endInput();
+    if (!this.#hasEnded) this.source.requestStop();
     this.#resume();
     await withFallback(this.#whenEnded.promise, stopGraceMs, undefined);
     try {
