@@ -1,16 +1,20 @@
 import { randomUUID } from 'node:crypto';
-import type { Socket } from 'node:net';
-import { setTimeout } from 'node:timers/promises';
+import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
+import { ExecExits } from './exec-exits.ts';
 import { inspectNode } from './list.ts';
+import { closeStreamOnExit } from './named-pipe.ts';
 import type { PauseCoordinator } from './pause-coordinator.ts';
 import { execMarkVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 
 /** Creates the `NodeSessions` of a Docker-compatible engine, which starts commands with the exec API. */
-export const createDockerSessions = (api: DockerApi, pauses: PauseCoordinator): NodeSessions => ({
-  start: (id, command, options) => pauses.start(id, () => startSession(api, id, command, options)),
-  inspectNode: (id) => inspectNode(api, id),
-});
+export function createDockerSessions(api: DockerApi, pauses: PauseCoordinator): NodeSessions {
+  const exits = api.isNamedPipe ? new ExecExits(api) : null;
+  return {
+    start: (id, command, options) => pauses.start(id, () => startSession(api, exits, id, command, options)),
+    inspectNode: (id) => inspectNode(api, id),
+  };
+}
 
 /**
  * The key sequence that detaches from a session. Docker and Podman cannot disable it, and they hold back its first key
@@ -20,14 +24,16 @@ export const createDockerSessions = (api: DockerApi, pauses: PauseCoordinator): 
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
 /** The part of the API that sessions need. */
-type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'> & Partial<Pick<DockerApi, 'isNamedPipe'>>;
+type SessionApi = Pick<DockerApi, 'withClient' | 'hijack'>;
 
 /**
  * Starts a command in a node: creates an exec, and then takes over the connection that starts it.
+ * @param exits null unless the engine is on a named pipe, where a stream does not end by itself
  * @throws LabError 'node/not-running' when the node is stopped or paused
  */
-export async function startSession(
+async function startSession(
   api: SessionApi,
+  exits: ExecExits | null,
   id: string,
   command: readonly string[],
   options: SessionOptions,
@@ -58,7 +64,11 @@ export async function startSession(
     purpose,
     ...signalOption,
   });
-  if (api.isNamedPipe === true) void closeStreamOnExit(stream, () => getExecStatus(api, execId));
+  if (exits !== null)
+    void closeStreamOnExit(stream, {
+      isRunning: () => isExecRunning(api, execId),
+      subscribe: (onPossibleExit, closed) => exits.subscribe({ nodeId: id, execId, onPossibleExit }, closed),
+    });
   return {
     execTag: execMarker,
     stream,
@@ -71,21 +81,16 @@ export async function startSession(
   };
 }
 
-/** The bounds of the interval between polls of whether a command still runs. */
-const pollIntervalMs = { min: 20, max: 500 };
-
 /**
- * Closes a stream once its command has exited and all output has been read. This is needed on Windows named pipes,
- * where Node does not notice that the engine has ended the stream.
+ * Whether a command still runs. An exec that the engine does not know was removed with its node.
+ * @throws LabError if the engine does not say
  */
-export async function closeStreamOnExit(stream: Socket, getStatus: ExecSession['readExitStatus']): Promise<void> {
-  let previousBytesRead = -1;
-  for (let delayMs = pollIntervalMs.min; !stream.destroyed; delayMs = Math.min(delayMs * 2, pollIntervalMs.max)) {
-    await setTimeout(delayMs);
-    const { running } = await getStatus().catch(() => ({ running: false }));
-    const isOutputDrained = stream.bytesRead === previousBytesRead && stream.readableLength === 0;
-    previousBytesRead = stream.bytesRead;
-    if (!running && isOutputDrained) stream.destroy();
+async function isExecRunning(api: SessionApi, execId: string): Promise<boolean> {
+  try {
+    return (await getExecStatus(api, execId)).running;
+  } catch (error) {
+    if (error instanceof LabError && error.code === 'engine/not-found') return false;
+    throw error;
   }
 }
 
