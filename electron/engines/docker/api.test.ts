@@ -1,11 +1,13 @@
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import url from 'node:url';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { DockerApi } from './api.ts';
 
 let folder: string;
@@ -162,4 +164,21 @@ it('starts an engine of its own again, and repeats what did not reach it', async
 it('refuses a call with an empty id before it is sent', async () => {
   const call = { method: 'GET', path: '/containers//json', purpose: 'inspect the node' } as const;
   await expect(new DockerApi({ socketPath: 'unused' }).json(call)).rejects.toMatchObject({ code: 'engine/not-found' });
+});
+
+it('reaches a TCP port without `url.parse`, for which Node 24 prints a warning', async () => {
+  const tcpServer = createServer(({ url: path, headers }, response) =>
+    response.end(JSON.stringify([headers.host, path])),
+  );
+  await once(tcpServer.listen(0, '127.0.0.1'), 'listening');
+  const { port } = tcpServer.address() as AddressInfo;
+  const tcpApi = new DockerApi({ host: '127.0.0.1', port });
+  const parse = vi.spyOn(url, 'parse');
+  onTestFinished(() => {
+    parse.mockRestore();
+    tcpApi.close();
+    tcpServer.close();
+  });
+  expect(await tcpApi.json({ ...call, query: { name: 'a b' } })).toEqual([`127.0.0.1:${port}`, '/x?name=a%20b']);
+  expect(parse).not.toHaveBeenCalled();
 });

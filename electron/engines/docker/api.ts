@@ -74,9 +74,11 @@ export class DockerApi {
   ) {
     const tls = 'tls' in address ? address.tls : undefined;
     const { skipVerify, ...certificates } = tls ?? {};
+    // The agent's options override those of a request, so it alone decides where to connect. See `openModem`.
+    const endpoint = 'host' in address ? { host: address.host, port: address.port, socketPath: undefined } : {};
     this.#agent = tls
-      ? new TlsAgent({ ...agentOptions, ...certificates, rejectUnauthorized: skipVerify !== true })
-      : new Agent(nonTlsAgentOptions);
+      ? new TlsAgent({ ...agentOptions, ...endpoint, ...certificates, rejectUnauthorized: skipVerify !== true })
+      : new Agent({ ...nonTlsAgentOptions, ...endpoint });
     hideFromInspect(this.#agent);
   }
 
@@ -120,10 +122,7 @@ export class DockerApi {
     throw toEngineError(new Error('the engine did not upgrade the connection'), request.purpose);
   }
 
-  /**
-   * Whether the address is a Windows named pipe, on which Node does not notice when Docker ends a stream (docker-modem
-   * issue 83).
-   */
+  /** Whether the address is a Windows named pipe, whose streams need the help of `named-pipe.ts`. */
   get isNamedPipe(): boolean {
     return 'socketPath' in this.address && /^[\\/]{2}\.[\\/]pipe/.test(this.address.socketPath);
   }
@@ -225,9 +224,12 @@ const loadDockerode = () => (dockerodePromise ??= import('dockerode').then((load
 async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
   const Client = await loadDockerode();
   const protocol: 'http' | 'https' = 'tls' in address && address.tls !== undefined ? 'https' : 'http';
-  // The agent has the certificates.
+  // The agent has the certificates and the TCP address. If docker-modem 5.0 got a host, it would call `url.parse`, for
+  // which Node 24 prints a warning about vulnerabilities. TLS takes the server's name from the header.
   const endpoint =
-    'socketPath' in address ? { socketPath: address.socketPath } : { host: address.host, port: address.port };
+    'socketPath' in address
+      ? { socketPath: address.socketPath }
+      : { socketPath: 'unused', headers: { Host: formatHostHeader(address.host, address.port) } };
   const options = { ...endpoint, protocol, pathPrefix: '/', agent };
   // The constructor would also read DOCKER_HOST, which may name another engine, and would throw if its value is
   // invalid. So hide the variable meanwhile.
@@ -239,6 +241,8 @@ async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
     if (savedDockerHost !== undefined) process.env['DOCKER_HOST'] = savedDockerHost;
   }
 }
+
+const formatHostHeader = (host: string, port: number) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
 /**
  * Makes an object print as an empty string. dockerode formats all options of every request for its debug log, even when
