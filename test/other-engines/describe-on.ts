@@ -9,13 +9,15 @@ import { startOtherEngine, findUnavailabilityReason, type OtherEngine } from './
  * printed and the tests are skipped.
  * @param images folders of `resources/images` that the tests need
  * @param define defines the tests. Its argument returns the engine while they run
+ * @param prepareMore provides what else the tests need. If it throws an `EngineUnavailableError`, they are skipped
  */
 export async function describeOnOtherEngine(
   name: OtherEngineName,
   images: readonly string[],
   define: (other: () => OtherEngine) => void,
+  prepareMore?: () => Promise<unknown>,
 ): Promise<void> {
-  const why = await findUnavailabilityReason(name);
+  const why = await findUnavailabilityReason(name, prepareMore);
   if (why !== null) process.stderr.write(`The tests on the other engine "${name}" are skipped: ${why}.\n`);
   describe.skipIf(why !== null)(why === null ? `on ${name}` : `on ${name} (${why})`, () => {
     let other: OtherEngine | undefined;

@@ -8,7 +8,15 @@ import { text } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { hasProgram, thisHost } from '../../electron/lib/host.ts';
+import type { QuorateResult } from '../engine/quorate.ts';
 import { engineCacheFolder, EngineUnavailableError } from './debian-tree.ts';
+
+/** The options of {@link HeldMachine.run}. */
+export interface RunOptions {
+  readonly input?: string;
+  /** The variables that the command gets, in addition to `PATH`. */
+  readonly environment?: Readonly<Record<string, string>>;
+}
 
 /**
  * A machine that consists of unpacked packages, namespaces and cgroups. It is off at first, and exists until `release`
@@ -24,8 +32,8 @@ export interface HeldMachine {
   send(command: 'boot' | 'power-off' | 'sleep' | 'wake', pids?: readonly number[]): Promise<void>;
   /** Waits until something in the machine has started. @throws with the end of the log if it does not */
   waitUntil(hasStarted: () => boolean | Promise<boolean>, timeoutMs: number): Promise<void>;
-  /** Returns the arguments with which `nsenter` runs a command in the machine. */
-  toNsenterArguments(command: readonly string[]): string[];
+  /** Runs a command in the machine as root, for up to four minutes. Does not throw if the exit code is not 0. */
+  run(command: readonly string[], options?: RunOptions): Promise<QuorateResult>;
   /** Powers the machine off, and resolves when all its processes have exited. */
   release(): Promise<void>;
 }
@@ -93,17 +101,30 @@ async function holdSlot(slot: string, name: string, tree: string): Promise<HeldM
         await setTimeout(50);
       }
     },
-    toNsenterArguments(command) {
-      const pid = readPid();
-      const firstProcess = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
-      return ['--target', firstProcess, '--ipc', '--mount', '--net', '--uts', '--pid', '--', ...command];
-    },
+    run: (command, options) => runInMachine(readPid(), command, options),
     async release() {
       child.stdin.end();
       const printed = await ended;
       if (child.exitCode !== 0) throw new Error(`${name} did not end cleanly: ${printed}`);
     },
   };
+}
+
+async function runInMachine(
+  pid: number,
+  command: readonly string[],
+  { input, environment }: RunOptions = {},
+): Promise<QuorateResult> {
+  const firstProcess = (await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8')).trim();
+  const namespaces = ['--target', firstProcess, '--ipc', '--mount', '--net', '--uts', '--pid'];
+  const child = spawn('nsenter', [...namespaces, '--', 'timeout', '--verbose', '--signal=KILL', '240', ...command], {
+    env: { PATH: '/usr/sbin:/usr/bin:/bin', ...environment },
+  });
+  // A command need not read its input.
+  child.stdin.on('error', () => undefined).end(input);
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  if (child.exitCode === null) throw new Error(`${command.join(' ')} was killed:\n${stderr}`);
+  return { exitCode: child.exitCode, stdout, stderr };
 }
 
 /** Whether a process is gone or a zombie, which it stays for as long as `hold.sh` waits for a command. */

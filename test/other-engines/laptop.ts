@@ -1,5 +1,3 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { isSocketListening } from '../../electron/lib/socket-listening.ts';
 import type { HeldMachine } from './hold-machine.ts';
 
@@ -21,7 +19,8 @@ export interface Laptop {
 /** Creates the {@link Laptop} of a machine. `queryEngine` must resolve once the engine has responded. */
 export function createLaptop(machine: HeldMachine, queryEngine: () => Promise<unknown>): Laptop {
   const runScript = async (script: string) => {
-    await promisify(execFile)('nsenter', machine.toNsenterArguments(['/bin/sh', '-ec', script]), { timeout: 120_000 });
+    const { exitCode, stderr } = await machine.run(['sh', '-ec', script]);
+    if (exitCode !== 0) throw new Error(`${script} ended with ${exitCode}: ${stderr}`);
   };
   const waitForEngine = async () => {
     await machine.waitUntil(() => isSocketListening(machine.socketPath), 90_000);

@@ -8,7 +8,7 @@ import { thisHost } from '../../electron/lib/host.ts';
 import { otherEngineCatalog, type OtherEngineName } from './catalog.ts';
 import { copyImages, emptyEngine } from './contents.ts';
 import { ensureDebianTree, EngineUnavailableError } from './debian-tree.ts';
-import { assertCanHoldMachine, holdMachine } from './hold-machine.ts';
+import { assertCanHoldMachine, holdMachine, type HeldMachine } from './hold-machine.ts';
 import { createLaptop, type Laptop } from './laptop.ts';
 
 /** A container engine that tests run in addition to the machine's own. It starts without labs. */
@@ -22,6 +22,8 @@ export interface OtherEngine {
   readonly pid: number;
   /** Reboots the engine's machine, lets it sleep, or quits the engine. The labs are kept. */
   readonly laptop: Laptop;
+  /** The machine in which the engine runs. */
+  readonly machine: Pick<HeldMachine, 'slot' | 'socketPath' | 'run'>;
   /**
    * Copies these images into the engine if it lacks them, e.g. `ovn`. It cannot build them, because it has no outside
    * network.
@@ -36,10 +38,15 @@ const machine = { ...thisHost(), env: { ...process.env } };
 
 /**
  * Returns why this machine cannot provide an engine, or null if it can. Downloads the engine if it is not in the cache.
+ * @param prepareMore provides what else is needed, or throws an `EngineUnavailableError`
  */
-export async function findUnavailabilityReason(name: OtherEngineName): Promise<string | null> {
+export async function findUnavailabilityReason(
+  name: OtherEngineName,
+  prepareMore?: () => Promise<unknown>,
+): Promise<string | null> {
   try {
     await prepare(name);
+    await prepareMore?.();
     return null;
   } catch (error) {
     if (error instanceof EngineUnavailableError) return error.message;
@@ -91,6 +98,7 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
         return held.pid;
       },
       laptop,
+      machine: held,
       stop,
       provideImages: (names) => copyImages(machine, { api, engine }, names),
     };

@@ -15,6 +15,10 @@ echo "user:2000000000:65536" | tee /etc/subuid >/etc/subgid
 echo "127.0.0.1 localhost $engine" >/etc/hosts
 : >/etc/resolv.conf
 
+ip link set lo up
+# This machine has no engine: see test/platforms/.
+[ "$engine" != wine ] || exec sh /engine/run/wine.sh serve
+
 # Some kernels have only a part of nftables.
 if nft --check 'table inet probe { chain probe { fib daddr type local masquerade; }; }' 2>/dev/null; then
   filter=nft firewall=nftables
@@ -26,7 +30,6 @@ for program in iptables ip6tables; do
 done
 
 # A network that leads nowhere. Rootless Podman copies the interface with the default route.
-ip link set lo up
 ip link add uplink up type veth peer name nowhere
 ip link set nowhere up
 ip address add 192.0.2.2/24 dev uplink
