@@ -122,7 +122,9 @@ async function createSourceOpener(
     // Aborting would kill the sidecar. A tap is stopped gracefully instead, so that tcpdump reports how many packets it
     // dropped.
     const neverAborted = new AbortController().signal;
-    return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, neverAborted).then(createTcpdumpSource);
+    return engine.sidecars
+      .run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, neverAborted)
+      .then(createTcpdumpSource);
   };
 }
 
