@@ -5,7 +5,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { AttachedStream } from '../commands/attached-stream.ts';
 import type { AttachedProcess } from '../node-access.ts';
 import type { DockerApi } from './api.ts';
-import { closeStreamOnExit } from './sessions.ts';
+import { closeStreamOnExit } from './named-pipe.ts';
 
 /** A running helper container with its streams. */
 export interface AttachedContainer {
@@ -51,7 +51,11 @@ export async function startAttachedContainer(api: DockerApi, id: string, purpose
     });
     await api.withClient({ purpose }, (docker) => docker.getContainer(id).start());
     // On a Windows named pipe, Node does not notice by itself that the stream has ended.
-    if (api.isNamedPipe) void closeStreamOnExit(socket, () => Promise.resolve({ running: isRunning, code: null }));
+    if (api.isNamedPipe)
+      void closeStreamOnExit(socket, {
+        isRunning: () => Promise.resolve(isRunning),
+        subscribe: (onExit) => void exitCode.then(onExit),
+      });
     return { attached, detach };
   } catch (error) {
     detach();

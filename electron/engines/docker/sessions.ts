@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import type { Socket } from 'node:net';
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 import { ExecExits } from './exec-exits.ts';
 import { inspectNode } from './list.ts';
-import { closeStreamOnExit as closePipeOnExit } from './named-pipe.ts';
+import { closeStreamOnExit } from './named-pipe.ts';
 import type { PauseCoordinator } from './pause-coordinator.ts';
 import { execMarkVariable, type NodeSessions, type ExecSession, type SessionOptions } from '../node-sessions.ts';
 
@@ -66,7 +65,7 @@ async function startSession(
     ...signalOption,
   });
   if (exits !== null)
-    void closePipeOnExit(stream, {
+    void closeStreamOnExit(stream, {
       isRunning: () => isExecRunning(api, execId),
       subscribe: (onPossibleExit, closed) => exits.subscribe({ nodeId: id, execId, onPossibleExit }, closed),
     });
@@ -104,13 +103,3 @@ async function getExecStatus(
   );
   return { running: response.Running, code: response.Running ? null : response.ExitCode };
 }
-
-/** Closes a stream on a named pipe once its container has exited, for a status that costs no request. */
-export const closeStreamOnExit = (stream: Socket, getStatus: ExecSession['readExitStatus']): Promise<void> =>
-  closePipeOnExit(stream, {
-    isRunning: async () => (await getStatus()).running,
-    subscribe: (onPossibleExit, closed) => {
-      const timer = setInterval(onPossibleExit, 500);
-      closed.addEventListener('abort', () => clearInterval(timer));
-    },
-  });

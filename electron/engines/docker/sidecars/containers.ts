@@ -4,6 +4,7 @@ import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 import { labelKeys } from '../../labels.ts';
 import type { SidecarSpec } from '../../specs.ts';
 import type { DockerApi } from '../api.ts';
+import { removeHelperContainer } from '../attached-container.ts';
 import { buildUlimit, buildCapabilityConfig, buildCapabilityArgs } from '../needs.ts';
 
 /** A sidecar (a helper container in a node's network namespace) as the engine lists it. */
@@ -123,23 +124,10 @@ export function formatSidecarCommand(cli: string, spec: NamedSidecar): string {
   return `${cli} ${leadingArgs} --network ${network} ${trailingArgs}`;
 }
 
-/** Kills and removes a sidecar. Resolves when it is gone, even if it was already removing itself. */
-export async function removeSidecar(api: DockerApi, idOrName: string): Promise<void> {
-  const options = { purpose: 'remove a sidecar', acceptedStatuses: [404], timeout: 60_000 };
-  try {
-    await api.withClient(options, (docker) => docker.getContainer(idOrName).remove({ force: true }));
-  } catch (error) {
-    const isAlreadyEnding =
-      error instanceof LabError && (error.code === 'engine/conflict' || error.code === 'node/not-running');
-    if (!isAlreadyEnding) throw error;
-    await api.withClient(options, (docker) => docker.getContainer(idOrName).wait({ condition: 'removed' }));
-  }
-}
-
 /** How long a sidecar has to clean up after SIGTERM. */
 export const sidecarGraceSeconds = 2;
 
-/** Stops a sidecar gracefully, then removes it with {@link removeSidecar}. */
+/** Stops a sidecar gracefully, then removes it with {@link removeHelperContainer}. */
 export async function stopSidecar(api: DockerApi, id: string): Promise<void> {
   try {
     await api.withClient({ purpose: 'stop a sidecar', acceptedStatuses: [304, 404] }, (docker) =>
@@ -149,5 +137,5 @@ export async function stopSidecar(api: DockerApi, id: string): Promise<void> {
     // Podman refuses to stop a container that is paused or already exiting. Removal works in any state.
     if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
   }
-  await removeSidecar(api, id);
+  await removeHelperContainer(api, id);
 }

@@ -7,6 +7,7 @@ import { assertEngineSupports } from '../../unsupported-features.ts';
 import { withLinksLock, type EngineLinks, type LinkChangeOptions } from '../../links.ts';
 import type { EngineTraits } from '../../traits.ts';
 import type { DockerApi } from '../api.ts';
+import { removeHelperContainer } from '../attached-container.ts';
 import { inspectNode, listNodes } from '../list.ts';
 import { killDockerNode } from '../nodes.ts';
 import { listNetworks } from '../networks.ts';
@@ -15,7 +16,6 @@ import {
   createSidecar,
   stopSidecar,
   listSidecars,
-  removeSidecar,
   sidecarGraceSeconds,
   formatSidecarCommand,
   type ListedSidecar,
@@ -125,7 +125,7 @@ export class SidecarLinks implements EngineLinks {
       if (keepsFaults) await this.#storeFaultsInIsolatedSidecar(node);
       // Kill the node first, or its servers would briefly reach the other side of a cut.
       if (node.state === 'running') await killDockerNode(this.api, id);
-      await waitForAll(nodeSidecars.map((sidecar) => removeSidecar(this.api, sidecar.id)));
+      await waitForAll(nodeSidecars.map((sidecar) => removeHelperContainer(this.api, sidecar.id)));
     });
   }
 

@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { LabError } from '../../../../shared/errors.ts';
 import type { EngineSidecars } from '../../links.ts';
 import type { DockerApi } from '../api.ts';
+import { removeHelperContainer } from '../attached-container.ts';
 import { inspectNode } from '../list.ts';
-import { listSidecars, removeSidecar } from './containers.ts';
+import { listSidecars } from './containers.ts';
 import { startSidecar } from './run.ts';
 
 /**
@@ -32,5 +33,5 @@ export const createDockerSidecars = (api: DockerApi, engineKind: 'docker' | 'pod
     return sidecarProcess;
   },
   list: async (lab) => (await listSidecars(api, lab)).map(({ name }) => name),
-  remove: (name) => removeSidecar(api, name),
+  remove: (name) => removeHelperContainer(api, name),
 });
