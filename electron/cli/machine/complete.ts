@@ -9,6 +9,8 @@ import { fetchLabSummaries } from '../labs/labs.ts';
 export interface CompletableCommand {
   readonly name: string;
   readonly options: readonly string[];
+  /** The options that take a value, by their long and short flags, each with its choices if it has any. */
+  readonly valueChoices: ReadonlyMap<string, readonly string[]>;
   /** The kind of each argument. The last argument repeats if `variadic` is set. */
   readonly argumentKinds: readonly ('lab' | 'node' | 'action' | 'recipe' | 'shell' | 'snapshot' | 'verb' | 'other')[];
   readonly variadic: boolean;
@@ -16,13 +18,13 @@ export interface CompletableCommand {
 }
 
 /** The options whose value is a node. */
-const nodeOptions = ['--target', '--node', '--isolate', '--bridge'];
+const nodeOptions = ['--target', '--node', '--isolate', '--bridge', '--one-way'];
 
 const shells = ['bash', 'zsh', 'fish'] as const;
 
 /**
  * Returns the shell completions for the argument at the cursor. The cases, in order, are: the name of a command or
- * subcommand, the value of `--on`, an option, and any other argument.
+ * subcommand, the value of `--on`, an option, the value of another option, and any other argument.
  * @param commands the commands that are possible at the start of `argv`
  * @param argv the arguments after `quorate`, up to and including the one at the cursor, which can be empty
  */
@@ -38,7 +40,9 @@ export async function listCompletions(
   if (command.subcommands.length > 0) return listCompletions(cli, command.subcommands, argv.slice(1));
   if (precedingArgs.at(-1) === '--on') return (await cli.client.call('engine.places', {})).map(({ name }) => name);
   if (argAtCursor.startsWith('-')) return command.options;
-  return completeArgument(cli, command, precedingArgs, argAtCursor);
+  const previousArg = precedingArgs.at(-1) ?? '';
+  const choices = nodeOptions.includes(previousArg) ? undefined : command.valueChoices.get(previousArg);
+  return choices ?? completeArgument(cli, command, precedingArgs, argAtCursor);
 }
 
 /**
@@ -51,7 +55,7 @@ async function completeArgument(
   precedingArgs: readonly string[],
   argAtCursor: string,
 ): Promise<readonly string[]> {
-  const positionals = listPositionals(precedingArgs.slice(1));
+  const positionals = listPositionals(command, precedingArgs.slice(1));
   const position = command.variadic
     ? Math.min(positionals.length, command.argumentKinds.length - 1)
     : positionals.length;
@@ -70,9 +74,18 @@ async function completeArgument(
   return [];
 }
 
-/** Returns the arguments without options, and without the values of `--set` and `--set-file`. */
-const listPositionals = (args: readonly string[]): readonly string[] =>
-  args.filter((arg, index) => !arg.startsWith('-') && !['--set', '--set-file'].includes(args[index - 1] ?? ''));
+/** Returns the arguments that are neither options nor their values. */
+function listPositionals({ valueChoices }: CompletableCommand, args: readonly string[]): readonly string[] {
+  // bash passes `key=value` and `incus:lab` as three words each (COMP_WORDBREAKS).
+  const isWordBreak = (arg: string | undefined) => arg === '=' || arg === ':';
+  return args.filter(
+    (arg, index) =>
+      !arg.startsWith('-') &&
+      !valueChoices.has(args[index - 1] ?? '') &&
+      !isWordBreak(arg) &&
+      !isWordBreak(args[index - 1]),
+  );
+}
 
 /**
  * Returns the kind of argument that a command expects at a position, or undefined if it takes no more. That is the
@@ -178,6 +191,13 @@ export function listCompletableCommands(parent: Command): CompletableCommand[] {
     .map(({ command, name }) => ({
       name,
       options: command.options.flatMap((option) => option.long ?? []),
+      valueChoices: new Map(
+        command.options
+          .filter(({ required, optional }) => required || optional)
+          .flatMap(({ long, short, argChoices = [] }) =>
+            [long, short].flatMap((flag) => (flag === undefined ? [] : [[flag, argChoices] as const])),
+          ),
+      ),
       argumentKinds: command.registeredArguments.map((argument) => getArgumentKind(argument.name())),
       variadic: command.registeredArguments.at(-1)?.variadic === true,
       subcommands: listCompletableCommands(command),
