@@ -17,7 +17,8 @@ interface ChosenRepair {
 }
 
 /**
- * Prints the repair that is about to run, with its warnings, and asks for confirmation if its button in the app does.
+ * Prints the repair that is about to run, with its warnings, and asks for confirmation if it has any, or if its
+ * button in the app does.
  * @throws LabError 'cancelled' if the user says no; 'input/invalid' if there is neither a terminal nor `--yes`
  */
 export async function confirmRepair(
@@ -29,7 +30,7 @@ export async function confirmRepair(
   const warnings = await listWarnings(cli, chosen);
   for (const line of [...describeChosenRepair(chosen), ...warnings.map((text) => `warning: ${text}`)])
     printNote(cli, line);
-  if (repair.risk === undefined && !needsConfirmation(repair.remedy, actions)) return;
+  if (warnings.length === 0 && !needsConfirmation(repair.remedy, actions)) return;
   // Other verbs take a missing terminal for a yes, because their arguments say what they do. A number does not, and its
   // meaning changes with the lab.
   if (options.yes !== true && !canPrompt(cli))
@@ -64,6 +65,11 @@ async function listWarnings(cli: CliContext, { view, actions, repair }: ChosenRe
   const { remedy, risk } = repair;
   const risks = risk === undefined ? [] : [risk];
   if (isNodeRemoval(remedy)) return risk === undefined ? [`The data of ${remedy.node} is deleted.`] : risks;
+  // Finishing a proof can restore its snapshot. The app shows the warning that says so beside the button.
+  if (remedy.do === 'finish')
+    return view.warnings.flatMap(({ code, message, fix = '' }) =>
+      code === 'proof/interrupted' ? `${message} ${fix}`.trim() : [],
+    );
   if (remedy.do !== 'action' || !needsConfirmation(remedy, actions)) return risks;
   const { action, node, settings = {} } = remedy;
   const { loses, warns } = actions.find(({ id }) => id === action) ?? {};

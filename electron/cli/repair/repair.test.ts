@@ -147,6 +147,15 @@ it.for<Remedy>([
   expect(changes).toEqual([]);
 });
 
+it('asks before it finishes a proof, which can restore a snapshot', async () => {
+  const warnings = [{ code: 'proof/interrupted', message: 'A proof was interrupted.', fix: 'Restore it.' }] as const;
+  expect(await repair({ ...killed, warnings }, undefined, { answer: 'n' })).toMatchObject({
+    stderr: expect.stringContaining('  quorate finish lab\nwarning: A proof was interrupted. Restore it.\n'),
+    result: { code: 'cancelled' },
+    changes: [],
+  });
+});
+
 it('numbers the repairs as inspect does, the risky ones last, and prints the risk', async () => {
   const view = advising({ do: 'remove-member', node: 'node-3', force: true }, { do: 'heal' });
   const { cli, seen } = createCli(view);
