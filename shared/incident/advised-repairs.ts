@@ -12,21 +12,26 @@ export interface AdvisedRepair {
   readonly riskWarning: string | null;
 }
 
+type RecipeRepairs = Pick<RecipeInfo, 'actions' | 'canResize'> | undefined;
+
+/** Lists the remedies that a lab offers, the best first. Empty during a challenge. */
+export function listOfferedRemedies(lab: VerdictInput, verdict: Verdict, recipe: RecipeRepairs): readonly Remedy[] {
+  if (lab.concealed === true) return [];
+  // A green headline has no repairs of its own, but a warning may still have one.
+  return verdict.mark === 'ok' ? listRepairs(lab, recipe?.actions ?? []) : listHeadlineRepairs(lab, verdict, recipe);
+}
+
 /**
  * Lists the repairs of a lab in the order of the incident card, by which `quorate inspect` and `quorate repair` also
- * number them: first the safe ones, the best first, and then the risky ones. Empty during a challenge.
+ * number them: first the safe ones, the best first, and then the risky ones.
  */
 export function listAdvisedRepairs(
   lab: VerdictInput,
   verdict: Verdict,
-  recipe: Pick<RecipeInfo, 'actions' | 'canResize'> | undefined,
+  recipe: RecipeRepairs,
 ): readonly AdvisedRepair[] {
-  if (lab.concealed === true) return [];
-  const actions = recipe?.actions ?? [];
-  // A green headline has no repairs of its own, but a warning may still have one.
-  const remedies = verdict.mark === 'ok' ? listRepairs(lab, actions) : listHeadlineRepairs(lab, verdict, recipe);
-  return remedies
-    .map((remedy) => ({ remedy, riskWarning: describeRepairCost(lab, remedy, actions) }))
+  return listOfferedRemedies(lab, verdict, recipe)
+    .map((remedy) => ({ remedy, riskWarning: describeRepairCost(lab, remedy, recipe?.actions ?? []) }))
     .toSorted((a, b) => Number(a.riskWarning !== null) - Number(b.riskWarning !== null));
 }
 
