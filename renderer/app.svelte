@@ -10,6 +10,7 @@
   import { findShortcut, handlesPlainKeys } from './lib/keys.ts';
   import { isInsideTerminal, focusNextRegion } from './lib/regions.ts';
   import { setShell, type Shell } from './lib/shell.svelte.ts';
+  import { loadUserShell } from './lib/user-shell.svelte.ts';
   import { words } from './lib/words.ts';
   import Sprite from './parts/sprite.svelte';
   import ReviewDialog from './recipes/review-dialog.svelte';
@@ -42,6 +43,9 @@
   }
   let { shell }: Props = $props();
   setShell(untrack(() => shell));
+  $effect(() => {
+    if (shell.client.state === 'open') void loadUserShell(shell.client);
+  });
 
   /** The content of the dialog with the options of a deploy. */
   interface OptionsDialogContent {

@@ -1,3 +1,4 @@
+import { detectUserShell } from '../../shared/shell/user-shell.ts';
 import { dirname } from 'node:path';
 import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { RequestInput } from '../../shared/model/request.ts';
@@ -110,6 +111,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
     calls: {
       'engine.look': () => health.check(),
       'engine.places': ({ check }) => targets.list(check === true),
+      'host.shell': () => Promise.resolve(detectUserShell(process)),
       'engine.forget': () => targets.forgetRemoved(),
       // Imported on demand, because it loads TLS, which would slow down every command.
       'remote.add': async (request) => (await import('../engines/incus/add-user-remote.ts')).addUserRemote(request),

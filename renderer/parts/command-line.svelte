@@ -1,17 +1,21 @@
 <script lang="ts">
+  import { adaptForUser } from '../lib/user-shell.svelte.ts';
   import CopyButton from './copy-button.svelte';
 
   /** A shell command on one line, with a prompt and a copy button. */
   interface Props {
-    /** A command as a user would type it. */
+    /** A POSIX command. If it is for the user's shell, it is adapted to that shell. */
     command: string;
   }
-  let { command }: Props = $props();
+  let { command: posixCommand }: Props = $props();
+
+  const { command, note } = $derived(adaptForUser(posixCommand));
 </script>
 
 <div class="cmd">
   <span class="prompt" aria-hidden="true">$</span>
   <code class="cut" title={command}>{command}</code>
+  {#if note !== undefined}<span class="sub t12">{note}</span>{/if}
   <CopyButton text={command} name="Copy {command}" />
 </div>
 

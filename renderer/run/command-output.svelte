@@ -4,6 +4,7 @@
   import type { CommandView } from '../../shared/model/run.ts';
   import { formatPreciseDuration } from '../lib/format.ts';
   import { getShell } from '../lib/shell.svelte.ts';
+  import { adaptForUser } from '../lib/user-shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
   import CopyButton from '../parts/copy-button.svelte';
@@ -57,7 +58,7 @@
       userExpanded = true;
     }
   }
-  const commandLine = $derived(revealed?.line ?? command.line);
+  const commandLine = $derived(adaptForUser(revealed?.line ?? command.line).command);
   const output = $derived((revealed?.output ?? command.output).replace(/\n$/, ''));
   const durationText = $derived(
     command.startedAt !== null && command.endedAt !== null

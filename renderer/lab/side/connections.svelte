@@ -30,7 +30,7 @@
         <h4 class="t12">{title}</h4>
         <TypedCommand lines={[forwardCommand]} />
         <p class="sub t12">{words.whileThatRuns}</p>
-        <TypedCommand lines={clientCommands} />
+        <TypedCommand lines={clientCommands} isOnThisComputer />
       </div>
     {/each}
   </Section>

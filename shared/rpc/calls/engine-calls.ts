@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import type { EngineHealth, EngineTargetInfo } from '../../model/engine.ts';
 import type { ImageCleanup, StoredImage } from '../../model/stored-image.ts';
+import type { UserShell } from '../../shell/user-shell.ts';
 
 /** The input schemas of the RPC calls for engines, node images and damaged state files. */
 export const engineCalls = {
@@ -13,6 +14,8 @@ export const engineCalls = {
   'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
   /** Forgets the labs of engines that were removed from this machine, and returns their names. */
   'engine.forget': v.strictObject({}),
+  /** Returns the shell for which commands are shown. */
+  'host.shell': v.strictObject({}),
   /** Deletes a state file that was damaged, and that Quorate has set aside. */
   'damaged.remove': v.strictObject({ path: v.string() }),
   /** Lists the node images in all engines that respond, with their disk space. */
@@ -28,6 +31,7 @@ export interface EngineOutputs {
   'engine.look': EngineHealth;
   'engine.places': readonly EngineTargetInfo[];
   'engine.forget': readonly string[];
+  'host.shell': UserShell;
   'damaged.remove': void;
   'image.list': readonly StoredImage[];
   'image.removeUnused': ImageCleanup;
