@@ -85,6 +85,8 @@ export interface Workbench {
   readonly handlers: RpcHandlers;
   /** The engines that are currently available. Calls throw `engine/unreachable` while there is none. */
   readonly engine: Engines;
+  /** The command history, for a change that this process makes without the handlers. */
+  readonly history: Pick<CommandHistory, 'store'>;
   /** The recipe catalogue, for validating the user's files in this process. */
   readonly recipes: Catalogue;
   /** Opens a packet capture whose packets are streamed as they arrive. */
@@ -272,6 +274,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   return {
     handlers: userHandlers,
     engine,
+    history,
     recipes,
     openCapture: openLabCapture,
     openTrials,

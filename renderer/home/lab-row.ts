@@ -11,7 +11,7 @@ import { hasNoReplicas } from '../../shared/verdict/strip-cell.ts';
 import { getVerdictSeverity, computeVerdict } from '../../shared/verdict/verdict.ts';
 import type { Verdict, VerdictInput } from '../../shared/verdict/verdict-types.ts';
 import { getRunProgress } from '../lib/progress.ts';
-import { formatRemedyTitle } from '../lib/remedy-title.ts';
+import { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
 import { words } from '../lib/words.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 

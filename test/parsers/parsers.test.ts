@@ -23,7 +23,9 @@ import { readLabFile } from '../../electron/core/requests/lab-file.ts';
 import { readWalkthrough } from '../../electron/features/walkthroughs/parsing/read-walkthrough.ts';
 import { formatAmount, parseAmount } from '../../shared/amounts/parse-amount.ts';
 import { JsonStream } from '../../shared/ovsdb/json-stream.ts';
+import { parseArguments } from '../../shared/shell/parse-line.ts';
 import { controlCharacter } from '../../shared/text/printable.ts';
+import { formatShellLine } from '../../shared/text/shell-line.ts';
 import { anyText } from './any-text.ts';
 import { findTestNodeByAddress, buildCapturedPacket, tcpFrame, udpFrame } from '../fakes/captures/frames.ts';
 import { clusterStatus, crmMon, showStat } from './printed-outputs.ts';
@@ -401,5 +403,13 @@ describe('the status line of a recipe folder', () => {
       typeof one === 'object' && one !== null ? Object.entries(one).flat().flatMap(textsOf) : [one];
     const check = (output: string) => !controlCharacter.test(textsOf(parseStatusLine(output)).join(' '));
     fc.assert(fc.property(fc.oneof(line, fc.string({ unit: 'binary-ascii' })), check), runs);
+  });
+});
+
+describe('a printed command line', () => {
+  it('gives back the arguments that it was formatted from', () => {
+    const argument = fc.oneof(fc.string(), fc.string({ unit: 'binary' }));
+    const check = (argv: string[]) => void expect(parseArguments(formatShellLine(argv))).toEqual(argv);
+    fc.assert(fc.property(fc.array(argument), check), runs);
   });
 });

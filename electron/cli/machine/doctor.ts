@@ -1,4 +1,5 @@
 import { formatDiskSize, sumDiskBytes } from '../../../shared/text/disk-size.ts';
+import { adaptAdvice } from '../../../shared/shell/printed-commands.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { EngineHealth, EngineTargetInfo } from '../../../shared/model/engine.ts';
@@ -8,6 +9,7 @@ import { thisHost } from '../../lib/host.ts';
 import { listDamagedFiles, describeDamagedFile } from '../../lib/state/damaged-files.ts';
 import { getStateFolder } from '../../lib/user-folders.ts';
 import { assertEngineReady, printNote, printResult, type CliContext } from '../cli.ts';
+import { getUserShell } from '../process/user-shell.ts';
 import { formatKernelSupport, checkKernelSupport } from './kernels.ts';
 
 const noCleanup: ImageCleanup = { removed: [], freedBytes: 0 };
@@ -100,7 +102,7 @@ function formatEngineTarget({ name, health }: EngineTargetInfo): string[] {
   return [
     // For virtual machines, the health's own message is shown even if they are ready.
     `--on ${name}: ${health.state === 'ready' && health.engine !== 'vm' ? 'ready' : health.message}`,
-    ...(health.fix === '' ? [] : [`  fix: ${health.fix}`]),
+    ...(health.fix === '' ? [] : [`  fix: ${adaptAdvice(health.fix, getUserShell())}`]),
     ...formatHealthNotes(health),
   ];
 }
@@ -108,7 +110,7 @@ function formatEngineTarget({ name, health }: EngineTargetInfo): string[] {
 function formatHealthNotes({ notes = [] }: EngineHealth): string[] {
   return notes.flatMap(({ message, why, fix }) => [
     `  note: ${message} ${why}`,
-    ...(fix === '' ? [] : [`    fix: ${fix}`]),
+    ...(fix === '' ? [] : [`    fix: ${adaptAdvice(fix, getUserShell())}`]),
   ]);
 }
 

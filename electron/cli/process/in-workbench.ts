@@ -1,13 +1,9 @@
-import { join } from 'node:path';
 import { RpcClient } from '../../../shared/rpc/rpc-client.ts';
 import type { EngineTargets } from '../../engines/routing/engine-targets.ts';
 import { createMemoryTransports } from '../../lib/rpc/memory-transport.ts';
 import { createDirectClient } from '../../lib/rpc/direct-client.ts';
 import { serveClient } from '../../lib/rpc/rpc-server.ts';
 import { createWorkbench } from '../../backend/workbench.ts';
-import { CommandHistory } from '../../core/runs/history/history.ts';
-import { thisHost } from '../../lib/host.ts';
-import { getStateFolder } from '../../lib/user-folders.ts';
 import type { CliContext } from '../cli.ts';
 import * as verbs from '../verbs.ts';
 
@@ -26,8 +22,7 @@ export async function runWithWorkbench<T>(
   serveClient(serverTransport, workbench.handlers);
   const client = new RpcClient(clientTransport);
   const { stdin, stdout, stderr } = process;
-  const { engine, recipes, openCapture, openTrials } = workbench;
-  const history = new CommandHistory(join(getStateFolder(thisHost()), 'history'));
+  const { engine, history, recipes, openCapture, openTrials } = workbench;
   try {
     return await command(
       {
@@ -47,7 +42,6 @@ export async function runWithWorkbench<T>(
     );
   } finally {
     client.close();
-    await history.flush();
     await workbench.close();
   }
 }

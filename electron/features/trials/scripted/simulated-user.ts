@@ -1,8 +1,8 @@
-import { assertNever, LabError } from '../../../../shared/errors.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import { listOfferedRemedies } from '../../../../shared/incident/advised-repairs.ts';
+import { startRemedyRun } from '../../../../shared/rpc/remedy-calls.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { isNodeRemoval, type Remedy } from '../../../../shared/verdict/remedy.ts';
-import { listRepairs } from '../../../../shared/verdict/repairs.ts';
-import { listHeadlineRepairs } from '../../../../shared/verdict/strip-repairs.ts';
 import { waitForAll } from '../../../lib/wait-for-all.ts';
 import { runScriptOrThrow } from './services.ts';
 import type { TestedLab } from './tested-lab.ts';
@@ -14,8 +14,7 @@ import { getIdleHeadline } from '../checks/prediction.ts';
  * the lab's general repairs, e.g. for its warnings.
  */
 export function listOfferedRepairs(view: LabView, recipe: RecipeInfo): readonly Remedy[] {
-  const verdict = getIdleHeadline(view);
-  return verdict.mark === 'ok' ? listRepairs(view, recipe.actions) : listHeadlineRepairs(view, verdict, recipe);
+  return listOfferedRemedies(view, getIdleHeadline(view), recipe);
 }
 
 /**
@@ -71,12 +70,6 @@ export class SimulatedUser {
         return testedLab.applyChange(() =>
           waitForAll(remedy.nodes.map((node) => client.call('node.act', { lab, node, action: remedy.do, force }))),
         );
-      case 'action': {
-        const { action, node } = remedy;
-        const settings = { ...remedy.settings, ...(force ? { force } : {}) };
-        const input = { lab, action, settings, ...(node === undefined ? {} : { node }) };
-        return testedLab.performRun(() => client.call('lab.action', input));
-      }
       case 'type': {
         // The remedy is a command to type. Run it as in a user's shell, without the strict mode of a recipe's scripts.
         const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, variableScope: 'node' } as const;
@@ -84,23 +77,12 @@ export class SimulatedUser {
           runScriptOrThrow(testedLab, remedy.node ?? testedLab.clientNodes[0] ?? '', remedy.command, script),
         );
       }
-      case 'finish':
-        return testedLab.performRun(() => client.call('lab.finish', { lab }));
-      case 'add-member':
-        return testedLab.performRun(() => client.call('member.add', { lab }));
-      case 'remove-member':
-      case 'replace-member': {
-        const method = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
-        return testedLab.performRun(() =>
-          client.call(method, { lab, node: remedy.node, force: force || remedy.force === true }),
-        );
-      }
       case 'heal':
         return testedLab.applyChange(() => client.call('links.heal', { lab, force }));
       case 'snapshots':
         return Promise.reject(new LabError('input/invalid', 'A list of snapshots repairs nothing.'));
       default:
-        return assertNever(remedy);
+        return testedLab.performRun(() => startRemedyRun(client, lab, remedy, { force }));
     }
   }
 }

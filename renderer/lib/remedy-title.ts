@@ -1,1 +1,0 @@
-export { formatRemedyTitle } from '../../shared/text/remedy-title.ts';
