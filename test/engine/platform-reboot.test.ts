@@ -10,12 +10,15 @@ const { write, read } = getRowCommands('ovn-raft');
 
 async function expectHealthyWithItsData(): Promise<void> {
   await expectQuorateSucceeds('wait', lab);
+  expect((await inspectWithCli(lab)).warnings.map(({ code }) => code)).not.toContain('engine/restarted');
   expect(await retryInNode(lab, 'node-2', read)).toContain('(kept)');
 }
 
-async function expectAllNodesStopped(): Promise<void> {
-  const { nodes } = await inspectWithCli(lab);
+async function expectStoppedWithOneNotice(): Promise<void> {
+  const { nodes, warnings } = await inspectWithCli(lab);
   expect(nodes.map(({ state }) => state)).toEqual(['stopped', 'stopped', 'stopped']);
+  expect(warnings.map(({ code }) => code)).toEqual(['engine/restarted']);
+  expect((await quorate('inspect', lab)).stdout).toContain('Docker was restarted');
 }
 
 await describeOnOtherEngine('docker', ['ovn'], (other) => {
@@ -29,7 +32,7 @@ await describeOnOtherEngine('docker', ['ovn'], (other) => {
     await other().laptop.powerOff();
     expect((await quorate('list')).exitCode).not.toBe(0);
     await other().laptop.boot();
-    await expectAllNodesStopped();
+    await expectStoppedWithOneNotice();
     await expectQuorateSucceeds('start', lab);
     await expectHealthyWithItsData();
   });
@@ -38,7 +41,7 @@ await describeOnOtherEngine('docker', ['ovn'], (other) => {
     await other().laptop.quitEngine();
     expect((await quorate('list')).exitCode).not.toBe(0);
     await other().laptop.startEngine();
-    await expectAllNodesStopped();
+    await expectStoppedWithOneNotice();
     await expectQuorateSucceeds('start', lab);
     await expectHealthyWithItsData();
   });

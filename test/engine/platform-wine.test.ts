@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { beforeAll, expect, it } from 'vitest';
 import { PcapReader } from '../../electron/lib/pcap.ts';
-import { expectQuorateSucceeds } from '../endurance/place-suite.ts';
+import { expectQuorateSucceeds, waitForInspectedView } from '../endurance/place-suite.ts';
 import { describeOnOtherEngine } from '../other-engines/describe-on.ts';
 import type { OtherEngine } from '../other-engines/other-engine.ts';
 import { prepareWine, startWine, windowsFolder, wineTcpAddress, type Wine } from '../platforms/wine.ts';
@@ -21,7 +21,7 @@ function defineTests(other: () => OtherEngine): void {
 
   async function expectSuccess(...args: readonly string[]): Promise<QuorateResult> {
     const result = await wine.quorate(args);
-    expect(result.exitCode, `quorate ${args.join(' ')}\n${result.stderr}`).toBe(0);
+    expect(result.exitCode, `quorate ${args.join(' ')}\n${result.stdout}${result.stderr}`).toBe(0);
     return result;
   }
 
@@ -64,6 +64,13 @@ function defineTests(other: () => OtherEngine): void {
     const { stderr } = await expectSuccess('capture', lab, 'node-1', '--count', '5', '-w', 'raft.pcap');
     expect(stderr).toContain('None were dropped.');
     expect([...new PcapReader().push(await readFile(join(wine.folder, 'raft.pcap')))]).toHaveLength(5);
+  });
+
+  it('runs the advised repair', async () => {
+    await inNode('ovn-appctl -t ovn-northd pause');
+    await waitForInspectedView(lab, ({ warnings }) => warnings.some(({ code }) => code === 'northd/not-working'));
+    await expectSuccess('repair', lab, '--yes');
+    expect(await inNode('ovn-appctl -t ovn-northd is-paused')).toBe('false');
   });
 
   it('prints no warning from Node for an engine on a TCP port', async () => {
