@@ -1,6 +1,6 @@
 /**
- * `npm run test:long`: tests each distinct trouble, operation, engine and walkthrough once. The seed of its random
- * choices defaults to a hash of the sources, so that an interrupted run can be resumed.
+ * `npm run test:long`: tests each distinct trouble, operation, engine, platform and walkthrough once. The seed of its
+ * random choices defaults to a hash of the sources, so that an interrupted run can be resumed.
  */
 import { hashSources } from './journal.mjs';
 import { readSuiteNamesFromArgv, runResumable } from './resumable-run.mjs';
