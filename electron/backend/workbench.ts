@@ -51,6 +51,9 @@ import type { Warning } from '../../shared/model/warning.ts';
 import { guardTimedLinks } from '../core/runs/guard-timed-links.ts';
 import { DirectChanges } from '../core/runs/history/direct-changes.ts';
 import { startJob, type JobName } from './start-job.ts';
+import { withWorkTracking } from './track-calls.ts';
+import { trackRun } from './track-runs.ts';
+import { WorkInProgress } from './work-in-progress.ts';
 
 /** Options for {@link createWorkbench}. */
 export interface WorkbenchOptions {
@@ -64,7 +67,10 @@ export interface WorkbenchOptions {
   readonly recipes?: ReadonlyMap<string, Recipe>;
   /** The absolute path of the folder that contains `images/`. */
   readonly resourcesFolder?: string;
-  /** Whether this is the backend of the app, which may build node images in the background. */
+  /**
+   * Whether this is the backend of the app. It may build node images in the background, and rolls back its work in
+   * progress when it closes. A command does not need that, because it waits for its own work.
+   */
   readonly isApp?: boolean;
   /** Whether to store the incidents of the labs that are being watched. */
   readonly storesIncidents?: boolean;
@@ -95,7 +101,18 @@ export interface Workbench {
   readonly openTrials: OpenTrials;
   /** Runs a background job in this process. @throws LabError */
   runJob(job: JobName, lab: string): Promise<void>;
-  /** Closes shells, captures and observers, and stops engine discovery. Labs keep running. */
+  /** The work that closing the workbench would interrupt. */
+  readonly work: Pick<WorkInProgress, 'list' | 'onChange'>;
+  /**
+   * Cancels the work in progress as Ctrl+C does, and resolves when it has been rolled back. Later runs are cancelled
+   * too, but labs can still be listed and stopped.
+   * @throws LabError 'step/timeout'
+   */
+  rollBack(): Promise<void>;
+  /**
+   * Closes shells, captures and observers, and stops engine discovery. Labs keep running.
+   * @throws LabError as {@link rollBack}, in the app
+   */
   close(): Promise<void>;
 }
 
@@ -144,7 +161,11 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   });
 
   const runResults = new RunResults(results);
+  const work = new WorkInProgress();
   const onRun = (run: LiveRun) => {
+    // The title of an action that stages a challenge would reveal its trouble.
+    const isStaging = run.kind === 'action' && challenges.find(run.lab)?.state === 'starting';
+    trackRun(work, run, isStaging ? formatChallengeSetUpTitle(run.lab) : undefined);
     recordRunInHistory(history, engine, run);
     runResults.follow(run);
   };
@@ -158,6 +179,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     openChanges,
     trials: createTrialHooks(openTrials, writingCoordinator),
     onRun,
+    onPlanning: (lab) => work.begin({ lab, title: `Prepare a change of ${lab}` }),
     onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
     // A failed run quotes a warning as its cause, but must not reveal the trouble that a challenge conceals.
     listWarnings: async (lab): Promise<readonly Warning[]> =>
@@ -239,6 +261,12 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     results,
     history,
     waitForWarningInBackground: startNoticeJob,
+    onSetUp: (lab) => {
+      const end = work.begin({ lab, title: formatChallengeSetUpTitle(lab), lacksRollback: true });
+      // The error of a failed set-up stays on the page, since it may name the trouble.
+      const failure = { state: 'failed', message: 'The challenge was not set up.' } as const;
+      return () => end(challenges.find(lab)?.state === 'running' ? { state: 'finished' } : failure);
+    },
   });
   // Forwards and lab files act for the user, so their calls must not reveal what a challenge conceals.
   const userClient = createDirectClient(() => userHandlers);
@@ -270,7 +298,30 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     walkthroughs,
     challenges,
   });
-  const userHandlers: RpcHandlers = withChallengeConcealment(handlers, challenges);
+  const userHandlers: RpcHandlers = withWorkTracking(withChallengeConcealment(handlers, challenges), work);
+  // The runs are cancelled first, so that they are undone instead of failing when a service that they use closes.
+  let rolledBack: Promise<unknown> | undefined;
+  const rollBack = async () => {
+    rolledBack ??= Promise.all([work.cancelAll(), labFiles.close(), challenges.close(), walkthroughs.close()]);
+    await rolledBack;
+  };
+  const closeServices = async () => {
+    shutdown.abort();
+    await prebuilding;
+    forwards.closeAll();
+    await labFiles.close();
+    await downloads.closeAll();
+    await challenges.close();
+    await walkthroughs.close();
+    await terminals.dispose();
+    await captures.close();
+    await keepWritingService.close();
+    await history.flush();
+    await runResults.flush();
+    await incidents.flush();
+    labs.close();
+    await targets.close();
+  };
   return {
     handlers: userHandlers,
     engine,
@@ -279,25 +330,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     openCapture: openLabCapture,
     openTrials,
     runJob,
-    close: async () => {
-      shutdown.abort();
-      await prebuilding;
-      forwards.closeAll();
-      await labFiles.close();
-      await downloads.closeAll();
-      await challenges.close();
-      await walkthroughs.close();
-      await terminals.dispose();
-      await captures.close();
-      await keepWritingService.close();
-      await history.flush();
-      await runResults.flush();
-      await incidents.flush();
-      labs.close();
-      await targets.close();
-    },
+    work,
+    rollBack,
+    close: () => (options.isApp === true ? rollBack().finally(closeServices) : closeServices()),
   };
 }
+
+const formatChallengeSetUpTitle = (lab: string) => `Set up the challenge in ${lab}`;
 
 /** Creates the user's engine targets or, for a test, a single target with the test's own engine. */
 function createEngineTargets(engineWatch: EngineWatch | undefined): EngineTargets {

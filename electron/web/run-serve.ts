@@ -21,8 +21,8 @@ const readLoginSession = (): LoginSession => {
 };
 
 /**
- * Implements `quorate serve`: serves the app to browsers until the signal aborts. Prints the URL when ready, and logs
- * refused requests to stderr as JSON lines.
+ * Implements `quorate serve`: serves the app to browsers until the signal aborts, and then rolls back the work in
+ * progress. Prints the URL when ready, and logs refused requests to stderr as JSON lines.
  * @param port as typed, 0 to 65535; 0 for any free port
  * @throws LabError 'input/invalid' for an invalid port, 'input/taken' if the port is in use
  */
@@ -37,7 +37,11 @@ export async function runServe(port: string, print: (line: string) => void, sign
     const tunnel = suggestTunnelCommand(server.port, readLoginSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
     if (!signal.aborted) await once(signal, 'abort');
-    await server.close();
+    const titles = new Set(workbench.work.list().map(({ title }) => title));
+    if (titles.size > 0)
+      process.stderr.write(`Cancelling and rolling back: ${[...titles].join('; ')}. A second Ctrl+C exits at once.\n`);
+    // The pages stay connected during the rollback, so that they show its progress.
+    await workbench.rollBack().finally(() => server.close());
   } finally {
     await workbench.close();
   }

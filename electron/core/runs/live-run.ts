@@ -27,7 +27,7 @@ export interface LiveRunDependencies extends PlannedStepsDependencies {
 }
 
 /** The kinds of run that are not undone when they are cancelled. */
-const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
+export const kindsWithoutUndo: readonly RunKind[] = ['destroy', 'remove-node', 'restore-snapshot'];
 
 /**
  * One run: executes the steps of a plan, tracks their state, and can be cancelled.

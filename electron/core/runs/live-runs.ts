@@ -47,6 +47,8 @@ export interface LiveRunsDependencies extends Omit<RunsDeps, 'engine'> {
   readonly engine: Engines;
   /** Called with each run before it starts, so that the command history can record it. */
   readonly onRun?: (run: LiveRun) => void;
+  /** Called when the planning of a run begins. The function that it returns is called when the planning has ended. */
+  readonly onPlanning?: (lab: string) => () => void;
   /** Locks a lab across processes. If it is absent, only the runs of this backend exclude each other. */
   readonly lockLab?: LockLab;
   readonly trials?: TrialHooks;
@@ -140,6 +142,7 @@ export class LiveRuns {
   ): Promise<string> {
     this.refuseBusy(lab);
     this.#labsBeingPlanned.add(lab);
+    const endPlanning = this.deps.onPlanning?.(lab);
     let unlock = () => {};
     try {
       const deps = { ...this.deps, engine: await (newLabEngine ?? this.deps.engine.getForLab(lab)) };
@@ -174,6 +177,7 @@ export class LiveRuns {
       throw error;
     } finally {
       this.#labsBeingPlanned.delete(lab);
+      endPlanning?.();
     }
   }
 

@@ -42,6 +42,8 @@ export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' 
    * Calls {@link Challenges.waitForWarning} in a background process, so that the wait continues if this process exits.
    */
   readonly waitForWarningInBackground: (lab: string) => Promise<void>;
+  /** Called when the set-up of a challenge begins. The function that it returns is called when the set-up has ended. */
+  readonly onSetUp?: (lab: string) => () => void;
 }
 
 type StartedChallenge = { readonly lab: string; readonly runId: string };
@@ -143,9 +145,13 @@ export class Challenges {
       hints: 0,
       typed: [],
     });
+    const endSetUp = this.dependencies.onSetUp?.(lab);
     const pendingSetUp = this.#stageAfterDeploy(challengeRecipe, { lab, runId }, tasks)
       .catch((error: unknown) => results.reportStoreFailure(error))
-      .finally(() => this.#pendingSetUps.delete(pendingSetUp));
+      .finally(() => {
+        this.#pendingSetUps.delete(pendingSetUp);
+        endSetUp?.();
+      });
     this.#pendingSetUps.add(pendingSetUp);
     return { lab, runId };
   }
