@@ -42,6 +42,7 @@ export class BackendConnection implements BackendClient {
    */
   #refusalCount = 0;
   #isClosed = false;
+  #isDialling = false;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
   /** For each active subscription, the function that subscribes on the current connection. */
   #subscribers: readonly (() => void)[] = [];
@@ -62,9 +63,9 @@ export class BackendConnection implements BackendClient {
     return this.#refusalMessage;
   }
 
-  /** Tries to reconnect immediately, without waiting for the retry delay. */
+  /** Tries to reconnect immediately, without waiting for the retry delay. Does nothing during an attempt. */
   reconnectNow(): void {
-    if (this.#state === 'open' || this.#state === 'connecting') return;
+    if (this.#state === 'open' || this.#isDialling) return;
     clearTimeout(this.#retryTimer);
     void this.#connect();
   }
@@ -128,6 +129,7 @@ export class BackendConnection implements BackendClient {
    * attempt.
    */
   async #connect(): Promise<void> {
+    this.#isDialling = true;
     try {
       const transport = await this.dial();
       if (this.#isClosed) return transport.close();
@@ -151,6 +153,8 @@ export class BackendConnection implements BackendClient {
       const isRefused = error instanceof LabError && error.code === 'auth/refused';
       if (isRefused) this.#refusalMessage = error.message;
       this.#scheduleReconnect(isRefused ? 'refused' : 'away');
+    } finally {
+      this.#isDialling = false;
     }
   }
 

@@ -112,3 +112,14 @@ test('stops trying a refused token until the user asks for it', async () => {
   expect(dial).toHaveBeenCalledTimes(6);
   connection.close();
 });
+
+test('does not connect twice if the user asks for it during an attempt', async () => {
+  const dial = vi.fn<() => Promise<Transport>>(() => new Promise(() => undefined));
+  dial.mockRejectedValueOnce(new LabError('door/closed', 'away'));
+  const connection = new BackendConnection(dial);
+  await vi.advanceTimersByTimeAsync(250);
+  expect([connection.state, dial.mock.calls.length]).toEqual(['away', 2]);
+  connection.reconnectNow();
+  expect(dial).toHaveBeenCalledTimes(2);
+  connection.close();
+});
