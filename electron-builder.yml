@@ -32,7 +32,7 @@ protocols:
   - name: Quorate
     schemes: [quorate]
 electronFuses:
-  # `quorate` runs in Electron's binary as in Node. This gives nobody more rights: the app has none beyond those of its user.
+  # The backend and `quorate` run in Electron's binary as in Node. This gives nobody more rights: the app has none beyond those of its user.
   runAsNode: true
   # The app has no cookies, and without a certificate macOS would ask for the Keychain.
   enableCookieEncryption: false

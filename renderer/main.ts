@@ -2,6 +2,7 @@ import './lib/base.css';
 import { mount } from 'svelte';
 import App from './app.svelte';
 import { BackendConnection } from './lib/connection.svelte.ts';
+import { DesktopLink } from './lib/desktop-link.svelte.ts';
 import { dialBridge, dialSocket, moveTokenToStorage } from './lib/dial.ts';
 import { Router } from './lib/route.svelte.ts';
 import { Shell } from './lib/shell.svelte.ts';
@@ -17,6 +18,7 @@ const theme = new Theme(document.documentElement, localStorage, matchMedia('(pre
 const bridge = window.quorate;
 const dial = bridge === undefined ? dialSocket(location.origin, token) : dialBridge(bridge);
 const shell = new Shell(new BackendConnection(dial), new Router(window), theme, bridge ?? null);
+const context = new Map(bridge === undefined ? [] : [[DesktopLink, new DesktopLink(bridge)]]);
 
 installTruncationTooltips(document);
 await loadStyles(document);
@@ -24,5 +26,5 @@ await loadFonts(document);
 const target = document.getElementById('app');
 if (target !== null) {
   target.replaceChildren();
-  mount(App, { target, props: { shell } });
+  mount(App, { target, props: { shell }, context });
 }

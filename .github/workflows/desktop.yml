@@ -31,10 +31,21 @@ jobs:
         run: |
           sudo apt-get install --yes ./release/*.deb
           xvfb-run --auto-servernum node test/desktop/shows-home.ts /opt/Quorate/quorate-desktop
+      # Only the runners with Linux have an engine for Linux containers.
+      - if: runner.os == 'Linux'
+        name: Deploy a lab, open a terminal, and run the packaged quorate
+        run: xvfb-run --auto-servernum npm run e2e -- electron.spec --grep "the packaged app"
+        env:
+          QUORATE_PACKAGED_APP: /opt/Quorate/quorate-desktop
       - if: runner.os == 'macOS'
-        run: node test/desktop/shows-home.ts release/mac-arm64/Quorate.app/Contents/MacOS/Quorate
+        run: |
+          node test/desktop/shows-home.ts release/mac-arm64/Quorate.app/Contents/MacOS/Quorate
+          release/mac-arm64/Quorate.app/Contents/Resources/bin/quorate --version
       - if: runner.os == 'Windows'
         run: node test/desktop/shows-home.ts release/win-unpacked/Quorate.exe
+      # A step of its own, because PowerShell only reports the failure of a script's last command.
+      - if: runner.os == 'Windows'
+        run: .\release\win-unpacked\resources\bin\quorate.cmd --version
       - uses: actions/upload-artifact@v7
         with:
           name: release-${{ runner.os }}

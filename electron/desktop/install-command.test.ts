@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { installCommand } from './install-command.ts';
+import { findPackageWithoutCommand, installCommand } from './install-command.ts';
 
 let home = '';
 beforeEach(async () => {
@@ -40,4 +40,10 @@ it('does not replace another program', async () => {
   await expect(installCommand({ kind: 'AppImage', file: '/a', home })).rejects.toThrow(
     `${path} belongs to another installation.`,
   );
+});
+
+it('offers the command on macOS only in a packaged app', () => {
+  const mac = { platform: 'darwin', env: {}, resourcesPath: '/Applications/Quorate.app/Contents/Resources' } as const;
+  expect(findPackageWithoutCommand(true, home, mac)).toEqual({ kind: 'mac', resources: mac.resourcesPath });
+  expect(findPackageWithoutCommand(false, home, mac)).toBeNull();
 });

@@ -12,11 +12,16 @@ export type DesktopPackage =
 
 /**
  * Returns the package that this app runs from, or null if its installer already adds `quorate` to the PATH (deb, rpm
- * and Windows).
+ * and Windows). It is also null for an app that runs from a clone, where Electron's own bundle has no such command.
  */
-export function findPackageWithoutCommand(home: string): DesktopPackage | null {
-  if (process.platform === 'darwin') return { kind: 'mac', resources: process.resourcesPath };
-  const file = process.env['APPIMAGE'];
+export function findPackageWithoutCommand(
+  isPackaged: boolean,
+  home: string,
+  { platform, env, resourcesPath }: Pick<NodeJS.Process, 'platform' | 'env' | 'resourcesPath'> = process,
+): DesktopPackage | null {
+  if (!isPackaged) return null;
+  if (platform === 'darwin') return { kind: 'mac', resources: resourcesPath };
+  const file = env['APPIMAGE'];
   return file === undefined ? null : { kind: 'AppImage', file, home };
 }
 

@@ -1,82 +1,139 @@
-import { app, BrowserWindow, dialog, ipcMain, protocol, session } from 'electron';
-import { homedir } from 'node:os';
+import { app, ipcMain, MessageChannelMain, protocol, session, type IpcMainEvent, type WebContents } from 'electron';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
+import type { DesktopAction } from '../../shared/model/desktop-notice.ts';
+import type { WorkChange } from '../backend/work-in-progress.ts';
+import { thisHost } from '../lib/host.ts';
+import { getStateFolder } from '../lib/user-folders.ts';
 import { appOrigin, appScheme, serveAppFile } from './app-scheme.ts';
+import { AppWindow, currentScreen } from './app-window.ts';
 import { BackendProcess } from './backend-process.ts';
+import { BackendSupervisor } from './backend-supervisor.ts';
 import { findDeepLinkArgument, parseDeepLink } from './deep-link.ts';
-import { installCommand, findPackageWithoutCommand, type DesktopPackage } from './install-command.ts';
-import { installMenu } from './menu.ts';
-import { restrictNavigation, denyPermissions, openWindow } from './window.ts';
+import { LogFile } from './log-file.ts';
+import { installMenu, restartBackend, saveDiagnostics, type DesktopParts } from './menu-commands.ts';
+import { Preferences } from './preferences.ts';
+import { prepareProfileFolder } from './profile-folder.ts';
+import { Quitting } from './quitting.ts';
+import { denyPermissions, restrictNavigation } from './window.ts';
+import { buildWorkNotification } from './work-notification.ts';
 
 /**
- * The entry point of the desktop app. The order matters: the URL scheme has to be registered before the app is ready,
- * and the single-instance lock has to be taken before a window is opened.
+ * The entry point of the desktop app. The order matters: the profile's folder has to be set before the single-instance
+ * lock, which is stored there, and the URL scheme has to be registered before the app is ready.
  */
 const distFolder = import.meta.dirname;
-/** The route that leaves the window on its current screen. */
-const currentScreen = '';
-let window: BrowserWindow | null = null;
-/** A deep link (`quorate://…`) that arrived before the app was ready. macOS passes it as an event. */
-let deepLinkBeforeReady: string | undefined;
-const backend = new BackendProcess(join(distFolder, 'backend.js'));
+const stateFolder = getStateFolder(thisHost());
+const log = new LogFile(stateFolder);
+const logError = (what: string) => (error: unknown) => log.write('app', `${what}: ${inspect(error)}`);
+const preferences = new Preferences(stateFolder, logError('The preferences could not be read or stored'));
+const window = new AppWindow({
+  preload: join(distFolder, 'preload.cjs'),
+  preferences,
+  log,
+  onOpen: (opened) => quitting?.watch(opened),
+  quit: () => app.quit(),
+});
+const backend = new BackendSupervisor(startBackend, (notice) => {
+  log.write('app', notice.text);
+  window.setNotice('backend', notice);
+  quitting?.flow.stay();
+});
+const parts: DesktopParts = { window, backend, preferences, log, stateFolder };
+/** Null until the app has started. */
+let quitting: Quitting | null = null;
+/** A deep link (`quorate://…`) that arrived before the app had started. */
+let earlyDeepLink: string | undefined;
 
-/** Opens or raises the window. @param route a hash route such as `#/link?…`, or `currentScreen` */
-function showWindow(route: string): void {
-  if (window === null || window.isDestroyed()) {
-    window = openWindow(join(distFolder, 'preload.cjs'), route);
-    return;
+function startBackend(): BackendProcess {
+  const started = new BackendProcess(join(distFolder, 'backend.js'), {
+    onOutput: (line) => {
+      log.write('backend', line);
+      if (!app.isPackaged) console.error(line);
+    },
+    onWorkChange: handleWorkChange,
+  });
+  log.write('app', `The backend has started as process ${started.pid}.`);
+  void started.exited.then(({ code, signal }) => log.write('app', `The backend has exited with ${signal ?? code}.`));
+  return started;
+}
+
+function handleWorkChange(change: WorkChange): void {
+  const { ended } = change;
+  if (ended !== null) {
+    const { work, outcome } = ended;
+    log.write('app', `${work.title}: ${outcome.state}${outcome.state === 'failed' ? `. ${outcome.message}` : ''}`);
+    const notification = buildWorkNotification(ended, window.current?.isFocused() ?? false);
+    if (notification !== null) window.notify(notification);
   }
-  if (route !== currentScreen) void window.loadURL(`${appOrigin}/index.html${route}`);
-  if (window.isMinimized()) window.restore();
-  window.show();
-  window.focus();
+  void quitting?.flow.handleWorkChange(change);
+}
+
+/** Connects a page to the backend with a message channel. The preload script passes the port on to the page. */
+function connectPage(page: WebContents): void {
+  backend.request((process) => {
+    if (page.isDestroyed()) return;
+    const { port1, port2 } = new MessageChannelMain();
+    process.connect(port1);
+    page.postMessage('quorate:port', null, [port2]);
+    void process.exited.then(() => page.isDestroyed() || page.send('quorate:gone'));
+  });
 }
 
 /** Shows the window. If the deep link is valid, the window goes to its screen. */
 function openDeepLink(deepLink: string | undefined): void {
-  const route = deepLink === undefined ? null : parseDeepLink(deepLink);
-  showWindow(route ?? currentScreen);
-}
-
-/** Installs the `quorate` command on the PATH, and reports the result in a dialog. */
-async function installCommandAndReport(appPackage: DesktopPackage): Promise<void> {
-  try {
-    const detail = `It is ${await installCommand(appPackage)}.`;
-    await dialog.showMessageBox({ message: 'You can use the command quorate in new terminals.', detail });
-  } catch (error) {
-    dialog.showErrorBox('The command was not installed', error instanceof Error ? error.message : String(error));
-  }
+  if (quitting === null) earlyDeepLink = deepLink ?? earlyDeepLink;
+  else window.show((deepLink === undefined ? null : parseDeepLink(deepLink)) ?? currentScreen);
 }
 
 /**
- * Sets up the app once Electron is ready: permissions, the page's files, the connection to the backend, the menu and
- * the window.
+ * Listens to a message of the page. Only Quorate's own page in the top frame is heard, since the backend controls the
+ * container engine, which amounts to root access.
  */
-function start(): void {
-  denyPermissions(session.defaultSession);
-  protocol.handle(appScheme, (request) => serveAppFile(join(distFolder, 'renderer'), request));
-  ipcMain.on('quorate:connect', (event) => {
-    // Only Quorate's own page in the top frame may connect, since the backend controls the container engine, which
-    // amounts to root access.
-    const frame = event.senderFrame;
-    if (frame !== null && frame.parent === null && frame.origin === appOrigin) backend.connect(event.sender);
+function onPageMessage(channel: string, listener: (page: WebContents, argument: unknown) => void): void {
+  ipcMain.on(channel, ({ senderFrame: frame, sender }: IpcMainEvent, argument: unknown) => {
+    if (frame !== null && frame.parent === null && frame.origin === appOrigin) listener(sender, argument);
   });
-  const appPackage = findPackageWithoutCommand(homedir());
-  const onInstallCommand = appPackage === null ? null : () => void installCommandAndReport(appPackage);
-  installMenu(process.platform, () => app.showAboutPanel(), onInstallCommand);
-  // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
-  // be opened.
-  app.on('activate', () => showWindow(currentScreen));
-  openDeepLink(deepLinkBeforeReady ?? findDeepLinkArgument(process.argv));
 }
 
+/** Sets up the app once Electron is ready: permissions, the page's files and messages, the menu and the window. */
+async function start(): Promise<void> {
+  log.write('app', `Quorate ${app.getVersion()} is starting on ${process.platform}.`);
+  await preferences.load();
+  denyPermissions(session.defaultSession);
+  protocol.handle(appScheme, (request) => serveAppFile(join(distFolder, 'renderer'), request));
+  quitting = new Quitting(parts);
+  const actions: Readonly<Record<DesktopAction, () => unknown>> = {
+    stay: () => quitting?.flow.stay(),
+    'quit-now': () => quitting?.exit(),
+    'restart-backend': () => restartBackend(parts),
+    'save-diagnostics': () => saveDiagnostics(parts),
+    dismiss: () => window.setNotice('backend', null),
+  };
+  onPageMessage('quorate:connect', connectPage);
+  onPageMessage('quorate:watch-notices', () => window.sendNotices());
+  onPageMessage('quorate:act', (_page, action) => new Map(Object.entries(actions)).get(String(action))?.());
+  installMenu(parts);
+  // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
+  // be opened.
+  app.on('activate', () => window.show());
+  openDeepLink(earlyDeepLink ?? findDeepLinkArgument(process.argv));
+}
+
+const defaultProfile = app.getPath('userData');
+const profile = prepareProfileFolder(defaultProfile, thisHost(), logError("The page's storage could not be copied"));
+if (profile !== defaultProfile) for (const name of ['userData', 'sessionData']) app.setPath(name, profile);
 protocol.registerSchemesAsPrivileged([
   { scheme: appScheme, privileges: { standard: true, secure: true, supportFetchAPI: true } },
 ]);
 if (!app.requestSingleInstanceLock()) app.quit();
 else {
+  process.on('uncaughtExceptionMonitor', logError('An error was not caught'));
+  process.on('unhandledRejection', logError('A promise was rejected, and nothing handled it'));
   // An unpackaged app would register Electron's bare binary as the handler of deep links.
   if (app.isPackaged) app.setAsDefaultProtocolClient('quorate');
+  // Windows shows notifications only under the id of the app's shortcut, which is `appId` of electron-builder.yml.
+  if (process.platform === 'win32') app.setAppUserModelId(app.isPackaged ? 'io.quorate.app' : process.execPath);
   app.setAboutPanelOptions({
     applicationName: 'Quorate',
     applicationVersion: app.getVersion(),
@@ -86,21 +143,10 @@ else {
   app.on('second-instance', (_event, argv) => openDeepLink(findDeepLinkArgument(argv)));
   app.on('open-url', (event, deepLink) => {
     event.preventDefault();
-    if (app.isReady()) openDeepLink(deepLink);
-    else deepLinkBeforeReady = deepLink;
+    openDeepLink(deepLink);
   });
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();
-  });
-  // Defer the first attempt to quit until the backend has exited, then quit again.
-  let isBackendStopped = false;
-  app.on('before-quit', (event) => {
-    if (isBackendStopped) return;
-    event.preventDefault();
-    void backend.end().then(() => {
-      isBackendStopped = true;
-      app.quit();
-    });
   });
   void app.whenReady().then(start);
 }

@@ -5,10 +5,9 @@ declare const window: { postMessage(message: unknown, origin: string, ports: rea
 declare const location: { readonly origin: string };
 
 /**
- * The preload script, which gives the page two functions. `quorate.pathOf(file)` returns the path of a file that the
- * user chose. After `quorate.connect()`, a port to the backend arrives in a `message` event with the data
- * `quorate:port`. The message `quorate:gone` reports that the backend has exited, which the port itself does not
- * signal.
+ * The preload script, which gives the page the `DesktopBridge` of renderer/lib/dial.ts. After `quorate.connect()`, a
+ * port to the backend arrives in a `message` event with the data `quorate:port`. The message `quorate:gone` reports
+ * that the backend has exited, which the port itself does not signal.
  */
 ipcRenderer.on('quorate:port', (event) => {
   window.postMessage('quorate:port', location.origin, [...event.ports]);
@@ -17,5 +16,12 @@ ipcRenderer.on('quorate:gone', () => window.postMessage('quorate:gone', location
 
 contextBridge.exposeInMainWorld('quorate', {
   connect: () => ipcRenderer.send('quorate:connect'),
+  // The listeners do not get Electron's event, through which the page could send on any channel.
+  watchNotices: (listener: (notices: unknown) => void) => {
+    ipcRenderer.on('quorate:notices', (_event, notices) => listener(notices));
+    ipcRenderer.send('quorate:watch-notices');
+  },
+  onManualRequested: (listener: () => void) => void ipcRenderer.on('quorate:manual', () => listener()),
+  act: (action: string) => ipcRenderer.send('quorate:act', action),
   pathOf: (file: Parameters<typeof webUtils.getPathForFile>[0]) => webUtils.getPathForFile(file),
 });

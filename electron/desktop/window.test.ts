@@ -19,15 +19,17 @@ vi.mock('electron', () => ({
 
 const { restrictNavigation, denyPermissions, openWindow } = await import('./window.ts');
 
+const bounds = { x: 0, y: 0, width: 1280, height: 672, minWidth: 1040, minHeight: 625 };
+
 beforeEach(() => {
   for (const list of Object.values(electron)) list.length = 0;
 });
 
 test('the window has a sandbox, an isolated context and no access to Node', () => {
-  openWindow('/app/preload.cjs', '#/link?recipe=microovn');
+  openWindow('/app/preload.cjs', '#/link?recipe=microovn', bounds);
   expect(electron.options).toMatchObject([
     {
-      minWidth: 1024,
+      ...bounds,
       webPreferences: {
         preload: '/app/preload.cjs',
         sandbox: true,
@@ -44,7 +46,7 @@ test('the window has a sandbox, an isolated context and no access to Node', () =
 });
 
 test('the window is visible at once, in the colour of the page', () => {
-  openWindow('/app/preload.cjs', '');
+  openWindow('/app/preload.cjs', '', bounds);
   const { show = true, backgroundColor } = electron.options[0] as { show?: boolean; backgroundColor: string };
   expect(show).toBe(true);
   const tokens = readFileSync(new URL('../../renderer/lib/tokens.css', import.meta.url), 'utf8');

@@ -1,17 +1,15 @@
 import { BrowserWindow, nativeTheme, shell, type Session, type WebContents } from 'electron';
 import { appOrigin } from './app-scheme.ts';
+import type { WindowBounds } from './window-bounds.ts';
 
 /**
  * Opens the app's window. It is shown at once, since `ready-to-show` does not always fire on Wayland (electron#48859).
  * The sandbox is enabled here and not with `app.enableSandbox()`, which removes the `--no-sandbox` that root and some
  * AppImages need.
  */
-export function openWindow(preload: string, route: string): BrowserWindow {
+export function openWindow(preload: string, route: string, bounds: WindowBounds): BrowserWindow {
   const window = new BrowserWindow({
-    width: 1440,
-    height: 900,
-    minWidth: 1024,
-    minHeight: 700,
+    ...bounds,
     // The colour `--bg` of renderer/lib/tokens.css, shown until the page is painted.
     backgroundColor: nativeTheme.shouldUseDarkColors ? '#0c1011' : '#eff1f1',
     title: 'Quorate',

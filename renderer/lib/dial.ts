@@ -1,4 +1,5 @@
 import { LabError } from '../../shared/errors.ts';
+import type { DesktopAction, DesktopNotice } from '../../shared/model/desktop-notice.ts';
 import type { RpcFrame, Transport } from '../../shared/rpc/transport.ts';
 import type { BackendDialer } from './connection.svelte.ts';
 import { words } from './words.ts';
@@ -11,6 +12,12 @@ export interface DesktopBridge {
   connect(): void;
   /** The absolute path of a file that the user chose or dropped; `''` if it has none. */
   pathOf(file: File): string;
+  /** Calls the listener with the notices of the desktop app, soon and after each change. */
+  watchNotices(listener: (notices: readonly DesktopNotice[]) => void): void;
+  /** Calls the listener when the user chooses the manual in the Help menu. */
+  onManualRequested(listener: () => void): void;
+  /** Performs the action of a notice's button. */
+  act(action: DesktopAction): void;
 }
 
 declare global {

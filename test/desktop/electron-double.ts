@@ -1,20 +1,43 @@
 /**
- * A test double for the `electron` module, for machines without Electron's binary. `start-up.test.ts` bundles it into
+ * A test double for the `electron` module, for machines without Electron's binary. `stand-in.ts` bundles it into
  * the packages of a copy of `dist/`. The window is a page in real Chromium with the real preload script, and the
- * backend is a real process. This module relays the messages between their ports, and logs the calls to Electron to
- * stdout as JSON lines. The test configures it with `DOUBLE_*` environment variables.
+ * backend is a real process. This module relays the messages of the page, logs the calls to Electron to stdout as JSON
+ * lines, and reads a {@link DoubleCommand} from each line of stdin. The test configures it with `DOUBLE_*` environment
+ * variables. If `DOUBLE_CHROMIUM` is empty, the window has no page.
  */
-import { fork, type ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Page } from '@playwright/test';
+
+interface Bounds {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** What a user does outside the page. */
+export type DoubleCommand =
+  | { readonly do: 'answer'; readonly button: string }
+  | { readonly do: 'move'; readonly bounds: Bounds }
+  | { readonly do: 'choose'; readonly label: string }
+  | { readonly do: 'close-window' | 'click-notification' };
+
+/** A dialog of the system. */
+export interface ShownDialog {
+  readonly message: string;
+  readonly detail: string;
+  readonly buttons: readonly string[];
+}
 
 const report = (event: string, detail: unknown = null) =>
   process.stdout.write(`${JSON.stringify({ event, detail })}\n`);
 const readEnvironment = (name: string) => process.env[name] ?? '';
+const lockFolder = join(readEnvironment('DOUBLE_FOLDER'), 'lock');
 /** The page's address. Chromium does not support our own URL scheme. */
 const pageOrigin = 'https://quorate-app.test';
 let scheme = '';
@@ -56,9 +79,10 @@ class App extends EventEmitter {
   setAboutPanelOptions = () => {};
   showAboutPanel = () => {};
   getVersion = () => '0.0.0';
+  getPath = (name: string) => join(readEnvironment('DOUBLE_FOLDER'), name);
   isReady = () => this.#ready;
   requestSingleInstanceLock(): boolean {
-    const lock = readEnvironment('DOUBLE_LOCK');
+    const lock = lockFolder;
     try {
       mkdirSync(lock);
     } catch {
@@ -92,8 +116,8 @@ class App extends EventEmitter {
   quit() {
     let prevented = false;
     this.emit('before-quit', { preventDefault: () => (prevented = true) });
-    if (prevented) return;
-    if (this.#holdsLock) rmSync(readEnvironment('DOUBLE_LOCK'), { recursive: true, force: true });
+    if (prevented || windows.at(-1)?.close(/* isQuitting */ true) === false) return;
+    if (this.#holdsLock) rmSync(lockFolder, { recursive: true, force: true });
     report('quit');
     void browser?.close().finally(() => process.exit(0));
     if (browser === null) process.exit(0);
@@ -120,10 +144,59 @@ export const session = {
 
 export const nativeTheme = { shouldUseDarkColors: false };
 export const ipcMain = new EventEmitter();
-export const shell = { openExternal: (url: string) => Promise.resolve(report('external', url)) };
-export const dialog = { showErrorBox: (title: string, text: string) => report('error', [title, text]) };
-export const Menu = { buildFromTemplate: (template: unknown) => template, setApplicationMenu: () => report('menu') };
+export const powerMonitor = new EventEmitter();
+export const clipboard = { writeText: async (text: string) => report('clipboard', text) };
+export const shell = {
+  openExternal: (url: string) => Promise.resolve(report('external', url)),
+  showItemInFolder: (path: string) => report('show file', path),
+};
+const display = { workArea: { x: 0, y: 0, width: 1920, height: 1040 } };
+export const screen = { getPrimaryDisplay: () => display, getAllDisplays: () => [display] };
 
+let answerDialog: (button: string) => void = () => {};
+export const dialog = {
+  showMessageBox: (_parent: BrowserWindow, options: ShownDialog & { cancelId: number; signal?: AbortSignal }) =>
+    new Promise((resolve) => {
+      const respond = (response: number) => resolve({ response, checkboxChecked: false });
+      answerDialog = (button) => {
+        if (!options.buttons.includes(button)) throw new Error(`No "${button}" in ${JSON.stringify(options)}`);
+        respond(options.buttons.indexOf(button));
+      };
+      options.signal?.addEventListener('abort', () => respond(options.cancelId));
+      report('dialog', options);
+    }),
+  showSaveDialog: async () => ({ canceled: false, filePath: join(readEnvironment('DOUBLE_FOLDER'), 'saved.txt') }),
+};
+
+interface MenuItem {
+  readonly label?: string;
+  readonly click?: () => void;
+  readonly submenu?: readonly MenuItem[];
+}
+let menu: readonly MenuItem[] = [];
+const findMenuItem = (items: readonly MenuItem[], label: string): MenuItem | undefined =>
+  items.map((item) => (item.label === label ? item : findMenuItem(item.submenu ?? [], label))).find(Boolean);
+export const Menu = {
+  buildFromTemplate: (template: readonly MenuItem[]) => template,
+  setApplicationMenu: (template: readonly MenuItem[]) => {
+    menu = template;
+    report('menu');
+  },
+};
+
+const notifications: Notification[] = [];
+export class Notification extends EventEmitter {
+  static isSupported = () => true;
+  constructor(private readonly options: unknown) {
+    super();
+  }
+  show = () => {
+    notifications.push(this);
+    report('notification', this.options);
+  };
+}
+
+const windows: BrowserWindow[] = [];
 let browser: { close(): Promise<void> } | null = null;
 
 /** A port's message, encoded for JSON: text, or bytes as base64. */
@@ -139,9 +212,17 @@ class FakeWebContents extends EventEmitter {
     super();
   }
   setWindowOpenHandler = () => {};
-  postMessage(channel: string, _message: unknown, ports: readonly PortMain[] = []) {
-    if (ports.length === 0)
-      void this.page.then((page) => page.evaluate(`doubleMessage(${JSON.stringify(channel)})`)).catch(() => {});
+  isDestroyed = () => false;
+  isLoading = () => false;
+  reload() {
+    for (const port of this.#ports) port.close();
+    void this.page.then((page) => page.reload());
+  }
+  send(channel: string, argument?: unknown) {
+    const call = `doubleMessage(${JSON.stringify(channel)}, ${JSON.stringify(argument)})`;
+    void this.page.then((page) => page.evaluate(call)).catch(() => {});
+  }
+  postMessage(channel: string, _message: unknown, ports: readonly PortMain[]) {
     for (const port of ports) {
       const id = this.#ports.push(port) - 1;
       void this.page.then((page) => {
@@ -175,10 +256,10 @@ const wrapPreloadScript = (code: string) => `(() => {
     port1.onmessage = (event) => doubleFromPage(id, carry(event.data));
     listeners[channel]({ ports: [port2] });
   };
-  globalThis.doubleMessage = (channel) => listeners[channel]({ ports: [] });
+  globalThis.doubleMessage = (channel, argument) => listeners[channel]({ ports: [] }, argument);
   globalThis.doubleToPage = (id, frame) => ports[id].postMessage(unpack(frame));
   const electron = {
-    ipcRenderer: { on: (channel, listener) => { listeners[channel] = listener; }, send: (channel) => doubleSend(channel) },
+    ipcRenderer: { on: (channel, listener) => { listeners[channel] = listener; }, send: (channel, argument) => { doubleSend(channel, argument); } },
     contextBridge: { exposeInMainWorld: (name, value) => { globalThis[name] = value; } },
   };
   const module = { exports: {} };
@@ -188,29 +269,38 @@ const wrapPreloadScript = (code: string) => `(() => {
 export class BrowserWindow extends EventEmitter {
   readonly webContents: FakeWebContents;
   #destroyed = false;
-  constructor(options: { webPreferences: { preload: string } }) {
+  #bounds: Bounds;
+  constructor(options: Bounds & { webPreferences: { preload: string } }) {
     super();
     if (!app.isReady()) throw new Error('Cannot create BrowserWindow before app is ready');
-    report('window', options.webPreferences);
+    report('window', options);
+    const { x, y, width, height } = options;
+    this.#bounds = { x, y, width, height };
+    windows.push(this);
     this.webContents = new FakeWebContents(this.#open(options.webPreferences.preload));
     app.emit('web-contents-created', {}, this.webContents);
   }
   async #open(preload: string): Promise<Page> {
+    if (readEnvironment('DOUBLE_CHROMIUM') === '') return new Promise(() => {});
     const { chromium } = createRequire(readEnvironment('DOUBLE_ROOT'))(
       '@playwright/test',
     ) as typeof import('@playwright/test');
     const opened = await chromium.launch({
       executablePath: readEnvironment('DOUBLE_CHROMIUM'),
       args: [`--remote-debugging-port=${readEnvironment('DOUBLE_PORT')}`],
+      // Signals are for the app to handle.
+      handleSIGINT: false,
+      handleSIGTERM: false,
+      handleSIGHUP: false,
     });
     browser = opened;
     const page = await opened.newPage({ viewport: { width: 1440, height: 900 } });
     await page.exposeFunction('doubleFromPage', (id: number, frame: EncodedFrame) =>
       this.webContents.fromPage(id, frame),
     );
-    await page.exposeFunction('doubleSend', (channel: string) => {
+    await page.exposeFunction('doubleSend', (channel: string, argument: unknown) => {
       const frame = { parent: null, origin: `${scheme}://app` };
-      ipcMain.emit(channel, { senderFrame: frame, sender: this.webContents });
+      ipcMain.emit(channel, { senderFrame: frame, sender: this.webContents }, argument);
     });
     await page.addInitScript(wrapPreloadScript(readFileSync(preload, 'utf8')));
     await page.route(`${pageOrigin}/**`, async (route) => {
@@ -225,17 +315,30 @@ export class BrowserWindow extends EventEmitter {
         body: Buffer.from(await response.arrayBuffer()),
       });
     });
-    page.on('close', () => {
-      this.#destroyed = true;
-      app.emit('window-all-closed');
-    });
     return page;
   }
   async loadURL(url: string): Promise<void> {
     report('load', url);
     const page = await this.webContents.page;
     await page.goto(url.replace(`${scheme}://app`, pageOrigin));
+    report('loaded');
   }
+  /** Closes the window, unless a listener prevents that. @returns whether it is closed */
+  close(isQuitting = false): boolean {
+    let prevented = false;
+    if (!this.#destroyed) this.emit('close', { preventDefault: () => (prevented = true) });
+    if (prevented) return false;
+    this.#destroyed = true;
+    if (!isQuitting) app.emit('window-all-closed');
+    return true;
+  }
+  move(bounds: Bounds) {
+    this.#bounds = bounds;
+    this.emit('move');
+  }
+  getNormalBounds = () => this.#bounds;
+  isMaximized = () => false;
+  isFocused = () => false;
   show = () => report('show');
   focus = () => report('focus');
   isDestroyed = () => this.#destroyed;
@@ -243,40 +346,12 @@ export class BrowserWindow extends EventEmitter {
   restore = () => {};
 }
 
-class FakeUtilityProcess extends EventEmitter {
-  readonly #child: ChildProcess;
-  readonly #ports: PortMain[] = [];
-  constructor(script: string) {
-    super();
-    this.#child = fork(script, {
-      serialization: 'advanced',
-      execArgv: ['--import', readEnvironment('DOUBLE_PARENT_PORT')],
-    });
-    report('backend', this.#child.pid);
-    this.#child.on('message', ({ port, data }: { port: number; data: unknown }) =>
-      this.#ports[port]?.postMessage(data),
-    );
-    this.#child.on('exit', (code) => {
-      report('backend ended', code);
-      this.emit('exit', code);
-    });
-  }
-  get pid() {
-    return this.#child.pid;
-  }
-  postMessage(message: unknown, ports: readonly PortMain[] = []) {
-    const ids = ports.map((port) => {
-      const id = this.#ports.push(port) - 1;
-      port.on('message', ({ data }: { data: unknown }) => this.#send({ port: id, data }));
-      port.start();
-      return id;
-    });
-    this.#send({ message, ports: ids });
-  }
-  /** Sends a message to the backend. As in Electron, messages to a process that has just exited are lost. */
-  #send(message: object) {
-    this.#child.send(message, () => undefined);
-  }
-}
-export const utilityProcess = { fork: (script: string) => new FakeUtilityProcess(script) };
-export type { UtilityProcess, WebContents, Session, MenuItemConstructorOptions } from 'electron';
+/** Carries out the commands that the test writes to stdin. */
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const command = JSON.parse(line) as DoubleCommand;
+  if (command.do === 'answer') answerDialog(command.button);
+  else if (command.do === 'close-window') windows.at(-1)?.close();
+  else if (command.do === 'move') windows.at(-1)?.move(command.bounds);
+  else if (command.do === 'choose') findMenuItem(menu, command.label)?.click?.();
+  else notifications.at(-1)?.emit('click');
+});

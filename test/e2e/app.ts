@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -33,11 +34,15 @@ export async function startDesktop(environment: Readonly<Record<string, string>>
     args: [...asRoot, `--user-data-dir=${profile}`, root, ...words],
     env: { ...ownEnvironment(), ...ownState, ...environment },
   });
+  const child = app.process();
+  const exited = once(child, 'exit');
   const close = async () => {
-    await app.close();
+    // Playwright's `close` would make the app ask about running labs, whereas a signal ends it without questions.
+    child.kill();
+    await exited;
     await rm(profile, { recursive: true, force: true });
   };
-  return { page: await app.firstWindow(), close };
+  return { app, page: await app.firstWindow(), close };
 }
 
 /** `page` is a page in Chromium or the window of the desktop app, depending on the project. */

@@ -1,0 +1,90 @@
+import { app, dialog, Menu, shell } from 'electron';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { toWireError } from '../../shared/errors.ts';
+import { replaceFile } from '../lib/files/drafts.ts';
+import type { AppWindow } from './app-window.ts';
+import type { BackendProcess } from './backend-process.ts';
+import type { BackendSupervisor } from './backend-supervisor.ts';
+import { collectDiagnostics } from './diagnostics.ts';
+import { findPackageWithoutCommand, installCommand, type DesktopPackage } from './install-command.ts';
+import type { LogFile } from './log-file.ts';
+import { buildApplicationMenu } from './menus.ts';
+import type { Preferences } from './preferences.ts';
+
+/** The parts of the desktop app on which its menu acts. */
+export interface DesktopParts {
+  readonly window: AppWindow;
+  readonly backend: BackendSupervisor<BackendProcess>;
+  readonly preferences: Preferences;
+  readonly log: LogFile;
+  readonly stateFolder: string;
+}
+
+/** Sets the application menu. Call it again after a change of the preference that it shows. */
+export function installMenu(parts: DesktopParts): void {
+  const { window, preferences, log } = parts;
+  const appPackage = findPackageWithoutCommand(app.isPackaged, homedir());
+  const template = buildApplicationMenu(process.platform, preferences.values.labsOnQuit, {
+    showAbout: () => app.showAboutPanel(),
+    showManual: () => {
+      const page = window.show().webContents;
+      const send = () => page.send('quorate:manual');
+      if (page.isLoading()) page.once('did-finish-load', send);
+      else send();
+    },
+    showLogFile: () => shell.showItemInFolder(log.path),
+    saveDiagnostics: () => void saveDiagnostics(parts),
+    reload: () => {
+      restartBackend(parts);
+      window.current?.webContents.reload();
+    },
+    minimize: () => window.current?.minimize(),
+    installCommand: appPackage === null ? null : () => void installCommandAndReport(window, appPackage),
+    setLabsOnQuit: (labsOnQuit) => preferences.update({ labsOnQuit }),
+  });
+  Menu.setApplicationMenu(Menu.buildFromTemplate(template));
+}
+
+/** Starts the backend once more, if it is no longer restarted because of its crashes. */
+export function restartBackend({ backend, window }: DesktopParts): void {
+  if (backend.allowRestart()) window.setNotice('backend', null);
+}
+
+/** Asks for a file, and writes the diagnostics into it. */
+export async function saveDiagnostics({ window, backend, log, stateFolder }: DesktopParts): Promise<void> {
+  try {
+    const { canceled, filePath } = await dialog.showSaveDialog(window.show(), {
+      title: 'Save Diagnostics',
+      defaultPath: join(app.getPath('downloads'), `quorate-diagnostics-${new Date().toISOString().slice(0, 10)}.txt`),
+      properties: ['showOverwriteConfirmation', 'createDirectory'],
+    });
+    if (canceled) return;
+    const text = await collectDiagnostics({
+      appVersion: app.getVersion(),
+      isPackaged: app.isPackaged,
+      client: backend.process?.client ?? null,
+      work: backend.work,
+      logPaths: [log.previousPath, log.path, join(stateFolder, 'jobs.log')],
+    });
+    await replaceFile(filePath, text, 0o600);
+    shell.showItemInFolder(filePath);
+  } catch (error) {
+    await reportFailure(window, 'The diagnostics were not saved.', error);
+  }
+}
+
+async function installCommandAndReport(window: AppWindow, appPackage: DesktopPackage): Promise<void> {
+  try {
+    const detail = `It is ${await installCommand(appPackage)}.`;
+    await dialog.showMessageBox(window.show(), {
+      message: 'You can use the command quorate in new terminals.',
+      detail,
+    });
+  } catch (error) {
+    await reportFailure(window, 'The command was not installed.', error);
+  }
+}
+
+const reportFailure = (window: AppWindow, message: string, error: unknown) =>
+  dialog.showMessageBox(window.show(), { type: 'error', message, detail: toWireError(error).message });

@@ -1,0 +1,33 @@
+import { tokenPattern } from './is-secret.ts';
+import { maskPasswords } from './mask-passwords.ts';
+
+/** Matches a PEM private key. If its end is missing, as in a truncated log, the rest of the text matches. */
+const privateKeyPattern = /-----BEGIN [A-Z ]*PRIVATE KEY-----[^]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g;
+/** Matches the value of a JSON key that suggests a secret. Group 1 is the key with its colon. */
+const secretInJsonPattern =
+  /("[\w.-]*(?:token|secret|passw|passphrase|credential)[\w.-]*"\s*:\s*)"(?:[^"\\\n]|\\.)*"/gi;
+/** Matches the credentials of an HTTP request. Group 1 is the text before them. */
+const authorizationPattern = /(\bauthorization['"]?\s*[:=]\s*['"]?(?:basic|bearer)\s+)[^\s'"]+/gi;
+
+/**
+ * Masks everything in a text that looks like a password, a token or a private key. It is meant for logs and reports, so
+ * it masks too much rather than too little: a long hash counts as a token.
+ */
+export const maskSecrets = (text: string): string =>
+  maskPasswords(text.replaceAll(privateKeyPattern, '$PRIVATE_KEY'))
+    .replaceAll(secretInJsonPattern, '$1"$SECRET"')
+    .replaceAll(authorizationPattern, '$1$TOKEN')
+    .replaceAll(tokenPattern, '$TOKEN');
+
+/** Returns a function that masks the successive lines of one stream, in which a private key spans several lines. */
+export function createLineMasker(): (line: string) => string {
+  let isInsideKey = false;
+  return (line) => {
+    // The lines of a key are Base64. Any other line ends the key, so that a truncated key does not hide the whole log.
+    const isKeyLine =
+      isInsideKey && /^\s*['"]?(?:[\w+/=]*|-----END [A-Z ]*-----)(?:\\n)?['"]?(?: \+|,)?\s*$/.test(line);
+    const beginsKey = /-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(line);
+    isInsideKey = (isKeyLine || beginsKey) && !line.includes('-----END ');
+    return isKeyLine ? '$PRIVATE_KEY' : maskSecrets(line);
+  };
+}
