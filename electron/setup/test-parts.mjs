@@ -76,7 +76,7 @@ export const longParts = [
     name: 'operations',
     files: `engine/recipe-microovn engine/recipe-ovn-active-backup engine/recipe-ovn-pacemaker engine/recipe-incus
       engine/postgres-safety engine/recipe-ovn-active-backup-safety engine/operations-killed engine/prove
-      endurance/kill-ovn-raft endurance/hunt e2e/toy`,
+      endurance/kill-ovn-raft endurance/hunt e2e/toy e2e/desktop-stand-in`,
   },
   {
     name: 'engines',
