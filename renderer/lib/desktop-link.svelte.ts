@@ -5,11 +5,9 @@ import type { DesktopBridge } from './dial.ts';
 /** The page's link to the main process of the desktop app: its notices, and the commands of its menu. */
 export class DesktopLink {
   #notices = $state.raw<readonly DesktopNotice[]>([]);
-  #manualRequestCount = $state(0);
 
   constructor(private readonly bridge: DesktopBridge) {
     bridge.watchNotices((notices) => (this.#notices = notices));
-    bridge.onManualRequested(() => this.#manualRequestCount++);
   }
 
   /** The notices to show. Reactive. */
@@ -17,9 +15,9 @@ export class DesktopLink {
     return this.#notices;
   }
 
-  /** How often the user has chosen the manual in the Help menu. Reactive. */
-  get manualRequestCount(): number {
-    return this.#manualRequestCount;
+  /** Calls the listener whenever the user chooses the manual in the Help menu. */
+  onManualRequested(listener: () => void): void {
+    this.bridge.onManualRequested(listener);
   }
 
   /** Performs the action of a notice's button. */
