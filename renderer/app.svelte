@@ -7,6 +7,7 @@
   import OptionsDialog from './home/options-dialog.svelte';
   import ScriptDialog from './home/script-dialog.svelte';
   import { removeStored } from './lab/stored.ts';
+  import { getDesktopLink } from './lib/desktop-link.svelte.ts';
   import { findShortcut, handlesPlainKeys } from './lib/keys.ts';
   import { isInsideTerminal, focusNextRegion } from './lib/regions.ts';
   import { setShell, type Shell } from './lib/shell.svelte.ts';
@@ -60,6 +61,7 @@
   let isKeyListOpen = $state(false);
   /** The manual page that is open, or null while the manual is closed. */
   let manualPage = $state<string | null>(null);
+  getDesktopLink()?.onManualRequested(() => (manualPage ??= firstManualPage));
   /** The heading at which the manual opens, or `''` for the top of the page. */
   let anchor = $state('');
   let optionsDialog = $state.raw<OptionsDialogContent | null>(null);
