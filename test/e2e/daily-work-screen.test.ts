@@ -91,9 +91,15 @@ test('the side panel says how to connect', async ({ page }) => {
     forward: 'quorate forward demo leader 6641:16641',
     commands,
   };
-  await openView(page, { ...labView(healthy), connections: [connection] });
+  await openView(
+    page,
+    { ...labView(healthy), connections: [connection] },
+    { 'forward.choices': () => ({ machine: 'a', ports: [] }) },
+  );
   await new LabPage(page).showRecipe();
   const section = page.getByRole('region', { name: 'Connect' });
   await section.getByRole('heading', { name: 'Connect' }).click();
   await expect(section.locator('code')).toHaveText([connection.forward, ...commands]);
+  await section.getByRole('button', { name: 'Forward a port…' }).click();
+  await expect(page.getByRole('dialog', { name: /^Forward a port/ })).toBeVisible();
 });

@@ -94,6 +94,15 @@ test('a lab is used from the app as from the command line @browser', async ({ pa
     expect(hash(execFileSync('tar', ['-xOf', archive, 'out/random'], { maxBuffer: 10_000_000 }))).toBe(checksum);
   });
 
+  await test.step('a lab file cannot remove the primary', async () => {
+    const file = Buffer.from('recipe: postgres\nthen:\n  - do: remove-member\n    on: node-1\n');
+    await chooseFile(page, () => screen.ofLab('Apply a lab file…'), 'lab.yaml', file);
+    await press(`Apply to ${lab}`);
+    const refusal = page.getByRole('alert').filter({ hasText: /node-1.*primary/ });
+    await refusal.getByRole('button', { name: 'Close' }).click({ timeout: 60_000 });
+    expect(await objectsOf(lab)).toContain(`container ${lab}-node-1`);
+  });
+
   await test.step('an edited lab file adds a node and switches over, and the forward follows', async () => {
     await screen.ofLab('Save the lab file…');
     const text = readFileSync(await download(page, () => press('Save')), 'utf8');

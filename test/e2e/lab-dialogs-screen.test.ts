@@ -35,6 +35,10 @@ async function open(
   return server;
 }
 
+/** Waits for a toast and closes it, because it would cover the recorder's buttons in the check of the layout. */
+const closeToast = (page: Page, text: string) =>
+  page.getByRole('status').filter({ hasText: text }).getByRole('button', { name: 'Close' }).click();
+
 async function fromPalette(page: Page, query: string, title: string): Promise<void> {
   await page.keyboard.press('Control+Shift+P');
   await page.getByRole('combobox').fill(query);
@@ -125,7 +129,7 @@ test('data is saved part by part, and a cancelled save leaves no file', async ({
   await fromPalette(page, 'save data', `Save the data of ${lab}…`);
   await expect(page.getByRole('dialog')).toContainText('2 switches');
   await page.getByRole('button', { name: 'Save as…' }).click();
-  await expect(page.getByText(`Saved the data of ${lab} as ${lab}.db`)).toBeVisible();
+  await closeToast(page, `Saved the data of ${lab} as ${lab}.db`);
   expect(String(await readPickedFile(page, `${lab}.db`))).toBe('first second');
   await expect(page.getByRole('dialog')).toBeHidden();
 
@@ -208,7 +212,7 @@ test('a lab file is applied only after its changes and losses were shown', async
   await expectFits(page, 'the changes of a lab file');
   expect(inputsOf(server, 'labFile.apply')).toEqual([]);
   await dialog.getByRole('button', { name: `Apply to ${lab}` }).click();
-  await expect(page.getByText(`Applied lab.yaml to ${lab}`)).toBeVisible();
+  await closeToast(page, `Applied lab.yaml to ${lab}`);
   expect(inputsOf(server, 'labFile.apply')).toEqual([
     {
       lab,

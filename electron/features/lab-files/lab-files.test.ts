@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { respondPerCommand } from '../../../test/fakes/runs/runs-on-fake.ts';
 import { ToyLab } from '../../../test/fakes/walkthroughs/toy-lab.ts';
 import { writeAppliedActions } from '../../core/runs/recovery/applied-actions.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
@@ -64,6 +65,21 @@ it('refuses changes other than those of the preview', async () => {
   await apply('recipe: toy\nnodes: 4\n');
   await expect(labFiles.apply({ ...upload(file), fingerprint })).rejects.toThrow('has changed since');
   expect(await listNodes()).toHaveLength(4);
+});
+
+it('rolls a failed change back, and makes no later one', async () => {
+  const { engine, apply, listNodes } = await setUp();
+  engine.onExec = respondPerCommand(([verb]) => (verb === 'join' ? { exitCode: 1, stderr: 'no room\n' } : {}));
+  await expect(apply('recipe: toy\nnodes: 4\n')).rejects.toMatchObject({ code: 'command/failed' });
+  expect(await listNodes()).toEqual(['node-1', 'node-2']);
+});
+
+it('starts no change once the backend closes', async () => {
+  const { labFiles, upload, preview, listNodes } = await setUp();
+  const file = 'recipe: toy\nnodes: 4\n';
+  const applying = labFiles.apply({ ...upload(file), fingerprint: (await preview(file)).fingerprint });
+  await Promise.all([expect(applying).rejects.toMatchObject({ code: 'cancelled' }), labFiles.close()]);
+  expect(await listNodes()).toHaveLength(2);
 });
 
 it('refuses a second apply while one runs', async () => {

@@ -1,6 +1,9 @@
 <script lang="ts">
   import type { LabConnection } from '../../../shared/model/lab.ts';
   import { isUserRecipe } from '../../../shared/model/recipe-folder.ts';
+  import { getShell } from '../../lib/shell.svelte.ts';
+  import { words as pageWords } from '../../lib/words.ts';
+  import Button from '../../parts/button.svelte';
   import TypedCommand from '../../parts/typed-command.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
@@ -8,13 +11,14 @@
 
   /**
    * The side panel's section on connecting to the lab's databases from this computer: the command that forwards a port,
-   * then the client commands.
+   * then the client commands. A button forwards a port in the app instead.
    */
   interface Props {
     connections: readonly LabConnection[];
   }
   let { connections }: Props = $props();
 
+  const shell = getShell();
   const lab = getLab();
   const words = labWords.side.connect;
   const showsPresent = $derived(lab.pastViews.shownTime === null);
@@ -33,6 +37,11 @@
         <TypedCommand lines={clientCommands} isOnThisComputer />
       </div>
     {/each}
+    <div class="forward">
+      <Button small onclick={() => shell.labDialogs.open({ kind: 'forward', lab: lab.name })}>
+        {pageWords.forward.menuItem}
+      </Button>
+    </div>
   </Section>
 {/if}
 
@@ -43,6 +52,7 @@
     gap: 4px;
   }
   .way + .way,
+  .forward,
   p + .way {
     margin-top: 12px;
   }
