@@ -40,7 +40,7 @@
     <p class="sub t12">
       {isRecipeUntrusted ? labWords.side.connect.untrustedCommandsWarning : forwardWords.connectWith}
     </p>
-    <TypedCommand lines={commands} />
+    <TypedCommand lines={commands} isOnThisComputer />
   {/if}
   {#if machine !== null}
     <p class="sub t12">{forwardWords.tunnel(machine)}</p>
