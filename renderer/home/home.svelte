@@ -190,4 +190,10 @@
       --learn: 96px;
     }
   }
+  /* The page has to scroll anyway, so the columns get room for their recipes instead of scrolling too. */
+  @media (max-height: 699px) {
+    .home {
+      --least-recipes: 312px;
+    }
+  }
 </style>
