@@ -227,7 +227,7 @@ test('nodes that are paused for a snapshot cannot be started or resumed', async 
   await page.keyboard.press('Escape');
 
   await page.getByRole('link', { name: 'a', exact: true }).click();
-  await expect(page.getByText('Taking snapshot snapshot-1.')).toBeVisible();
+  await expect(page.getByText('Taking snapshot snapshot-1,')).toBeVisible();
   const node = page.locator('[data-node="node-1"]');
   await node.click({ position: { x: 4, y: 4 } });
   const side = page.getByRole('complementary', { name: 'node-1' });
