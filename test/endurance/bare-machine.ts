@@ -93,7 +93,7 @@ async function unpackDebian(tree: string, signal: AbortSignal): Promise<void> {
     const unpacking = run('tar', ['-x', '--numeric-owner', '-C', tree]);
     await Promise.all([unpacking, unpacking.child.stdin && pipeline(archive, unpacking.child.stdin)]);
   };
-  await mmdebstrap('trixie', unpack, () => undefined, signal);
+  await mmdebstrap({ suite: 'trixie' }, unpack, () => undefined, signal);
 }
 
 /**

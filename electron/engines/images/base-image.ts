@@ -1,7 +1,10 @@
+import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { DebianSuite } from '../../lib/debian-suites.ts';
 import { hasProgram, thisHost } from '../../lib/host.ts';
+import { debianMirrorUrl } from './bootstrap-common.ts';
+import { debianArchiveUrl, isMissingSuiteError } from '../debian-archive.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
 
@@ -39,7 +42,8 @@ export async function ensureBaseImage(
   const failedAttempts: string[] = [];
   let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
   const bootstrapProgram = canBootstrap ? await findBootstrapProgram(isRoot) : null;
-  if (canBootstrap && bootstrapProgram === null) fix = describeInstallFix(isRoot);
+  if (canBootstrap && bootstrapProgram === null && (await hasProgram(thisHost(), 'apt-get')))
+    fix = describeInstallFix(isRoot);
   // Runs one method of getting the image, and returns whether it worked. A failure is recorded for the final error, and
   // its fix, if it has one, replaces the general one.
   const tryMethod = async (methodTitle: string, work: () => Promise<void>): Promise<boolean> => {
@@ -61,13 +65,33 @@ export async function ensureBaseImage(
   if (bootstrapProgram !== null) {
     const { name: programName, bootstrap } = bootstrapProgram;
     const tag = `quorate/base:${suite}`;
-    const build = () => bootstrap(suite, (tar) => engine.images.import({ tag, tar }, signal), onLine, signal);
+    const importTar = (tar: Readable) => engine.images.import({ tag, tar }, signal);
+    const build = () =>
+      bootstrapFromAnyMirror((mirror) => bootstrap({ suite, mirror }, importTar, onLine, signal), onLine);
     if (await tryMethod(`Bootstrap Debian (${suite}) with ${programName}`, build)) return tag;
   }
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {
     fix,
     detail: failedAttempts.join('\n\n'),
   });
+}
+
+/**
+ * Bootstraps from the program's default sources, which can include the suites of updates. If one of them has left the
+ * mirrors, bootstraps from the release's own suite alone: on the mirror, or else in Debian's archive.
+ */
+async function bootstrapFromAnyMirror(
+  bootstrap: (mirror: string | undefined) => Promise<void>,
+  onLine: (line: string) => void,
+): Promise<void> {
+  for (const mirror of [undefined, debianMirrorUrl, debianArchiveUrl]) {
+    if (mirror !== undefined) onLine(`A Debian suite has left the mirrors. Bootstrap from ${mirror}`);
+    try {
+      return await bootstrap(mirror);
+    } catch (error) {
+      if (mirror === debianArchiveUrl || !isMissingSuiteError(error)) throw error;
+    }
+  }
 }
 
 /**

@@ -9,11 +9,37 @@ import { LabError } from '../../../shared/errors.ts';
  */
 export const bootstrapFolder = process.env['TMPDIR'] ?? '/var/tmp';
 
+/** The default mirror of debootstrap and mmdebstrap. */
+export const debianMirrorUrl = 'http://deb.debian.org/debian';
+
+/** What to bootstrap. */
+export interface BootstrapSource {
+  /** The Debian release, e.g. `trixie`. */
+  readonly suite: string;
+  /** The only mirror to use, and there only the release's own suite. Without it, the program chooses its sources. */
+  readonly mirror?: string | undefined;
+}
+
+/** Text files, by their paths without the leading slash. */
+export type ConfigFiles = Readonly<Record<string, { readonly text: string; readonly mode: number }>>;
+
 /**
- * Configuration files for the base image, as in Debian's own slim images: no documentation is installed, and apt starts
- * no daemons.
+ * Returns the configuration files for the base image. After a bootstrap from one mirror, they include the usual
+ * sources, so that the images on top get the security updates that still exist, from the mirrors or from the archive.
  */
-export const slimConfigFiles: Readonly<Record<string, { readonly text: string; readonly mode: number }>> = {
+export function getBaseConfigFiles({ suite, mirror }: BootstrapSource): ConfigFiles {
+  if (mirror === undefined) return slimConfigFiles;
+  const sources = [
+    `${debianMirrorUrl} ${suite}`,
+    `${debianMirrorUrl} ${suite}-updates`,
+    `${debianMirrorUrl}-security ${suite}-security`,
+  ];
+  const text = sources.map((source) => `deb ${source} main\n`).join('');
+  return { ...slimConfigFiles, 'etc/apt/sources.list': { text, mode: 0o644 } };
+}
+
+/** As in Debian's own slim images, no documentation is installed, and apt starts no daemons. */
+export const slimConfigFiles: ConfigFiles = {
   'usr/sbin/policy-rc.d': { text: '#!/bin/sh\nexit 101\n', mode: 0o755 },
   'etc/dpkg/dpkg.cfg.d/quorate': {
     text: [

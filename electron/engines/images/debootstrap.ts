@@ -4,7 +4,12 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
-import { bootstrapFolder, slimConfigFiles, waitForBootstrapProcess } from './bootstrap-common.ts';
+import {
+  bootstrapFolder,
+  getBaseConfigFiles,
+  waitForBootstrapProcess,
+  type BootstrapSource,
+} from './bootstrap-common.ts';
 
 const folderPrefix = 'quorate-base-';
 
@@ -30,11 +35,10 @@ const excludedPaths = [
 /**
  * Bootstraps a minimal Debian with debootstrap, which needs root, and passes its tar to `consumeTar`. The temporary
  * root folder is removed afterwards, or by the next call if this process is killed.
- * @param suite the Debian release, e.g. `trixie`
  * @throws LabError 'image/unavailable' with the last lines of debootstrap's output; 'cancelled'
  */
 export async function debootstrap(
-  suite: string,
+  source: BootstrapSource,
   consumeTar: (tar: Readable) => Promise<void>,
   onLine: (line: string) => void,
   signal: AbortSignal,
@@ -44,7 +48,8 @@ export async function debootstrap(
   process.once('exit', removeRootFolderAtExit);
   try {
     // With `--pdeathsig`, debootstrap gets SIGTERM if this process is killed, and unmounts what it has mounted.
-    const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, rootFolder];
+    const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', source.suite, rootFolder];
+    if (source.mirror !== undefined) args.push(source.mirror);
     const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
     await waitForBootstrapProcess(child, {
       programName: 'debootstrap',
@@ -52,7 +57,7 @@ export async function debootstrap(
       onLine,
       signal,
     });
-    for (const [path, { text, mode }] of Object.entries(slimConfigFiles)) {
+    for (const [path, { text, mode }] of Object.entries(getBaseConfigFiles(source))) {
       await mkdir(join(rootFolder, path, '..'), { recursive: true });
       await writeFile(join(rootFolder, path), text, { mode });
     }

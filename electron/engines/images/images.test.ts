@@ -106,7 +106,8 @@ describe('Images', () => {
   ])(
     'on Linux without a program that builds the base image, says how to install one (root: %s)',
     async (isRoot, command) => {
-      vi.stubEnv('PATH', '');
+      await writeFile(join(resources, 'apt-get'), '', { mode: 0o755 });
+      vi.stubEnv('PATH', resources);
       images = new Images({ engine, imagesFolder: resources, platform: 'linux', isRoot });
       await expect(images.ensure('ovn', quiet, signal)).rejects.toMatchObject({
         fix: expect.stringContaining(command) as string,

@@ -1,5 +1,4 @@
 import { readdir } from 'node:fs/promises';
-import { Readable } from 'node:stream';
 import { fromWireError, LabError, toWireError, type WireError } from '../../../shared/errors.ts';
 import type { ImageState } from '../../../shared/model/recipe.ts';
 import type { ImageBuildProgress } from '../../../shared/model/stored-image.ts';
@@ -9,6 +8,7 @@ import { findDebianSuite, type DebianSuite } from '../../lib/debian-suites.ts';
 import { addBuildFix } from './build-fix.ts';
 import { BuildScheduler } from './build-scheduler.ts';
 import { readImageFolder, type BuildSource, type ExternalImageSources } from './build-source.ts';
+import { buildWithArchiveFallback } from '../debian-archive.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 
 /** The name of the sidecar image, which has nftables, iproute2, tcpdump and Perl. It is built on first use. */
@@ -265,10 +265,11 @@ export class Images {
     const build = async () => {
       const source = await this.readSource(name);
       const parentTag = await this.joinBuild(source.parent, engine, onLine, signal);
-      const tar = Readable.from([await source.pack(parentTag)]);
-      onLine(`Build ${tag}`);
-      const buildOwnSteps = (onBuildLine: (line: string) => void) =>
-        engine.images.build({ tag, tar }, onBuildLine, signal);
+      const image = { tag, parentTag, pack: (parent: string) => source.pack(parent) };
+      const buildOwnSteps = (onBuildLine: (line: string) => void) => {
+        onBuildLine(`Build ${tag}`);
+        return buildWithArchiveFallback(engine.images, image, onBuildLine, signal);
+      };
       await this.runTrackedBuild(name, engine, buildOwnSteps, onLine, signal);
       return tag;
     };

@@ -4,7 +4,14 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { extract, pack } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
-import { bootstrapFolder, slimConfigFiles, waitForBootstrapProcess } from './bootstrap-common.ts';
+import {
+  bootstrapFolder,
+  getBaseConfigFiles,
+  slimConfigFiles,
+  waitForBootstrapProcess,
+  type BootstrapSource,
+  type ConfigFiles,
+} from './bootstrap-common.ts';
 
 /**
  * Debian's archive keyring, which Ubuntu's apt does not trust by default. Passing it saves mmdebstrap from searching
@@ -32,17 +39,18 @@ export const buildMmdebstrapArgs = (suite: string): readonly string[] => [
 /**
  * Bootstraps a minimal Debian with mmdebstrap (0.8 or later), and passes the resulting tar to `consumeTar`. Without
  * root, mmdebstrap works in a user namespace. It removes its temporary tree itself, even if this process is killed.
- * @param suite the Debian release, e.g. `trixie` or `bookworm`
  * @throws LabError 'image/unavailable' with the last lines of mmdebstrap's output; 'cancelled'
  */
 export async function mmdebstrap(
-  suite: string,
+  source: BootstrapSource,
   consumeTar: (tar: Readable) => Promise<void>,
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const env = { ...process.env, TMPDIR: bootstrapFolder };
-  const child = spawn('mmdebstrap', buildMmdebstrapArgs(suite), {
+  // The argument before the mirror is the target, where `-` is stdout.
+  const mirrorArgs = source.mirror === undefined ? [] : ['-', source.mirror];
+  const child = spawn('mmdebstrap', [...buildMmdebstrapArgs(source.suite), ...mirrorArgs], {
     env,
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -72,31 +80,30 @@ export async function mmdebstrap(
       'It needs user namespaces: `sudo apt-get install uidmap`, and a range for your user in /etc/subuid and /etc/subgid';
     throw new LabError(error.code, error.message, { cause: error, detail: error.detail ?? '', fix });
   }
-  await consumeTar(await slimBaseTar(Readable.from(tarChunks)));
+  await consumeTar(await slimBaseTar(Readable.from(tarChunks), getBaseConfigFiles(source)));
 }
 
 /** Returns mmdebstrap's errors and warnings: the lines that start with `E: ` or `W: `. */
 const extractErrorLines = ({ detail = '' }: LabError) => (detail.match(/^[EW]: .*/gm) ?? []).join('\n');
 
 /**
- * Filters mmdebstrap's tar into a slim base image, and adds the configuration files that keep it slim
- * (`slimConfigFiles`). mmdebstrap could do this itself, but its options and hooks differ between versions.
+ * Filters mmdebstrap's tar into a slim base image, and adds its configuration files. mmdebstrap could do this itself,
+ * but its options and hooks differ between versions.
  */
-export async function slimBaseTar(tar: Readable): Promise<Readable> {
+export async function slimBaseTar(tar: Readable, configFiles: ConfigFiles = slimConfigFiles): Promise<Readable> {
   const slimTar = pack();
   const packedTar = buffer(slimTar);
   for await (const entry of tar.pipe(extract())) {
     const { name, type } = entry.header;
     const content = await buffer(entry);
-    const isReplacedByConfigFile = name.slice('./'.length) in slimConfigFiles;
+    const isReplacedByConfigFile = name.slice('./'.length) in configFiles;
     // Everything in /usr/share/doc except the copyright files.
     const isDocumentation =
       /^\.\/usr\/share\/doc\/(?!.*\/copyright$)/.test(name) && (type === 'file' || type === 'link');
     if (!isReplacedByConfigFile && !isDocumentation && !excludedPattern.test(name))
       slimTar.entry(entry.header, content);
   }
-  for (const [path, { text, mode }] of Object.entries(slimConfigFiles))
-    slimTar.entry({ name: `./${path}`, mode }, text);
+  for (const [path, { text, mode }] of Object.entries(configFiles)) slimTar.entry({ name: `./${path}`, mode }, text);
   slimTar.finalize();
   return Readable.from([await packedTar]);
 }

@@ -144,6 +144,7 @@ export class ClusterImages {
    * @throws LabError 'engine/conflict' while a node uses it
    */
   async remove(tag: string): Promise<void> {
+    if (isLocalOnly(tag)) return this.localImages.remove(tag);
     const users = (await this.list()).find((image) => image.tag === tag)?.usedBy ?? [];
     if (users.length > 0) throw new LabError('engine/conflict', `The image ${tag} is used by ${users.join(', ')}.`);
     for (const isVirtualMachine of [false, true]) await this.#removeByAlias(getImageAlias(tag, isVirtualMachine));

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { LabError } from '../../../shared/errors.ts';
@@ -9,6 +8,7 @@ import { waitForAll } from '../../lib/wait-for-all.ts';
 import { hashBuildContext, packBuildContext, readBuildContext } from '../../lib/build-context.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
+import { buildWithArchiveFallback } from '../debian-archive.ts';
 import { getContainerImageFiles, packInitFiles, initProgramPath, packUpload, type ImageUpload } from './image-files.ts';
 
 const readDiskContext = () => readBuildContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
@@ -38,8 +38,8 @@ export async function withVirtualMachineImage<T>(
   // If this process is killed, the temporary image is left behind. The `quorate/` tag lets `quorate doctor` find it.
   const temporaryTag = `quorate/disk:${randomBytes(4).toString('hex')}`;
   try {
-    const tar = Readable.from([await packBuildContext({ ...context, files }, tag)]);
-    await localImages.build({ tag: temporaryTag, tar }, onLine, signal);
+    const pack = (parentTag: string) => packBuildContext({ ...context, files }, parentTag);
+    await buildWithArchiveFallback(localImages, { tag: temporaryTag, parentTag: tag, pack }, onLine, signal);
     const diskImageFiles = await getContainerImageFiles(localImages, temporaryTag);
     return await upload(
       await packUpload({
