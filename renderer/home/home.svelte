@@ -11,6 +11,7 @@
   import WalkthroughCards from '../walkthrough/cards.svelte';
   import { SnapshotList } from '../snapshots/snapshot-list.svelte.ts';
   import DamagedNote from './damaged-note.svelte';
+  import DiskButton from './disk/disk-button.svelte';
   import EngineNote from './engine-note.svelte';
   import EngineNotice from './engine-notice.svelte';
   import FailureDialog from './failure-dialog.svelte';
@@ -100,6 +101,7 @@
       note={labsNote}
     >
       {#snippet actions()}
+        <DiskButton {snapshots} />
         {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={filterText} />{/if}
         <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(buildResultsRoute(null))}>
           {words.home.results}

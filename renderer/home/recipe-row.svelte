@@ -3,6 +3,7 @@
   import SlidersHorizontal from '@lucide/svelte/icons/sliders-horizontal';
   import { isUserRecipe } from '../../shared/model/recipe-folder.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
+  import type { ImageBuildProgress } from '../../shared/model/stored-image.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -14,6 +15,7 @@
   import TestLine from '../recipes/test-line.svelte';
   import { getRecipeGlyphs } from './drawing.ts';
   import ImageFailure from './image-failure.svelte';
+  import ImageProgress from './image-progress.svelte';
   import { getRecipeTagline } from './recipe-groups.ts';
   import SmallDrawing from './small-drawing.svelte';
 
@@ -23,16 +25,19 @@
    */
   interface Props {
     recipe: RecipeCard;
+    /** Set while the recipe's image is being built. */
+    imageProgress: ImageBuildProgress | undefined;
     /** False while there is no engine, or while a deploy is starting. */
     canDeploy: boolean;
     isDeploying: boolean;
     onDeploy: () => void;
     onOptions: () => void;
   }
-  let { recipe, canDeploy, isDeploying, onDeploy, onOptions }: Props = $props();
+  let { recipe, imageProgress, canDeploy, isDeploying, onDeploy, onOptions }: Props = $props();
 
   const shell = getShell();
   const imageStatus = $derived.by(() => {
+    if (imageProgress !== undefined) return words.home.imageProgress(imageProgress.part, imageProgress.partCount);
     if (recipe.imageError !== undefined) return '';
     // Only recipe folders have a version. Their images are not built in advance.
     const isBuiltOnDeploy = recipe.version !== undefined && recipe.image === 'to-build';
@@ -57,7 +62,9 @@
       <h3>{recipe.title}</h3>
       {#if imageStatus !== ''}<span class="dim t11">{imageStatus}</span>{/if}
     </div>
-    {#if recipe.imageError === undefined}
+    {#if imageProgress !== undefined}
+      <ImageProgress recipeTitle={recipe.title} progress={imageProgress} />
+    {:else if recipe.imageError === undefined}
       <p class="line sub t12" title={tooltip}>
         {tagline}
       </p>

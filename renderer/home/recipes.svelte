@@ -3,6 +3,7 @@
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
   import { listingGroups } from '../../shared/model/recipe.ts';
   import type { RecipeCard } from '../../shared/model/recipe-card.ts';
+  import type { TopicValue } from '../../shared/rpc/topics.ts';
   import { LabTasks } from '../lib/lab-tasks.ts';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
@@ -36,6 +37,9 @@
 
   /** The user's own recipes have a group in addition to the standard ones. */
   const hasFourthColumn = $derived(groups.length > listingGroups.length);
+
+  let imageProgressByRecipe = $state.raw<TopicValue<'imageProgress'>>({});
+  $effect(() => shell.client.subscribe('imageProgress', {}, (value) => (imageProgressByRecipe = value)));
 
   async function deploy(recipe: RecipeCard): Promise<void> {
     deployingKind = recipe.kind;
@@ -77,6 +81,7 @@
               {#each recipes as recipe (recipe.kind)}
                 <RecipeRow
                   {recipe}
+                  imageProgress={imageProgressByRecipe[recipe.kind]}
                   canDeploy={shell.canDeploy && deployingKind === null}
                   isDeploying={deployingKind === recipe.kind}
                   onDeploy={() => void deploy(recipe)}

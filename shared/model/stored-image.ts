@@ -33,6 +33,8 @@ export interface ImageCleanup {
   readonly removed: readonly RemovedImage[];
   /** The difference between the measurements before and after the removal. Null if one of them has failed. */
   readonly freedBytes: number | null;
+  /** Set if an engine can take up to 8 hours to return that space to the disk. */
+  readonly isDelayed?: true;
 }
 
 /** How far the build of a recipe's node image has come. */

@@ -83,9 +83,11 @@ function formatOldImage(image: StoredImage): string {
   return `old image ${formatImageId(image)}, ${use}: ${formatDiskSize(image.bytes)}`;
 }
 
-function formatCleanup({ removed, freedBytes }: ImageCleanup): string[] {
+function formatCleanup({ removed, freedBytes, isDelayed }: ImageCleanup): string[] {
   const lines = removed.filter(({ why }) => why === '').map((image) => `removed ${formatImageId(image)}`);
-  return lines.length === 0 || freedBytes === null ? lines : [...lines, `freed ${formatDiskSize(freedBytes)}`];
+  if (lines.length === 0 || freedBytes === null) return lines;
+  const size = formatDiskSize(freedBytes);
+  return [...lines, isDelayed === true ? `Docker frees their ${size} within 8 hours` : `freed ${size}`];
 }
 
 /** Formats the disk space that the snapshots of each lab use. */

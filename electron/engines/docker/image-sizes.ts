@@ -70,6 +70,23 @@ export async function measureImages(
   return bytesByTag;
 }
 
+/** How long the classic builder holds its layers in the containerd image store (seen with Docker 28.5). */
+const buildLeaseMs = 8 * 3_600_000;
+
+/**
+ * Checks whether containerd can still hold layers of these images for the build that made them. Only a prune would end
+ * that early, and it would also end the leases of the user's running builds and pulls.
+ */
+export async function hasLeasedLayers(api: Api, tags: readonly string[]): Promise<boolean> {
+  const info: unknown = await api.withClient({ purpose: 'read its image store' }, (docker) => docker.info());
+  const { DriverStatus: driverStatus } = info as { readonly DriverStatus?: readonly (readonly string[])[] | null };
+  if (!(driverStatus ?? []).flat().includes('io.containerd.snapshotter.v1')) return false;
+  return (await listImagesWithRetry(api)).some(
+    (image) =>
+      Date.now() - image.Created * 1000 < buildLeaseMs && listQuorateTags(image).some((tag) => tags.includes(tag)),
+  );
+}
+
 /**
  * Returns the disk space of each layer. The history has only unpacked sizes, but Docker's containerd image store also
  * keeps each layer compressed, which only the size of the whole image includes (seen with Docker 28). So what an image

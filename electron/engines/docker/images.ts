@@ -112,12 +112,29 @@ export async function buildImage(
   }
 }
 
-/** Removes an image. Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
+/**
+ * Removes an image, and the untagged images of its build steps that nothing else is based on. Succeeds if there is no
+ * such image.
+ * @throws LabError 'engine/conflict' while a node uses it
+ */
 export async function removeImage(api: DockerApi, tag: string): Promise<void> {
-  await api.withClient({ purpose: `remove the image ${tag}`, acceptedStatuses: [404] }, (docker) =>
-    docker.getImage(tag).remove(),
-  );
+  const call = { purpose: `remove the image ${tag}`, acceptedStatuses: [404] };
+  const { Parent: parentId } = await api.withClient(call, (docker) => docker.getImage(tag).inspect());
+  await api.withClient(call, (docker) => docker.getImage(tag).remove());
+  if (!parentId) return;
+  // The engines remove those steps themselves. But with the containerd image store, Docker 28.5 leaves them, and so all
+  // layers, if a step that the image shared with another one has been removed with that one.
+  const danglingImages = await listImagesWithRetry(api, { dangling: ['true'] });
+  const isLeftOver = danglingImages.some(({ Id: id, RepoTags: tags }) => id === parentId && !tags?.some(isRealTag));
+  if (!isLeftOver) return;
+  await removeImage(api, parentId).catch((error: unknown) => {
+    // A build or a container has started to use the step.
+    if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
+  });
 }
+
+/** Docker 20.10 lists an image without tags with a placeholder. */
+const isRealTag = (tag: string) => tag !== '<none>:<none>';
 
 /** The maximum number of attempts to list the images. */
 const maxListAttempts = 5;

@@ -2,8 +2,15 @@ import { formatCountWithNoun } from '../format.ts';
 
 const areOrIs = (isPlural: boolean) => (isPlural ? 'are' : 'is');
 
+/** E.g. `3 images and 1 snapshot`. A count of 0 is left out. */
+const formatRemovals = (imageCount: number, snapshotCount: number) =>
+  [
+    ...(imageCount === 0 ? [] : [formatCountWithNoun(imageCount, 'image')]),
+    ...(snapshotCount === 0 ? [] : [formatCountWithNoun(snapshotCount, 'snapshot')]),
+  ].join(' and ');
+
 /**
- * The user interface texts of the home page: its sections, the rows of labs, the deploy dialog and the script dialog.
+ * The user interface texts of the home page: its sections, the rows of labs, and its dialogs.
  */
 export const homeWords = {
   home: {
@@ -26,6 +33,9 @@ export const homeWords = {
     noLabMatches: (filter: string) => `No lab matches "${filter}".`,
     /** The status of a recipe's image. Nothing is shown if it is ready or unknown. */
     imageStatus: { ready: '', 'to-build': 'image not built yet', building: 'building image…', unknown: '' },
+    /** An image is built in parts, starting with Debian's base image. */
+    imageProgress: (part: number, partCount: number) => `building image ${part}/${partCount}`,
+    imageProgressLabel: (recipe: string) => `Image build of ${recipe}`,
     /** For a recipe folder, whose image is never built in the background. */
     imageBuiltOnDeploy: 'built on first use',
     imageFailed: 'Image build failed',
@@ -109,6 +119,38 @@ export const homeWords = {
     startAll: 'Start all nodes',
     script: 'Show as script…',
     destroy: 'Destroy…',
+  },
+
+  disk: {
+    title: 'Disk space',
+    button: (total: string, old: string | null) => `${total} on disk${old === null ? '' : `, ${old} old`}`,
+    tooltip: 'Show the disk space of images and snapshots, and free what is unused',
+    lead: (images: string, snapshots: string | null) =>
+      `Node images: ${images}.${snapshots === null ? '' : ` Snapshots: ${snapshots}.`} Layers that images share are counted once.`,
+    images: 'Node images',
+    oldImages: 'Old images',
+    oldImagesNote: 'From other versions of Quorate or of a recipe. No lab or snapshot uses them.',
+    idleImages: 'Current images that nothing uses',
+    idleImagesNote: 'The next deploy then takes minutes longer, and needs the internet.',
+    keptImages: 'Images that stay',
+    imageNote: (target: string | undefined, users: readonly string[]) =>
+      [
+        ...(target === undefined ? [] : [`on ${target}`]),
+        ...(users.length === 0 ? [] : [`used by ${users.join(', ')}`]),
+      ].join(', '),
+    snapshots: 'Snapshots',
+    snapshotTitle: (lab: string, name: string) => `${name} of ${lab}`,
+    snapshotNote: (time: string, isLabDestroyed: boolean) =>
+      `Taken ${time}.${isLabDestroyed ? ' Its lab was destroyed, and only a snapshot can bring it back.' : ''}`,
+    snapshotNeeded: 'An unfinished restore or proof needs it.',
+    snapshotIncomplete: 'Incomplete, so it cannot be restored.',
+    /** Nodes that were restored from a snapshot keep a part of it, so its removal can free less than its size. */
+    gain: (size: string, hasSnapshots: boolean) => `Frees ${hasSnapshots ? 'up to ' : ''}${size}`,
+    remove: (imageCount: number, snapshotCount: number) => `Remove ${formatRemovals(imageCount, snapshotCount)}`.trim(),
+    removed: (imageCount: number, snapshotCount: number) => `Removed ${formatRemovals(imageCount, snapshotCount)}`,
+    freed: (size: string, isDelayed: boolean) =>
+      isDelayed ? `Docker frees their ${size} within 8 hours.` : `The images freed ${size}.`,
+    notRemoved: (removed: string | null) => (removed === null ? 'Nothing was removed.' : `${removed}, but not these:`),
   },
 
   options: {
