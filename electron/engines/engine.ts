@@ -59,6 +59,8 @@ export interface EngineImages {
    *   to what its removal frees once the earlier groups are gone
    */
   measure?(removalGroups: readonly (readonly string[])[]): Promise<ReadonlyMap<string, number>>;
+  /** Whether the engine can keep the space of these images for up to 8 hours after their removal. */
+  delaysFreeing?(tags: readonly string[]): Promise<boolean>;
   /**
    * Gives access to the contents of an image. Only container engines implement it.
    * @throws LabError 'image/unavailable'

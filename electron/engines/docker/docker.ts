@@ -12,7 +12,7 @@ import { readContainerFileTail, readContainerFolder, copyIntoContainer, listCont
 import { copyLargeInto } from './large-file.ts';
 import { readEngineFacts, type EngineFacts } from './health.ts';
 import { buildImage, hasImage, importImage, listImages, pullImage, removeImage } from './images.ts';
-import { measureImages } from './image-sizes.ts';
+import { hasLeasedLayers, measureImages } from './image-sizes.ts';
 import { createDockerCommandLines } from './command-lines.ts';
 import { inspectNode, listDockerResources } from './list.ts';
 import {
@@ -114,6 +114,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
       remove: (tag) => removeImage(api, tag),
       list: () => listImages(api),
       measure: (removalGroups) => measureImages(api, removalGroups),
+      delaysFreeing: (tags) => hasLeasedLayers(api, tags),
       openFiles: (tag) => openImageFiles(api, tag),
     },
     networks: {

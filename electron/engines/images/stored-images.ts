@@ -84,6 +84,9 @@ export class StoredImages {
       return sumDiskBytes((await Promise.all(sizes)).flat());
     };
     const bytesBefore = await measureSelected();
+    const delays = await Promise.all(
+      stores.map(async (store) => store.engine.images.delaysFreeing?.(listSelected(store).map(({ tag }) => tag))),
+    );
     const removed: RemovedImage[] = [];
     // One at a time: an engine refuses to remove an image while it is removing another one with the same layers.
     for (const store of stores)
@@ -91,7 +94,8 @@ export class StoredImages {
         removed.push({ ...toImageId(store, image.tag), why: await this.tryRemove(store, image) });
     const bytesAfter = await measureSelected();
     const isMeasured = bytesBefore !== null && bytesAfter !== null;
-    return { removed, freedBytes: isMeasured ? Math.max(0, bytesBefore - bytesAfter) : null };
+    const freedBytes = isMeasured ? Math.max(0, bytesBefore - bytesAfter) : null;
+    return { removed, freedBytes, ...(delays.includes(true) ? { isDelayed: true } : {}) };
   }
 
   /** Removes an image. Returns why that failed, or `''` on success. */
