@@ -70,7 +70,7 @@ export const snapshotScreens: readonly Screen[] = [
     name: 'saving',
     scene: withRun(run('running', ['running'], taking)),
     hash: '#/lab/a',
-    says: 'Taking snapshot before-upgrade.',
+    says: 'Taking snapshot before-upgrade,',
   },
   {
     name: 'saving-failed',
