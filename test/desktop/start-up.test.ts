@@ -48,6 +48,9 @@ test('the app connects its page, passes links to the first instance, and leaves 
   expect(page.url()).not.toContain('link');
   expect(first.events.filter((event) => ['show', 'focus'].includes(event))).toEqual(['show', 'focus']);
 
+  first.send({ do: 'choose', label: 'Quorate Manual' });
+  await page.getByRole('dialog', { name: /Manual/i }).waitFor();
+
   const bounds = { x: 30, y: 40, width: 1100, height: 700 };
   first.send({ do: 'move', bounds });
   first.send({ do: 'close-window' });
