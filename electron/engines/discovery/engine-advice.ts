@@ -38,8 +38,12 @@ export async function adviseOnEngine(
     installed.filter(({ socketPattern }) => socketPattern.test(address)).map((engine) => ({ engine, address })),
   );
   const engine = likeliest?.engine ?? installed.find(({ kind }) => triedKinds.has(kind));
-  if (engine !== undefined)
-    return { text: `${engine.title} is installed. Start it.`, fix: await engine.getStartCommand(likeliest?.address) };
+  if (engine !== undefined) {
+    // If a variable names another address, the engine's own socket has not been tried.
+    const wasTried = likeliest !== undefined || failures.some(({ isChosen }) => isChosen !== true);
+    const text = `${engine.title} is installed. ${wasTried ? 'Start it.' : 'If it is not running, start it.'}`;
+    return { text, fix: await engine.getStartCommand(likeliest?.address) };
+  }
   return adviseInstallation(host, triedKinds.has('podman') && !triedKinds.has('docker') ? 'podman' : 'docker', files);
 }
 
