@@ -10,10 +10,19 @@ const sources = readdirSync(backend, { recursive: true, encoding: 'utf8' })
 
 const findUses = (pattern: RegExp) => sources.filter(({ text }) => pattern.test(text)).map(({ path }) => path);
 
+/** Where a plain rename is right: paths that begin like this. */
+const plainRenames = [
+  // These two never rename anything on Windows.
+  'engines/vm/',
+  'desktop/profile-folder.ts',
+  // Waiting would freeze the window at each entry, and the next entry tries again anyway.
+  'desktop/log-file.ts',
+];
+
 it('renames files only with lib/file-in-use.ts, which waits while Windows refuses', () => {
   const uses = findUses(/\b(?:fs|promises)\.rename(?:Sync)?\(|import \{[^}]*\brename(?:Sync)?\b[^}]*\} from 'node:fs/);
-  // Virtual machines do not run on Windows.
-  expect(uses.filter((path) => !path.startsWith('engines/vm/'))).toEqual(['lib/file-in-use.ts']);
+  const isExempt = (path: string) => plainRenames.some((start) => path.startsWith(start));
+  expect(uses.filter((path) => !isExempt(path))).toEqual(['lib/file-in-use.ts']);
 });
 
 it('asks for the account of the user only where a missing account is handled', () => {
