@@ -27,8 +27,7 @@ export interface OwnerProcess {
 const ownHostNames = new Set<string>();
 
 /** Identifies this process as the owner of work that begins at this moment. */
-export function thisProcess(): OwnerProcess {
-  const host = hostname();
+export function thisProcess(host = hostname()): OwnerProcess {
   ownHostNames.add(host);
   return { host, pid: process.pid, at: Date.now() };
 }
