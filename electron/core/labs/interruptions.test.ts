@@ -88,6 +88,19 @@ describe('after sleep', () => {
     expect(lab.script.open).toBe(1);
   });
 
+  it('replaces the observers, but not during a run', async () => {
+    const isReplacedBySleep = async () => {
+      const { context } = lab.script;
+      sleep(180_000);
+      silence(0);
+      await seconds(1);
+      return lab.script.context !== context;
+    };
+    expect(await isReplacedBySleep()).toBe(true);
+    labs.setRun('a', 'run-1');
+    expect(await isReplacedBySleep()).toBe(false);
+  });
+
   it('shows an outage that lasts', async () => {
     sleep(180_000);
     silence(2);

@@ -187,7 +187,7 @@ export class LabWatch {
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     this.#observe();
-    this.#restartObserversAfterSleep();
+    this.#checkForSleep();
     const view = this.#isSnapshotStateUnknown ? null : this.buildView();
     if (view !== null) watcher.onView(view);
     return () => {
@@ -317,21 +317,23 @@ export class LabWatch {
   }
 
   /**
-   * Replaces the observers if the computer has slept since they were opened. Their responses, their connections, and
-   * the times for which they have seen each problem all date from before the sleep.
+   * If the computer has slept since the last view, records that, and replaces the observers. Their responses, their
+   * connections, and the times for which they have seen each problem all date from before the sleep.
    */
-  #restartObserversAfterSleep(): void {
+  #checkForSleep(): void {
     const sleep = suspensions.findLatest();
     const { recipe } = this.#resources;
     if (this.#observers === null || recipe === undefined || sleep === null || sleep === this.#lastSleep) return;
     this.#lastSleep = sleep;
-    this.#observers.close();
-    this.#resetDebouncer();
     this.#interruptions.handleSleep(sleep);
     this.dependencies.recorder.recordSleep(this.dependencies.lab, sleep);
+    this.dependencies.onWake?.();
+    // The waits of a run rely on what the observers remember, such as the last role of a node that is down.
+    if (this.#runId !== null) return;
+    this.#observers.close();
+    this.#resetDebouncer();
     this.#observers = this.#openObservers(recipe);
     this.#observe();
-    this.dependencies.onWake?.();
   }
 
   #resetDebouncer(): void {
@@ -383,7 +385,7 @@ export class LabWatch {
 
   /** Builds a view, records it, and sends it to all watchers. */
   #publishView(): void {
-    this.#restartObserversAfterSleep();
+    this.#checkForSleep();
     if (this.#isSnapshotStateUnknown) return;
     const observations = this.#readObservations();
     const view = this.buildView(observations);
