@@ -61,9 +61,7 @@ export function buildLabDialogPaletteActions(
 function listEntries(shell: Shell, lab: string, recipe: RecipeCard | undefined): readonly LabDialogEntry[] {
   const { labDialogs } = shell;
   const { data, forward, labFile } = words;
-  const summary = shell.stores.lab(lab);
-  const busyReason = (summary?.runId ?? null) === null ? undefined : words.common.labIsBusy;
-  const challengeReason = summary?.concealed === true ? data.unavailableInChallenge : undefined;
+  const busyReason = (shell.stores.lab(lab)?.runId ?? null) === null ? undefined : words.common.labIsBusy;
   const addresses = labDialogs.listForwards(lab).map(({ address }) => address);
   const dataEntries: readonly LabDialogEntry[] = [
     {
@@ -74,7 +72,7 @@ function listEntries(shell: Shell, lab: string, recipe: RecipeCard | undefined):
         run: () => labDialogs.open({ kind: 'choose-data', lab }),
       },
       palette: { title: data.loadPaletteTitle(lab), keywords: data.loadKeywords, changesLab: true },
-      unavailableReason: challengeReason ?? busyReason,
+      unavailableReason: busyReason,
     },
     {
       item: {
@@ -84,7 +82,6 @@ function listEntries(shell: Shell, lab: string, recipe: RecipeCard | undefined):
         run: () => labDialogs.open({ kind: 'save-data', lab }),
       },
       palette: { title: data.savePaletteTitle(lab), keywords: data.saveKeywords },
-      unavailableReason: challengeReason,
     },
   ];
   return [

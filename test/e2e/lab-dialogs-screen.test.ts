@@ -102,10 +102,9 @@ test("a forward from a node's menu validates its ports, and shows a port in use 
   expect(inputsOf(server, 'forward.open')).toEqual([{ lab, target: 'node-2', port: 80, localPort: 8080 }]);
 });
 
-test('a challenge offers no roles to forward to, and no saving or loading of data', async ({ page }) => {
+test('a challenge offers no roles to forward to', async ({ page }) => {
   await open(page, { 'forward.choices': () => choices }, { concealed: true });
   await page.getByRole('button', { name: `More about ${lab}` }).click();
-  for (const name of ['Load data…', 'Save data…']) await expect(page.getByRole('menuitem', { name })).toBeDisabled();
   await expectFits(page, 'the menu of a lab');
   await page.getByRole('menuitem', { name: 'Forward a port…' }).click();
   await expect(page.getByRole('combobox', { name: 'Node' }).getByRole('option')).toHaveText([

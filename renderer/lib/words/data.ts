@@ -18,7 +18,6 @@ export const dataWords = {
     saving: 'Saving…',
     saveAs: 'Save as…',
     saved: (lab: string, file: string) => `Saved the data of ${lab} as ${file}`,
-    unavailableInChallenge: 'Not during a challenge',
     checking: (file: string) => `Checking ${file}…`,
     loadQuestion: (file: string, lab: string) => `Load ${file} into ${lab}?`,
     loadExplanation: 'The data that this replaces is kept until the next load. Your files are not changed.',

@@ -132,7 +132,8 @@ export class DataTransfer {
    */
   async save(): Promise<SavedData> {
     const { recipeData, title } = this.database;
-    this.#server.note(`Saving the data on ${this.#server.workspace.node}`);
+    // The node is not named, because a challenge hides which one accepts writes.
+    this.#server.note('Saving the data');
     const { format, has: counts, leftOut, notes, content } = await recipeData.save(this.#server);
     this.#savedChunks = encodeBase64Chunks(content);
     return { database: title, format, has: counts, leftOut, notes };
