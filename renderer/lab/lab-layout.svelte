@@ -37,11 +37,16 @@
   let layoutHeight = $state(0);
   let topRowHeight = $state(0);
   const dockBorderWidth = 1;
+  /** The tab bar and nine rows of a terminal. With more, the smallest window has no room for the cards of nodes. */
+  const minDefaultDockHeight = 200;
   // With a pane open the dock gets more room, because walkthroughs and challenges mostly ask the user to type.
   const canvasShareOfWindow = $derived(pane === null ? 0.5 : 0.44);
   /** The dock's default height: what is left after the canvas has got its share of the window. */
   const defaultDockHeight = $derived(
-    Math.max(200, layoutHeight - topRowHeight - dockBorderWidth - Math.ceil(windowHeight * canvasShareOfWindow)),
+    Math.max(
+      minDefaultDockHeight,
+      layoutHeight - topRowHeight - dockBorderWidth - Math.ceil(windowHeight * canvasShareOfWindow),
+    ),
   );
   const maxDockHeight = $derived(Math.max(120, windowHeight - 320));
   const dockHeight = $derived(Math.min(lab.sizes.dock ?? defaultDockHeight, maxDockHeight));
@@ -173,7 +178,7 @@
     padding: 12px 12px 12px 7px;
   }
   .cards > :global(*) {
-    flex: 0 1 auto;
+    flex: 0 100 auto;
     min-height: min(160px, 30%);
     border: 1px solid var(--line-2);
     border-radius: var(--r-8);
@@ -185,5 +190,26 @@
   .cards > :global([data-region='incident']:not(.open)) {
     flex: none;
     min-height: 0;
+  }
+  /* An open incident shrinks last, because its heading and buttons would leave only a slit for its text. */
+  .cards > :global([data-region='incident'].open) {
+    flex-shrink: 1;
+  }
+  /* Where each card would get only a few lines, the cards scroll together. */
+  @media (max-height: 699px) {
+    .rows:not(.tall) .cards,
+    .cards:has(> :global(.open)) {
+      padding-block: 8px;
+      overflow-y: auto;
+      scrollbar-width: thin;
+    }
+    .rows:not(.tall) .cards > :global(*),
+    .rows .cards:has(> :global(.open)) > :global(*) {
+      flex: none;
+      max-height: 100%;
+    }
+    .rows .cards:has(> :global(.open)) > :global(.open) {
+      max-height: max(100%, 340px);
+    }
   }
 </style>

@@ -125,4 +125,13 @@
     justify-content: flex-end;
     margin-top: 16px;
   }
+  @media (max-height: 699px) {
+    :global(.dialog) {
+      max-height: calc(100vh - 16px);
+      padding-block: 16px;
+    }
+    .actions {
+      margin-top: 12px;
+    }
+  }
 </style>

@@ -128,4 +128,20 @@
     padding: 12px 20px;
     border-top: 1px solid var(--line);
   }
+  @media (max-height: 699px) {
+    header,
+    footer {
+      padding-block: 8px;
+    }
+    h2 {
+      font-size: 17px;
+      line-height: 22px;
+    }
+    .body {
+      padding-block: 12px;
+    }
+    .error {
+      max-height: 25vh;
+    }
+  }
 </style>
