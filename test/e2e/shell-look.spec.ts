@@ -23,7 +23,7 @@ const test = base.extend<{ server: (scene: Scene) => ReturnType<typeof setScene>
 });
 const looks = [
   { colorScheme: 'light', width: 1440, height: 900 },
-  { colorScheme: 'dark', width: 1024, height: 700 },
+  { colorScheme: 'dark', width: 1024, height: 560 },
 ] as const;
 
 // Otherwise one worker would still be busy with this file long after all others.

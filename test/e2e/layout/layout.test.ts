@@ -15,6 +15,9 @@ const wrong: readonly (readonly [fault: string, page: string])[] = [
   ['has an ellipsis, but no tooltip', `<p style="${narrow}; overflow: hidden; text-overflow: ellipsis">${text}</p>`],
   ['wraps within node-2', '<p style="width: 7ch; font: 10px monospace">a node-2</p>'],
   ['are printed over each other', `<p style="margin: 0">${text}</p><p style="margin: -14px 0">${text}</p>`],
+  ['a terminal has only 1 rows', `<div class="pane left"><div class="xterm-rows"><div>${text}</div></div></div>`],
+  ['the canvas has only', '<div class="canvas"><main data-region="canvas" style="height: 100px"></main></div>'],
+  ['scrolls in only 40 pixels', `<div style="height: 40px; overflow: auto">${`<p>${text}</p>`.repeat(5)}</div>`],
 ];
 
 for (const [index, [fault, html]] of wrong.entries())

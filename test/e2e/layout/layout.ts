@@ -3,11 +3,14 @@ import { expect, type Page } from '@playwright/test';
 import { buildSync } from 'esbuild';
 import type { layoutFaults } from './in-page/faults.ts';
 
-/** The usual window, and the smallest one. */
+/** The page in the usual window, and in the smallest one. */
 export const windows = [
   { width: 1440, height: 900 },
-  { width: 1024, height: 700 },
+  { width: 1024, height: 560 },
 ] as const;
+
+/** The page on a Full HD screen at 150 %, without the taskbar, the title bar and the menu. */
+export const laptopWindow = { width: 1280, height: 610 } as const;
 
 const [{ text: source } = { text: '' }] = buildSync({
   entryPoints: [fileURLToPath(new URL('in-page/faults.ts', import.meta.url))],
@@ -17,7 +20,7 @@ const [{ text: source } = { text: '' }] = buildSync({
   footer: { js: 'globalThis.layout = layout;' },
 }).outputFiles;
 
-/** What is clipped, covered or printed over something else in the current window. */
+/** What is clipped, covered, printed over something else or too small to use in the current window. */
 export async function faultsOf(page: Page): Promise<string[]> {
   if (!(await page.evaluate(() => 'layout' in globalThis))) await page.evaluate(source);
   return page.evaluate(() => {

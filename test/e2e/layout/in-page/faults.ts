@@ -1,6 +1,7 @@
 import { isShown } from './boxes.ts';
 import { controlFaults } from './controls.ts';
 import { beginLook } from './per-look.ts';
+import { roomFaults } from './room.ts';
 import { textFaults } from './texts.ts';
 
 /**
@@ -11,5 +12,5 @@ export function layoutFaults(): string[] {
   beginLook();
   const layers = document.querySelectorAll('[role="dialog"], [role="alertdialog"], [role="menu"], .skip:focus');
   const scope = [...layers].findLast(isShown) ?? document.body;
-  return [...new Set([...controlFaults(scope), ...textFaults(scope)])];
+  return [...new Set([...controlFaults(scope), ...textFaults(scope), ...roomFaults(scope)])];
 }
