@@ -76,10 +76,11 @@ it('runs a repair with a caution only after confirmation, and is refused by the 
     exitCode: 2,
     stderr: expect.stringContaining(`warning: ${start?.risk}`),
   });
-  expect(await quorate('repair', lab, number, '--yes', '--timeout', '5')).toMatchObject({
-    exitCode: 1,
-    stdout: expect.stringContaining('is not healthy'),
+  expect(await quorate('repair', lab, number, '--yes')).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining(`quorate start ${lab} node-2`),
   });
+  await run('start', lab, 'node-2');
   await run('wait', lab, '--for', 'node-2$ psql -U postgres -d app -c "CREATE TABLE own AS SELECT 1 AS id"');
   expect(await quorate('repair', lab, '--yes')).toMatchObject({
     exitCode: 2,

@@ -19,7 +19,8 @@ interface ChosenRepair {
 /**
  * Prints the repair that is about to run, with its warnings, and asks for confirmation if it has any, or if its
  * button in the app does.
- * @throws LabError 'cancelled' if the user says no; 'input/invalid' if there is neither a terminal nor `--yes`
+ * @throws LabError 'cancelled' if the user says no; 'input/invalid' if the user cannot be asked, unless `--yes` may
+ *   answer instead
  */
 export async function confirmRepair(
   cli: CliContext,
@@ -32,7 +33,13 @@ export async function confirmRepair(
     printNote(cli, line);
   if (warnings.length === 0 && !needsConfirmation(repair.remedy, actions)) return;
   // Other verbs take a missing terminal for a yes, because their arguments say what they do. A number does not, and its
-  // meaning changes with the lab.
+  // meaning changes with the lab. After a promotion, the same number can mean starting the old primary.
+  const bringsBackNodeAtRisk = 'nodes' in repair.remedy && repair.risk !== undefined;
+  if (bringsBackNodeAtRisk && (options.yes === true || !canPrompt(cli)))
+    throw new LabError('input/invalid', 'This repair can only be confirmed at a prompt, so nothing was changed.', {
+      field: 'number',
+      fix: `Run it in a terminal without \`--yes\`, or use its own command: \`${repair.command}\``,
+    });
   if (options.yes !== true && !canPrompt(cli))
     throw new LabError('input/invalid', 'This repair needs your confirmation, so nothing was changed.', {
       field: 'yes',

@@ -115,7 +115,6 @@ it.for<[Remedy, unknown]>([
   [{ do: 'remove-member', node: 'node-2', force: true }, ['member.remove', { lab, node: 'node-2', force: true }]],
   [{ do: 'replace-member', node: 'node-2' }, ['member.replace', { lab, node: 'node-2', force: false }]],
   [{ do: 'snapshots', remove: 'old' }, ['snapshot.remove', { lab, name: 'old' }]],
-  [{ do: 'start', nodes: ['node-2'], caution: 'Mind.' }, ['node.act', { lab, node: 'node-2', action: 'start' }]],
 ])('runs %j only with consent', async ([remedy, change]) => {
   const view = advising(remedy);
   expect(await repair(view, '1')).toMatchObject({ result: { code: 'input/invalid', field: 'yes' }, changes: [] });
@@ -167,6 +166,15 @@ it('numbers the repairs as inspect does, the risky ones last, and prints the ris
   expect((await repair(view, '2', { answer: 'n' })).stderr).toContain(
     `  quorate member remove lab node-3 --force\nwarning: ${risk}\nRun this repair? [y/N]`,
   );
+});
+
+it('takes no --yes for a risky start, since a repeated number can come to mean that', async () => {
+  const view = advising({ do: 'start', nodes: ['node-2'], caution: 'It comes back as a second primary.' });
+  expect(await repair(view, '1', { yes: true })).toMatchObject({
+    result: { code: 'input/invalid', fix: expect.stringContaining('`quorate start lab node-2`') },
+    changes: [],
+  });
+  expect((await repair(view, '1', { answer: 'y' })).changes).toHaveLength(1);
 });
 
 it('prints a start of all nodes as one command', async () => {
