@@ -61,7 +61,8 @@ export class PendingSave {
 
   /** Asks where to save the file. Only works right after a click or a key press. */
   async chooseFile(): Promise<void> {
-    const target = await this.shell.awaitOrShowError(chooseSaveTarget(this.shell, `${this.lab}.db`));
+    // The extension names no format, because each product has its own.
+    const target = await this.shell.awaitOrShowError(chooseSaveTarget(this.shell, `${this.lab}.backup`));
     if (target != null) this.#resolveTarget(target);
   }
 

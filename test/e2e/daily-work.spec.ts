@@ -66,10 +66,10 @@ test('a lab is used from the app as from the command line @browser', async ({ pa
     await screen.ofLab('Save data…');
     await press('Save as…');
     await expect(page.getByText(`Saved the data of ${lab}`)).toBeVisible({ timeout: 60_000 });
-    const saved = (await readPickedFile(page, `${lab}.db`)) ?? Buffer.alloc(0);
+    const saved = (await readPickedFile(page, `${lab}.backup`)) ?? Buffer.alloc(0);
     await query('DELETE FROM orders');
     await screen.ofLab('Load data…');
-    await chooseFile(page, () => press('Choose files…'), `${lab}.db`, saved);
+    await chooseFile(page, () => press('Choose files…'), `${lab}.backup`, saved);
     await press(`Load into ${lab}`);
     await expect(page.getByText('This command brings it back')).toBeVisible({ timeout: 180_000 });
     expect(await query('SELECT count(*)::int AS count FROM orders')).toEqual([{ count: 30_000 }]);
@@ -115,6 +115,7 @@ test('a lab is used from the app as from the command line @browser', async ({ pa
     expect(await objectsOf(lab)).toContain(`container ${lab}-node-3`);
     await screen.ofLab('Forward a port…');
     await expect(dialog.getByRole('listitem')).toContainText('now node-2');
+    await expect(dialog.getByRole('listitem')).toContainText(`${lab} node-2 --`);
     expect(await query('INSERT INTO orders VALUES (0) RETURNING n')).toEqual([{ n: 0 }]);
   });
 

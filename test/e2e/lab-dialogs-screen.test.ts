@@ -128,8 +128,8 @@ test('data is saved part by part, and a cancelled save leaves no file', async ({
   await fromPalette(page, 'save data', `Save the data of ${lab}…`);
   await expect(page.getByRole('dialog')).toContainText('2 switches');
   await page.getByRole('button', { name: 'Save as…' }).click();
-  await closeToast(page, `Saved the data of ${lab} as ${lab}.db`);
-  expect(String(await readPickedFile(page, `${lab}.db`))).toBe('first second');
+  await closeToast(page, `Saved the data of ${lab} as ${lab}.backup`);
+  expect(String(await readPickedFile(page, `${lab}.backup`))).toBe('first second');
   await expect(page.getByRole('dialog')).toBeHidden();
 
   parts = [{ base64: toBase64('first ') }];
@@ -139,7 +139,7 @@ test('data is saved part by part, and a cancelled save leaves no file', async ({
   await expectFits(page, 'a save of data');
   await page.getByRole('button', { name: 'Cancel' }).click();
   await expect.poll(() => inputsOf(server, 'data.close')).toHaveLength(2);
-  expect(await readPickedFile(page, `${lab}.db`)).toBeNull();
+  expect(await readPickedFile(page, `${lab}.backup`)).toBeNull();
 });
 
 test('Load data… sends a chosen folder as a drop would', async ({ page }, info) => {

@@ -51,7 +51,9 @@ export async function loadData(
   ).finally(() => progress.clear());
   const { has: counts } = result;
   printResult(cli, 'data-load', { lab, file: files[0] ?? '', files, ...result }, () => [
-    `${lab}: ${add ? 'added' : 'loaded'} ${formatDataCounts(counts)}`,
+    counts.length === 0 && !add
+      ? `${lab}: loaded an empty database`
+      : `${lab}: ${add ? 'added' : 'loaded'} ${formatDataCounts(counts)}`,
   ]);
   printNote(cli, 'The earlier data is kept until the next load. To bring it back:');
   printNote(cli, `  ${formatShellLine(['quorate', 'data', 'load', lab, result.earlierData])}`);

@@ -42,11 +42,19 @@ export class Forwards {
       throw new LabError('cancelled', 'Cancelled.');
     }
     const { address, localPort } = forwardedPort;
-    const connections = listLabConnections(recipe?.info.connections ?? [], view, () => localPort);
-    const commands = connections.find((connection) => connection.port === port)?.commands ?? [];
+    // A command can read a password from a node. After a failover, the node that it first named may be down.
+    const listCommands = (node: string | null) => {
+      const target = view.nodes.find(({ name, auxiliary }) => name === node && auxiliary === undefined);
+      const nodes = target === undefined ? view.nodes : [{ ...target, state: 'running' as const }];
+      const connections = listLabConnections(recipe?.info.connections ?? [], { ...view, nodes }, () => localPort);
+      return connections.find((connection) => connection.port === port)?.commands ?? [];
+    };
     const followedRole = forward.target.kind === 'leader' ? forward.target.name : null;
     const id = randomUUID();
-    const getView = () => ({ id, lab, port, address, localPort, followedRole, commands, ...forwardedPort.getRoute() });
+    const getView = () => {
+      const route = forwardedPort.getRoute();
+      return { id, lab, port, address, localPort, followedRole, commands: listCommands(route.node), ...route };
+    };
     this.#entriesById.set(id, { forward, getView });
     void forward.ended.then(() => {
       this.#entriesById.delete(id);
