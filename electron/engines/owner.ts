@@ -38,7 +38,7 @@ export function deriveOwnerId(user: string, registry: string): string | null {
   const uuid = /"IOPlatformUUID" = "([\dA-F-]{36})"/i.exec(registry)?.[1];
   // Some virtual machines share a UUID of zeros.
   if (uuid === undefined || /^[0-]+$/.test(uuid)) return null;
-  return createHash('sha256').update(`quorate owner ${user} ${uuid}`).digest('hex').slice(0, 32);
+  return createHash('sha256').update(['quorate owner', user, uuid].join(' ')).digest('hex').slice(0, 32);
 }
 
 let currentOwnerId: string | null | undefined;

@@ -11,7 +11,10 @@ const run = (script: string, words: readonly string[], env = {}) =>
 
 it('takes a flag that npm has kept for itself, instead of starting all tests', () => {
   const { status, stdout } = run('test-long', [], { npm_config_list: 'true' });
-  expect({ status, stdout }).toEqual({ status: 0, stdout: '["cases","operations","engines","learning"]\n' });
+  expect({ status, stdout }).toEqual({
+    status: 0,
+    stdout: '["cases","operations","engines","platforms","learning"]\n',
+  });
 });
 
 it('prints the usage for --help', () => {

@@ -2,13 +2,15 @@ import type { Page } from '@playwright/test';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { buildCli } from '../engine/quorate.ts';
 import { isAlive, StandIn } from './stand-in.ts';
 
 /** Tests the bundled main process and preload script, with a stand-in for Electron that opens real Chromium. */
 let standIn: StandIn;
 beforeAll(async () => {
+  await buildCli();
   standIn = await StandIn.create();
-}, 60_000);
+}, 300_000);
 afterEach(() => standIn.reset(), 120_000);
 afterAll(() => standIn.remove());
 

@@ -39,6 +39,8 @@ const withAnotherWay: Readonly<Record<string, RegExp>> = {
   'quorate heal x --force': /--force/,
   'quorate link': /--force/,
   'quorate partition': /--force/,
+  // The button starts the same nodes.
+  'quorate start x': /startsWholeLab/,
   'quorate x x': /^\s*const command = /,
   'quorate x': /The same as /,
   'quorate kill': /The same as /,

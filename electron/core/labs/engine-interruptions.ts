@@ -16,7 +16,7 @@ export function findEngineInterruption({ nodes }: FoundResources): Warning | nul
     return {
       code: 'engine/away',
       message: 'The engine does not respond. The nodes may still run. Quorate keeps looking for the engine.',
-      fix: 'To see why, and how to start it: `quorate doctor`',
+      fix: 'Home and `quorate doctor` say why, and how to start it.',
     };
   if (nodes.some(({ state }) => state !== 'stopped')) return null;
   const stoppedNodes = listStoppedByRestart(nodes);
