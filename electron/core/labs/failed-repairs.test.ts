@@ -28,8 +28,11 @@ function shown(entries: readonly HistoryEntry[], at: number) {
   return [view.warnings[0]?.fix, listRepairs(view, [])];
 }
 
-test('a repair that has just failed is not offered again', () => {
-  expect(shown([done, failed], 1000)).toEqual(['"Start node-2" has just failed. No other repair is known.', []]);
+test('a repair that has just failed is not offered again, but the advice keeps its command', () => {
+  expect(shown([done, failed], 1000)).toEqual([
+    '"Start node-2" has just failed. No other repair is known. Correct the cause before you try again. Start it: `quorate do a start-server node-2`',
+    [],
+  ]);
 });
 
 test('it is offered again after another change, or after minutes', () => {

@@ -72,7 +72,9 @@ function dropFailedRemedies(failures: readonly HistoryEntry[], warning: Warning)
     failures.every(({ failedRepair }) => failedRepair !== getRemedyKey(remedy)),
   );
   const fix = `"${lastFailure.title}" has just failed.`;
+  // The history does not show when the user corrects the cause, so the text keeps the way to try again.
+  const retryHint = warning.fix === undefined ? '' : ` Correct the cause before you try again. ${warning.fix}`;
   return remainingRemedies.length === 0
-    ? { ...warningWithoutRemedies, fix: `${fix} No other repair is known.` }
+    ? { ...warningWithoutRemedies, fix: `${fix} No other repair is known.${retryHint}` }
     : { ...warningWithoutRemedies, fix, remedies: remainingRemedies };
 }
