@@ -86,7 +86,7 @@ export async function runWaitCommand(cli: CliContext, lab: string, options: Wait
  * So the loop inspects the lab, and then waits for a published view that reaches the goal. If the goal depends on
  * warnings, another inspection must confirm that view.
  */
-export async function watchUntilGoalReached(cli: CliContext, lab: string, goal: ViewGoal, control: WaitControl) {
+async function watchUntilGoalReached(cli: CliContext, lab: string, goal: ViewGoal, control: WaitControl) {
   const inspectLab = () => cli.client.call('lab.inspect', { lab, usage: false }, control.signal);
   const dependsOnWarnings = goal.kind === 'healthy' || ['warnings', 'verdict'].includes(goal.path[0]?.name ?? '');
   const subscription = subscribeToGoal(cli, lab, goal, control);

@@ -45,5 +45,6 @@ export function chooseRepair(
   return repair;
 }
 
-const canDestroy = ({ risk, remedy }: NumberedRepair): boolean =>
+/** Whether a repair can lose or delete data. */
+export const canDestroy = ({ risk, remedy }: NumberedRepair): boolean =>
   risk !== undefined || isNodeRemoval(remedy) || (remedy.do === 'snapshots' && remedy.remove !== undefined);

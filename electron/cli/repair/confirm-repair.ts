@@ -5,9 +5,10 @@ import { formatRemedyTitle, needsConfirmation } from '../../../shared/text/remed
 import { listNodesBeyondCut } from '../../../shared/verdict/beyond-cut.ts';
 import { chooseCommandNode } from '../../../shared/verdict/command-node.ts';
 import { forecastPromotion } from '../../../shared/verdict/promotion-forecast.ts';
-import { isNodeRemoval } from '../../../shared/verdict/remedy.ts';
+import { getRemedyKey, isNodeRemoval, mentionsRemedy } from '../../../shared/verdict/remedy.ts';
 import { canPrompt, printNote, requireConsent, type CliContext } from '../cli.ts';
 import { describeRepair, type NumberedRepair } from '../labs/headline.ts';
+import { canDestroy } from './choose-repair.ts';
 
 /** A repair that is about to run, with the lab's state and the actions of its recipe. */
 interface ChosenRepair {
@@ -29,8 +30,8 @@ export async function confirmRepair(
 ): Promise<void> {
   const { view, actions, repair } = chosen;
   const warnings = await listWarnings(cli, chosen);
-  for (const line of [...describeChosenRepair(chosen), ...warnings.map((text) => `warning: ${text}`)])
-    printNote(cli, line);
+  const warningLines = [...listAdviceWithOtherSteps(chosen), ...warnings].map((text) => `warning: ${text}`);
+  for (const line of [...describeChosenRepair(chosen), ...warningLines]) printNote(cli, line);
   if (warnings.length === 0 && !needsConfirmation(repair.remedy, actions)) return;
   // Other verbs take a missing terminal for a yes, because their arguments say what they do. A number does not, and its
   // meaning changes with the lab. After a promotion, the same number can mean starting the old primary.
@@ -43,9 +44,22 @@ export async function confirmRepair(
   if (options.yes !== true && !canPrompt(cli))
     throw new LabError('input/invalid', 'This repair needs your confirmation, so nothing was changed.', {
       field: 'yes',
-      fix: `Run it in a terminal, or add \`--yes\`: \`quorate repair ${view.name} ${repair.number} --yes\``,
+      fix:
+        canDestroy(repair) && !needsQuoting(repair.command)
+          ? `Run it in a terminal, or use its own command: \`${repair.command}\``
+          : `Run it in a terminal, or add \`--yes\`: \`quorate repair ${view.name} ${repair.number} --yes\``,
     });
   await requireConsent(cli, options, 'Run this repair?', 'Nothing was changed.');
+}
+
+const needsQuoting = (command: string): boolean => /[^\w ./:=-]/.test(command);
+
+/** Lists the warnings whose advice names the repair only as a later step, e.g. after a file has been corrected. */
+function listAdviceWithOtherSteps({ view, repair: { remedy } }: ChosenRepair): readonly string[] {
+  return view.warnings.flatMap(({ message, fix = '', remedies = [] }) => {
+    const isFirstStep = remedies.some((one) => getRemedyKey(one) === getRemedyKey(remedy));
+    return !isFirstStep && mentionsRemedy(fix, view.name, remedy) ? `${message} (${fix})` : [];
+  });
 }
 
 /** Formats the repair's title and command and, for a promotion, its forecast. */
@@ -58,14 +72,29 @@ function describeChosenRepair({ view, actions, repair }: ChosenRepair): readonly
       `  ${remedy.command}`,
     ];
   const lines = [`${heading} ${formatRemedyTitle(remedy, actions).replace(/…$/, '')}`, `  ${describeRepair(repair)}`];
-  if (remedy.do !== 'action') return lines;
+  const forecast = forecastRepair({ view, actions, repair });
+  if (forecast === null) return lines;
+  // The risk is printed as a warning, so the forecast need not repeat it.
+  const forecastText = listLossesInRisk({ view, actions, repair }).reduce(
+    (text, sentence) => text.replace(` ${sentence}`, ''),
+    [forecast.lead, ...forecast.effects].join(' '),
+  );
+  return [...lines, forecastText];
+}
+
+/** Returns the forecast of a promotion, or null for any other repair. */
+function forecastRepair({ view, actions, repair: { remedy } }: ChosenRepair) {
+  if (remedy.do !== 'action') return null;
   const { node, settings = {} } = remedy;
   const promotes = actions.find(({ id }) => id === remedy.action)?.promotes;
-  if (promotes === undefined || node === undefined) return lines;
+  if (promotes === undefined || node === undefined) return null;
   const nodesBeyondPartition = listNodesBeyondCut(view, node);
-  const forecast = forecastPromotion(view.databases, { node, promotes, settings, nodesBeyondPartition });
-  return forecast === null ? lines : [...lines, [forecast.lead, ...forecast.effects].join(' ')];
+  return forecastPromotion(view.databases, { node, promotes, settings, nodesBeyondPartition });
 }
+
+/** Lists the sentences of a promotion's risk that say which writes stay behind on an old primary. */
+const listLossesInRisk = (chosen: ChosenRepair): readonly string[] =>
+  forecastRepair(chosen)?.leftBehindSentences.filter((sentence) => chosen.repair.risk?.includes(sentence)) ?? [];
 
 /** Lists the repair's risk, followed by the further warnings of the dialog that its button opens. */
 async function listWarnings(cli: CliContext, { view, actions, repair }: ChosenRepair): Promise<readonly string[]> {
@@ -83,6 +112,8 @@ async function listWarnings(cli: CliContext, { view, actions, repair }: ChosenRe
   const request = { lab: view.name, action, settings, ...(node === undefined ? {} : { node }) };
   // An action with `warns` can have a caution that depends on the lab's current state, so the backend is asked for it.
   const caution = warns ? (await cli.client.call('action.caution', request, cli.signal)).caution : null;
-  const losses = loses === undefined || risk?.includes(loses) === true ? [] : [`What is lost: ${loses}`];
+  // The risk of a promotion names the nodes, while `loses` says the same in general. Force can lose more than that.
+  const isLossNamed = String(settings['force']) !== 'true' && listLossesInRisk({ view, actions, repair }).length > 0;
+  const losses = loses === undefined || isLossNamed || risk?.includes(loses) === true ? [] : [`What is lost: ${loses}`];
   return [...risks, ...losses, ...(caution === null ? [] : [caution])];
 }

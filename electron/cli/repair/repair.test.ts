@@ -35,6 +35,8 @@ const stopped = (...names: string[]): LabView => ({
 interface Scene {
   /** The view once something was changed. */
   readonly after?: LabView;
+  /** What new observers see first after the change, before they see `after`. */
+  readonly meanwhile?: LabView;
   /** What the user types at a prompt. Without it, there is no terminal. */
   readonly answer?: string;
   readonly refusal?: LabError;
@@ -45,7 +47,9 @@ interface Scene {
 }
 
 /** Creates a command line whose backend records the changes that it is asked for. */
-function createCli(before: LabView, { after = healthy, answer, refusal, exitCode = 0, json, interrupts }: Scene = {}) {
+function createCli(before: LabView, scene: Scene = {}) {
+  const { after = healthy, meanwhile, answer, refusal, exitCode = 0, json, interrupts } = scene;
+  const passingViews = meanwhile === undefined ? [] : [meanwhile];
   const seen = { stdout: '', stderr: '', changes: [] as unknown[], history: [] as HistoryEntry[] };
   const terminal = () => Object.assign(new PassThrough(), { isTTY: answer !== undefined });
   const [stdin, stderr, interrupt] = [terminal(), terminal(), new AbortController()];
@@ -56,7 +60,9 @@ function createCli(before: LabView, { after = healthy, answer, refusal, exitCode
   });
   const call = (name: string, input: object) => {
     if (name === 'engine.look') return Promise.resolve({ state: 'ready' });
-    if (name === 'lab.inspect') return Promise.resolve(seen.changes.length === 0 ? before : after);
+    // Observers that were open before the change still have their old results.
+    const seesChange = seen.changes.length > 0 && 'afresh' in input && input.afresh === true;
+    if (name === 'lab.inspect') return Promise.resolve(seesChange ? (passingViews.shift() ?? after) : before);
     if (name === 'action.caution') return Promise.resolve({ caution: null });
     if (refusal !== undefined) return Promise.reject(refusal);
     seen.changes.push([name, input]);
@@ -209,6 +215,32 @@ it('does not call a lab healthy that still has a fault, and lists the next repai
   );
   expect(stderr).not.toContain('Waiting');
   expect(result).toBe(1);
+});
+
+it('waits until the repair is no longer advised, even if the lab counts as healthy', async () => {
+  const remedies = [{ do: 'type', node: 'node-2', command: 'resume' }] as const;
+  const paused: LabView = { ...healthy, warnings: [{ code: 'replica/paused', message: 'Paused.', remedies }] };
+  const { result, stdout } = await repair(paused, '1', { meanwhile: paused, yes: true, timeout: '1h', json: true });
+  expect([result, JSON.parse(stdout)]).toMatchObject([0, { healthy: true, repairs: [] }]);
+});
+
+it('recommends the command of a risky repair, not its number, and states the loss once', async () => {
+  const { result, stderr } = await repair(replay('node-paused', 'staged'), '2');
+  expect(result).toMatchObject({ fix: expect.stringMatching(/own command: `quorate do lab promote node-\d`$/) });
+  expect(stderr.match(/replicated/g)).toHaveLength(1);
+  expect(stderr).toContain('warning: Writes that node-1 has not replicated stay on it');
+});
+
+it('prints the steps that the advice puts before the repair', async () => {
+  const fix = 'Correct line 851. Then: `quorate start lab node-2`';
+  const { stderr } = await repair({ ...killed, warnings: [{ code: 'replica/stopped', message: 'Stopped.', fix }] });
+  expect(stderr).toContain(`warning: Stopped. (${fix})\n`);
+});
+
+it('prints the advice if no repair is offered, as after one has failed', async () => {
+  const fix = 'Start it: `quorate do lab start-server node-2`';
+  const view: LabView = { ...healthy, warnings: [{ code: 'replica/stopped', message: 'Stopped.', fix }] };
+  expect(await repair(view)).toMatchObject({ result: 1, changes: [], stdout: expect.stringContaining(fix) });
 });
 
 it('reports a lab that is still broken at the timeout', async () => {

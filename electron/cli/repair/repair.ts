@@ -1,7 +1,7 @@
 import { parseOptionAmount } from '../../../shared/amounts/parse-amount.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
-import { explainUnhealthy } from '../../../shared/verdict/health.ts';
+import { explainUnhealthy, isInformationalWarning } from '../../../shared/verdict/health.ts';
 import { printResult, requireEngine, type CliContext } from '../cli.ts';
 import { buildHeadlineWithRepairs, formatHeadlineWithRepairs } from '../labs/headline.ts';
 import type { HeadlineWithRepairs, NumberedRepair } from '../labs/headline.ts';
@@ -52,7 +52,7 @@ export async function runRepairCommand(
     ]);
     return 0;
   }
-  const viewAfter = await observeRecovery(cli, lab, recipe, timeoutSeconds);
+  const viewAfter = await observeRecovery(cli, { lab, recipe, remedy: repair.remedy }, timeoutSeconds);
   return printOutcome(cli, viewAfter, buildHeadlineWithRepairs(viewAfter, recipe), repair);
 }
 
@@ -74,7 +74,15 @@ function printOutcome(
   printResult(cli, 'repair', { lab, repair, healthy: isHealthy, ...advice }, () => [
     summary,
     ...formatHeadlineWithRepairs({ name: lab, ...advice }),
-    ...(isHealthy || advice.repairs.length > 0 ? [] : [`  To see the warnings: quorate inspect ${lab}`]),
+    ...(isHealthy || advice.repairs.length > 0 ? [] : describeManualSteps(view)),
   ]);
   return isHealthy ? 0 : 1;
 }
+
+/** Formats the advice that is left when no repair is offered, such as how to try a failed repair again. */
+const describeManualSteps = ({ name, warnings }: LabView): readonly string[] => [
+  ...warnings.flatMap((warning) =>
+    warning.fix === undefined || isInformationalWarning(warning) ? [] : `warning: ${warning.message} (${warning.fix})`,
+  ),
+  `  To see all warnings: quorate inspect ${name}`,
+];
