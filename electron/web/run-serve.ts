@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { destination, pino, type Logger } from 'pino';
 import { LabError } from '../../shared/errors.ts';
 import { packageRoot } from '../lib/package-root.ts';
+import type { Work } from '../backend/work-in-progress.ts';
 import { createWorkbench, getAppWorkbenchOptions } from '../backend/workbench.ts';
 import { getCurrentUser } from '../engines/owner.ts';
 import { startWebServer } from './web-server.ts';
@@ -37,15 +38,19 @@ export async function runServe(port: string, print: (line: string) => void, sign
     const tunnel = suggestTunnelCommand(server.port, readLoginSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
     if (!signal.aborted) await once(signal, 'abort');
-    const titles = new Set(workbench.work.list().map(({ title }) => title));
-    if (titles.size > 0)
-      process.stderr.write(`Cancelling and rolling back: ${[...titles].join('; ')}. A second Ctrl+C exits at once.\n`);
+    const lines = new Set(workbench.work.list().map(describeCancellation));
+    if (lines.size > 0) process.stderr.write(`${[...lines].join('\n')}\nA second Ctrl+C exits at once.\n`);
     // The pages stay connected during the rollback, so that they show its progress.
     await workbench.rollBack().finally(() => server.close());
   } finally {
     await workbench.close();
   }
 }
+
+const describeCancellation = ({ title, lab, lacksRollback }: Work): string =>
+  lacksRollback === true
+    ? `Cancelling, without a rollback: ${title}. To see what is left: quorate inspect ${lab}`
+    : `Cancelling and rolling back: ${title}.`;
 
 async function startServer(port: number, handlers: Parameters<typeof startWebServer>[0]['handlers']) {
   // The logger is created lazily, since most servers never log.
