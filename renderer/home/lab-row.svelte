@@ -164,8 +164,6 @@
     background: var(--sunken) radial-gradient(var(--grid) 1px, transparent 1.4px) 0 0/12px 12px;
   }
   .card .name {
-    flex-wrap: wrap;
-    row-gap: 0;
     padding-top: calc(var(--inside) - 6px);
   }
   .card .state {
@@ -186,7 +184,12 @@
   .card .buttons > :global(.menu-button) {
     margin-left: auto;
   }
+  /* In a shorter window, the card has no room for a second line of the name or the note. */
   @media (min-height: 761px) {
+    .card .name {
+      flex-wrap: wrap;
+      row-gap: 0;
+    }
     .card .note {
       margin-top: 2px;
       -webkit-line-clamp: 2;

@@ -167,3 +167,20 @@ test('a damaged file is reported, and only deleted after a question', async ({ p
   await page.getByRole('button', { name: 'Delete the file' }).click();
   await expect.poll(() => removed).toEqual([{ path }]);
 });
+
+test("the lines of a lab's card do not overlap in a short window", async ({ page, show }) => {
+  await show({ labs: [lab('a-lab-with-a-long-name', up), ...labs.slice(1, 3)] });
+  const card = page.getByRole('listitem').filter({ hasText: 'a-lab-with-a-long-name' });
+  for (const size of [
+    { width: 1280, height: 610 },
+    { width: 1024, height: 560 },
+  ]) {
+    await page.setViewportSize(size);
+    const gaps = await card.locator('.name, .state, .buttons').evaluateAll((parts) => {
+      const boxes = parts.map((part) => part.getBoundingClientRect());
+      return boxes.slice(1).map(({ top }, at) => top - (boxes[at]?.bottom ?? Infinity));
+    });
+    expect(gaps).toHaveLength(2);
+    expect(Math.min(...gaps)).toBeGreaterThanOrEqual(0);
+  }
+});
