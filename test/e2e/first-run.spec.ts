@@ -38,7 +38,7 @@ test('Home says that there is no engine and what to do, and does not claim that 
   const notice = page.getByRole('group', { name: 'No container engine found' });
   await expect(notice).toContainText(`Tried ${path}`);
   expect((await notice.innerText()).split(path).length - 1, 'how often the reason is shown').toBe(1);
-  await expect(notice.getByRole('button', { name: /^Copy .*docker/ })).toBeVisible();
+  await expect(notice.getByRole('button', { name: /^Copy .*DOCKER_HOST/ })).toBeVisible();
   await expect(page.getByRole('status').filter({ hasText: 'No container engine' })).toBeVisible();
   await expect(page.getByText('Labs unknown', { exact: true })).toBeVisible();
   await expect(page.getByText('No labs yet')).toHaveCount(0);

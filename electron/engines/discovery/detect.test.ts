@@ -79,8 +79,8 @@ describe('detectEngine', () => {
       tried: [`${home}/none.sock: no such file`],
     });
     expect(found.health.message).toContain(`No container engine found. Tried ${home}/none.sock (no such file).`);
-    expect(found.health.message).toContain('DOCKER_HOST is set: unset it to look in the usual places.');
-    expect(found.health.fix).not.toBe('');
+    expect(found.health.message).toContain('DOCKER_HOST names this socket. Correct the variable, or unset it');
+    expect(found.health.fix).toBe('unset DOCKER_HOST');
     expect(createNotReadyError(found.health)).toMatchObject({
       code: 'engine/unreachable',
       fix: `\`${found.health.fix}\``,
@@ -88,7 +88,12 @@ describe('detectEngine', () => {
   });
 
   it('says how to install Podman if that was chosen', async () => {
-    const env = { CONTAINER_HOST: `unix://${home}/none.sock`, PATH: home };
+    const env = {
+      CONTAINER_HOST: `unix://${home}/podman/podman.sock`,
+      XDG_RUNTIME_DIR: home,
+      TMPDIR: home,
+      PATH: home,
+    };
     const { health } = await createContainerTarget(host(env), 'podman').connect();
     expect(health).toMatchObject({ state: 'missing', message: expect.stringContaining('Install Podman.') as string });
   });

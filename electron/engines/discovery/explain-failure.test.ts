@@ -73,6 +73,17 @@ describe('with an engine that is stopped', () => {
     expect((await explain({ platform: 'darwin', files, first })).fix).toBe('open -a Docker');
   });
 
+  it.each([
+    ['DOCKER_HOST', '/tmp/none.sock', 'unset DOCKER_HOST'],
+    ['CONTAINER_HOST', '/tmp/none.sock', 'unset CONTAINER_HOST'],
+    ['DOCKER_HOST', '/home/me/.docker/run/docker.sock', 'open -a Docker'],
+    ['DOCKER_HOST', '/home/me/.colima/work/docker.sock', 'colima start --profile work'],
+  ])('if %s names the missing socket %s, advises `%s`', async (variable, displayAddress, fix) => {
+    const env = { [variable]: `unix://${displayAddress}` };
+    const first = { displayAddress, isChosen: true } as const;
+    expect((await explain({ platform: 'darwin', files, env, first })).fix).toBe(fix);
+  });
+
   it('starts nothing here for an engine on another machine', async () => {
     const first = { displayAddress: 'tcp://far:2376', outcome: 'silent', isChosen: true } as const;
     const { fix, message } = await explain({ platform: 'darwin', files, first });

@@ -3,6 +3,8 @@ import { delimiter } from 'node:path';
 import type { EngineHealth } from '../../../shared/model/engine.ts';
 import { hasProgram, type HostEnvironment } from '../../lib/host.ts';
 import { adviseOnEngine } from './engine-advice.ts';
+import { listInstalledEngines } from './installed-engines.ts';
+import { listKnownSockets } from './known-sockets.ts';
 import type { EngineProbeFailure } from './probe.ts';
 import { addressVariables, listSetVariables } from './sockets.ts';
 import { localSystemFiles, type SystemFiles } from './system-files.ts';
@@ -21,7 +23,7 @@ export const detectionPendingHealth: EngineHealth = {
 /**
  * Builds the engine health for a discovery that found no usable engine: what was tried, the most informative failure,
  * and the command that fixes that failure on this platform. The cases, in order of precedence: permission denied,
- * only unusable settings, an unresponsive endpoint, no socket at all.
+ * only unusable settings, a variable that names no engine's socket, an unresponsive endpoint, no socket at all.
  * @param failures one for each address that was probed
  * @param settingErrors one message for each of the user's settings that cannot be used, e.g. a malformed DOCKER_HOST
  */
@@ -42,19 +44,37 @@ export async function explainDiscoveryFailure(
     const fix = variables.length === 0 ? '' : `unset ${variables.join(' ')}`;
     return { ...unknownEngineFacts, state: 'missing', tried, message, fix };
   }
+  const nothingFound = `No container engine found. Tried ${firstFailure.displayAddress} (${firstFailure.reason}).`;
+  const wrongVariable = await findWrongVariable(host, firstFailure, files);
+  if (wrongVariable !== undefined) {
+    const message = `${nothingFound} ${wrongVariable} names this socket. Correct the variable, or unset it to look in the usual places. Then run Quorate again.`;
+    return { ...unknownEngineFacts, state: 'missing', tried, message, fix: `unset ${wrongVariable}` };
+  }
   const unresponsiveFailure = failures.find(({ outcome }) => outcome === 'silent');
   const { text, fix } =
     unresponsiveFailure !== undefined && isOnOtherMachine(unresponsiveFailure)
       ? { text: 'Check the connection, and start the engine on that machine.', fix: '' }
       : await adviseOnEngine(host, failures, files);
   const advice = `${text}${describeHostVariable(host)}`;
-  if (unresponsiveFailure === undefined) {
-    const message = `No container engine found. Tried ${firstFailure.displayAddress} (${firstFailure.reason}). ${advice}`;
-    return { ...unknownEngineFacts, state: 'missing', tried, message, fix };
-  }
+  if (unresponsiveFailure === undefined)
+    return { ...unknownEngineFacts, state: 'missing', tried, message: `${nothingFound} ${advice}`, fix };
   const { kind, displayAddress, reason, fix: ownFix } = unresponsiveFailure;
   const message = `${kind === 'podman' ? 'Podman' : 'Docker'} is not responding. ${displayAddress}: ${reason}. ${advice}`;
   return { ...unknownEngineFacts, engine: kind, state: 'stopped', tried, message, fix: ownFix ?? fix };
+}
+
+/** Returns the variable that names a missing socket, unless starting a known engine would create that socket. */
+async function findWrongVariable(
+  host: HostEnvironment,
+  { outcome, displayAddress }: EngineProbeFailure,
+  files: SystemFiles,
+): Promise<string | undefined> {
+  const variable = addressVariables.find((name) => host.env[name]?.endsWith(displayAddress) === true);
+  if (outcome !== 'none' || variable === undefined || displayAddress.includes('://')) return undefined;
+  const isOfKnownEngine =
+    listKnownSockets(host).some(({ path }) => path === displayAddress) ||
+    (await listInstalledEngines(host, files)).some(({ socketPattern }) => socketPattern.test(displayAddress));
+  return isOfKnownEngine ? undefined : variable;
 }
 
 /** Checks whether an address is a URL with another host than this one. */
