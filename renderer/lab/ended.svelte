@@ -3,13 +3,22 @@
   import Button from '../parts/button.svelte';
   import Empty from '../parts/empty.svelte';
   import Mark from '../parts/mark.svelte';
+  import RichText from '../parts/rich-text.svelte';
   import { getLab } from './lab-state.svelte.ts';
   import { labWords } from './words.ts';
 
   const shell = getShell();
   const lab = getLab();
   const words = labWords.lab;
-  const title = $derived(lab.subscriptionEnd?.error?.message ?? words.labIsGone(lab.name));
+  const error = $derived(lab.subscriptionEnd?.error);
+  /** Without an engine, the backend finds no lab, whether or not it exists. */
+  const isExistenceUnknown = $derived(
+    error?.code === 'input/unknown' && (shell.stores.engine?.state ?? 'ready') !== 'ready',
+  );
+  const title = $derived(
+    isExistenceUnknown ? words.cannotLookFor(lab.name) : (error?.message ?? words.labIsGone(lab.name)),
+  );
+  const fix = $derived(isExistenceUnknown ? words.needsEngine : error?.fix);
   const goHome = (): void => shell.router.go({ page: 'home' });
 </script>
 
@@ -20,13 +29,13 @@
 {#if lab.liveView !== null}
   <div class="end" role="alert">
     <Mark kind="danger" />
-    <p class="grow"><b>{title}</b> {lab.subscriptionEnd?.error?.fix ?? words.lastKnownValuesBelow}</p>
+    <p class="grow"><b>{title}</b> <RichText text={fix ?? words.lastKnownValuesBelow} /></p>
     <Button small onclick={goHome}>{words.home}</Button>
   </div>
 {:else}
   <main id="main" tabindex="-1" data-region="canvas">
     <div role="alert">
-      <Empty {title} text={lab.subscriptionEnd?.error?.fix ?? words.hasNoResources}>
+      <Empty {title} text={fix ?? words.hasNoResources}>
         {#snippet action()}<Button kind="primary" onclick={goHome}>{words.home}</Button>{/snippet}
       </Empty>
     </div>

@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import RichText from './rich-text.svelte';
 
   /** The placeholder that is shown instead of an empty list. */
   interface Props {
@@ -15,7 +16,7 @@
 
 <div class="empty">
   {@render picture?.()}
-  <div class="grow"><b>{title}</b>{text}</div>
+  <div class="grow"><b>{title}</b><RichText {text} /></div>
   {@render action?.()}
 </div>
 

@@ -217,3 +217,10 @@ for (const [names, title] of [
     await expect(page.getByText('Join node-1')).toHaveCount(0);
     await expect(page.getByRole('region', { name: 'First steps' })).toHaveCount(names.length === 1 ? 1 : 0);
   });
+
+test("without an engine, a lab's page does not claim that there is no such lab", async ({ page, show }) => {
+  await show({ labs: [], engine: missing });
+  await expect(page.getByText('Labs unknown', { exact: true })).toBeVisible();
+  await page.evaluate(() => (location.hash = '#/lab/a'));
+  await expect(page.getByRole('alert')).toContainText('Quorate cannot look for the lab a.');
+});

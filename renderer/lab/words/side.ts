@@ -159,6 +159,8 @@ export const sideWords = {
     createdAt: (at: number, now: number) => `${formatTimeOfDay(at)}, ${formatTimeAgo(now - at)}`,
     yes: 'yes',
     no: 'no',
+    cannotLookFor: (lab: string) => `Quorate cannot look for the lab ${lab}.`,
+    needsEngine: 'No container engine responds. Home shows how to fix that.',
     labIsGone: (name: string) => `${name} is gone.`,
     lastKnownValuesBelow: 'Its containers and networks no longer exist. Below are the last known values.',
     hasNoResources: 'It has no containers and no networks.',
