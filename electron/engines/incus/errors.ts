@@ -46,8 +46,15 @@ export function toIncusConnectionError(thrown: unknown, purpose: string): LabErr
   if (thrown instanceof LabError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));
   const reason = (error as NodeJS.ErrnoException).code ?? error.message;
+  // The messages of OpenSSL name its own source files, and say nothing to a user.
+  if (reason === 'ERR_SSL_WRONG_VERSION_NUMBER' || reason === 'ERR_SSL_PACKET_LENGTH_TOO_LONG')
+    return new LabError('engine/unreachable', "The server at the Incus cluster's address does not use TLS.", {
+      cause: error,
+      fix: 'Check that the address and the port are those of Incus. An administrator can see them with `incus config get core.https_address`.',
+    });
+  const isTlsError = reason.startsWith('ERR_SSL_');
   return new LabError('engine/unreachable', `The Incus cluster does not respond (${reason}).`, {
     cause: error,
-    detail: `${purpose}: ${error.message}`,
+    detail: `${purpose}: ${isTlsError ? 'the TLS connection failed' : error.message}`,
   });
 }

@@ -45,7 +45,7 @@ export class PinnedAgent extends Agent {
     socket.once('error', finish);
     socket.once('secureConnect', () => {
       const fingerprint = socket.getPeerX509Certificate()?.fingerprint256.replaceAll(':', '').toLowerCase();
-      finish(fingerprint === this.#fingerprint ? null : createWrongCertificateError(options.host));
+      finish(fingerprint === this.#fingerprint ? null : new WrongCertificateError(options.host));
     });
   }
 }
@@ -54,12 +54,11 @@ function createTimeoutError(host: string | null | undefined): Error {
   return Object.assign(new Error(`${host} did not respond within ${connectTimeoutMs / 1000} s`), { code: 'ETIMEDOUT' });
 }
 
-function createWrongCertificateError(host: string | null | undefined): LabError {
-  return new LabError(
-    'engine/denied',
-    `${host} presented a certificate that is not the cluster's. Nothing was sent to it.`,
-    {
+/** A server has presented another certificate than the pinned one. */
+export class WrongCertificateError extends LabError {
+  constructor(host: string | null | undefined) {
+    super('engine/denied', `${host} presented a certificate that is not the cluster's. Nothing was sent to it.`, {
       fix: 'If the certificate of the cluster was replaced, remove the remote and add it again with a new token.',
-    },
-  );
+    });
+  }
 }

@@ -1,9 +1,12 @@
+import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ScriptedIncus, type IncusReply } from '../../../test/fakes/engines/scripted-incus.ts';
-import { IncusRemotes } from './remotes.ts';
+import { IncusRemotes, type IncusRemote } from './remotes.ts';
 import { addRemote, removeRemote } from './trust.ts';
 
 let incus: ScriptedIncus;
@@ -34,8 +37,8 @@ function accept(certificate: object, trust: IncusReply = { metadata: null }): vo
   };
   incus.answer = ({ line }) => answers[line] ?? { metadata: certificate };
 }
-function token(): string {
-  const { addresses, fingerprint } = incus.remote;
+function token(changes: Partial<IncusRemote> = {}): string {
+  const { addresses, fingerprint } = { ...incus.remote, ...changes };
   const content = { client_name: 'anna', addresses, fingerprint, secret: 'secret', expires_at: '0001-01-01T00:00:00Z' };
   return Buffer.from(JSON.stringify(content)).toString('base64');
 }
@@ -76,4 +79,23 @@ it('asks for the project if the token is valid for several', async () => {
   await expect(add()).rejects.toMatchObject({ field: 'project', fix: 'It is valid for: anna, ben.' });
   await expect(add({ project: 'carl' })).rejects.toMatchObject({ code: 'input/unknown', field: 'project' });
   expect((await add({ project: 'anna' })).remote.project).toBe('anna');
+});
+
+it('asks for a new token if the fingerprint is not that of the server', async () => {
+  await expect(add({ token: token({ fingerprint: 'a'.repeat(64) }) })).rejects.toMatchObject({
+    code: 'engine/denied',
+    fix: expect.stringMatching(/^The token is for another server/),
+  });
+  expect(incus.lines).toEqual([]);
+});
+
+it('says that a port does not use TLS, without the text of OpenSSL', async ({ onTestFinished }) => {
+  const server = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const addresses = [`127.0.0.1:${(server.address() as AddressInfo).port}`];
+  await expect(add({ token: token({ addresses }) })).rejects.toMatchObject({
+    message: "The server at the Incus cluster's address does not use TLS.",
+    detail: undefined,
+  });
 });

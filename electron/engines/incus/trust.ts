@@ -6,6 +6,7 @@ import { createClientCertificate } from './certificate.ts';
 import { readClusterHealth } from './health.ts';
 import { listHosts } from './hosts.ts';
 import { IncusApi } from './api.ts';
+import { WrongCertificateError } from './pinned-agent.ts';
 import type { IncusRemote, IncusRemotes } from './remotes.ts';
 import { parseTrustToken } from './trust-token.ts';
 
@@ -103,6 +104,12 @@ async function sendToken(api: IncusApi, token: string): Promise<void> {
       purpose: 'add the certificate of this computer',
     });
   } catch (error) {
+    // The usual advice for a wrong certificate is about a remote that was already added.
+    if (error instanceof WrongCertificateError)
+      throw new LabError(error.code, error.message, {
+        cause: error,
+        fix: `The token is for another server, or for an earlier certificate. ${newTokenHint}`,
+      });
     const detail = error instanceof LabError ? (error.detail ?? '') : '';
     let message: string | null = null;
     if (/token has expired/i.test(detail)) message = 'This token has expired.';
