@@ -172,6 +172,8 @@ export const resultWords = {
     alsoAtRisk: (writes: number) => `${formatCountWithNoun(writes, 'more write was', 'more writes were')} at risk.`,
     incidents: 'Incidents in this time',
     wroteFor: (time: string) => `A client wrote for ${time}.`,
+    asleepFor: (time: string) =>
+      `Nothing was written for another ${time}, while this computer slept or Quorate was suspended.`,
     stillWritingAt: (at: string) => `It was still writing at ${at}, when these counts were stored.`,
     interruptedAt: (at: string) =>
       `Quorate exited while the client was writing. These counts are from ${at}. Later writes were not counted.`,

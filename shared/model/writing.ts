@@ -109,6 +109,8 @@ export interface WritingView extends WriteCounts {
   readonly waitsFor: WritingWait | null;
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
+  /** For how long the computer has slept, or Quorate was suspended, since `startedAt`. Missing if it has not. */
+  readonly asleepMs?: number;
   /**
    * Acknowledged writes that could not be checked before a snapshot was restored, a trial began, or Keep writing ended.
    * They may be lost, but are not counted in `lost`.
@@ -142,6 +144,8 @@ export const storedWriting = v.object({
   at: v.number(),
   /** When the writes were counted. */
   until: v.number(),
+  /** The time between `at` and `until` in which the computer slept or Quorate was suspended, if any. */
+  asleepMs: v.optional(v.number()),
   hasEnded: v.boolean(),
   /** The process that writes, and when it began to. Missing once Keep writing has ended. */
   process: v.optional(v.object({ host: v.string(), pid: v.number(), at: v.number() })),
@@ -163,5 +167,6 @@ export function toStoredWriting(lab: string, view: WritingView, now: Millis): St
   const isPauseOngoing = lastPause !== null && lastPause.to === null;
   const longestPause = isPauseOngoing ? Math.max(until - lastPause.from, view.longestPause ?? 0) : view.longestPause;
   const counts = { acknowledged, failed, atRisk, lost, unchecked };
-  return { lab, at: startedAt, until, hasEnded: endedAt !== null, ...counts, longestPause, problem };
+  const sleep = view.asleepMs === undefined ? {} : { asleepMs: view.asleepMs };
+  return { lab, at: startedAt, until, ...sleep, hasEnded: endedAt !== null, ...counts, longestPause, problem };
 }

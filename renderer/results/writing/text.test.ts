@@ -26,3 +26,9 @@ it('does not say "so far" once it was interrupted', () => {
     summary: expect.stringContaining('Later writes were not counted') as unknown,
   });
 });
+
+it('does not count the time asleep as writing, and names it', () => {
+  expect(writingText.getSummary?.({ ...clean, at: 0, until: 83_000, asleepMs: 60_000 }, false)).toMatch(
+    /^A client wrote for 23(\.0)?\ss\. Nothing was written for another (1\smin|60).*, while this computer slept/,
+  );
+});

@@ -36,13 +36,15 @@ export const writingText: ResultKindFormatter<StoredWriting> = {
     return { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
   },
   getSubject: () => '',
-  getSummary: ({ at: startedAt, until: countedUntil, hasEnded, lost, atRisk, unchecked, problem }, wasInterrupted) => {
+  getSummary: (session, wasInterrupted) => {
+    const { at: startedAt, until: countedUntil, asleepMs = 0, hasEnded, lost, atRisk, unchecked, problem } = session;
     // The title names only the worst finding. So if it reports lost writes, those at risk are mentioned here.
     const hasLostWrites = (lost ?? 0) > 0;
     return [
       hasEnded
-        ? words.wroteFor(formatObservedDuration(countedUntil - startedAt))
+        ? words.wroteFor(formatObservedDuration(countedUntil - startedAt - asleepMs))
         : describeUnfinishedSession(countedUntil, wasInterrupted),
+      asleepMs > 0 ? words.asleepFor(formatObservedDuration(asleepMs)) : [],
       hasLostWrites && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],
       // Why the session ended by itself, or why its rows could not be removed.

@@ -82,6 +82,8 @@ it('does not count the time asleep as an outage', async ({ onTestFinished }) => 
   await stop();
   expect(view.longestPause).toBeGreaterThan(0);
   expect(Math.max(...kept.map(({ longestPause }) => longestPause ?? 0))).toBeLessThan(20_000);
+  expect(kept.at(-1)?.asleepMs).toBeGreaterThanOrEqual(180_000);
+  expect(kept.at(-1)?.asleepMs).toBeLessThan(183_000);
 });
 
 it('has a client on each side, and loses exactly the writes of the old primary when it rejoins', async () => {

@@ -50,6 +50,10 @@ export class WriteLedger {
   readonly pauses = new WritePauseTracker();
   /** The number of writes that stopped being tracked before a check had confirmed them. */
   uncheckedCount = 0;
+  /** For how long the computer has slept, or this process was suspended, since the ledger was created. */
+  asleepMs = 0;
+  /** The sleep up to this time is in `asleepMs`, or came before the ledger. */
+  #sleepCountedUntil: Millis = Date.now();
   #tracked: TrackedWrite[] = [];
   /** The last moment of the last interruption. */
   #interruptedAt: Millis = -Infinity;
@@ -94,9 +98,14 @@ export class WriteLedger {
     this.pauses.discardOngoingPause();
   }
 
-  /** Records the computer's latest sleep as an interruption. Call it before reading `pauses`. */
+  /** Records the computer's latest sleep as an interruption. Call it before reading `pauses` or `asleepMs`. */
   checkForSleep(): void {
-    this.recordInterruption(suspensions.findLatest()?.to ?? -Infinity);
+    const sleep = suspensions.findLatest();
+    if (sleep === null) return;
+    this.recordInterruption(sleep.to);
+    if (sleep.to <= this.#sleepCountedUntil) return;
+    this.asleepMs += sleep.to - Math.max(sleep.from, this.#sleepCountedUntil);
+    this.#sleepCountedUntil = sleep.to;
   }
 
   /**

@@ -106,8 +106,8 @@ export class WritingSession {
   }
 
   view(): WritingView {
-    this.#ledger.checkForSleep();
-    const { total, pauses, uncheckedCount, spans, atRiskGroups } = this.#ledger;
+    if (this.#ending === null) this.#ledger.checkForSleep();
+    const { total, pauses, uncheckedCount, spans, atRiskGroups, asleepMs } = this.#ledger;
     // For each of the two counts, whether a recent check backs it.
     const isCountFresh = this.#clientPool?.freshCounts ?? { lost: false, atRisk: false };
     const atRisk = atRiskGroups.reduce((sum, { count }) => sum + count, 0);
@@ -119,6 +119,7 @@ export class WritingSession {
       waitsFor: state === 'waiting' ? (this.#waitReason ?? 'interruption') : null,
       startedAt: this.#startedAt,
       endedAt: this.#ending?.at ?? null,
+      ...(asleepMs > 0 ? { asleepMs } : {}),
       ...total,
       // A count of 0 is only shown if a check backs it. Otherwise it is null, for unknown.
       lost: isLostCountKnown ? total.lost : null,
@@ -148,6 +149,7 @@ export class WritingSession {
       const { code, message } = toWireError(error);
       problem = code === 'input/unknown' ? `${lab} was destroyed.` : message;
     }
+    this.#ledger.checkForSleep();
     this.#ending = { at: Date.now(), problem };
   }
 
