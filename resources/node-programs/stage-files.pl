@@ -90,7 +90,8 @@ sub is_from_image {
 # the other paths that may have changed to `$found`, as [path, status], with each folder before its contents.
 sub compare {
   my ($tree, $path, $found) = @_;
-  return if $tree->{mount_points}{$path};
+  # Docker 28 has a temporary folder in the node's root for a moment whenever somebody reads a file through the engine.
+  return if $tree->{mount_points}{$path} || ($tree->{is_disk} && $path =~ m{^/\.pivot_root\d+$});
   my ($source, $target) = read_both($tree, $path);
   # A socket is useless without the process that listens on it, and tar cannot store one.
   $source = undef if defined $source && S_ISSOCK($source->[MODE]);
@@ -157,9 +158,19 @@ sub copy_paths {
 sub is_copied {
   my ($tree, $path, $before) = @_;
   my ($source, $target) = read_both($tree, $path);
-  return 0 if !defined $source || !defined $target || signature($source) ne signature($before);
-  my @compared = (MODE, UID, GID, MTIME, S_ISREG($source->[MODE]) ? SIZE : ());
+  return 0 if !defined $source || !defined $target;
+  # The times of folders are not compared, because Docker 28 changes those of / and /etc even in a paused node.
+  my $is_folder = S_ISDIR($source->[MODE]);
+  return 0 if !$is_folder && signature($source) ne signature($before);
+  my @compared = (MODE, UID, GID, $is_folder ? () : MTIME, S_ISREG($source->[MODE]) ? SIZE : ());
   return "@$source[@compared]" eq "@$target[@compared]";
+}
+
+# Names a path that was not copied, on stderr. Returns false.
+sub report_difference {
+  my ($path) = @_;
+  print STDERR 'The copy of ', $path || '/', " differs.\n";
+  return 0;
 }
 
 # Makes one pass over a tree, and returns the number of paths that it could not copy.
@@ -176,7 +187,7 @@ sub synchronize {
   }
   delete $tree->{copied}{ $_->[0] } for @outdated;
   return scalar @outdated if !copy_paths($tree, $is_node_running, map { $_->[0] } @outdated);
-  my @copied = grep { is_copied($tree, @$_) } @outdated;
+  my @copied = grep { is_copied($tree, @$_) or report_difference($_->[0]) } @outdated;
   $tree->{copied}{ $_->[0] } = signature($_->[1]) for grep { $is_trusted{ $_->[0] } } @copied;
   return @outdated - @copied;
 }

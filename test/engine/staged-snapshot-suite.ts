@@ -141,6 +141,22 @@ export function testStagedSnapshots(source: EngineUnderTestSource): void {
     expect(await run('head -qc 6 /srv/mapped /var/lib/data/mapped')).toBe('secondsecond');
   });
 
+  it('copies a paused node while somebody reads its files through the engine', async () => {
+    const staged = await stage('first');
+    await fixture.engine.nodes.pause(id);
+    const reading = new AbortController();
+    const readUntilAborted = async () => {
+      while (!reading.signal.aborted) await fixture.engine.copyFrom(id, '/etc/passwd');
+    };
+    const reads = Promise.all([readUntilAborted(), readUntilAborted()]);
+    try {
+      for (let round = 0; round < 30; round++) await expect(staged.update('paused', signal)).resolves.toBeUndefined();
+    } finally {
+      reading.abort();
+      await reads;
+    }
+  });
+
   it('stores only what the node has changed, with the command and environment of the node', async () => {
     const staged = await stage('first');
     await updatePaused(staged);

@@ -15,6 +15,8 @@ import type { NodeToSave } from './save-node.ts';
 /** How long one pass may take. The first one copies all data of the node, which in LXD includes its instances. */
 const passTimeoutMs = 600_000;
 const maxStderrLength = 2000;
+/** The engine can change the disk of a paused node for a moment, e.g. while somebody reads a file through it. */
+const maxPausedAttempts = 3;
 
 /** What Docker mounts into every node, which `docker inspect` does not list. */
 const defaultMountPoints = [
@@ -71,19 +73,16 @@ export class StagingContainer {
   }
 
   /**
-   * Makes one pass, which copies what has changed since the last one. A running node can change files meanwhile, which
-   * the next pass then copies.
+   * Copies what has changed since the last call. A running node can change files meanwhile, which the next call then
+   * copies.
    * @throws LabError 'engine/refused' if the program has exited, or could not copy all files of a paused node
    */
   async copyChanges(nodeState: 'running' | 'paused', signal: AbortSignal): Promise<void> {
-    if (this.#hasExited) throw this.#createError();
-    this.#response = deferred();
-    this.#stderrTail = '';
-    this.#streams?.attached.write(Buffer.from(`${nodeState}\n`));
-    const onTimeout = () => this.#createError(`It took more than ${passTimeoutMs / 1000} s.`);
-    const uncopiedCount = await withTimeout(this.#response.promise, passTimeoutMs, onTimeout, { signal });
-    if (uncopiedCount === null) throw this.#createError();
-    if (nodeState === 'paused' && uncopiedCount !== 0) throw this.#createError(`${uncopiedCount} paths differ.`);
+    for (let attempt = 1; ; attempt++) {
+      const uncopiedCount = await this.#runPass(nodeState, signal);
+      if (nodeState === 'running' || uncopiedCount === 0) return;
+      if (attempt === maxPausedAttempts) throw this.#createError();
+    }
   }
 
   /** Removes the container, if it was created. */
@@ -92,11 +91,23 @@ export class StagingContainer {
     this.#streams?.detach();
   }
 
-  /** @param reason defaults to the program's last line on stderr */
+  /** Makes one pass, and returns the number of paths that it could not copy. */
+  async #runPass(nodeState: 'running' | 'paused', signal: AbortSignal): Promise<number> {
+    if (this.#hasExited) throw this.#createError();
+    this.#response = deferred();
+    this.#stderrTail = '';
+    this.#streams?.attached.write(Buffer.from(`${nodeState}\n`));
+    const onTimeout = () => this.#createError(`It took more than ${passTimeoutMs / 1000} s.`);
+    const uncopiedCount = await withTimeout(this.#response.promise, passTimeoutMs, onTimeout, { signal });
+    if (uncopiedCount === null) throw this.#createError();
+    return uncopiedCount;
+  }
+
+  /** @param reason defaults to the program's first line on stderr */
   #createError(reason?: string): LabError {
     const detail = this.#stderrTail.trim();
-    const lastLine = detail.split('\n').at(-1) || 'The program that copies it has exited.';
-    return new LabError('engine/refused', `${this.node.name} could not be copied. ${reason ?? lastLine}`, { detail });
+    const firstLine = detail.split('\n')[0] || 'The program that copies it gave no reason.';
+    return new LabError('engine/refused', `${this.node.name} could not be copied. ${reason ?? firstLine}`, { detail });
   }
 }
 
