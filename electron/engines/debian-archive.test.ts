@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { LabError } from '../../shared/errors.ts';
 import type { ImageSource } from './engine.ts';
-import { buildWithArchiveFallback } from './debian-archive.ts';
+import { buildWithArchiveFallback, findFailedMirror } from './debian-archive.ts';
 
 /** Builds an image whose attempts fail with these outputs. Returns the calls to the engine, and the error. */
 async function build(...outputs: string[]) {
@@ -49,4 +49,18 @@ it('does not try the archive if the network or a signature has failed', async ()
 
 it('tries the archive once, and leaves no image behind if that fails too', async () => {
   expect(await build(missing, missing)).toMatchObject({ calls: secondAttempt, error: { detail: missing } });
+});
+
+it.each([
+  [
+    'E: Failed getting release file http://mirror.example/debian/dists/bookworm/Release',
+    'http://mirror.example/debian',
+  ],
+  [
+    'Err:2 http://security.example/debian-security bookworm-security Release\nHit:1 http://mirror.example/debian bookworm',
+    'http://mirror.example/debian',
+  ],
+  ['E: apt-get update failed', undefined],
+])('finds the mirror of a failed bootstrap in %j', (detail, mirror) => {
+  expect(findFailedMirror(new LabError('image/unavailable', 'Failed.', { detail }))).toBe(mirror);
 });

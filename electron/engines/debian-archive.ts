@@ -17,6 +17,17 @@ const missingSuitePattern =
 export const isMissingSuiteError = (error: unknown): boolean =>
   error instanceof LabError && missingSuitePattern.test(error.detail ?? '');
 
+/**
+ * Returns the Debian mirror that the output of a failed bootstrap names, e.g. `http://mirror.example/debian`. Security
+ * updates can come from a server of their own, which has no other suite, so that one is only the second choice.
+ */
+export function findFailedMirror(error: unknown): string | undefined {
+  const output = error instanceof LabError ? (error.detail ?? '') : '';
+  const [mirror] =
+    /https?:\/\/[^\s/']+\/debian(?![\w-])/.exec(output) ?? /https?:\/\/[^\s/']+\/debian/.exec(output) ?? [];
+  return mirror;
+}
+
 /** An image to build from a Dockerfile. */
 export interface ImageBuild {
   readonly tag: string;

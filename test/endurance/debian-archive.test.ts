@@ -97,8 +97,8 @@ it("installs incus-next's backports on a pulled base image", async () => {
   const formatStanza = (uri: string, suites: string) =>
     `Types: deb\\nURIs: ${uri}\\nSuites: ${suites}\\nComponents: main\\nSigned-By: /usr/share/keyrings/debian-archive-keyring.gpg\\n\\n`;
   const stanzas =
-    formatStanza('http://deb.debian.org/debian', 'trixie trixie-updates') +
-    formatStanza('http://deb.debian.org/debian-security', 'trixie-security');
+    formatStanza('http://mirror.example/debian', 'trixie trixie-updates') +
+    formatStanza('http://mirror.example/debian-security', 'trixie-security');
   const pulledBase = await build(
     baseTag,
     `RUN cd /etc/apt && rm -f sources.list && printf '${stanzas}' >sources.list.d/debian.sources`,

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer, get, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { debianMirrorUrl } from '../../electron/engines/images/bootstrap-common.ts';
 import { debianArchiveUrl } from '../../electron/engines/debian-archive.ts';
+import { findDebianMirror } from '../other-engines/debian-tree.ts';
 
 /** What Debian's servers have lost in a test. The patterns apply to paths, e.g. `/debian/dists/trixie/InRelease`. */
 export interface DebianLosses {
@@ -13,7 +13,7 @@ export interface DebianLosses {
   readonly forgesArchive?: boolean;
 }
 
-/** An HTTP proxy that plays both Debian's mirrors and its archive. It takes all files from Debian's default mirror. */
+/** An HTTP proxy that plays both Debian's mirrors and its archive. It takes all files from this machine's mirror. */
 export interface DebianProxy {
   readonly url: string;
   losses: DebianLosses;
@@ -24,6 +24,7 @@ export interface DebianProxy {
 
 /** Starts the proxy. @param address an address of this machine that containers can reach */
 export async function startDebianProxy(address: string): Promise<DebianProxy> {
+  const debianMirrorUrl = await findDebianMirror();
   const serve = ({ host, pathname: path }: URL, response: ServerResponse) => {
     const isArchive = host === new URL(debianArchiveUrl).host;
     const { goneFromMirrors, goneFromArchive, forgesArchive = false } = proxy.losses;

@@ -41,7 +41,8 @@ export async function ensureDebianTree({ suite, packages }: DebianPackages): Pro
   return tree;
 }
 
-async function findDebianMirror(): Promise<string> {
+/** Returns the URL of the Debian mirror that this machine uses. @throws EngineUnavailableError */
+export async function findDebianMirror(): Promise<string> {
   const queryApt = () =>
     run('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Created-By: Packages', 'Label: Debian']);
   const chosen = process.env['QUORATE_DEBIAN_MIRROR'];

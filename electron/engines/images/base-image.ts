@@ -3,8 +3,8 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../engine.ts';
 import type { DebianSuite } from '../../lib/debian-suites.ts';
 import { hasProgram, thisHost } from '../../lib/host.ts';
-import { debianMirrorUrl } from './bootstrap-common.ts';
-import { debianArchiveUrl, isMissingSuiteError } from '../debian-archive.ts';
+import type { BootstrapSource } from './bootstrap-common.ts';
+import { debianArchiveUrl, findFailedMirror, isMissingSuiteError } from '../debian-archive.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
 
@@ -67,7 +67,7 @@ export async function ensureBaseImage(
     const tag = `quorate/base:${suite}`;
     const importTar = (tar: Readable) => engine.images.import({ tag, tar }, signal);
     const build = () =>
-      bootstrapFromAnyMirror((mirror) => bootstrap({ suite, mirror }, importTar, onLine, signal), onLine);
+      bootstrapFromAnyMirror((mirrors) => bootstrap({ suite, ...mirrors }, importTar, onLine, signal), onLine);
     if (await tryMethod(`Bootstrap Debian (${suite}) with ${programName}`, build)) return tag;
   }
   throw new LabError('image/unavailable', 'The base image is missing, and could be neither pulled nor built.', {
@@ -81,13 +81,20 @@ export async function ensureBaseImage(
  * mirrors, bootstraps from the release's own suite alone: on the mirror, or else in Debian's archive.
  */
 async function bootstrapFromAnyMirror(
-  bootstrap: (mirror: string | undefined) => Promise<void>,
+  bootstrap: (mirrors: Omit<BootstrapSource, 'suite'>) => Promise<void>,
   onLine: (line: string) => void,
 ): Promise<void> {
-  for (const mirror of [undefined, debianMirrorUrl, debianArchiveUrl]) {
-    if (mirror !== undefined) onLine(`A Debian suite has left the mirrors. Bootstrap from ${mirror}`);
+  let usualMirror: string | undefined;
+  try {
+    return await bootstrap({});
+  } catch (error) {
+    if (!isMissingSuiteError(error)) throw error;
+    usualMirror = findFailedMirror(error);
+  }
+  for (const mirror of usualMirror === undefined ? [debianArchiveUrl] : [usualMirror, debianArchiveUrl]) {
+    onLine(`A Debian suite has left the mirrors. Bootstrap from ${mirror}`);
     try {
-      return await bootstrap(mirror);
+      return await bootstrap({ mirror, usualMirror });
     } catch (error) {
       if (mirror === debianArchiveUrl || !isMissingSuiteError(error)) throw error;
     }

@@ -9,15 +9,14 @@ import { LabError } from '../../../shared/errors.ts';
  */
 export const bootstrapFolder = process.env['TMPDIR'] ?? '/var/tmp';
 
-/** The default mirror of debootstrap and mmdebstrap. */
-export const debianMirrorUrl = 'http://deb.debian.org/debian';
-
 /** What to bootstrap. */
 export interface BootstrapSource {
   /** The Debian release, e.g. `trixie`. */
   readonly suite: string;
   /** The only mirror to use, and there only the release's own suite. Without it, the program chooses its sources. */
   readonly mirror?: string | undefined;
+  /** The mirror that the program had chosen by itself, which the image keeps as its source. */
+  readonly usualMirror?: string | undefined;
 }
 
 /** Text files, by their paths without the leading slash. */
@@ -27,12 +26,12 @@ export type ConfigFiles = Readonly<Record<string, { readonly text: string; reado
  * Returns the configuration files for the base image. After a bootstrap from one mirror, they include the usual
  * sources, so that the images on top get the security updates that still exist, from the mirrors or from the archive.
  */
-export function getBaseConfigFiles({ suite, mirror }: BootstrapSource): ConfigFiles {
-  if (mirror === undefined) return slimConfigFiles;
+export function getBaseConfigFiles({ suite, usualMirror }: BootstrapSource): ConfigFiles {
+  if (usualMirror === undefined) return slimConfigFiles;
   const sources = [
-    `${debianMirrorUrl} ${suite}`,
-    `${debianMirrorUrl} ${suite}-updates`,
-    `${debianMirrorUrl}-security ${suite}-security`,
+    `${usualMirror} ${suite}`,
+    `${usualMirror} ${suite}-updates`,
+    `${usualMirror}-security ${suite}-security`,
   ];
   const text = sources.map((source) => `deb ${source} main\n`).join('');
   return { ...slimConfigFiles, 'etc/apt/sources.list': { text, mode: 0o644 } };
