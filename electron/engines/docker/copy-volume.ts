@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
+import { removeHelperContainer } from './attached-container.ts';
 import { StreamDemultiplexer } from '../commands/demux.ts';
 import { buildUlimit } from './needs.ts';
 import type { SnapshotId } from '../found-resources.ts';
@@ -67,9 +68,7 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
         detail: await readLogTail(api, id),
       });
   } finally {
-    await api.withClient({ purpose, acceptedStatuses: [404] }, (docker) =>
-      docker.getContainer(id).remove({ force: true }),
-    );
+    await removeHelperContainer(api, id);
   }
 }
 

@@ -1,5 +1,6 @@
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { DockerApi } from './api.ts';
+import { removeHelperContainer } from './attached-container.ts';
 import { inspectNode } from './list.ts';
 import type { NodeSpec } from '../specs.ts';
 import { labelKeys } from '../labels.ts';
@@ -53,12 +54,7 @@ async function removeLeftoverHelpers(api: DockerApi, volume: string): Promise<nu
   const leftovers = containers.filter(
     ({ Labels: labels }) => labels?.[labelKeys.snapshotLab] !== undefined && !labels[labelKeys.lab],
   );
-  const removals = leftovers.map(({ Id: id }) =>
-    api.withClient({ purpose: 'remove a container that copied a volume', acceptedStatuses: [404, 409] }, (docker) =>
-      docker.getContainer(id).remove({ force: true }),
-    ),
-  );
-  await Promise.all(removals);
+  await Promise.all(leftovers.map(({ Id: id }) => removeHelperContainer(api, id)));
   return leftovers.length;
 }
 
