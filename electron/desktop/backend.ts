@@ -8,7 +8,7 @@ import { PortChannel, type Envelope } from './port-channel.ts';
 
 /**
  * The entry point of the desktop app's backend process. It serves one client on each port that the main process sends.
- * However it is told to exit, and also if the main process dies, it first rolls back its work in progress.
+ * It rolls back its work in progress before it exits, even if the main process has died.
  */
 type Parent = Pick<PortChannel<BackendMessage, MainMessage>, 'on' | 'postMessage'>;
 

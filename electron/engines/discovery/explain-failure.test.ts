@@ -59,8 +59,8 @@ describe('with an engine that is stopped', () => {
   const files = ['/Applications/Docker.app', '/Applications/OrbStack.app', '/home/me/.colima'];
 
   it('prefers the program of the current context, with its profile', async () => {
-    const first = { displayAddress: '/home/me/.colima/work/docker.sock', isChosen: true } as const;
-    expect((await explain({ platform: 'darwin', files, first })).fix).toBe('colima start --profile work');
+    const first = { displayAddress: '/home/me/.colima/dev/docker.sock', isChosen: true } as const;
+    expect((await explain({ platform: 'darwin', files, first })).fix).toBe('colima start --profile dev');
   });
 
   it('prefers a program whose socket exists', async () => {
@@ -77,7 +77,7 @@ describe('with an engine that is stopped', () => {
     ['DOCKER_HOST', '/tmp/none.sock', 'unset DOCKER_HOST'],
     ['CONTAINER_HOST', '/tmp/none.sock', 'unset CONTAINER_HOST'],
     ['DOCKER_HOST', '/home/me/.docker/run/docker.sock', 'open -a Docker'],
-    ['DOCKER_HOST', '/home/me/.colima/work/docker.sock', 'colima start --profile work'],
+    ['DOCKER_HOST', '/home/me/.colima/dev/docker.sock', 'colima start --profile dev'],
   ])('if %s names the missing socket %s, advises `%s`', async (variable, displayAddress, fix) => {
     const env = { [variable]: `unix://${displayAddress}` };
     const first = { displayAddress, isChosen: true } as const;
