@@ -12,6 +12,7 @@ import { byPacemaker, membership, threeVoters, twoBackups } from '../../test/fak
 import { ovsdbRaft } from '../../test/fakes/shared/traits.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { LinkState } from '../model/link.ts';
+import { createReplica, type ReplicaKind } from '../model/replica.ts';
 import { canWrite, canWriteTo } from './can-write.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import type { ObstacleCause } from './write-requirements.ts';
@@ -262,6 +263,34 @@ it.each([
   expect(computeVerdict(buildVerdictInput([database]), 0)).toMatchObject({
     mark: 'danger',
     detail: `node-1 has the only copy, and is ${how}`,
+  });
+});
+
+describe('a database whose servers were all down before the first poll', () => {
+  const neverObserved = (kinds: readonly ReplicaKind[]): DatabaseView => ({
+    ...cluster(up(kinds.length)),
+    replicas: kinds.map((kind, at) =>
+      createReplica({ node: `node-${at + 1}`, kind, source: '', observedAt: null, answers: false }),
+    ),
+  });
+
+  it.each([[['stopped', 'stopped', 'stopped']], [['gone', 'stopped', 'frozen']]] as const)(
+    'is red with %j',
+    (kinds) => {
+      expect(computeVerdict(buildVerdictInput([neverObserved(kinds)]), 0)).toMatchObject({
+        mark: 'danger',
+        detail: 'No server of OVN NB is running',
+      });
+    },
+  );
+
+  it.each([[['stopped', 'stopped', 'unknown']], [['gone', 'gone', 'gone']]] as const)('is unknown with %j', (kinds) => {
+    expect(canWrite(buildVerdictInput([neverObserved(kinds)]), [])).toMatchObject({ cause: 'unknown' });
+  });
+
+  it('is no outage while a run may still start the servers', () => {
+    const lab = { ...buildVerdictInput([neverObserved(['stopped', 'stopped'])]), state: 'forming' } as const;
+    expect(canWrite(lab, [])).toMatchObject({ cause: 'unknown' });
   });
 });
 

@@ -60,7 +60,7 @@ export function listWriteRequirements(lab: VerdictInput): readonly WriteRequirem
     ...talliedDatabases.flatMap((one) =>
       [
         ...listReplicaRequirements(one),
-        ...listStateRequirements(one),
+        ...listStateRequirements(one, lab),
         ...listManagerRequirements(one, talliedDatabases),
         ...listPartitionRequirements(one, talliedDatabases),
         ...listComponentRequirements(one),
@@ -92,7 +92,7 @@ function listReplicaRequirements({ database, tally }: TalliedDatabase): readonly
 }
 
 /** Returns an unsatisfiable requirement if the database's present state already prevents writes, or is unknown. */
-function listStateRequirements({ database, tally }: TalliedDatabase): readonly WriteRequirement[] {
+function listStateRequirements({ database, tally }: TalliedDatabase, lab: VerdictInput): readonly WriteRequirement[] {
   const { state, votes: holdsElections, leaders, asking } = tally;
   const { short: databaseName } = database;
   const failWith = (cause: WriteRequirement['cause'], why: string): readonly WriteRequirement[] => [
@@ -105,7 +105,8 @@ function listStateRequirements({ database, tally }: TalliedDatabase): readonly W
     );
   if (state === 'no-leader' && !holdsElections)
     return failWith('no-active', `${databaseName} has no ${getRolePhrases(database).activeNoun}`);
-  const outageReason = explainOnlyReplicaOutage(database);
+  const outageReason =
+    explainOnlyReplicaOutage(database) ?? (state === 'unknown' ? explainAllServersDown(database, lab) : null);
   if (outageReason !== null) return failWith('outage', outageReason);
   if (state === 'unknown' || asking) return failWith('unknown', `The state of ${databaseName} is not known`);
   return state === 'no-leader' ? failWith('electing', `${databaseName} has no leader`) : [];
@@ -124,6 +125,20 @@ function explainOnlyReplicaOutage({ replicas }: DatabaseView): string | null {
   if (onlyReplica.kind === 'gone') return explain('not running');
   if (onlyReplica.kind === 'frozen') return explain('paused');
   return onlyReplica.cut ? explain('disconnected') : null;
+}
+
+/**
+ * Explains the outage of a database that has no running server, although some of its members' nodes run. Such an outage
+ * is certain, although no server can say who the voters are. Returns null in any other case, while a run may still be
+ * starting the servers, and if writes do not need this database's quorum.
+ */
+function explainAllServersDown({ replicas, short, withoutQuorum }: DatabaseView, lab: VerdictInput): string | null {
+  if (lab.state === 'forming' || withoutQuorum !== undefined) return null;
+  const isMember = (node: string) => lab.nodes.every(({ name, outside }) => name !== node || outside !== true);
+  const servers = replicas.filter(({ kind }) => kind !== 'none');
+  const areAllDown = servers.every(({ kind }) => kind === 'stopped' || kind === 'gone' || kind === 'frozen');
+  const hasRunningMember = servers.some(({ kind, node }) => kind === 'stopped' && isMember(node));
+  return areAllDown && hasRunningMember ? `No server of ${short} is running` : null;
 }
 
 /**

@@ -156,6 +156,7 @@ const snapTroubles: readonly Trouble[] = [
     stage: [{ on: 'all', run: 'snap stop microovn.daemon' }],
     says: { about: 'all', code: 'daemon/stopped' },
     beforeEachWrite: 'timeout 4 microovn cluster list >/dev/null',
+    expect: 'no-writes',
     leavesNoTrace: true,
   },
   {
