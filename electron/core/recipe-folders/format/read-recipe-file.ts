@@ -7,7 +7,7 @@ import { checkYaml } from '../../../lib/files/shape/check-yaml.ts';
 import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
 import { recipeShape } from './keys.ts';
 import { maxRecipeFileBytes, type RecipeFile } from './recipe-file.ts';
-import { checkReferences } from './references.ts';
+import { checkConsistency } from './check-consistency.ts';
 import { validateTests } from './test-cases.ts';
 import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 import { checkCauses, validateTroubles } from './check-troubles.ts';
@@ -73,7 +73,7 @@ export function readRecipeFile(
       [`Quorate has a recipe "${parsed.name}" itself.`, `Choose another name, e.g. \`my-${parsed.name}\`.`],
       startOfValue,
     );
-  checkReferences(parsed, findings);
+  checkConsistency(parsed, findings);
   checkCauses(parsed, findings);
   const recipe = { ...parsed, tests: validateTests(parsed, findings), troubles: validateTroubles(parsed, findings) };
   runExtraChecks?.(recipe, findings);
