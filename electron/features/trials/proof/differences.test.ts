@@ -36,6 +36,17 @@ it('only daemons that a start of their node brings back count as held', () => {
   ]);
 });
 
+it('a stopped daemon has the name of its unit, once for all its services', () => {
+  const output = [
+    'down: /etc/service/switch: 5s, normally up',
+    'down: /etc/service/switch-database: 5s, normally up',
+    '/usr/local/lib/systemd/system/snap.microovn.switch.service:X-Runit=switch-database switch',
+  ];
+  expect(parseHeldDaemons('node-1', output.join('\n'))).toEqual([
+    { node: 'node-1', name: 'snap.microovn.switch', state: 'stopped' },
+  ]);
+});
+
 it('writes that go on do not refute a prediction that depends on who takes over', () => {
   const prediction = { headline: '', predicted: false, reason: 'node-2 could be promoted' };
   expect([judgePrediction(prediction, 'writes'), judgePrediction({ ...prediction, maybe: true }, 'writes')]).toEqual([

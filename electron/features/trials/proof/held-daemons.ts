@@ -8,7 +8,7 @@ import type { NodeAccess } from '../../../engines/node-access.ts';
  */
 export interface HeldDaemon {
   readonly node: string;
-  /** The name of its runit service or of its process. */
+  /** The name of its unit if it is stopped, or of its process if it is paused. */
   readonly name: string;
   readonly state: 'stopped' | 'paused';
 }
@@ -17,10 +17,11 @@ export interface HeldDaemon {
 const execTimeoutMs = 10_000;
 
 /**
- * Prints the status of all runit services (sv(8)), and the names of the processes in state T, i.e. stopped by a signal
- * (proc_pid_status(5)).
+ * Prints the status of all runit services (sv(8)), the services that each unit stands for, and the names of the
+ * processes in state T, i.e. stopped by a signal (proc_pid_status(5)).
  */
 const script = `sv status /etc/service/* 2>/dev/null
+grep -Hs '^X-Runit=' /usr/local/lib/systemd/system/*
 grep -ls '^State:.T' /proc/[0-9]*/status | while read -r file; do grep -s '^Name:' "$file"; done`;
 
 /** Returns the stopped and paused daemons of all running nodes. Nodes that do not respond are skipped. */
@@ -46,15 +47,22 @@ export async function findStoppedOrPausedDaemons(
 
 /**
  * Parses the script's output, with lines such as `down: /etc/service/cron: 5s, normally up` and `Name: cron`. A service
- * with `want up` is skipped, because runit is already starting it.
+ * with `want up` is skipped, because runit is already starting it. A line such as
+ * `…/ovsdb-server.service:X-Runit=ovs-db` gives a service the name of its unit. Older images have no such lines.
  */
 export function parseHeldDaemons(node: string, output: string): readonly HeldDaemon[] {
-  const matchDaemons = (pattern: RegExp, state: HeldDaemon['state']) =>
-    [...new Set([...output.matchAll(pattern)].map(([, name = '']) => name))].map((name) => ({ node, name, state }));
-  return [
-    ...matchDaemons(/^down: \/etc\/service\/([^:]+): \d+s, normally up(?!, want up)/gm, 'stopped'),
-    ...matchDaemons(/^Name:\s+(.+)$/gm, 'paused'),
-  ];
+  const matchNames = (pattern: RegExp) => [...output.matchAll(pattern)].map(([, name = '']) => name);
+  const unitByService = new Map(
+    [...output.matchAll(/([^/\n]+?)(?:\.service)?:X-Runit=(.+)$/gm)].flatMap(([, unit = '', services = '']) =>
+      services.split(' ').map((service) => [service, unit] as const),
+    ),
+  );
+  const stoppedUnits = matchNames(/^down: \/etc\/service\/([^:]+): \d+s, normally up(?!, want up)/gm).map(
+    (service) => unitByService.get(service) ?? service,
+  );
+  const toDaemons = (names: readonly string[], state: HeldDaemon['state']) =>
+    [...new Set(names)].map((name) => ({ node, name, state }));
+  return [...toDaemons(stoppedUnits, 'stopped'), ...toDaemons(matchNames(/^Name:\s+(.+)$/gm), 'paused')];
 }
 
 /** Describes a held daemon for users, e.g. `cron is paused on node-1`. */
