@@ -13,6 +13,8 @@ let view: LabView;
 let incidents: StoredIncident[];
 /** Whether another process holds the lab's lock. */
 let isLocked: boolean;
+/** Polls of the lock end only after this promise has resolved. */
+let lockIsReadable: Promise<void>;
 
 const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
 const problem = { code: 'client/unreachable', message: 'Clients cannot reach node-1.' } as const;
@@ -22,9 +24,9 @@ beforeEach(async () => {
   lab = await ScriptedLab.open();
   lab.close();
   await lab.engine.nodes.start(await lab.createNode('node-3', '10.9.0.13'));
-  [incidents, isLocked] = [[], true];
+  [incidents, isLocked, lockIsReadable] = [[], true, Promise.resolve()];
   const findUnfinishedRunWarning = async () => {
-    await new Promise((resolve) => setTimeout(resolve, 500));
+    await lockIsReadable;
     return isLocked ? lockedLabWarning('a') : null;
   };
   labs = new Labs({ engine: lab.engine, recipes: lab.recipes, now: () => Date.now(), findUnfinishedRunWarning });
@@ -41,6 +43,18 @@ function openPage(): void {
   new IncidentRecorder(labs, save, () => Date.now()).track('a');
 }
 
+/** Causes a fault, and lets the polls of the lock end only after a view has shown that fault. */
+async function showFaultBeforeLock(cause: () => unknown, isShown: () => boolean): Promise<void> {
+  const endPolls = await new Promise<() => void>((provide) => {
+    lockIsReadable = new Promise((resolve) => provide(resolve));
+  });
+  await cause();
+  await vi.waitFor(() => expect(isShown(), 'the view shows the fault').toBe(true), 20_000);
+  endPolls();
+}
+
+const showsProblem = () => view.warnings.some(({ code }) => code === problem.code);
+
 async function expectNoIncidentUntilUnlocked(): Promise<void> {
   await seconds(10);
   lab.script.update({});
@@ -55,7 +69,7 @@ async function expectNoIncidentUntilUnlocked(): Promise<void> {
 
 it('records no incident from the views before the lock of a deploy is known', async () => {
   lab.script.update({ warnings: [problem] });
-  openPage();
+  await showFaultBeforeLock(openPage, showsProblem);
   await expectNoIncidentUntilUnlocked();
 });
 
@@ -64,7 +78,7 @@ it('records none in the last steps of a deploy, when all nodes are members', asy
   openPage();
   await seconds(2);
   expect([view.state, view.warnings.some(({ code }) => code === 'change/running')]).toEqual(['complete', false]);
-  lab.script.update({ warnings: [problem] });
+  await showFaultBeforeLock(() => lab.script.update({ warnings: [problem] }), showsProblem);
   await expectNoIncidentUntilUnlocked();
 });
 
@@ -74,6 +88,9 @@ it('records none for a node that a run of another process has just killed', asyn
   openPage();
   await seconds(2);
   isLocked = true;
-  await lab.engine.nodes.kill(lab.getNodeId('node-2'));
+  await showFaultBeforeLock(
+    () => lab.engine.nodes.kill(lab.getNodeId('node-2')),
+    () => view.nodes.some(({ name, state }) => name === 'node-2' && state !== 'running'),
+  );
   await expectNoIncidentUntilUnlocked();
 });
