@@ -19,6 +19,12 @@ const describeExit = (exitCode: number) =>
     ? `was killed (exit code ${sigkillExitCode}). Its node may have stopped`
     : `ended with exit code ${exitCode}`;
 
+/** Returns the fix for a command that `systemctl` has refused because a user has masked its unit. */
+function adviseUnmasking(output: string, node: string): string | undefined {
+  const unit = /\bUnit ([\w:.@-]+) is masked\./.exec(output)?.[1];
+  return unit === undefined ? undefined : `Run \`systemctl unmask ${unit}\` on ${node}, and try again.`;
+}
+
 /**
  * Builds the error for a command that ran out of memory, timed out, or had an unexpected exit code. The command's
  * output becomes the detail. The step's `explainFailure` hook can replace the message and add a fix.
@@ -33,7 +39,8 @@ export function buildCommandError(
 ): LabError {
   const { output: detail, on: node } = record;
   const explanation = step.explainFailure?.(detail, plannedCommand, result.timedOut) ?? null;
-  const options = { detail, ...(explanation?.fix === undefined ? {} : { fix: explanation.fix }) };
+  const fix = explanation?.fix ?? adviseUnmasking(detail, node);
+  const options = { detail, ...(fix === undefined ? {} : { fix }) };
   // Leave out the here-document of a command with stdin.
   const displayLine = plannedCommand.stdin === undefined ? record.line : record.line.split(' <<')[0];
   if (result.outOfMemory) return createOutOfMemoryError(`\`${displayLine}\``, { node }, result.exitCode, detail);
