@@ -12,7 +12,7 @@ it('advises to unmask a unit that a command could not start', () => {
     { timeout: 1000 },
     { node: 'node-3', words: ['systemctl', 'start', 'db'] },
     record as CommandRecord,
-    { exitCode: 1, timedOut: false, outOfMemory: false },
+    { exitCode: 1, timedOut: false },
   );
   expect(error.fix).toBe('Run `systemctl unmask db.service` on node-3, and try again.');
 });
