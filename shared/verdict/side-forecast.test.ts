@@ -44,6 +44,12 @@ it('lets nobody write if commits wait for a copy beyond the cut', () => {
   expect(own).toBe('has the active server: Cannot write. Can read');
 });
 
+it('does not say that writes fail while a component is still being polled', () => {
+  const parts = [{ name: 'northd', nodes: [], asking: true }] as const;
+  const [own] = said(activeBackup(['active', 'backup', 'backup'], 1, { parts }));
+  expect(own).toBe('has the active server: Writes: not known. Can read');
+});
+
 it('puts the writes of both sides of a split at risk', () => {
   const split = 'has its own active copy: Can write, but the writes are at risk. Can read';
   expect(said(activeBackup(['active', 'active', 'backup']))).toEqual([split, split]);

@@ -36,6 +36,7 @@ export const findForecastDatabase = ({ databases }: LabView, preferredId?: strin
   databases.find(({ id }) => id === preferredId) ?? listMainDatabases(databases)[0];
 
 const cannotWrite = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot write', reason });
+const unknownWrites = (reason: string): ClientAbility => ({ mark: 'todo', text: 'Writes: not known', reason });
 const cannotRead = (reason: string): ClientAbility => ({ mark: 'danger', text: 'Cannot read', reason });
 const canRead: ClientAbility = { mark: 'ok', text: 'Can read', reason: '' };
 
@@ -49,10 +50,9 @@ const canRead: ClientAbility = { mark: 'ok', text: 'Can read', reason: '' };
 export function forecastPartitionSide(view: LabView, database: DatabaseView, side: readonly string[]): SideForecast {
   const { state, asking, leaders } = getTally(database);
   if (state === 'unknown' || asking) {
-    const reason = `The state of ${database.short} is not known`;
     return {
       roleSummary: '',
-      writes: { mark: 'todo', text: 'Writes: not known', reason },
+      writes: unknownWrites(`The state of ${database.short} is not known`),
       reads: { mark: 'todo', text: 'Reads: not known', reason: '' },
     };
   }
@@ -116,8 +116,7 @@ function forecastQuorumWrites(
   const mustReachLeader = traits.forwardsWrites !== true && traits.leaderless !== true;
   if (leader !== null && !isReachable(leader) && mustReachLeader)
     return cannotWrite(`It does not reach the ${traits.words.leader}, ${leader}`);
-  const obstacle = findSharedObstacle(view, database);
-  return obstacle === undefined ? { mark: 'ok', text: 'Can write', reason: '' } : cannotWrite(obstacle);
+  return forecastSharedObstacle(view, database) ?? { mark: 'ok', text: 'Can write', reason: '' };
 }
 
 /**
@@ -135,8 +134,8 @@ function forecastPrimaryWrites(
   if (primary === undefined) return cannotWrite(`It reaches no ${phrases.activeNoun}`);
   if (primary.commitsWait === true) return cannotWrite(`Commits wait for a ${phrases.backupNoun}`);
   // A split brain is an obstacle for the lab as a whole, but each side can still write to its own primary.
-  const obstacle = state === 'split' ? undefined : findSharedObstacle(view, database);
-  if (obstacle !== undefined) return cannotWrite(obstacle);
+  const obstructedWrites = state === 'split' ? null : forecastSharedObstacle(view, database);
+  if (obstructedWrites !== null) return obstructedWrites;
   const cutOffNodes = primary.cutFrom ?? [];
   const reason =
     cutOffNodes.length === 0
@@ -171,15 +170,19 @@ function isInManagerQuorum(
 }
 
 /**
- * Returns the first certain obstacle to writing that applies to all sides. Obstacles about which clients reach a server
- * are ignored, because they differ from side to side.
+ * Predicts the writes from the obstacles that apply to all sides, or returns null if there are none. Obstacles about
+ * which clients reach a server are ignored, because they differ from side to side.
  */
-function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
+function forecastSharedObstacle(view: LabView, database: DatabaseView): ClientAbility | null {
   const reachMessages = database.replicas.map((replica) => describeClientReach(database, replica));
   const currentObstacles = listObstacles(listWriteRequirements(view), /* lostNodes */ []);
-  return currentObstacles.find((obstacle) => {
+  const sharedObstacles = currentObstacles.filter((obstacle) => {
     const concernsDatabase = obstacle.database === undefined || obstacle.database === database.id;
     const isCertain = obstacle.isUncertain !== true;
     return concernsDatabase && isCertain && !reachMessages.includes(obstacle.why);
-  })?.why;
+  });
+  const knownObstacle = sharedObstacles.find(({ cause }) => cause !== 'unknown');
+  if (knownObstacle !== undefined) return cannotWrite(knownObstacle.why);
+  const [unknownState] = sharedObstacles;
+  return unknownState === undefined ? null : unknownWrites(unknownState.why);
 }
