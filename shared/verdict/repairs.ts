@@ -31,11 +31,14 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
   const isInterrupted = findInterruption(lab) !== null;
   // An incomplete lab, whose run was interrupted or has failed, only needs finishing if its headline shows a problem.
   const isIncompleteAndUnhealthy = () => lab.state === 'incomplete' && computeVerdict(lab, /* now */ 0).mark !== 'ok';
+  const hasFencedNode = (findFencing(lab)?.fencedNodes.length ?? 0) > 0;
   const candidates: readonly Remedy[] = [
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
     ...(isInterrupted ? [] : oldPrimaryRepairs(lab, actions)),
+    // A fenced node that started behind a cut link could not rejoin.
+    ...(hasFencedNode ? warningRepairs(lab).filter((remedy) => remedy.do === 'heal') : []),
     ...nodeRepairs(lab),
     ...warningRepairs(lab),
     ...(isInterrupted ? [] : [...serverRepairs(lab, actions), ...quorumRecoveryRepairs(lab, actions)]),
