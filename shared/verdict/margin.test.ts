@@ -74,3 +74,12 @@ it.for([
   const lab = buildVerdictInput([activeBackup(['active', ...Array<'backup'>(count).fill('backup')])]);
   expect(computeVerdict(lab, 0).text).toBe(`Can lose only ${names}`);
 });
+
+it('names the fault that has used up the margin, rather than the first one', () => {
+  const data = activeBackup(['active', 'backup', 'dead'], 1, { id: 'data', promotedBy: 'Patroni' });
+  const store = withReplicaOverrides(cluster(['up', 'up', 'up'], true, { id: 'store' }), { 'node-3': hanging });
+  const warnings = ['data', 'store'].map(
+    (database) => ({ code: 'replica/stopped', node: 'node-3', database, message: `The ${database} is down.` }) as const,
+  );
+  expect(computeVerdict({ ...buildVerdictInput([data, store]), warnings }, 0).detail).toBe('The store is down');
+});

@@ -192,6 +192,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     findReason('predicted', 'bad-successor', 'part') ||
     explainNoSuccessor() ||
     describeLeftoverServers(lab.databases) ||
+    describeLimitingFault(lab, obstacles) ||
     describeFirstFault(lab) ||
     describeStandbyVoters(lab, cells) ||
     describeEntryNodes(lab) ||
@@ -199,6 +200,13 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
     // The failover manager would have no quorum, or too few standbys would confirm commits.
     findReason('no-promotion', 'unconfirmed')
   );
+}
+
+/** Describes the first fault of a database that could not keep its quorum after the loss of a node. Null if none. */
+function describeLimitingFault(lab: VerdictInput, obstacles: readonly WriteObstacle[]): string | null {
+  const limitingIds = obstacles.filter(({ cause }) => cause === 'no-quorum').flatMap(({ database }) => database ?? []);
+  const warnings = (lab.warnings ?? []).filter(({ database }) => limitingIds.some((id) => id === database));
+  return describeFirstFault({ ...lab, warnings });
 }
 
 /**
