@@ -50,7 +50,7 @@ test('commands that need no database work before bootstrap', async () => {
 test('commands from guides work as they are: with sudo, and with an editor', async () => {
   const guide = 'sudo microovn config list && sudo -i pwd && sudo su - <<<"id -un" && command -v vi nano';
   expect(await nodes.ok(1, 'bash', '-c', guide)).toBe(
-    'Available options:\novn.central-ips\n/root\nroot\n/usr/bin/vi\n/usr/bin/nano',
+    'Available options:\novn.central-ips\n/root\nroot\n/usr/local/bin/vi\n/usr/bin/nano',
   );
 });
 
