@@ -20,7 +20,7 @@ function warn(voters: readonly VoterCondition[], daemon: Partial<StoppedDaemon>,
 test('a stopped daemon is the one cause of its missing vote and of the other stopped services', () => {
   const warnings = warn(['up', 'silent', 'up'], {}, stoppedChassis);
   expect(warnings).toMatchObject([{ code: 'daemon/stopped', remedies: [{ command: 'snap start microovn.daemon' }] }]);
-  expect(warnings[0]?.message).toMatch(/vote .* is missing.* the daemon starts them/);
+  expect(warnings[0]?.message).toMatch(/vote .* is missing.* also starts microovn.chassis, which is/);
 });
 
 test('in an older image, the vote outlives the daemon, and each service needs its own start', () => {

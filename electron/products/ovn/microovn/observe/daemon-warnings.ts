@@ -1,5 +1,6 @@
 import type { Replica } from '../../../../../shared/model/replica.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
+import { formatList, plural } from '../../../../../shared/text/sentences.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { advise } from '../../../../../shared/verdict/remedy.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
@@ -35,7 +36,7 @@ export function addDaemonWarnings<T extends DatabaseObservations>(
   stoppedDaemons: readonly StoppedDaemon[],
 ): T {
   const isRepairedByDaemon = (warning: Warning) =>
-    stoppedDaemons.some(({ node, hasOlderImage }) => !hasOlderImage && advisesServiceStart(warning, node));
+    stoppedDaemons.some(({ node, hasOlderImage }) => !hasOlderImage && listServicesToStart(warning, node).length > 0);
   const otherWarnings = observations.warnings
     .filter((warning) => !isRepairedByDaemon(warning))
     .map((warning) =>
@@ -47,10 +48,13 @@ export function addDaemonWarnings<T extends DatabaseObservations>(
   return { ...observations, warnings: [...daemonWarnings, ...otherWarnings] };
 }
 
-/** Whether the only repair of a warning is to start a service of the snap on this node. */
-const advisesServiceStart = ({ remedies = [] }: Warning, node: string): boolean =>
-  remedies.length > 0 &&
-  remedies.every((remedy) => remedy.do === 'type' && remedy.node === node && /^snap start /.test(remedy.command));
+/** Lists the snap's services that a warning advises starting on this node. Empty if it has any other repair. */
+function listServicesToStart({ remedies = [] }: Warning, node: string): readonly string[] {
+  const serviceLists = remedies.map((remedy) =>
+    remedy.do === 'type' && remedy.node === node ? /^snap start (.+)/.exec(remedy.command)?.[1] : undefined,
+  );
+  return serviceLists.includes(undefined) ? [] : serviceLists.flatMap((services) => services?.split(' ') ?? []);
+}
 
 function buildDaemonWarning(
   lab: string,
@@ -66,8 +70,9 @@ function buildDaemonWarning(
     };
   const database = findClusterDatabase(observations);
   const isVoter = database !== undefined && getQuorum(database).members.includes(node);
-  const hasOtherStoppedServices =
-    !hasOlderImage && observations.warnings.some((warning) => advisesServiceStart(warning, node));
+  const stoppedServices = hasOlderImage
+    ? []
+    : [...new Set(observations.warnings.flatMap((warning) => listServicesToStart(warning, node)))];
   const voteEffect =
     findClusterReplica(observations, node)?.answers === true
       ? "Its vote still counts in this node's older image, which it would not in MicroOVN."
@@ -75,8 +80,8 @@ function buildDaemonWarning(
   const sentences = [
     `The MicroOVN daemon is not running on ${node}.`,
     ...(isVoter ? [voteEffect] : []),
-    hasOtherStoppedServices
-      ? 'Services of OVN are stopped there too, and the daemon starts them.'
+    stoppedServices.length > 0
+      ? `When it starts, it also starts ${formatList(stoppedServices)}, which ${plural(stoppedServices.length, 'is', 'are')} stopped too.`
       : 'The command `microovn` fails there, but OVN does not need the daemon.',
   ];
   return {
