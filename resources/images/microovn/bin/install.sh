@@ -18,6 +18,9 @@ ln -sf ../microovn.cjs $lib/node/microovn
 ln -sf $lib/microovn .
 ln -sf $lib/refresh-expiring-certs microovn.refresh-expiring-certs
 ln -sf $lib/snap.cjs snap
+# Scripts and cron jobs name a snap's commands by this folder.
+mkdir /snap
+ln -s /usr/local/bin /snap/bin
 
 # Node 20 cannot save the modules for HTTP, TLS and processes, so the daemon's code only runs after the snapshot is loaded.
 . $lib/daemon-env.sh

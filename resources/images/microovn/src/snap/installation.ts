@@ -25,21 +25,32 @@ const releaseOptions = {
   edge: { type: 'boolean' },
 } as const;
 
+const choosesRelease = (values: object) => Object.keys(values).some((option) => option in releaseOptions);
+
 /** `snap install`. As with snapd, it succeeds for an installed snap, whichever release is asked for. */
 export const installSnap: SnapVerb = (args, host) => {
-  const { positionals } = parseSnapArgs(args, { ...releaseOptions, cohort: { type: 'string' } });
+  const { values, positionals } = parseSnapArgs(args, { ...releaseOptions, cohort: { type: 'string' } });
   const otherSnap = positionals.find((name) => name !== SNAP_NAME);
   if (otherSnap !== undefined) throw new CommandError(`cannot install "${otherSnap}": ${NO_STORE}`);
   requireInstalledSnap(positionals[0]);
   host.printError(`snap "${SNAP_NAME}" is already installed, see 'snap help refresh'`);
+  if (choosesRelease(values))
+    host.printError('Note from Quorate: this node has only one release. To see its version, run: microovn --version');
 };
 
 /** `snap refresh`. There is never an update, and no other release to change to. */
 export const refreshSnap: SnapVerb = (args, host) => {
-  const { values, positionals } = parseSnapArgs(args, { ...releaseOptions, list: { type: 'boolean' } });
+  const { values, positionals } = parseSnapArgs(args, {
+    ...releaseOptions,
+    list: { type: 'boolean' },
+    // Its duration is optional, and follows an equals sign.
+    hold: { type: 'boolean' },
+    unhold: { type: 'boolean' },
+  });
   for (const name of positionals) requireInstalledSnap(name);
-  if (Object.keys(values).some((option) => option in releaseOptions))
-    throw new CommandError(`cannot refresh "${SNAP_NAME}" to another release: ${NO_STORE}`);
+  if (choosesRelease(values)) throw new CommandError(`cannot refresh "${SNAP_NAME}" to another release: ${NO_STORE}`);
+  if ('hold' in values || 'unhold' in values)
+    return host.printError(`Note from Quorate: nothing refreshes ${SNAP_NAME} in this node, so it needs no hold.`);
   if (positionals.length === 0) return host.printError('All snaps up to date.');
   if (isSnapDisabled(host))
     throw new CommandError(`cannot refresh "${SNAP_NAME}": refreshing disabled snap "${SNAP_NAME}" not supported`);

@@ -40,6 +40,9 @@ function createNode() {
 test.each([
   ['install microovn', `0 snap "microovn" is already installed, see 'snap help refresh'`],
   ['install --channel 24.03/stable microovn', `0 snap "microovn" is already installed`],
+  ['install --channel 24.03/stable microovn', 'this node has only one release'],
+  ['refresh --hold microovn', '0 Note from Quorate: nothing refreshes microovn'],
+  ['refresh --hold=24h', '0 Note from Quorate: nothing refreshes microovn'],
   ['install lxd', '1 error: cannot install "lxd": this node has no Snap Store'],
   ['install', '1 error: the required argument `<snap>` was not provided'],
   ['refresh microovn', '0 snap "microovn" has no updates available'],

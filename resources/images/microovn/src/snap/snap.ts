@@ -59,7 +59,8 @@ export function parseSnapArgs(
   const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
   for (const token of tokens) {
     if (token.kind !== 'option') continue;
-    if (!Object.hasOwn(options, token.name)) throw new CommandError(`unknown flag \`${token.name}'`);
+    if (!Object.hasOwn(options, token.name))
+      throw new CommandError(`unknown flag \`${token.name}', or one that this node's snap lacks`);
     if (options[token.name]?.type === 'string' && token.value === undefined)
       throw new CommandError(`expected argument for flag \`${token.rawName}'`);
   }
