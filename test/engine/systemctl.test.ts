@@ -49,6 +49,14 @@ describe('the service of a recipe folder', () => {
     await eventually('etcdctl endpoint health');
   });
 
+  it("warns that the package's file of defaults has no effect, once that is edited", async () => {
+    expect(await run('systemctl restart etcd')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await run('echo ETCD_NAME=other >>/etc/default/etcd; systemctl restart etcd')).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('/etc/default/etcd has no effect'),
+    });
+  });
+
   it('is completed by bash', async () => {
     const complete = (line: string) =>
       `COMP_LINE='${line}' COMP_POINT=${line.length} COMP_WORDS=(${line}) COMP_CWORD=2; _${line.split(' ')[0]}; echo "$COMPREPLY"`;

@@ -67,7 +67,7 @@ describe.each(subjects)('$unit in $recipe', ({ recipe, image, unit, group, probe
     const [{ id } = { id: '' }] = (await lab.labs.requireResources(name)).nodes;
     await lab.engine.nodes.stop(id, 10);
     await lab.engine.nodes.start(id);
-    await run('until pgrep -x "runsv|sleep"; do sleep 0.1; done; systemctl is-system-running --wait; :');
+    await run('until pgrep -x "runsv|sleep"; do sleep 0.1; done; systemctl is-system-running --wait');
   }
 
   beforeAll(async () => {
@@ -103,5 +103,17 @@ describe.each(subjects)('$unit in $recipe', ({ recipe, image, unit, group, probe
     await expectActive(true);
     await run(`systemctl stop ${unit}`);
     await expectActive(false);
+  });
+
+  if (recipe !== 'postgres') return;
+
+  it('fails to start with a bad setting, but leaves a server alone that recovers for longer than pg_ctl waits', async () => {
+    const settings = '/etc/postgresql/17/main/conf.d/test.conf';
+    await run(`systemctl stop ${unit} && echo 'wal_level = high' >${settings} && ! systemctl start ${unit}`);
+    await run(`echo "restore_command = 'until [ -e /tmp/go ]; do sleep 0.1; done; false'" >${settings}`);
+    await run('touch /var/lib/postgresql/17/main/recovery.signal');
+    await run(`printf '[Service]\\nEnvironment=PGCTLTIMEOUT=1\\n' | systemctl edit --stdin ${unit}`);
+    await run(`systemctl start ${unit} && ! ${probe} && touch /tmp/go`);
+    await expectActive(true);
   });
 });

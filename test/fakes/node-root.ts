@@ -46,6 +46,11 @@ export function createNodeRoot() {
     /** Runs `systemctl` with the words of a line. Paths in the output are those within the node. */
     systemctl: (line: string, input = '') => run('systemctl', line.split(' '), input),
     journalctl: (...args: readonly string[]) => run('journalctl', args),
+    /** Begins to start the enabled units, as the first program of a node does. */
+    startEnabledUnits: () => {
+      const child = spawn('perl', toArguments('../lib/systemctl/start-enabled', []), { env, stdio: 'ignore' });
+      onTestFinished(() => void child.kill());
+    },
     /** Starts `journalctl`, which runs until the test ends, and returns a function for its output so far. */
     startJournalctl: (...args: readonly string[]) => {
       const child = spawn('perl', toArguments('journalctl', args), { env });

@@ -73,6 +73,13 @@ test('reads the time and the level of each product', () => {
   );
 });
 
+test('takes the crash of a program for an error, although it names no level', () => {
+  const errors = ['Traceback (most recent call last):', 'yaml.parser.ParserError: while parsing', 'panic: no member'];
+  const lines = [...errors, 'Errors so far: 0'].map((line) => `${at(4)}.00000 ${line}\n`);
+  node.write('/var/log/services/web/current', lines.join(''));
+  expect(node.journalctl('-p', 'err', '-o', 'cat').stdout).toBe(`${errors.join('\n')}\n`);
+});
+
 test('prints the formats of journalctl, and no control characters', () => {
   node.write('/var/log/services/web/current', `${at(4)}.00000 "ä"\u001b]0;title\n`);
   expect(node.journalctl().stdout).toMatch(/^Mar 01 10:00:04 \S+ web: "ä"\\x1b\]0;title\n$/);

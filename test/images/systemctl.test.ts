@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, symlinkSync, utimesSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, symlinkSync, utimesSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createNodeRoot, runsNodePrograms } from '../fakes/node-root.ts';
@@ -62,6 +63,20 @@ describe('a service of runit', () => {
     expect(node.systemctl('list-unit-files --no-legend').stdout).toMatch(
       /^ovs.service +alias +-\nvswitch.service enabled -\n$/,
     );
+  });
+
+  test('shows its script and the user of its process, and no setting that only the script knows', () => {
+    writeService('web', { pid: startProcess(), want: 'u' });
+    expect(show('ExecStart,User', 'web')).toBe(`/etc/service/web/run\n${userInfo().username}`);
+    expect(node.systemctl('show -p Environment web')).toMatchObject({ code: 1, stdout: '' });
+  });
+
+  test('is as the image has it after a revert', () => {
+    writeService('web');
+    expect(node.systemctl('edit --stdin web', '[Service]\nUser=nobody\n').stderr).toContain('systemctl revert web');
+    node.systemctl('mask web');
+    expect(node.systemctl('revert web').code).toBe(0);
+    expect(show('LoadState,UnitFileState,DropInPaths', 'web')).toBe('loaded\nenabled');
   });
 
   test("hides the package's unit of the same name", () => {
@@ -195,6 +210,56 @@ describe('a daemon of the image', () => {
     );
   });
 
+  test('stops without the lines that were refused', () => {
+    declareDaemon('db');
+    node.write('/var/lib/db/rows', 'kept');
+    node.systemctl('start db');
+    const dropIn = '[Unit]\nAfter=a,b\n[Service]\nRuntimeDirectory=../var/lib/db\nKillSignal=POLITE\n';
+    expect(node.systemctl('edit --stdin db', dropIn).code).toBe(1);
+    expect(node.systemctl('stop db')).toMatchObject(succeeds);
+    expect([show('ActiveState', 'db'), read('/var/lib/db/rows')]).toEqual(['inactive', 'kept']);
+  });
+
+  test.for([
+    ['no', false],
+    ['restart', true],
+  ] as const)('with RuntimeDirectoryPreserve=%s, keeps its folder in a restart: %s', ([value, isKept]) => {
+    declareDaemon('db', 'RuntimeDirectory=db', `RuntimeDirectoryPreserve=${value}`);
+    node.systemctl('start db');
+    node.write('/run/db/session', '');
+    expect(node.systemctl('restart db')).toMatchObject(succeeds);
+    expect(existsSync(join(node.root, '/run/db/session'))).toBe(isKept);
+  });
+
+  test('ignores a directive in the wrong section, and says so', () => {
+    declareDaemon('db');
+    node.write('/etc/systemd/system/db.service.d/mine.conf', '[Service]\nRequires=absent.service\n');
+    const warned = { code: 0, stderr: expect.stringContaining('mine.conf:2: Requires= is ignored in the section') };
+    expect(node.systemctl('daemon-reload')).toMatchObject(warned);
+    expect(node.systemctl('start db')).toMatchObject(warned);
+  });
+
+  test("starts even if a user's unit in the same command cannot", () => {
+    declareDaemon('db');
+    node.write('/etc/systemd/system/typo.service', '[Unit]\nAfter=a,b\n[Service]\nExecStart=/bin/true\n');
+    node.write('/etc/systemd/system/made.service', '[Service]\nExecStart=/bin/true\n');
+    const generator = '/usr/lib/systemd/system-generators/made-generator';
+    node.write(generator, '#!/bin/sh\nexit 1\n');
+    chmodSync(join(node.root, generator), 0o755);
+    expect(node.systemctl('start typo made db').code).toBe(1);
+    expect(node.systemctl('is-active typo made db').stdout).toBe('inactive\ninactive\nactive\n');
+  });
+
+  test('keeps the node in the state `starting` until it has started with it', async () => {
+    declareDaemon('db', `ExecStartPre=/bin/sh -c 'until [ -e ${node.root}/go ]; do sleep 0.02; done'`, 'TimeoutSec=40');
+    node.systemctl('enable db');
+    node.startEnabledUnits();
+    await vi.waitFor(() => expect(node.systemctl('is-system-running').stdout).toBe('starting\n'), 20_000);
+    node.write('go', '');
+    expect(node.systemctl('is-system-running --wait')).toMatchObject({ code: 0, stdout: 'running\n' });
+    expect(node.systemctl('is-active db').code).toBe(0);
+  });
+
   test('is skipped if a condition does not hold', () => {
     declareDaemon('db', '[Unit]', 'ConditionPathExists=/nonexistent');
     expect(node.systemctl('start db')).toMatchObject(succeeds);
@@ -204,17 +269,28 @@ describe('a daemon of the image', () => {
 
 describe('a unit that a user brings', () => {
   test.for([
-    ['DynamicUser=yes', 'mine.service:3: The directive DynamicUser= is not supported'],
+    ['DynamicUser=yes', 'mine.service:3: The directive DynamicUser= is unknown, or not supported'],
     ['Type=dbus', 'Type=dbus is not valid, or not supported'],
     ['TimeoutStopSec=soon', 'TimeoutStopSec=soon is not valid'],
     ['ExecStartPre=/bin/echo "open', 'is not valid'],
     ['ExecStart=/bin/true', 'more than one ExecStart='],
     ['ExecStart=', 'has no ExecStart='],
     ['User=%Z', 'The specifier %Z is not supported'],
+    ['[Unit]\nAfter=network.target,db.service', 'mine.service:4: After=network.target,db.service is not valid'],
     ['nonsense', 'mine.service:3: This line is no assignment'],
   ])('is refused with %s', ([line, message]) => {
     node.write('/etc/systemd/system/mine.service', `[Service]\nExecStart=/bin/true\n${line}\n`);
     expect(node.systemctl('start mine')).toMatchObject({ code: 1, stderr: expect.stringContaining(message ?? '') });
+  });
+
+  test("loses its file in a revert only if that is a copy of a package's", () => {
+    for (const path of ['/usr/lib/systemd/system/copy', '/etc/systemd/system/copy', '/etc/systemd/system/mine'])
+      node.write(`${path}.service`, '[Service]\nExecStart=/bin/true\n');
+    expect(node.systemctl('revert copy mine').code).toBe(0);
+    expect([show('FragmentPath', 'copy'), show('FragmentPath', 'mine')]).toEqual([
+      '/usr/lib/systemd/system/copy.service',
+      '/etc/systemd/system/mine.service',
+    ]);
   });
 
   test("is enabled by systemctl, and not by its package's link", () => {
@@ -245,6 +321,7 @@ test.for([
   ['isolate rescue.target', 1, "Unknown command verb 'isolate'"],
   ['--user start nope', 1, 'The option --user is not supported'],
   ['stop --now nope', 1, 'The option --now is not supported with stop'],
+  ['preset nope', 1, 'A node has no presets.'],
   ['kill -s NOPE nope', 1, 'Failed to parse signal'],
   ['show -p MemoryCurrent nope', 1, 'MemoryCurrent'],
 ] as const)('`systemctl %s` fails with %i', ([line, code, message]) => {

@@ -21,6 +21,9 @@ unset -f __quorate_restore_path
 
 export LANG=${LANG:-C.UTF-8} EDITOR=${EDITOR:-editor}
 
+# Without a syslog, logger would drop its line and succeed. Scripts of packages rely on that, so only typed commands fail.
+alias logger='logger --socket-errors=on'
+
 # `quorate shell` passes on the user's terminal type, and a node only has the descriptions of the common ones.
 [ -e "/lib/terminfo/${TERM:0:1}/$TERM" ] || [ -e "/usr/share/terminfo/${TERM:0:1}/$TERM" ] || export TERM=xterm-256color
 

@@ -5,9 +5,9 @@ use v5.14;
 use warnings;
 use Journal::Source;
 use Systemctl::Clock qw(format_timestamp);
-use Systemctl::Files qw(read_file);
+use Systemctl::Files qw(read_host_name);
 
-my $host = read_file('/proc/sys/kernel/hostname') =~ s/\n//r;
+my $host = read_host_name();
 
 sub microseconds { sprintf '%.0f', $_[0] * 1e6 }
 sub fraction     { '.' . substr '000000' . microseconds($_[0]), -6 }

@@ -22,6 +22,8 @@ sub read_line {
     || $head =~ /\A\d+:\w \d\d \w{3} \d{4} \S+ ([-#*.]) /
     || $head =~ /(?:\A|[\s\[])(?=[A-Z]{3})((?i)$word)(?::|\]| +--| +\[)/o
     || $head =~ /\A\w{3} +\d+ [\d:.]+ .*?\s(crit|error|warning|notice|info|debug|trace)(?::| +\[)/;
+  # A program that crashes names no level. These are the first and last lines of Python's traceback, and the first of Go's.
+  return 3 if $head =~ /\A(?:Traceback \(most recent call last\)|[\w.]+(?:Error|Exception)|panic|fatal error):/;
   return undef;
 }
 

@@ -23,7 +23,7 @@ sub sources { @{ $_[0]{sources} } }
 # A group of the image has no log of its own, so it stands for its members too.
 sub list_names {
   my ($unit) = @_;
-  return map { $_->{name} } $unit, $unit->kind =~ /Group/ && $unit->suffix ne 'socket' ? Systemctl::Kind::Group::list_members($unit) : ();
+  return map { $_->{name} } $unit, $unit->is_group && $unit->suffix ne 'socket' ? Systemctl::Kind::Group::list_members($unit) : ();
 }
 
 # Returns the known units, and those that have left a log before the node was restarted.

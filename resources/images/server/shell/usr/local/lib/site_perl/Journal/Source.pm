@@ -7,7 +7,7 @@ use warnings;
 use Journal::Lines;
 use Journal::Priorities;
 use Journal::Times;
-use Systemctl::Files qw(list_folder);
+use Systemctl::Files qw(was_denied list_folder);
 
 # A line without a time belongs to the entry before it. The search for that entry gives up after this many lines.
 my $max_undated_lines = 1000;
@@ -30,7 +30,7 @@ sub list_rotated {
 
 sub open_file {
   my ($self, $path) = @_;
-  return if !-f $path && $! != 13;
+  return if !-f $path && !was_denied();
   open my $handle, '<', $path or do {
     warn "The log $path cannot be read: $!\n" if $! != 2 && !$self->{has_warned}++;
     return;

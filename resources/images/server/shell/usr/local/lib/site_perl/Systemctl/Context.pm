@@ -62,8 +62,10 @@ sub create_folders {
 
 sub remove_runtime_folders {
   my ($unit) = @_;
+  # A restart is a stop and a start here, so the value `restart` has to keep the folders at every stop.
+  return if $unit->is_set('RuntimeDirectoryPreserve') || ($unit->get('RuntimeDirectoryPreserve') // '') eq 'restart';
   my @folders = list_folders($unit, 'Runtime');
-  system 'rm', '-rf', '--', @folders if @folders && !$unit->is_set('RuntimeDirectoryPreserve');
+  system 'rm', '-rf', '--', @folders if @folders;
 }
 
 # Applies the context to this process. A failure is { step, code, reason }, with systemd's exit code for that step.

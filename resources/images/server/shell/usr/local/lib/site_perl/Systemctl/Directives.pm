@@ -5,14 +5,16 @@ use v5.14;
 use warnings;
 use Systemctl::Clock qw(parse_timespan);
 use Systemctl::Kernel;
-use Systemctl::Syntax qw(split_words);
+use Systemctl::Syntax qw(is_true is_unit_name split_words);
 
 sub any_of { my $choices = join '|', @_; qr/\A(?:$choices)\z/ }
 
+my $dependency   = any_of(qw(Wants Requires Requisite BindsTo PartOf After Before Conflicts ReloadPropagatedFrom PropagatesReloadTo));
+my $installation = any_of(qw(WantedBy RequiredBy Alias Also));
+
 # These take effect in every kind of unit, since systemctl applies them itself.
-my $general = any_of(qw(
-  Description Documentation Wants Requires Requisite BindsTo PartOf After Before Conflicts ReloadPropagatedFrom PropagatesReloadTo
-  RefuseManualStart RefuseManualStop WantedBy RequiredBy Alias Also DefaultInstance ExecReload Timeout(?:Start|Stop|)Sec SyslogIdentifier
+my $general = any_of($dependency, $installation, qw(
+  Description Documentation RefuseManualStart RefuseManualStop DefaultInstance ExecReload Timeout(?:Start|Stop|)Sec SyslogIdentifier
 ));
 
 # These take effect where systemctl starts the process.
@@ -45,6 +47,7 @@ my $confinement = any_of(qw(
 
 my $output = any_of('(?:journal|syslog|kmsg)(?:\+console)?', 'inherit', 'null', '(?:file|append|truncate):/.+');
 my @value_checks = (
+  [ any_of($dependency, $installation),  sub { !grep { !is_unit_name($_) } split ' ', $_[0] } ],
   [ any_of('Type'),                      any_of(qw(simple exec idle notify notify-reload forking oneshot)) ],
   [ any_of('Restart'),                   any_of(qw(no always on-success on-failure on-abnormal on-abort on-watchdog)) ],
   [ any_of('KillMode'),                  any_of(qw(control-group mixed process none)) ],
@@ -67,42 +70,51 @@ sub list_errors {
   my @errors = @{ $unit->{errors} };
   push @errors, "$unit->{replacement} cannot take effect, because the node's image defines $unit->{name}. Remove the file, or give it another name."
     if $unit->{replacement};
-  for my $assignment (grep { $unit->{origin} eq 'user' || $_->{is_by_user} } @{ $unit->{assignments} }) {
-    my $error = check_assignment($unit, @$assignment{qw(key value)});
-    push @errors, "$assignment->{place}: $error" if $error;
-  }
-  if ($unit->kind =~ /Supervised|Daemon/) {
+  if (!@errors && $unit->kind =~ /Supervised|Daemon/) {
     my $count = () = $unit->all('ExecStart');
     push @errors, 'The service has no ExecStart=.' if $count == 0 && ($unit->type ne 'oneshot' || !$unit->all('ExecStop'));
     push @errors, 'The service has more than one ExecStart=, which only Type=oneshot allows.' if $count > 1 && $unit->type ne 'oneshot';
   }
-  return @errors;
+  # A misplaced directive may be the cause.
+  return @errors ? (@errors, @{ $unit->{warnings} }) : ();
 }
 
+my $unit_section = any_of($dependency, qw(Description Documentation RefuseManual\w+ Condition\w+ Assert\w+ StartLimit\w+));
+
+# Returns the section in which a directive belongs, if that is not this one. systemd ignores such a directive.
+sub find_proper_section {
+  my ($section, $key) = @_;
+  # systemd still accepts these two in their former section.
+  return if $section eq 'Service' && $key =~ /\AStartLimit(?:Interval|Burst)\z/;
+  return if $key !~ $general && $key !~ $execution && $key !~ $supervision;
+  my $proper = $key =~ $unit_section ? 'Unit' : $key =~ $installation || $key eq 'DefaultInstance' ? 'Install' : 'Service';
+  return if $proper eq $section || $proper eq 'Service' && $section =~ /\A(?:Socket|Mount|Swap)\z/;
+  return $proper;
+}
+
+# Returns why an assignment of a user or a package cannot take effect, if so.
 sub check_assignment {
   my ($unit, $key, $value) = @_;
   if ($unit->{origin} ne 'user' && $key !~ $general) {
-    my ($folder) = reverse $unit->folders;
-    my $script = $folder && (-e "$folder/script" ? "$folder/script" : "$folder/run");
+    my $script = $unit->script;
     return "$key= cannot take effect, because runit starts this unit with $script. Remove this line, and edit that script instead." if $script;
     return "$key= cannot take effect in this unit, which the node's image defines."
-      if $unit->kind =~ /Group/ || $key !~ $execution || $key =~ /\A(?:Type|PIDFile)\z/;
+      if $unit->is_group || $key !~ $execution || $key =~ /\A(?:Type|PIDFile)\z/;
   }
-  return if $key =~ $irrelevant || $key =~ $confinement || $key eq 'DynamicUser' && !$unit->is_set($key);
+  return if $key =~ $irrelevant || $key =~ $confinement || $key eq 'DynamicUser' && !is_true($value);
   # A node has no syslog, whose socket a service could miss in its chroot.
   return if $key eq 'BindReadOnlyPaths' && $value =~ m{\A/dev/log:\S+\z};
-  return "The directive $key= is not supported in a node." if $key !~ $general && $key !~ $execution && $key !~ $supervision;
+  return "The directive $key= is unknown, or not supported in a node." if $key !~ $general && $key !~ $execution && $key !~ $supervision;
   my ($check) = map { $_->[1] } grep { $key =~ $_->[0] } @value_checks;
   return if $value eq '' || !$check || (ref $check eq 'CODE' ? $check->($value) : $value =~ $check);
   return "$key=$value is not valid, or not supported in a node.";
 }
 
-# Returns the directives of a user's unit that are accepted but not applied.
-sub list_skipped {
+# Returns a sentence for each part of a user's unit that is accepted but not applied.
+sub list_warnings {
   my ($unit) = @_;
-  return if $unit->{origin} ne 'user';
-  my %seen;
-  return grep { /$confinement/ && !/$irrelevant/ && !$seen{$_}++ } map { $_->{key} } @{ $unit->{assignments} };
+  my @skipped = grep { /$confinement/ && !/$irrelevant/ } sort keys %{ $unit->{settings} };
+  return @{ $unit->{warnings} }, @skipped ? 'A node does not apply ' . join(', ', map { "$_=" } @skipped) . '.' : ();
 }
 
 1;

@@ -5,7 +5,7 @@ use v5.14;
 use warnings;
 use Exporter 'import';
 
-our @EXPORT_OK = qw(rooted read_file write_file remove_file list_folder make_folder);
+our @EXPORT_OK = qw(rooted was_denied read_host_name read_file write_file remove_file list_folder make_folder);
 
 # Returns a path of the node. Tests put a folder of their own in the place of `/`.
 sub rooted { ($ENV{SYSTEMCTL_ROOT} // '') . $_[0] }
@@ -17,6 +17,11 @@ sub read_file {
   return scalar(<$file>) // '';
 }
 
+# Whether the last system call has failed with EACCES. Loading Errno would slow down every command.
+sub was_denied { $! == 13 }
+
+sub read_host_name { read_file('/proc/sys/kernel/hostname') =~ s/\n//r }
+
 # Replaces a file in one step, so that readers never see a part of it.
 sub write_file {
   my ($path, $text) = @_;
@@ -25,7 +30,10 @@ sub write_file {
   my $draft = "$folder/.$name.$$";
   open my $file, '>', $draft or die "$path cannot be written: $!\n";
   print {$file} $text;
-  close $file and chmod 0644, $draft and rename $draft, $path or die "$path cannot be written: $!\n";
+  return if close $file and chmod 0644, $draft and rename $draft, $path;
+  my $reason = "$!";
+  unlink $draft;
+  die "$path cannot be written: $reason\n";
 }
 
 # Removes a file if it exists.

@@ -28,7 +28,7 @@ sub reach {
   return @reached;
 }
 
-sub is_socket_of_service { $_[0]->suffix eq 'socket' && $_[0]{origin} eq 'image' && $_[0]->kind =~ /Group/ }
+sub is_socket_of_service { $_[0]->suffix eq 'socket' && $_[0]{origin} eq 'image' && $_[0]->is_group }
 sub service_of_socket    { is_socket_of_service($_[0]) ? Systemctl::Kind::Group::list_members($_[0]) : () }
 
 sub list_required { Systemctl::Units::load_named($_[0], qw(Requires BindsTo)), service_of_socket($_[0]) }
@@ -109,7 +109,7 @@ sub attempt {
 }
 
 # The owner of a service of runit may control it, and root everything.
-sub check_access { -w rooted('/run') || $_[0]->kind =~ /Group/ || grep { -w "$_/supervise/control" } $_[0]->folders or die "Access denied\n" }
+sub check_access { -w rooted('/run') || $_[0]->is_group || grep { -w "$_/supervise/control" } $_[0]->folders or die "Access denied\n" }
 
 sub start {
   my $code = 0;
@@ -120,15 +120,15 @@ sub start {
 sub start_admitted {
   my ($requested, @units) = @_;
   my %is_requested = map { $_->{name} => 1 } @$requested;
+  my %has_failed;
   for my $unit (grep { $_->{origin} eq 'user' } @units) {
     require Systemctl::Generators;
-    Systemctl::Generators::apply($unit);
+    $has_failed{ $unit->{name} } = !attempt('start', $unit, 1, sub { Systemctl::Generators::apply($unit) });
   }
   my @jobs = sort_for_start(reach(\&list_wanted, @units));
   my @conflicting = grep { $_->{origin} ne 'builtin' && $_->is_up } map { Systemctl::Units::load_named($_, 'Conflicts'), Systemctl::Units::list_naming($_, 'Conflicts') } @jobs;
   return 1 if stop(@conflicting);
-  my %has_failed;
-  for my $unit (@jobs) {
+  for my $unit (grep { !$has_failed{ $_->{name} } } @jobs) {
     my $name = $unit->{name};
     my ($obstacle) = map { find_obstacle($_) // () } reach(\&list_required, $unit);
     if ($obstacle) {
@@ -140,7 +140,7 @@ sub start_admitted {
       $has_failed{$name} = 1;
     } else {
       # A group of the image has no state but that of its members, so their failure is its failure.
-      my $is_member = grep { $_->{origin} eq 'image' && $_->kind =~ /Group/ && $is_requested{ $_->{name} } } Systemctl::Units::load_named($unit, 'PartOf');
+      my $is_member = grep { $_->{origin} eq 'image' && $_->is_group && $is_requested{ $_->{name} } } Systemctl::Units::load_named($unit, 'PartOf');
       $is_requested{$name} ||= $is_member;
       $has_failed{$name} = !attempt('start', $unit, $is_requested{$name}, sub { start_one($unit) });
     }
@@ -158,12 +158,24 @@ sub start_one {
     my $assertion = Systemctl::Conditions::find_unmet($unit, 'Assert');
     die "The assertion $assertion has failed.\n" if $assertion;
   }
-  if ($unit->{origin} eq 'user' && !$unit->is_active && (my @skipped = Systemctl::Directives::list_skipped($unit))) {
-    my $message = 'A node does not apply ' . join(', ', map { "$_=" } @skipped) . '.';
+  my @warnings = list_warnings($unit);
+  for my $message (@warnings && !$unit->is_active ? @warnings : ()) {
     log_about($unit, $message);
     warn "Warning: $unit->{name}: $message\n";
   }
   $unit->kind->start($unit);
+}
+
+# Returns a sentence for each setting that a start does not apply. The modules are loaded only if there can be one.
+sub list_warnings {
+  my ($unit) = @_;
+  if ($unit->{origin} eq 'user') {
+    require Systemctl::Directives;
+    return Systemctl::Directives::list_warnings($unit);
+  }
+  return @{ $unit->{warnings} } if !$unit->folders || !Systemctl::Units::is_packaged($unit->{name});
+  require Systemctl::PackageDefaults;
+  return @{ $unit->{warnings} }, Systemctl::PackageDefaults::list_warnings($unit);
 }
 
 sub stop {
@@ -183,9 +195,11 @@ sub stop {
 sub restart {
   my $code  = 0;
   my @units = admit('restart', \$code, @_);
-  my @up    = grep { $_->is_up } reach(\&list_dependents, @units);
+  # Otherwise the refusal would name the stop.
+  return 1 if grep { !attempt('restart', $_, 1, sub { }) } @units;
+  my @up = grep { $_->is_up } reach(\&list_dependents, @units);
   # A socket is up again with its service. A group would start all its members, also those that were down.
-  my @returning = grep { $_->kind !~ /Group/ || $_->{origin} eq 'user' } @up;
+  my @returning = grep { !$_->is_group || $_->{origin} eq 'user' } @up;
   return stop(@units) || start_admitted(\@units, @units, @returning) || $code;
 }
 

@@ -8,7 +8,7 @@ use Systemctl::Options;
 # These change nothing here, since systemctl has no pager, cuts no lines and asks for no password.
 my @common = qw(quiet|q no-pager full|l system no-ask-password no-reload no-warn help|h version);
 my @specific = qw(now no-block signal|s= kill-whom= kill-who= lines|n= output|o= property|p@ only-value|P@ value all|a type|t@ state@ failed
-  no-legend plain reverse force|f root= preset-mode= stdin drop-in=);
+  no-legend plain reverse force|f root= preset-mode= stdin drop-in= wait);
 
 my @job  = qw(no-block);
 my @list = qw(all type state failed no-legend plain);
@@ -33,10 +33,11 @@ my %verbs = (
   mask                    => [ Install => mask                  => 1, @job, 'now' ],
   unmask                  => [ Install => unmask                => 1 ],
   edit                    => [ Edit    => edit                  => 1, qw(force stdin drop-in) ],
+  revert                  => [ Edit    => revert                => 1 ],
   'is-active'             => [ Query   => is_active             => 1 ],
   'is-failed'             => [ Query   => is_failed             => 0 ],
   'is-enabled'            => [ Query   => is_enabled            => 1 ],
-  'is-system-running'     => [ Query   => is_system_running     => 0 ],
+  'is-system-running'     => [ Query   => is_system_running     => 0, 'wait' ],
   cat                     => [ Query   => print_files           => 1 ],
   status                  => [ Status  => status                => 0, qw(lines output all) ],
   show                    => [ Show    => show                  => 1, qw(property only-value value all) ],
@@ -93,7 +94,7 @@ Query:
   show UNIT...                  -p PROPERTY, --value, -P PROPERTY
   cat UNIT...
   is-active, is-failed, is-enabled UNIT...  -q
-  is-system-running
+  is-system-running             --wait
 
 Control:
   start, stop, restart, reload UNIT...      --no-block
@@ -106,6 +107,7 @@ Unit files:
   enable, disable, mask UNIT... --now
   unmask UNIT...
   edit UNIT                     --full, --force, --drop-in=NAME, --stdin
+  revert UNIT...                Removes your drop-ins, replacements and masks.
   daemon-reload                 Checks the unit files.
 END
   return 0;

@@ -4,7 +4,7 @@ package Systemctl::Runsv;
 use v5.14;
 use warnings;
 use Systemctl::Clock qw(wait_until);
-use Systemctl::Files qw(rooted read_file);
+use Systemctl::Files qw(rooted was_denied read_file);
 use Systemctl::Processes qw(list_processes read_command_line start_time);
 
 # O_WRONLY | O_NONBLOCK, which fails if nobody reads the pipe. Loading Fcntl would add a tenth to each command.
@@ -16,7 +16,7 @@ sub is_supervised { sysopen my $fifo, "$_[0]/supervise/ok", $write_if_read }
 sub read_status {
   my ($folder) = @_;
   my $status = read_file("$folder/supervise/status");
-  return $! == 13 ? infer_status($folder) : undef if !defined $status;
+  return was_denied() ? infer_status($folder) : undef if !defined $status;
   my ($label, $nanoseconds, $pid, $want, $got_term, $state) = unpack 'Q> N V x a C C', $status;
   return {
     is_running => $state == 1,
@@ -52,7 +52,7 @@ sub await_supervisor {
   my $has_asked;
   return if wait_until(20, sub {
     return 1 if is_supervised($folder);
-    die "Access denied\n" if $! == 13;
+    die "Access denied\n" if was_denied();
     my ($pid) = (read_file(rooted('/run/node-init.pid')) // '') =~ /\A(\d+)\n/;
     $has_asked ||= $pid && kill USR1 => $pid;
     return 0;

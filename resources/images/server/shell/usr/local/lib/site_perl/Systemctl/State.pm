@@ -7,6 +7,10 @@ use Systemctl::Files qw(rooted read_file write_file remove_file list_folder make
 
 my $records = rooted('/run/systemctl/state');
 my $enabled = rooted('/var/lib/systemctl/enabled');
+my $locks   = rooted('/run/systemctl/locks');
+
+# The operations of flock(2).
+my ($shared, $exclusive, $without_waiting) = (1, 2, 4);
 
 sub read_record { return { (read_file("$records/$_[0]{name}") // '') =~ /^(\w+)=(.*)$/gm } }
 
@@ -18,14 +22,24 @@ sub write_record {
 sub remove_record { remove_file("$records/$_[0]{name}") }
 sub list_recorded { list_folder($records) }
 
-# Waits until no other systemctl starts or stops the unit. The lock lasts as long as the returned handle.
-sub lock_unit {
-  my ($unit) = @_;
-  my $folder = rooted('/run/systemctl/locks');
-  make_folder($folder);
-  open my $lock, '>>', "$folder/$unit->{name}" or die "The lock of $unit->{name} cannot be opened: $!\n";
-  flock $lock, 2 or die "The lock of $unit->{name} cannot be taken: $!\n";
+# Waits for a lock, which lasts as long as the returned handle.
+sub take_lock {
+  my ($name) = @_;
+  make_folder($locks);
+  open my $lock, '>>', "$locks/$name" or die "The lock of $name cannot be opened: $!\n";
+  flock $lock, $exclusive or die "The lock of $name cannot be taken: $!\n";
   return $lock;
+}
+
+# Waits until no other systemctl starts or stops the unit.
+sub lock_unit { take_lock($_[0]{name}) }
+
+# Marks the node as starting its enabled units. A node that does not run as root has no place for the mark.
+sub lock_boot { -w rooted('/run') && take_lock('boot') }
+
+sub is_booting {
+  open my $lock, '<', "$locks/boot" or return 0;
+  return !flock $lock, $shared | $without_waiting;
 }
 
 # The links in /etc/systemd/system/*.wants do not count. Packages create them while an image is built, for daemons that must not run.

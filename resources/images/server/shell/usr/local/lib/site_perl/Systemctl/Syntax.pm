@@ -4,11 +4,18 @@ package Systemctl::Syntax;
 use v5.14;
 use warnings;
 use Exporter 'import';
-use Systemctl::Files qw(read_file);
+use Systemctl::Files qw(read_host_name);
 
-our @EXPORT_OK = qw(parse_unit_file split_words expand_specifiers parse_environment_file);
+our @EXPORT_OK = qw(is_true is_unit_name parse_unit_file split_words expand_specifiers parse_environment_file);
 
-# Returns the assignments of a unit file as { key, value, line }. A line that is none has no key.
+sub is_true { ($_[0] // '') =~ /\A(?:1|yes|y|true|t|on)\z/i }
+
+our $suffix = qr/\.(?:service|socket|target|timer|path|mount|automount|swap|slice|scope|device)\z/;
+
+# Whether a text is the full name of a unit. The root file system and the root slice have the name `-`.
+sub is_unit_name { $_[0] =~ /\A(?:-|[\w:@\\][\w:.@\\-]{0,240})$suffix/a }
+
+# Returns the assignments of a unit file as { section, key, value, line }. A line that is none has no key.
 sub parse_unit_file {
   my ($text) = @_;
   my ($section, $pending, $number, @assignments) = ('', '', 0);
@@ -22,7 +29,7 @@ sub parse_unit_file {
     if ($statement =~ /\A\[(.+)\]\z/) { $section = $1; next }
     next if $section =~ /\AX-/;
     my ($key, $value) = $section eq '' ? () : $statement =~ /\A([\w-]+)\s*=\s*(.*)\z/s;
-    push @assignments, { key => $key, value => $value, line => $number };
+    push @assignments, { section => $section, key => $key, value => $value, line => $number };
   }
   return @assignments;
 }
@@ -50,7 +57,7 @@ sub expand_specifiers {
   return $value if $value !~ /%/;
   my ($prefix, $instance) = $name =~ /\A([^@]*?)(?:@(.*))?\.\w+\z/;
   my $unescape = sub { $_[0] =~ tr{-}{/}r =~ s/\\x([0-9a-f]{2})/chr hex $1/ger };
-  my $host     = read_file('/proc/sys/kernel/hostname') =~ s/\n//r;
+  my $host     = read_host_name();
   my %values   = (
     %folders, '%' => '%', n => $name, N => $name =~ s/\.\w+\z//r, p => $prefix, P => $unescape->($prefix),
     i => $instance // '', I => $unescape->($instance // ''), f => '/' . $unescape->($instance // $prefix),

@@ -1,4 +1,4 @@
-# One loaded unit: { name, load, origin, path, drop_ins, assignments, settings }.
+# One loaded unit: { name, load, origin, path, drop_ins, settings, errors, warnings }.
 #
 #   load    `loaded`, `not-found` or `masked`
 #   origin  `image` if the image declares it, `folder` for a folder of /etc/service that no unit names, `user` for any other unit file,
@@ -9,10 +9,11 @@ use v5.14;
 use warnings;
 use Systemctl::Clock qw(parse_timespan);
 use Systemctl::Files qw(rooted);
+use Systemctl::Syntax qw(is_true);
 
 sub new {
   my ($class, %fields) = @_;
-  return bless { load => 'loaded', origin => 'user', drop_ins => [], assignments => [], errors => [], settings => {}, %fields }, $class;
+  return bless { load => 'loaded', origin => 'user', drop_ins => [], errors => [], warnings => [], settings => {}, %fields }, $class;
 }
 
 # All values of a directive, its last value, and the words of all its values.
@@ -20,7 +21,7 @@ sub all   { @{ $_[0]{settings}{ $_[1] } // [] } }
 sub get   { scalar(($_[0]->all($_[1]))[-1]) }
 sub words { my ($unit, @keys) = @_; map { split ' ' } map { $unit->all($_) } @keys }
 
-sub is_set { ($_[0]->get($_[1]) // '') =~ /\A(?:1|yes|y|true|t|on)\z/i }
+sub is_set { is_true($_[0]->get($_[1])) }
 
 sub suffix      { $_[0]{name} =~ s/.*\.//r }
 sub stem        { $_[0]{name} =~ s/\.\w+\z//r }
@@ -28,6 +29,12 @@ sub is_template { $_[0]{name} =~ /@\.\w+\z/ }
 sub description { $_[0]->get('Description') // $_[0]{name} }
 sub type        { $_[0]->get('Type') // ($_[0]->all('ExecStart') || $_[0]->all('X-Runit') ? 'simple' : 'oneshot') }
 sub folders     { map { rooted("/etc/service/$_") } $_[0]->words('X-Runit') }
+
+# Returns the script with which runit starts the main process, or undef.
+sub script {
+  my $folder = ($_[0]->folders)[-1] // return undef;
+  return -e "$folder/script" ? "$folder/script" : "$folder/run";
+}
 
 # The name and the description, as the journal has them.
 sub title {
@@ -65,6 +72,8 @@ sub kind {
     "Systemctl::Kind::$kind";
   };
 }
+
+sub is_group { $_[0]->kind eq 'Systemctl::Kind::Group' }
 
 # Observes the unit, and returns { active, sub }, and where they are known:
 #

@@ -6,7 +6,7 @@ use warnings;
 use Systemctl::Files qw(rooted read_file list_folder);
 use Systemctl::Options;
 use Systemctl::State;
-use Systemctl::Syntax qw(parse_unit_file expand_specifiers);
+use Systemctl::Syntax qw(is_unit_name parse_unit_file expand_specifiers);
 use Systemctl::Unit;
 
 our $admin_folder = rooted('/etc/systemd/system');
@@ -14,7 +14,7 @@ my $image_folder  = rooted('/usr/local/lib/systemd/system');
 my @admin_folders = ($admin_folder, rooted('/run/systemd/system'));
 my @search_path   = (@admin_folders, map { rooted($_) } '/run/systemd/generator', '/usr/local/lib/systemd/system', '/usr/lib/systemd/system');
 
-my $suffix = qr/\.(?:service|socket|target|timer|path|mount|automount|swap|slice|scope|device)\z/;
+my $suffix = $Systemctl::Syntax::suffix;
 
 # The targets that units order themselves after, and that a running node has reached.
 my %reached_targets = map { ("$_.target" => 1) }
@@ -28,7 +28,7 @@ sub complete_name { $_[0] =~ $suffix ? $_[0] : "$_[0].service" }
 # Returns the unit with this name or alias. If there is none, its `load` is `not-found`.
 sub load {
   my $name = complete_name($_[0]);
-  $name =~ /\A[\w:@\\][\w:.@\\-]{0,240}\z/a or die "Invalid unit name \"$_[0]\".\n";
+  is_unit_name($name) or die "Invalid unit name \"$_[0]\".\n";
   return $loaded{$name} //= do {
     my $unit = find($name);
     $unit->{load} = 'masked' if $unit->{name} eq $name && grep { is_mask("$_/$name") || is_mask("$_/" . template_of($name)) } @admin_folders;
@@ -39,6 +39,7 @@ sub load {
 # Forgets what was loaded, after a unit file has changed.
 sub forget { ($known, %loaded) = () }
 
+sub is_packaged { grep { -f rooted("/usr/lib/systemd/system/$_") } $_[0], template_of($_[0]) }
 sub is_mask     { (readlink($_[0]) // '') eq '/dev/null' }
 sub template_of { $_[0] =~ s/@.+(\.\w+)\z/\@$1/r }
 
@@ -120,20 +121,24 @@ sub add_drop_ins {
   apply_file($unit, $_) for @paths;
 }
 
+# An assignment that is refused must not take effect, since a unit with errors can still be stopped and be a dependency.
 sub apply_file {
   my ($unit, $path) = @_;
-  my $text = read_file($path) // return push @{ $unit->{errors} }, "$path cannot be read: $!";
+  my $text       = read_file($path) // return push @{ $unit->{errors} }, "$path cannot be read: $!";
+  my $is_checked = $unit->{origin} eq 'user' || grep { index($path, "$_/") == 0 } @admin_folders;
+  require Systemctl::Directives if $is_checked;
   for my $assignment (parse_unit_file($text)) {
-    my ($key, $place) = ($assignment->{key}, "$path:$assignment->{line}");
-    my $value = defined $key ? eval { expand_specifiers($assignment->{value}, $unit->{name}) } : undef;
-    if (!defined $value) {
-      push @{ $unit->{errors} }, "$place: " . (defined $key ? $@ =~ s/\n//r : 'This line is no assignment in a section.');
+    my ($section, $key, $place) = (@$assignment{qw(section key)}, "$path:$assignment->{line}");
+    if (!defined $key) { push @{ $unit->{errors} }, "$place: This line is no assignment in a section."; next }
+    if (my $proper = $is_checked && Systemctl::Directives::find_proper_section($section, $key)) {
+      push @{ $unit->{warnings} }, "$place: $key= is ignored in the section [$section]. It belongs in [$proper].";
       next;
     }
-    my $is_by_user = grep { index($path, "$_/") == 0 } @admin_folders;
-    push @{ $unit->{assignments} }, { key => $key, value => $value, place => $place, is_by_user => $is_by_user };
-    if ($value eq '') { delete $unit->{settings}{$key} }
-    else              { push @{ $unit->{settings}{$key} }, $value }
+    my $value = eval { expand_specifiers($assignment->{value}, $unit->{name}) };
+    my $error = defined $value ? $is_checked && Systemctl::Directives::check_assignment($unit, $key, $value) : $@ =~ s/\n//r;
+    if    ($error)       { push @{ $unit->{errors} }, "$place: $error" }
+    elsif ($value eq '') { delete $unit->{settings}{$key} }
+    else                 { push @{ $unit->{settings}{$key} }, $value }
   }
 }
 

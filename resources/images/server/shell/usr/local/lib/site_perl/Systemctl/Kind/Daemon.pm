@@ -6,7 +6,7 @@ use warnings;
 use Systemctl::Background;
 use Systemctl::Clock qw(now wait_until);
 use Systemctl::Events qw(log_job log_about);
-use Systemctl::Files qw(read_file);
+use Systemctl::Files qw(was_denied read_file);
 use Systemctl::Processes qw(find_process list_trees start_time);
 use Systemctl::State;
 
@@ -14,7 +14,7 @@ use Systemctl::State;
 sub find_main {
   my ($unit) = @_;
   my $path = $unit->pid_file // return undef;
-  my $text = read_file($path) // ($! == 13 ? die "The state of $unit->{name} is unknown, because $path cannot be read: $!\n" : return undef);
+  my $text = read_file($path) // (was_denied() ? die "The state of $unit->{name} is unknown, because $path cannot be read: $!\n" : return undef);
   my $process = find_process($text =~ /\A\s*(\d+)/ ? $1 : 0) // return undef;
   my $written = (stat $path)[9] // return undef;
   return Systemctl::Processes::earliest_start_time($process) < $written + 2 && $written + 2 > Systemctl::Processes::boot_time() ? $process : undef;

@@ -51,7 +51,7 @@ sub reload_or_restart_units {
 sub start_enabled {
   my ($options, @names) = @_;
   my @units = @names ? Systemctl::Units::expand(@names) : Systemctl::Units::list_known();
-  return run_jobs($options, 'default', \&Systemctl::Jobs::start, grep { $_->file_state eq 'enabled' && ($_->kind !~ /Group/ || Systemctl::State::is_enabled($_)) } @units);
+  return run_jobs($options, 'default', \&Systemctl::Jobs::start, grep { $_->file_state eq 'enabled' && (!$_->is_group || Systemctl::State::is_enabled($_)) } @units);
 }
 
 sub send_signal {

@@ -99,12 +99,12 @@ sub disable {
   return run_now($options, 'stop', @units);
 }
 
-# Debian's packages call this when they are installed. The policy of a node is to enable nothing by itself.
+# Debian's packages call this with --preset-mode=enable-only when they are installed. A node enables nothing by itself.
 sub preset {
-  my ($options, @names) = @_;
+  my ($options) = @_;
   die "The option --root is not supported in a node.\n" if ($options->{root} // '/') ne '/';
-  return 0 if ($options->{'preset-mode'} // '') eq 'enable-only';
-  return disable($options, @names);
+  die "A node has no presets. Use enable or disable.\n" if ($options->{'preset-mode'} // '') ne 'enable-only';
+  return 0;
 }
 
 sub mask {
@@ -144,10 +144,10 @@ sub reload_files {
   for my $unit (Systemctl::Units::distinct(map { Systemctl::Units::load(s/\.d\z//r) } @written)) {
     next if $unit->{load} ne 'loaded';
     require Systemctl::Directives;
-    my @errors = Systemctl::Directives::list_errors($unit) or next;
-    warn "$unit->{name}: $_\n" for @errors;
+    my @errors = Systemctl::Directives::list_errors($unit);
+    warn "$unit->{name}: $_\n" for @errors ? @errors : @{ $unit->{warnings} };
     # A user's own unit fails when it is started. One of ours runs on without the change, which must not look like a success.
-    $code = 1 if $unit->{origin} ne 'user';
+    $code = 1 if @errors && $unit->{origin} ne 'user';
   }
   return $code;
 }

@@ -3,7 +3,9 @@ package Systemctl::Verbs::Query;
 
 use v5.14;
 use warnings;
+use Systemctl::Clock qw(wait_until);
 use Systemctl::Files qw(read_file);
+use Systemctl::State;
 use Systemctl::Units;
 
 # As in systemd, one unit in the wanted state is enough, and 4 means that none of the units exists.
@@ -16,13 +18,20 @@ sub check_states {
 }
 
 sub is_active { check_states(active => 3, @_) }
-sub is_failed { @_ > 1 ? check_states(failed => 1, @_) : 1 - is_system_running(@_) }
+sub is_failed { @_ > 1 ? check_states(failed => 1, @_) : check_system(degraded => @_) }
 
-sub is_system_running {
-  my ($options) = @_;
-  my $is_degraded = grep { $_->state->{active} eq 'failed' } Systemctl::Units::list_known();
-  say $is_degraded ? 'degraded' : 'running' if !$options->{quiet};
-  return $is_degraded ? 1 : 0;
+sub is_system_running { check_system(running => @_) }
+
+sub check_system {
+  my ($wanted, $options) = @_;
+  # The units have their own timeouts.
+  wait_until(9**9**9, sub { !Systemctl::State::is_booting() }) if $options->{wait};
+  my $state =
+      Systemctl::State::is_booting()                                            ? 'starting'
+    : (grep { $_->state->{active} eq 'failed' } Systemctl::Units::list_known()) ? 'degraded'
+    :                                                                             'running';
+  say $state if !$options->{quiet};
+  return $state eq $wanted ? 0 : 1;
 }
 
 sub is_enabled {

@@ -5,6 +5,7 @@ use v5.14;
 use warnings;
 use Systemctl::Clock qw(format_timestamp);
 use Systemctl::Display qw(load_state);
+use Systemctl::Files qw(read_file);
 use Systemctl::Jobs;
 use Systemctl::Units;
 
@@ -41,6 +42,13 @@ sub list_properties {
     StatusText           => $state->{text} // '',
     ExecMainStartTimestamp => $state->{pid} ? $since : '',
   );
+  # A script of runit sets up its process itself, so only the user of a running one is known.
+  if (my $script = $unit->script) {
+    my ($uid) = (read_file('/proc/' . ($state->{pid} || 0) . '/status') // '') =~ /^Uid:\s+(\d+)/m;
+    delete @properties{qw(User Group WorkingDirectory Environment EnvironmentFiles)};
+    $properties{User}      = getpwuid($uid) // $uid if defined $uid;
+    $properties{ExecStart} = $script;
+  }
   # runit does not tell how often or why a service has ended.
   my $is_observed = $unit->kind =~ /Supervised/;
   $properties{Result} = $state->{result} // 'success' if $is_observed || $state->{sub} ne 'auto-restart';
