@@ -63,6 +63,8 @@ END`,
     expect(await lab.type(1, 'incus list -c nsL -f csv')).toBe('c1,RUNNING,server2');
     await lab.type(1, 'echo yes | incus cluster restore server3');
     expect(await lab.type(1, 'incus list -c nsL -f csv')).toBe('c1,RUNNING,server3');
+    for (const line of ['incus pause c1', 'incus config set c1 limits.memory=64MiB'])
+      expect(await lab.typeFailing(1, line)).toContain('cannot limit or freeze');
     await lab.type(1, 'incus delete --force c1');
     await lab.threeVote();
   });
