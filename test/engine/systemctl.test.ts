@@ -67,6 +67,16 @@ describe('the service of a recipe folder', () => {
   });
 });
 
+describe("the services of Valkey's recipe", () => {
+  const { read } = setUpNode('valkey', '--set', 'quorum=1');
+
+  it("also have the names of Debian's units", async () => {
+    const units = 'valkey-server valkey-sentinel';
+    expect(await read(`systemctl is-active ${units}`)).toBe('active\nactive');
+    expect(await read(`systemctl stop ${units}; pgrep '^valkey-se' || echo gone`)).toBe('gone');
+  });
+});
+
 describe('in a node of a built-in recipe', () => {
   const { lab, run, read, eventually } = setUpNode('ovn-raft', '--set', 'demo=false');
 

@@ -107,6 +107,13 @@ describe.each(subjects)('$unit in $recipe', ({ recipe, image, unit, group, probe
 
   if (recipe !== 'postgres') return;
 
+  it('reports and stops a second cluster, whoever has started it', async () => {
+    await run('pg_createcluster 17 two && systemctl start postgresql@17-two && pg_isready -p 5433');
+    await run('pg_ctlcluster 17 two stop && systemctl is-active postgresql@17-two | grep -x inactive');
+    await run('pg_ctlcluster 17 two start && systemctl is-active postgresql@17-two');
+    await run('systemctl stop postgresql && ! pg_isready -p 5433');
+  });
+
   it('fails to start with a bad setting, but leaves a server alone that recovers for longer than pg_ctl waits', async () => {
     const settings = '/etc/postgresql/17/main/conf.d/test.conf';
     await run(`systemctl stop ${unit} && echo 'wal_level = high' >${settings} && ! systemctl start ${unit}`);

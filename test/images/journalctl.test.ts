@@ -74,7 +74,12 @@ test('reads the time and the level of each product', () => {
 });
 
 test('takes the crash of a program for an error, although it names no level', () => {
-  const errors = ['Traceback (most recent call last):', 'yaml.parser.ParserError: while parsing', 'panic: no member'];
+  const errors = [
+    'Traceback (most recent call last):',
+    'yaml.parser.ParserError: while parsing',
+    'panic: no member',
+    '*** FATAL CONFIG FILE ERROR ***',
+  ];
   const lines = [...errors, 'Errors so far: 0'].map((line) => `${at(4)}.00000 ${line}\n`);
   node.write('/var/log/services/web/current', lines.join(''));
   expect(node.journalctl('-p', 'err', '-o', 'cat').stdout).toBe(`${errors.join('\n')}\n`);

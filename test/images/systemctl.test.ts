@@ -79,6 +79,14 @@ describe('a service of runit', () => {
     expect(show('LoadState,UnitFileState,DropInPaths', 'web')).toBe('loaded\nenabled');
   });
 
+  test("has a package's name too, if a link says so", () => {
+    writeService('cache', { pid: startProcess(), want: 'u' });
+    node.write('/usr/lib/systemd/system/cache-server.service', '[Service]\nExecStart=/bin/true\n');
+    node.write('/etc/systemd/system/.keep', '');
+    symlinkSync('cache.service', join(node.root, '/etc/systemd/system/cache-server.service'));
+    expect(show('Id,ActiveState', 'cache-server')).toBe('cache.service\nactive');
+  });
+
   test("hides the package's unit of the same name", () => {
     writeService('etcd');
     node.write('/usr/lib/systemd/system/etcd.service', '[Service]\nExecStart=/usr/bin/etcd\n');
@@ -258,6 +266,42 @@ describe('a daemon of the image', () => {
     node.write('go', '');
     expect(node.systemctl('is-system-running --wait')).toMatchObject({ code: 0, stdout: 'running\n' });
     expect(node.systemctl('is-active db').code).toBe(0);
+  });
+
+  test('is not stopped by a restart of its group if it could not start again, and fails its start', () => {
+    declareDaemon('db', '[Unit]', 'PartOf=all.service');
+    node.declare('all.service', '[Unit]', 'Wants=db.service');
+    node.systemctl('start all');
+    node.systemctl('edit --stdin db', '[Service]\nRestart=always\n');
+    const refusal = { code: 1, stderr: expect.stringContaining('bad unit file setting') };
+    expect(node.systemctl('restart all')).toMatchObject(refusal);
+    expect(node.systemctl('is-active db').code).toBe(0);
+    node.systemctl('stop all');
+    expect(node.systemctl('start all')).toMatchObject(refusal);
+  });
+
+  test('stops with its group as an instance that was started by hand', () => {
+    node.declare('all.service', '[Unit]');
+    const pidFile = `PIDFile=${node.root}/run/%i.pid`;
+    node.declare(
+      'db@.service',
+      '[Unit]',
+      'PartOf=all.service',
+      '[Service]',
+      'Type=forking',
+      pidFile,
+      'ExecStart=false',
+    );
+    node.write('/run/two.pid', `${startProcess()}\n`);
+    expect(node.systemctl('--plain --no-legend').stdout).toMatch(/^db@two.service +loaded active/m);
+    expect(node.systemctl('stop all')).toMatchObject(succeeds);
+    expect(show('ActiveState', 'db@two')).toBe('inactive');
+  });
+
+  test("has the errors of its commands in the journal's errors", () => {
+    declareDaemon('db', `ExecStartPre=/bin/sh -c 'echo checking; echo FATAL: bad setting; exit 1'`);
+    node.systemctl('start db');
+    expect(node.journalctl('-t', 'sh', '-p', 'err', '-o', 'cat').stdout).toBe('FATAL: bad setting\n');
   });
 
   test('is skipped if a condition does not hold', () => {

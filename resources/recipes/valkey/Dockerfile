@@ -7,3 +7,5 @@ COPY valkey-cli.bash /etc/bash_completion.d/
 ENV BASH_ENV=/usr/local/lib/password.bash
 ARG VERSION=current
 RUN [ "$VERSION" = current ] || { older-packages bookworm-backports valkey-server valkey-sentinel valkey-tools && rm -f /etc/valkey/*; }
+# Guides name the services by Debian's units.
+RUN cd /etc/systemd/system && ln -s valkey.service valkey-server.service && ln -s sentinel.service valkey-sentinel.service

@@ -24,6 +24,8 @@ sub read_line {
     || $head =~ /\A\w{3} +\d+ [\d:.]+ .*?\s(crit|error|warning|notice|info|debug|trace)(?::| +\[)/;
   # A program that crashes names no level. These are the first and last lines of Python's traceback, and the first of Go's.
   return 3 if $head =~ /\A(?:Traceback \(most recent call last\)|[\w.]+(?:Error|Exception)|panic|fatal error):/;
+  # Valkey's refusal of its configuration.
+  return 2 if $head =~ /\A\*+ FATAL /;
   return undef;
 }
 

@@ -44,6 +44,8 @@ sub parse {
   if (!$self->{unit}) {
     my %entry;
     @entry{qw(time unit priority identifier message)} = $line =~ /\A(\d+\.\d+)\t(\S+)\t(\d)\t([^\t]*)\t(.*)\z/s or return;
+    # The output of a unit's commands has the level that they wrote into it, like any other log.
+    delete $entry{priority} if $entry{identifier} ne 'systemd';
     return \%entry;
   }
   my ($time, $message) = Journal::Times::read_line($line);

@@ -130,6 +130,8 @@ sub start_admitted {
   return 1 if stop(@conflicting);
   for my $unit (grep { !$has_failed{ $_->{name} } } @jobs) {
     my $name = $unit->{name};
+    # A group of the image has no state but that of its members, so their failure is its failure.
+    $is_requested{$name} ||= grep { $_->{origin} eq 'image' && $_->is_group && $is_requested{ $_->{name} } } Systemctl::Units::load_named($unit, 'PartOf');
     my ($obstacle) = map { find_obstacle($_) // () } reach(\&list_required, $unit);
     if ($obstacle) {
       warn "Failed to start $name: $obstacle\n";
@@ -139,9 +141,6 @@ sub start_admitted {
       warn "A dependency job for $name failed. See 'journalctl -xe' for details.\n" if $is_requested{$name};
       $has_failed{$name} = 1;
     } else {
-      # A group of the image has no state but that of its members, so their failure is its failure.
-      my $is_member = grep { $_->{origin} eq 'image' && $_->is_group && $is_requested{ $_->{name} } } Systemctl::Units::load_named($unit, 'PartOf');
-      $is_requested{$name} ||= $is_member;
       $has_failed{$name} = !attempt('start', $unit, $is_requested{$name}, sub { start_one($unit) });
     }
   }
@@ -200,6 +199,8 @@ sub restart {
   my @up = grep { $_->is_up } reach(\&list_dependents, @units);
   # A socket is up again with its service. A group would start all its members, also those that were down.
   my @returning = grep { !$_->is_group || $_->{origin} eq 'user' } @up;
+  # Nothing is stopped that could not start again.
+  return $code if admit('restart', \$code, @returning) < @returning;
   return stop(@units) || start_admitted(\@units, @units, @returning) || $code;
 }
 

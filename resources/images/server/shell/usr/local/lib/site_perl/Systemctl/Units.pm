@@ -51,6 +51,9 @@ sub find {
   my $claims = read_claims();
   return load($claims->{aliases}{$name}) if $claims->{aliases}{$name};
   return build_folder_unit($stem) if $stem ne $name && -e rooted("/etc/service/$stem/run") && !$claims->{folders}{$stem};
+  my ($service) = grep { -e rooted("/etc/service/$_/run") && !$claims->{folders}{$_} } (readlink("$admin_folder/$name") // '') =~ /\A([\w.-]+)\.service\z/;
+  # A link such as `ln -s db.service db-server.service` is an alias of a folder, which has no unit file that it could point to.
+  return load($service) if $service;
   return Systemctl::Unit->new(name => $name, origin => 'builtin') if $reached_targets{$name};
   my ($path) = grep { -f } map { my $file = $_; map { "$_/$file" } @search_path } $name, template_of($name);
   return follow_link($name, $path) // read_unit($name, $path, 'user') if $path;
@@ -159,9 +162,18 @@ sub list_known { @{ $known //= [ find_known() ] } }
 sub find_known {
   my @folders = grep { !read_claims()->{folders}{$_} } list_folder(rooted('/etc/service'));
   my @names   = (grep({ /$suffix/ } list_folder($image_folder)), map({ "$_.service" } @folders), Systemctl::State::list_recorded(), Systemctl::State::list_enabled());
-  my @units   = grep { !$_->is_template } map { eval { load($_) } } @names;
+  my @units   = map { $_->is_template ? list_instances($_) : $_ } map { eval { load($_) } } @names;
   my @wanted  = grep { $_->{origin} eq 'image' } map { eval { load($_) } } map { $_->words(qw(Wants Requires)) } @units;
   return distinct(grep { $_->{path} || $_->is_up } @units, @wanted);
+}
+
+# Returns the instances of a template of the image that have a PID file, whoever has started them.
+sub list_instances {
+  my ($template) = @_;
+  return if $template->{origin} ne 'image';
+  my ($folder, $before, $after) = (read_file($template->{path}) // '') =~ m{^PIDFile=(.*)/([^/\n]*)%i([^/\n]*)$}m or return;
+  my @instances = map { /\A\Q$before\E(.+)\Q$after\E\z/ } list_folder($folder);
+  return map { my $instance = $_; eval { load($template->{name} =~ s/@/\@$instance/r) } } @instances;
 }
 
 # Returns the names of all unit files, aliases and services of runit.
