@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import {
+  appendTime,
   formatTimeAgo,
   formatCountWithNoun,
   formatMemorySize,
@@ -42,4 +43,9 @@ test('a time on another day includes the date', () => {
   const at = new Date(2026, 0, 5, 12, 18, 7).getTime();
   expect(formatTimeWithDay(at, at + 3_600_000)).toBe('12:18:07');
   expect(formatTimeWithDay(at, at + 86_400_000)).toBe('5 Jan, 12:18:07');
+});
+
+test('a comma separates a state that ends in a number from its time', () => {
+  expect(appendTime('killed', '42 s ago')).toBe('killed 42 s ago');
+  expect(appendTime('exit code 99', '42 s ago')).toBe('exit code 99, 42 s ago');
 });

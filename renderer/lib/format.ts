@@ -50,3 +50,6 @@ export function formatMemorySize(mib: number): string {
 export function capitaliseFirstLetter(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** Joins a state and its time. A comma keeps two numbers apart: `killed 5 s ago`, but `exit code 1, 5 s ago`. */
+export const appendTime = (state: string, time: string): string => `${state}${/\d$/.test(state) ? ',' : ''} ${time}`;

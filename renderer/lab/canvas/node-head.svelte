@@ -2,7 +2,7 @@
   import Glyph from '../../parts/glyph.svelte';
   import Mark from '../../parts/mark.svelte';
   import { failureDomainLabel } from '../../lib/members.ts';
-  import { formatRoughDuration } from '../../lib/format.ts';
+  import { appendTime, formatRoughDuration } from '../../lib/format.ts';
   import FaultNumber from '../incident/fault-number.svelte';
   import { getLab } from '../lab-state.svelte.ts';
   import { formatObservationAge } from '../words.ts';
@@ -36,7 +36,7 @@
     // E.g. `silent for 5 s`, as opposed to `killed 5 s ago`.
     return condition.timePhrasing === 'for'
       ? `${condition.label} for ${formatRoughDuration(now - condition.since)}`
-      : `${condition.label} ${formatObservationAge(condition.since, now)}`;
+      : appendTime(condition.label, formatObservationAge(condition.since, now));
   });
   /** Shortens `172.28.31.11` to `.11`. */
   const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
@@ -45,6 +45,7 @@
   const showsFailureDomain = $derived(card.failureDomain !== '' && (isFullSize || card.condition === null));
   // A node in the state `waiting` runs, but is not a member. A small card shows that by its icon alone.
   const hasRoomForCondition = $derived(isFullSize || card.state !== 'waiting');
+  const hasRoomForAddress = $derived(isFullSize && card.virtualAddresses.length === 0);
   // Two conditions are shown in red: that the node has died, and a disk fault, which is the only condition that a node
   // in the state `running` can have.
   const isConditionSevere = $derived(card.state === 'dead' || card.state === 'running');
@@ -74,7 +75,7 @@
   {#if card.condition !== null && hasRoomForCondition}<span class="incident cut" class:cause={isConditionSevere}>
       {isFullSize ? conditionText : card.condition.label}
     </span>
-  {:else if isFullSize}<code class="cut">{card.address}</code>
+  {:else if hasRoomForAddress}<code class="cut">{card.address}</code>
   {:else}<code>{getLastOctet(card.address)}</code>{/if}
 </header>
 

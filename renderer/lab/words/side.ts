@@ -1,7 +1,13 @@
 import type { TunnelView } from '../../../shared/model/lab-network.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { formatList } from '../../../shared/text/sentences.ts';
-import { formatTimeAgo, formatTimeOfDay, formatCountWithNoun, formatRoughDuration } from '../../lib/format.ts';
+import {
+  appendTime,
+  formatTimeAgo,
+  formatTimeOfDay,
+  formatCountWithNoun,
+  formatRoughDuration,
+} from '../../lib/format.ts';
 
 /** The texts of the lab screen's side panel for a lab, a node, a database or a link, and of the lab's menu. */
 export const sideWords = {
@@ -72,7 +78,7 @@ export const sideWords = {
     duration: (ms: number) => formatRoughDuration(ms),
     running: (isCut: boolean, duration: string) =>
       `${isCut ? 'disconnected, ' : ''}running${duration === '' ? '' : ` ${duration}`}`,
-    incident: (state: string, duration: string) => `${state} ${duration} ago`,
+    incident: (state: string, duration: string) => appendTime(state, `${duration} ago`),
     responds: 'responds',
     memberStatus: (node: string, status: string, message: string) =>
       `Status of ${node} in the cluster: ${status}${message === '' ? '' : `, ${message}`}`,
