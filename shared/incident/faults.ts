@@ -237,7 +237,7 @@ function withFencer(fault: IncidentFault, lab: FaultInput): IncidentFault {
   const [node, otherNode] = fault.nodes;
   const fencer = node === undefined || otherNode !== undefined ? undefined : findFencer(lab, node);
   if (fencer === undefined) return fault;
-  return { ...fault, stateText: `${node} is fenced`, eventText: `${node} was fenced by ${fencer}` };
+  return { ...fault, stateText: `${node} is fenced by ${fencer}`, eventText: `${node} was fenced by ${fencer}` };
 }
 
 /** Returns when a node was last cut, or null if the events do not show that. */

@@ -15,7 +15,9 @@ function buildLab(state: NodeState, change: Partial<Fencing>, warnings: readonly
 
 it('says who has fenced a node', () => {
   const lab = buildLab('stopped', { fencedNodes: [{ node: 'node-3', by: 'node-1' }] });
-  expect(analyseFaults(lab, []).faults).toMatchObject([{ eventText: 'node-3 was fenced by node-1' }]);
+  expect(analyseFaults(lab, []).faults).toMatchObject([
+    { stateText: 'node-3 is fenced by node-1', eventText: 'node-3 was fenced by node-1' },
+  ]);
 });
 
 it('shows a failed fencing with the fault of its target, and does not offer to resume that node', () => {
