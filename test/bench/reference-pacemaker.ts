@@ -43,6 +43,7 @@ until grep -q @cib_rw /proc/net/unix && cibadmin -Q >/dev/null 2>&1; do sleep 0.
 crm_attribute --type crm_config --name dc-deadtime --update 2s
 crm_attribute --type crm_config --name stonith-enabled --update false
 crm_attribute --type crm_config --name no-quorum-policy --update stop
+crm_attribute --type crm_config --name load-threshold --update 0%
 pcs cluster cib-push /root/cluster.xml diff-against=/root/cluster-before.xml
 until [ "$(crm_mon -1 --output-as=xml | grep -cE '<resource id=.*role="(Promoted|Unpromoted|Started)"')" = 4 ]; do sleep 0.3; done`;
 

@@ -181,7 +181,12 @@ export function startPacemakerStep(nodes: readonly string[]): StepOf<'commands'>
  * otherwise wait 20 s for the Designated Controller (DC) of another node.
  */
 export function clusterPropertiesStep(executingNode: string, { noQuorumPolicy, hasFencing }: PacemakerSettings): Step {
-  const properties = { 'dc-deadtime': '2s', 'stonith-enabled': 'false', 'no-quorum-policy': noQuorumPolicy };
+  const properties = {
+    'dc-deadtime': '2s',
+    'stonith-enabled': 'false',
+    'no-quorum-policy': noQuorumPolicy,
+    'load-threshold': '0%',
+  };
   const buildSetCommand = ([name, value]: readonly [string, string]) =>
     nodeCommand(executingNode, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
   return commandsStep(
@@ -189,7 +194,7 @@ export function clusterPropertiesStep(executingNode: string, { noQuorumPolicy, h
     'Set the properties of the cluster',
     [[buildWaitForCibCommand(executingNode), ...Object.entries(properties).map(buildSetCommand)]],
     {
-      note: `The nodes wait 2 s for a DC instead of 20 s. Fencing is off${hasFencing ? ' until all nodes have joined' : ', because this lab has no fence device and nothing would start'}. \`pcs property set\` does the same.`,
+      note: `The nodes wait 2 s for a DC instead of 20 s. Fencing is off${hasFencing ? ' until all nodes have joined' : ', because this lab has no fence device and nothing would start'}. Pacemaker does not slow down under load, because a node sees the load of the whole machine. \`pcs property set\` does the same.`,
     },
   );
 }

@@ -92,6 +92,7 @@ describe('the deploy of a new lab', () => {
     ).toBe(true);
     expect(has('inactive_probe_interval=9000', 'role=Promoted interval=3s')).toBe(true);
     expect(has('--name no-quorum-policy --update ignore')).toBe(true);
+    expect(has('--name load-threshold --update 0%')).toBe(true);
     expect(has('node-3: ovs-vsctl', 'ovn-remote="tcp:172.28.0.77:16642"', 'ovn-nb="tcp:172.28.0.77:16641"')).toBe(true);
     expect(all.filter((line) => line.includes('sv up')).every((line) => line.endsWith('sv up ovn-controller'))).toBe(
       true,

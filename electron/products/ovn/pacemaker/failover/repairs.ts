@@ -39,7 +39,7 @@ export interface CibRepair extends ConfigurationRepair {
 const ignoredSettingNames = [
   ...['have-watchdog', 'dc-version', 'cluster-infrastructure', 'cluster-name', 'last-lrm-refresh', 'dc-deadtime'],
   ...['OVN_REPL_INFO', 'no-quorum-policy', 'stonith-enabled', 'notify', 'promotable'],
-  ...['stonith-action', 'priority-fencing-delay', 'priority'],
+  ...['stonith-action', 'priority-fencing-delay', 'priority', 'load-threshold'],
 ];
 
 /**
