@@ -41,6 +41,7 @@ it('does not pretend to reboot a node, nor to turn off one that it does not know
   const reboot = await lab.open.exec('node-1', 'fence_lab', '-o', 'reboot', '-n', 'node-2');
   expect(reboot).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('turn a node on') });
   expect((await lab.open.exec('node-1', 'fence_lab', '-o', 'off', '-n', 'pcmk-2')).exitCode).toBe(1);
+  await expect(lab.output('node-1', 'fence_lab -o off -n node-9')).rejects.toThrow('No node is plugged into');
   expect(await lab.output('node-1', 'fence_lab -o status -n node-2')).toBe('Status: ON\n');
 });
 
