@@ -32,6 +32,10 @@ export interface PacemakerLab {
   copyIs(node: string, names: string): Promise<void>;
   /** Runs a command on a node and returns its stdout. @throws if it fails */
   output(node: string, line: string): Promise<string>;
+  /** Runs lines in a shell, as a reader would type them, and returns their stdout. @throws at the first that fails */
+  type(node: string, ...lines: readonly string[]): Promise<string>;
+  /** Waits until Pacemaker counts these nodes as online. */
+  waitUntilOnline(nodes: readonly string[]): Promise<void>;
 }
 
 /** The log of Pacemaker on each node, which explains failures. */
@@ -47,10 +51,14 @@ export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
   const lab = open.name;
   const localDbOption = '--db=unix:/var/run/ovn/ovnnb_db.sock';
   const look = () => open.labs.inspect(lab, { timeoutMs: 60_000 });
-  const output = async (node: string, line: string) => {
-    const { exitCode, stdout, stderr } = await open.exec(node, ...line.split(' '));
-    if (exitCode !== 0) throw new Error(`${node}: ${line}: ${exitCode} ${stdout}${stderr}`);
+  const run = async (node: string, command: readonly string[]) => {
+    const { exitCode, stdout, stderr } = await open.exec(node, ...command);
+    if (exitCode !== 0) throw new Error(`${node}: ${command.join(' ')}: ${exitCode} ${stdout}${stderr}`);
     return stdout;
+  };
+  const output = (node: string, line: string) => run(node, line.split(' '));
+  const waitFor: PacemakerLab['waitFor'] = async (unmet, timeout = 60_000) => {
+    await open.labs.waitFor(lab, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
   };
   const copyOn = async (node: string) => {
     const { stdout } = await open.exec(
@@ -69,9 +77,17 @@ export function wrapPacemakerLab(open: OpenLab): PacemakerLab {
     look,
     output,
     copyOn,
-    waitFor: async (unmet, timeout = 60_000) => {
-      await open.labs.waitFor(lab, unmet, { timeoutMs: timeout, signal: new AbortController().signal });
+    waitFor,
+    type: async (node, ...lines) => {
+      let stdout = '';
+      for (const line of lines) stdout += await run(node, ['bash', '-c', line]);
+      return stdout;
     },
+    waitUntilOnline: (nodes) =>
+      waitFor(({ members }) => {
+        const offline = nodes.find((node) => members.find(({ name }) => name === node)?.status !== 'online');
+        return offline === undefined ? null : `${offline} is not online`;
+      }, 120_000),
     act: async (node, action) => {
       await actOnNode({ engine: open.engine, labs: open.labs }, lab, node, action);
     },

@@ -7,22 +7,6 @@ const name = `rec-pcm-hand-${process.pid}`;
 const nodes = ['node-1', 'node-2'];
 let lab: PacemakerLab;
 
-/** Runs lines as a reader would type them, and returns their output. @throws at the first that fails */
-async function type(node: string, ...lines: readonly string[]): Promise<string> {
-  let output = '';
-  for (const line of lines) {
-    const { exitCode, stdout, stderr } = await lab.open.exec(node, 'bash', '-c', line);
-    if (exitCode !== 0) throw new Error(`${node}: ${line}: ${exitCode} ${stdout}${stderr}`);
-    output += stdout;
-  }
-  return output;
-}
-const waitUntilOnline = () =>
-  lab.waitFor(
-    ({ members }) => (members.filter(({ status }) => status === 'online').length === 2 ? null : 'A node is offline'),
-    120_000,
-  );
-
 beforeAll(async () => {
   lab = await openPacemaker(name);
   const settings = { form: false, fencing: true };
@@ -32,34 +16,34 @@ afterAll(() => lab.open.close());
 
 it('adds and removes a node before there is a cluster', async () => {
   await lab.open.done(lab.open.runs.addMember(name));
-  expect(await type('node-1', 'fence_lab -o status -n node-3')).toContain('ON');
+  expect(await lab.type('node-1', 'fence_lab -o status -n node-3')).toContain('ON');
   await lab.open.done(lab.open.runs.removeMember(name, 'node-3', false));
   expect(await lab.open.nodes()).toEqual(nodes);
 });
 
 it('sets up and starts the cluster', async () => {
   for (const node of nodes)
-    await type(
+    await lab.type(
       node,
       'systemctl start pcsd.service',
       'systemctl enable pcsd.service',
       `printf 'Of1a-lab\\nOf1a-lab\\n' | passwd hacluster`,
     );
-  await type(
+  await lab.type(
     'node-1',
     'pcs host auth node-1 node-2 -u hacluster -p Of1a-lab',
     'pcs cluster setup mycluster node-1 node-2',
     'pcs cluster start --all',
   );
-  await waitUntilOnline();
-  const status = await type('node-1', 'corosync-cfgtool -s', 'pcs status corosync', 'pcs status');
+  await lab.waitUntilOnline(nodes);
+  const status = await lab.type('node-1', 'corosync-cfgtool -s', 'pcs status corosync', 'pcs status');
   for (const line of ['No stonith devices', 'corosync: active/disabled', 'pcsd: active/enabled'])
     expect(status).toContain(line);
-  expect(await type('node-1', 'journalctl -b')).toContain('pacemaker-controld');
+  expect(await lab.type('node-1', 'journalctl -b')).toContain('pacemaker-controld');
 }, 300_000);
 
 it('configures fencing, and tests it', async () => {
-  const output = await type(
+  const output = await lab.type(
     'node-1',
     'pcs stonith list',
     'pcs stonith describe fence_lab',
@@ -74,13 +58,13 @@ it('configures fencing, and tests it', async () => {
   expect(output).toContain('fence_lab - Fence agent');
   await lab.waitFor(({ warnings }) => (warnings.some(({ code }) => code === 'node/fenced') ? null : 'node-2 is on'));
   await lab.act('node-2', 'start');
-  await type('node-2', 'pcs cluster start');
-  await waitUntilOnline();
+  await lab.type('node-2', 'pcs cluster start');
+  await lab.waitUntilOnline(nodes);
 }, 300_000);
 
 it("runs OVN's databases as its guide says, and fails over", async () => {
   const address = (await lab.look()).nodes[0]?.addresses[0]?.address.replace(/\d+$/, '100');
-  await type(
+  await lab.type(
     'node-1',
     `pcs resource create ovndb_servers ocf:ovn:ovndb-servers master_ip=${address} ovn_ctl=/usr/share/ovn/scripts/ovn-ctl op monitor interval="10s" op monitor role=Master interval="15s"`,
     'pcs resource promotable ovndb_servers ovndb_servers-master meta notify=true',
