@@ -11,18 +11,23 @@ const sudo = (...args: readonly string[]) => spawnSync('sh', [script, '-u', user
 
 beforeEach(({ skip }) => skip(!runsNodePrograms, 'the programs of nodes need Linux'));
 
-test.for(['id', '-i', '-v', '-l'])(
-  '`sudo %s` fails for a user who is not root, rather than staying that user',
-  (word) => {
-    // The user may have no access to the checkout.
-    const { status, stdout, stderr } = spawnSync('sh', ['-c', readFileSync(script, 'utf8'), 'sudo', word], {
-      ...options,
-      cwd: '/',
-      ...(userInfo().uid === 0 ? { uid: 65_534 } : {}),
-    });
-    expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('only root can')]);
-  },
-);
+/** Runs `sudo` without a terminal, as a user who is not root and may have no access to the checkout. */
+const sudoAsUser = (...args: readonly string[]) =>
+  spawnSync('sh', ['-c', readFileSync(script, 'utf8'), 'sudo', ...args], {
+    ...options,
+    cwd: '/',
+    ...(userInfo().uid === 0 ? { uid: 65_534 } : {}),
+  });
+
+test.for(['-u root id', '-i', '-v', '-l'])('`sudo %s` fails for a user who is not root', (words) => {
+  const { status, stdout, stderr } = sudoAsUser(...words.split(' '));
+  expect([status, stdout, stderr]).toEqual([1, '', expect.stringContaining('only root can')]);
+});
+
+test('the script of a user who is not root goes on as that user, with a warning', () => {
+  const { status, stdout, stderr } = sudoAsUser('echo', 'done');
+  expect([status, stdout, stderr]).toEqual([0, 'done\n', expect.stringContaining('no user can become root')]);
+});
 
 test('-D runs the command in that folder', () => {
   expect(sudo('-n', '-D', '/etc', 'pwd')).toMatchObject({ status: 0, stdout: '/etc\n' });
