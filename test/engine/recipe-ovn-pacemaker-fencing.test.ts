@@ -113,4 +113,5 @@ it('fences after a snapshot was restored, and leaves no volume behind', async ()
   await waitForWarning('node/fenced', `fenced ${backup}`);
   for (const { id } of (await lab.open.engine.list(name)).nodes) await lab.open.engine.nodes.remove(id);
   expect(await lab.open.engine.volumes.list(name)).toEqual([]);
+  await lab.open.runs.removeSnapshot(name, 'saved');
 }, 400_000);
