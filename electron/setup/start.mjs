@@ -75,12 +75,12 @@ async function openApp(args, hasEngine) {
  * @param {readonly string[]} args the arguments of `quorate deploy`
  */
 async function deploy(args) {
-  // A deploy does not need the renderer, so the two can run in parallel. Building the images leaves a processor free.
+  await setUpBaseImage();
+  // A deploy does not need the renderer, so the two can run in parallel. The deploy's image build leaves a processor
+  // free.
   const rendererBuild = ensureBuild();
-  const deployment = setUpBaseImage().then(() => deployAndInspect(args));
-  // Let each finish even if the other fails.
-  await Promise.allSettled([deployment, rendererBuild]);
-  const code = await deployment;
+  // Let the deploy finish even if the renderer's build fails. The second `await` then throws that failure.
+  const [code] = await Promise.all([deployAndInspect(args), Promise.allSettled([rendererBuild])]);
   await rendererBuild;
   return code;
 }
