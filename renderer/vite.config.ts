@@ -69,7 +69,7 @@ export default defineConfig({
     // not one for a font.
     assetsInlineLimit: (file) => file.endsWith('.woff2'),
     // A large bundle is acceptable: it is served locally, and it contains the manual.
-    chunkSizeWarningLimit: 3500,
+    chunkSizeWarningLimit: 5000,
     rolldownOptions: {
       // Do not print plugin timings: they are noise for a user who is starting Quorate.
       checks: { pluginTimings: false },

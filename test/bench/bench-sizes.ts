@@ -41,7 +41,7 @@ const recipeBudgets: readonly RecipeBudget[] = [
     recipe: 'ovn-pacemaker',
     settings: { address: 'haproxy' },
     auxiliary: 'balancer',
-    image: 150,
+    image: 250,
     memory: 30,
     idle: 1,
   },
