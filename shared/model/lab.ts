@@ -1,5 +1,6 @@
 import type { DatabaseView } from './database.ts';
 import type { EntitiesView } from './entity.ts';
+import type { NodeEvidence } from './evidence.ts';
 import type { NetworkView, TunnelView } from './lab-network.ts';
 import type { LogicalView } from './logical-view.ts';
 import type { MemberView } from './member-view.ts';
@@ -71,6 +72,8 @@ export interface LabView {
   /** How to connect from the user's computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
+  /** What is new in the logs and files of nodes, those in trouble first. Missing if there is nothing to show. */
+  readonly evidence?: readonly NodeEvidence[];
   /**
    * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. The headline is not
    * green then.
