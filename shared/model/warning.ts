@@ -23,4 +23,42 @@ export interface Warning extends Advice {
    * nodes is cut. An empty list stands for the link from `node` to the leader of any database.
    */
   readonly peers?: readonly string[];
+  /**
+   * Marks a warning about something that neither clients nor the cluster's redundancy depend on, e.g. a failed backup
+   * job. It is shown with its advice, but leaves the lab healthy, and sets neither the headline nor a repair.
+   */
+  readonly informational?: true;
+  /**
+   * The warning of which this one is a mere consequence. A product sets it for a link that only it knows. In a lab's
+   * view, it is set on every consequence, and names a root cause: a warning of that view that follows from no other.
+   */
+  readonly followsFrom?: WarningReference;
+}
+
+/** Refers to another warning of the same lab. A field that is left out matches any value. */
+export type WarningReference = Pick<Warning, 'code' | 'node' | 'database'> & Partial<Pick<Warning, 'message'>>;
+
+/** Whether a reference matches a warning. */
+export const refersTo = (reference: WarningReference, warning: Warning): boolean =>
+  (['code', 'node', 'database', 'message'] as const).every(
+    (key) => reference[key] === undefined || reference[key] === warning[key],
+  );
+
+/** Returns the root cause that a warning follows from, among the warnings of its view. Null for a root cause. */
+export const findRootCause = ({ followsFrom }: Warning, warnings: readonly Warning[]): Warning | null =>
+  warnings.find((one) => followsFrom !== undefined && one.followsFrom === undefined && refersTo(followsFrom, one)) ??
+  null;
+
+/** A root cause, and the warnings that follow from it. */
+export interface FoldedWarning {
+  readonly warning: Warning;
+  readonly consequences: readonly Warning[];
+}
+
+/** Folds the warnings of a view under their root causes, in their order. Each warning appears exactly once. */
+export function foldWarnings(warnings: readonly Warning[]): readonly FoldedWarning[] {
+  const causes = warnings.map((warning) => findRootCause(warning, warnings));
+  return warnings
+    .filter((_, index) => causes[index] === null)
+    .map((warning) => ({ warning, consequences: warnings.filter((_, index) => causes[index] === warning) }));
 }

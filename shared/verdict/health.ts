@@ -1,13 +1,15 @@
 import { listWriteRequirements } from './can-write.ts';
 import type { VerdictInput } from './verdict-types.ts';
+import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
 import { findInterruptionHeadline } from './interruption.ts';
 
 /**
- * The codes of informational warnings, which do not make a lab unhealthy. They describe how the lab was built, nodes
- * outside the cluster, a past sleep, or a fault that the node states or the headline already show.
+ * The generic codes whose warnings never report a fault of their own. They describe how the lab was built, nodes
+ * outside the cluster, a past sleep, or a fault that the node states or the headline already show. Any other warning
+ * says so with `Warning.informational`.
  */
 const informationalCodes: readonly WarningCode[] = [
   'computer/slept',
@@ -22,8 +24,8 @@ const informationalCodes: readonly WarningCode[] = [
 ];
 
 /** Whether a warning is only informational, and reports no additional fault. */
-export const isInformationalWarning = ({ code }: { readonly code: WarningCode }): boolean =>
-  informationalCodes.includes(code);
+export const isInformationalWarning = ({ code, informational }: Pick<Warning, 'code' | 'informational'>): boolean =>
+  informational === true || informationalCodes.includes(code);
 
 /**
  * Returns the first sentence of the first warning that reports a fault, without its full stop. Null if there is none.

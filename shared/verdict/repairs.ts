@@ -78,6 +78,7 @@ function oldPrimaryRepairs(lab: VerdictInput, actions: Actions): readonly Remedy
 function warningRepairs({ warnings }: VerdictInput): readonly Remedy[] {
   const beginsWithFinish = (remedies: readonly Remedy[] | undefined) => remedies?.[0]?.do === 'finish';
   return (warnings ?? [])
+    .filter(({ informational }) => informational !== true)
     .toSorted((a, b) => Number(beginsWithFinish(a.remedies)) - Number(beginsWithFinish(b.remedies)))
     .flatMap(({ remedies = [] }) => remedies);
 }
