@@ -11,6 +11,7 @@ const rows = [
   ['engines/images', 'engines/nodes'],
   ['core/links', 'core/observers', 'core/public-json', 'core/steps'],
   ['core/recipes'],
+  ['core/evidence'],
   ['core/labs', 'core/requests'],
   ['core/runs'],
   ['core/recipe-folders'],

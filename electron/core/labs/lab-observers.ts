@@ -2,6 +2,7 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import { formatTakeSnapshotTitle } from '../../../shared/model/snapshot.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
+import { LabEvidence } from '../evidence/lab-evidence.ts';
 import type { Observer } from '../observers/observer.ts';
 import { readDatabasesActiveOnStart } from '../recipes/active-on-start.ts';
 import type { Recipe } from '../recipes/recipe.ts';
@@ -15,7 +16,7 @@ import { StartRoles } from './start-roles.ts';
 import { UsagePoll } from './usage-poll.ts';
 
 /**
- * Reads what this process and others have recorded about a lab. Each function is optional. Without it, the source that
+ * Reads what this process and others have recorded about a lab. Each entry is optional. Without it, the source that
  * needs it is not created.
  */
 export interface LabRecords {
@@ -28,6 +29,8 @@ export interface LabRecords {
   readonly findSnapshotInProgress?: (lab: string) => Promise<SnapshotInProgress | null>;
   /** Watches the lab's command history, which shows the repairs that have failed. Returns a function that stops. */
   readonly watchHistory?: (lab: string, ...rest: Parameters<WatchHistory>) => () => void;
+  /** Whether to read the logs and files of the nodes, for `LabView.evidence`. */
+  readonly gathersEvidence?: boolean;
 }
 
 /** What the observers of one lab need from the backend. */
@@ -50,6 +53,8 @@ export class LabObservers {
   readonly snapshotMask: SnapshotMask | null;
   /** Keeps repairs that have just failed from being offered again. */
   readonly failedRepairs: FailedRepairs | null;
+  /** Finds what is new in the logs and files of the nodes. */
+  readonly evidence: LabEvidence | null;
   /** The poll of processor and memory usage. It is null until a watcher needs it. */
   usagePoll: UsagePoll | null = null;
   /**
@@ -87,6 +92,7 @@ export class LabObservers {
             now,
           });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
+    this.evidence = records.gathersEvidence === true ? new LabEvidence({ lab, engine, recipe, now, onChange }) : null;
   }
 
   /** Whether every source has responded or timed out. */
@@ -126,6 +132,7 @@ export class LabObservers {
       this.usagePoll,
       this.snapshotMask,
       this.failedRepairs,
+      this.evidence,
       this.openRunWatch,
     ])
       source?.close();

@@ -104,9 +104,12 @@ export class LabWatch {
     return this.#views.readObservations(this.#viewContext)?.warnings ?? [];
   }
 
-  /** True while a warning that is not in the last view may still appear. */
+  /** True while a warning or evidence that is not in the last view may still appear. */
   get hasPendingWarnings(): boolean {
-    return this.#observers?.productObserver.awaitsWarnings?.() === true || this.#views.holdsWarningsBack;
+    const { productObserver, evidence } = this.#observers ?? {};
+    return (
+      productObserver?.awaitsWarnings?.() === true || this.#views.holdsWarningsBack || evidence?.isPending === true
+    );
   }
 
   /** Whether another process is changing the lab. Null while that is being found out. */

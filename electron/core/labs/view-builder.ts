@@ -113,7 +113,8 @@ export class LabViewBuilder {
     const canRecreateContainers = recipe?.upgrade !== undefined;
     const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
     const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
-    const finalView = this.#postProcess(withContainerWarnings, observers);
+    const processedView = this.#postProcess(withContainerWarnings, observers);
+    const finalView = observers?.evidence?.annotateView(processedView, listing.nodes) ?? processedView;
     viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
     return finalView;
   }

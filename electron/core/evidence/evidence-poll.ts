@@ -1,0 +1,91 @@
+import { toWireError } from '../../../shared/errors.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { EvidencePart, ReadEvidence } from './evidence-source.ts';
+
+/** One kind of evidence. */
+export interface EvidenceSource {
+  /** What it reads, e.g. `logs`. */
+  readonly subject: string;
+  readonly read: ReadEvidence;
+  /** The pause between two reads of a running node. */
+  readonly intervalMs: number;
+}
+
+/** How long a first read holds up a single inspection of the lab. */
+const patienceMs = 5000;
+
+interface Reading {
+  /** Identifies the node's container and state. */
+  readonly stateKey: string;
+  readonly abortController: AbortController;
+  timer: NodeJS.Timeout;
+  /** Null until the first read has ended, or has taken too long. */
+  part: EvidencePart | null;
+}
+
+/** Reads one kind of evidence from some nodes, again and again. A node that is not running is read once. */
+export class EvidencePoll {
+  readonly #readingByNode = new Map<string, Reading>();
+
+  constructor(
+    private readonly source: EvidenceSource,
+    private readonly onChange: () => void,
+  ) {}
+
+  /** True while the first read of a node is awaited. */
+  get isPending(): boolean {
+    return [...this.#readingByNode.values()].some(({ part }) => part === null);
+  }
+
+  /** Returns the result of a node's last read. */
+  get(node: string): EvidencePart {
+    return this.#readingByNode.get(node)?.part ?? {};
+  }
+
+  /** Starts reading these nodes, and forgets all others. */
+  setNodes(nodes: readonly FoundNode[]): void {
+    for (const [name, { stateKey, abortController, timer }] of this.#readingByNode) {
+      if (nodes.some((node) => node.node === name && getStateKey(node) === stateKey)) continue;
+      abortController.abort();
+      clearTimeout(timer);
+      this.#readingByNode.delete(name);
+    }
+    for (const node of nodes) if (!this.#readingByNode.has(node.node)) this.#start(node);
+  }
+
+  close(): void {
+    this.setNodes([]);
+  }
+
+  #start(node: FoundNode): void {
+    const { subject, read, intervalMs } = this.source;
+    const publish = (part: EvidencePart) => {
+      const hasChanged = JSON.stringify(part) !== JSON.stringify(reading.part);
+      reading.part = part;
+      if (hasChanged) this.onChange();
+    };
+    const reportDelay = () => publish({ gaps: [`The ${subject} of ${node.node} have not been read yet.`] });
+    const reading: Reading = {
+      stateKey: getStateKey(node),
+      abortController: new AbortController(),
+      timer: setTimeout(reportDelay, patienceMs * (node.timeoutFactor ?? 1)).unref(),
+      part: null,
+    };
+    const { signal } = reading.abortController;
+    const poll = async () => {
+      let isFinal = node.state !== 'running';
+      const part = await read(node, signal).catch((thrown: unknown): EvidencePart => {
+        isFinal = false;
+        return { gaps: [`Cannot read the ${subject} of ${node.node}: ${toWireError(thrown).message}`] };
+      });
+      if (signal.aborted) return;
+      clearTimeout(reading.timer);
+      if (!isFinal) reading.timer = setTimeout(() => void poll(), intervalMs).unref();
+      publish(part);
+    };
+    this.#readingByNode.set(node.node, reading);
+    void poll();
+  }
+}
+
+const getStateKey = ({ id, state, since }: FoundNode): string => `${id} ${state} ${since}`;

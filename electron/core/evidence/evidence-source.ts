@@ -1,0 +1,21 @@
+import type { NodeEvidence } from '../../../shared/model/evidence.ts';
+import type { Millis } from '../../../shared/model/observed.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+
+/** What the sources of evidence need from the watch of their lab. */
+export interface EvidenceContext {
+  readonly lab: string;
+  readonly engine: NodeAccess;
+  readonly recipe: Recipe;
+  readonly now: () => Millis;
+  /** To be called when a source has something new, so that a new view is built. */
+  readonly onChange: () => void;
+}
+
+/** What one source knows about a node. */
+export type EvidencePart = Partial<Omit<NodeEvidence, 'node'>>;
+
+/** Reads one part of the evidence of a node, which may be stopped. An error that it throws is shown as a gap. */
+export type ReadEvidence = (node: FoundNode, signal: AbortSignal) => Promise<EvidencePart>;
