@@ -28,6 +28,9 @@ export const genericWarnings: WarningCodes = {
   'drill/interrupted': 'A drill did not bring its node back. Finishing the lab does.',
   'engine/away': 'The engine does not respond. Its nodes may still run.',
   'engine/restarted': 'The nodes are stopped, and the engine or its computer was restarted. Start the lab.',
+  'entity/failed': 'An object of the product, such as a storage pool, is in a state of error.',
+  'entity/incomplete': 'An object of the product is still pending on some of its members, or is defined on only some.',
+  'entity/unknown-node': 'An object of the product is on a member that is no node of the lab.',
   'experiment/interrupted': 'An experiment did not end its faults, or remove its rows. Finishing the lab does.',
   'experiment/running': 'Another Quorate process is running an experiment in the lab.',
   'lab/at-risk':
@@ -35,7 +38,11 @@ export const genericWarnings: WarningCodes = {
   'lab/starting': 'The lab is starting after a restart of the engine or its computer, and is not healthy yet.',
   'link/cut': 'Links between nodes are cut, for all ports or for one.',
   'link/slow': 'Links between nodes delay or lose packets, or have a limited rate.',
+  'member/duplicate': 'Several servers or members have the same id, name or address, or a node is listed twice.',
+  'member/lists-differ': 'Servers of one cluster have different lists of its members.',
   'member/no-container': 'The cluster counts a member whose container is gone.',
+  'member/other-id': 'The server on a node has another id than the one that the cluster lists for that node.',
+  'member/unknown': 'The cluster lists a voter or another member that is no node of the lab.',
   'node/away': 'A member is stopped, paused or disconnected.',
   'node/not-a-member': 'A node runs, but is not a member of the cluster.',
   'node/out-of-memory': 'A node, or a program in it, was killed because the node used up its memory.',
@@ -57,6 +64,14 @@ export const genericWarnings: WarningCodes = {
   'replica/paused': 'A replica receives the writes, but was told not to apply them.',
   'replica/stopped': 'A node runs, but its server is stopped, does not start, or accepts no sessions.',
   'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
+  'work/change': 'Quorate is running an action on a node. That is no fault.',
+  'work/join': 'Quorate is adding a node. That is no fault.',
+  'work/leave': 'Quorate is removing a node. That is no fault.',
+  'work/rejoin': 'Quorate is making a former primary a standby. That is no fault.',
+  'work/replace': 'Quorate is replacing a node. That is no fault.',
+  'work/restore': 'Quorate is restoring a node from a snapshot. That is no fault.',
+  'work/return': 'A trial is bringing back a node that it has broken. That is no fault.',
+  'work/upgrade': 'Quorate is upgrading a node. That is no fault.',
 };
 
 /** Returns all warnings that labs of a recipe can have. */
