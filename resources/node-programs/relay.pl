@@ -20,6 +20,8 @@
 #                           written (empty if it can); then the names in it.
 #   ping:DEVICE:ADDRESS     the output of "ping".
 #   sockets:PIDFILE         a line "LOCAL REMOTE STATE", as in /proc/net/tcp, for each TCP socket of the process in that pid file.
+#   programs:               a line "P PID UID NAME ARGUMENTS" for each process, the last two in hexadecimal; and a line
+#                           "L ADDRESS:PORT UID PID" for each listening TCP socket. Its PID is missing if the kernel does not tell.
 #   addresses:              the IPv4 addresses of the node, and then every change, as messages of rtnetlink(7).
 #
 # Frames from Quorate:
@@ -215,6 +217,79 @@ sub list_sockets {
   return $text;
 }
 
+# The listening TCP sockets, as [ADDRESS:PORT, UID, INODE] (proc_net(5)). They come first in these tables, which are read in small
+# pieces, because for the rest the kernel searches the connections of the whole machine.
+sub list_listeners {
+  my $counts = open_file('/proc/net/sockstat6');
+  my @listeners;
+  for my $name ('tcp', $counts && <$counts> !~ /^TCP6: inuse 0$/ ? 'tcp6' : ()) {
+    my $table = open_file("/proc/net/$name") or return;
+    my $text = '';
+    while (sysread $table, $text, 128, length $text) {
+      $text =~ s/\A(.*)\n// or next;
+      my @columns = split ' ', $1;
+      next if $columns[0] eq 'sl';
+      last if $columns[3] ne '0A';
+      push @listeners, [ @columns[ 1, 7, 9 ] ];
+    }
+  }
+  return \@listeners;
+}
+
+# The inodes of the sockets that a process has open. Root in a node lacks CAP_SYS_PTRACE, so the kernel only shows them to the user
+# and group of that process (ptrace(2), "Ptrace access mode checking").
+sub list_socket_inodes {
+  my ($pid) = @_;
+  my ($uid, $gid) = (stat "/proc/$pid")[ 4, 5 ] or return;
+  my $list = sub {
+    opendir(my $handles, "/proc/$pid/fd") or return;
+    return map { (readlink("/proc/$pid/fd/$_") // '') =~ /^socket:\[(\d+)\]$/ } readdir $handles;
+  };
+  my @inodes = $list->();
+  return @inodes if @inodes || $uid == $>;
+  my $own_gid = $) + 0;
+  $) = $gid;
+  {
+    local $> = $uid;
+    @inodes = $list->();
+  }
+  $) = $own_gid;
+  return @inodes;
+}
+
+sub read_start_of {
+  my $file = open_file(shift) or return '';
+  sysread $file, my $bytes, 32768;
+  return $bytes // '';
+}
+
+# By inode, the process behind each listening socket, or nothing. Finding it is slow, so it is only done once for each.
+my %listening_process;
+
+# Text for "programs:". Undefined if /proc cannot be read.
+sub list_programs {
+  my $listeners = list_listeners() or return;
+  opendir(my $folder, '/proc') or return;
+  my ($text, %runs) = ('');
+  for my $pid (grep { /^\d+$/ } readdir $folder) {
+    # Threads of the kernel, and processes that have ended, have no arguments.
+    my $arguments = read_start_of("/proc/$pid/cmdline") or next;
+    my $uid = (stat "/proc/$pid")[4] // next;
+    $runs{$pid} = 1;
+    $text .= join(' ', 'P', $pid, $uid, map { unpack 'H*', $_ } read_start_of("/proc/$pid/comm"), $arguments) . "\n";
+  }
+  my %known = map { $_ => $listening_process{$_} } map { $_->[2] } @$listeners;
+  if (grep { !defined || length && !$runs{$_} } values %known) {
+    $_ = '' for values %known;
+    # A child inherits the sockets of its parent, which usually has the lower number.
+    for my $pid (sort { $b <=> $a } keys %runs) {
+      exists $known{$_} and $known{$_} = $pid for list_socket_inodes($pid);
+    }
+  }
+  %listening_process = %known;
+  return join '', $text, map { "L $_->[0] $_->[1] $known{ $_->[2] }\n" } @$listeners;
+}
+
 sub open_file {
   my ($path, $is_tail) = @_;
   open(my $file, '<', $path) or return;
@@ -255,7 +330,8 @@ sub try_to_open {
   return start_connecting($id, $1, $2, $3, 1) if $path =~ /^knock:([0-9.]+):([0-9]+) ([0-9]+)$/;
   return send_free_space($id, $1, $2) if $path =~ /^space(?:-as:(\w+))?:(.*)$/s;
   return send_folder($id, $1) if $path =~ /^folder:(.*)$/s;
-  return send_list_of_sockets($id, $1) if $path =~ /^sockets:(.*)$/s;
+  return send_list($id, scalar list_sockets($1)) if $path =~ /^sockets:(.*)$/s;
+  return send_list($id, scalar list_programs()) if $path eq 'programs:';
   my $handle =
       $path =~ /^tcp:([0-9.]+):([0-9]+)$/ ? connect_to_self($1, $2)
     : $path =~ /^peer:/                   ? connect_by_socat($id, $path)
@@ -292,9 +368,8 @@ sub connect_to_unix_socket {
   $entry->{reported} = $type;
 }
 
-sub send_list_of_sockets {
-  my ($id, $pid_file) = @_;
-  my $text = list_sockets($pid_file);
+sub send_list {
+  my ($id, $text) = @_;
   return fail($id, "cannot read them: $!") unless defined $text;
   answer('D', $id, $text) if length $text;
   fail($id, 'end of file');
