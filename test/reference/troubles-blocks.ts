@@ -5,7 +5,7 @@ import { readRecipeFile } from '../../electron/core/recipe-folders/format/read-r
 import type { RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import { listRecipeTroubles } from '../../electron/core/recipe-folders/troubles.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
-import type { Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
+import type { HealthyVariant, Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
 import { code, table } from './markdown.ts';
 
 function shippedFile(name: string): RecipeFile {
@@ -18,7 +18,11 @@ function shippedFile(name: string): RecipeFile {
 export const troublesIn = ({ info, troubles }: Recipe): readonly Trouble[] =>
   troubles?.troubles ?? listRecipeTroubles(shippedFile(info.kind));
 
-/** A heading and a table with the troubles of one recipe. */
+/** Returns the healthy variants of a built-in or shipped recipe. */
+export const variantsIn = ({ info, troubles }: Recipe): readonly HealthyVariant[] =>
+  troubles === undefined ? shippedFile(info.kind).variants : (troubles.variants ?? []);
+
+/** A heading, and tables with the troubles and the healthy variants of one recipe. */
 export function troubleBlocks(recipe: Recipe): readonly string[] {
   const repairOf = ({ says, mend, sequel }: Trouble) =>
     says === null
@@ -29,5 +33,10 @@ export function troubleBlocks(recipe: Recipe): readonly string[] {
           ? 'a repair that Quorate can run'
           : 'steps that you carry out';
   const rows = troublesIn(recipe).map((one) => [code(one.name), one.title, repairOf(one)]);
-  return [`## ${recipe.info.kind}`, table(['trouble', 'what has happened', 'advice'], rows)];
+  const variantRows = variantsIn(recipe).map(({ name, title }) => [code(name), title]);
+  return [
+    `## ${recipe.info.kind}`,
+    table(['trouble', 'what has happened', 'advice'], rows),
+    ...(variantRows.length === 0 ? [] : [table(['healthy variant', 'what was customised'], variantRows)]),
+  ];
 }

@@ -7,15 +7,15 @@ import { listRecipeCaseIds, listSiblingRecipes, subjectNames } from './subjects.
  */
 const isGeneric = (id: string) => /^(verdict\/|lab\/|operations\/(disk-|power$))/.test(id);
 
-/** Cases whose ids begin with the same one of these prefixes are variants of each other. */
-const variantPrefixes = ['verdict/', 'operations/recover-'];
+/** Cases whose ids begin with the same one of these prefixes are equivalent. */
+const equivalentPrefixes = ['verdict/', 'variants/', 'operations/recover-'];
 
 /**
  * Returns the group of equivalent cases that a case belongs to: the `topic` that seeds the random choice, the `recipes`
  * to choose from, and `repeats`, which tests whether another case id is in the group.
  */
 function getSampleGroup(recipe: string, id: string) {
-  const prefix = variantPrefixes.find((one) => id.startsWith(one));
+  const prefix = equivalentPrefixes.find((one) => id.startsWith(one));
   return {
     topic: (prefix ?? id).replace('troubles/', ''),
     recipes: isGeneric(id) ? subjectNames : listSiblingRecipes(recipe),

@@ -14,7 +14,7 @@ function planAllCases(recipe: Recipe, { recipeUnderTest, file, troubles }: Chall
   const noFilter = { only: [], quick: false };
   const { basicCases, sequences } =
     file === null
-      ? planBuiltInTest(recipeUnderTest, recipe, troubles, noFilter)
+      ? planBuiltInTest(recipeUnderTest, recipe, { ...recipe.troubles, troubles }, noFilter)
       : planFolderTest(file, (_, line) => line, noFilter);
   return [{ cases: basicCases }, ...sequences];
 }

@@ -113,7 +113,7 @@ function findBuiltInTarget(
   const troubles = recipe?.troubles;
   if (recipe === undefined || troubles === undefined) return null;
   const recipeUnderTest = toRecipeUnderTest(recipe.info, troubles);
-  const plan = planBuiltInTest(recipeUnderTest, recipe, troubles.troubles, selection);
+  const plan = planBuiltInTest(recipeUnderTest, recipe, troubles, selection);
   return { recipeUnderTest, plan, file: null, approveAndGetHash: () => Promise.resolve(null) };
 }
 

@@ -1,7 +1,7 @@
 import { memberActions } from '../../../../shared/model/member-actions.ts';
 import type { ValidationFindings } from '../../../lib/files/shape/findings.ts';
 import type { YamlPath } from '../../../lib/files/shape/tree.ts';
-import type { FaultStep, Trouble } from '../../recipes/troubles/trouble.ts';
+import type { FaultStep, HealthyVariant, Trouble } from '../../recipes/troubles/trouble.ts';
 import { startServicesId, type RecipeFile } from './recipe-file.ts';
 import { createReferenceChecker } from './references.ts';
 import { checkTestLabSize, convertSettingValues } from './test-cases.ts';
@@ -32,24 +32,10 @@ export function checkCauses(recipe: RecipeFile, findings: ValidationFindings): v
  * @returns the troubles, with their setting values converted from text to the declared types
  */
 export function validateTroubles(recipe: RecipeFile, findings: ValidationFindings): readonly Trouble[] {
-  if (recipe.troubles.length > 0 && recipe.canary === null)
-    findings.refuse(
-      ['troubles'],
-      ['Troubles are judged by writes, but the recipe has no test client.', 'Add `canary`.'],
-    );
-  const validateFaultSteps = (faultSteps: readonly FaultStep[], path: YamlPath) =>
-    faultSteps.map((faultStep, index): FaultStep => {
-      if (!('do' in faultStep)) return faultStep;
-      checkActionExists(recipe, faultStep.do, [...path, index, 'do'], findings);
-      return {
-        ...faultStep,
-        with: convertSettingValues(recipe, faultStep.do, faultStep.with ?? {}, [...path, index, 'with'], findings),
-      };
-    });
+  requireCanary(recipe, 'troubles', findings);
   return recipe.troubles.map((trouble) => {
     const pathOf = (key: string) => ['troubles', trouble.name, key];
-    const { nodes = null, expect = null, mend: repairSteps } = trouble;
-    checkTestLabSize(recipe, { nodes, expect }, pathOf, findings);
+    const { mend: repairSteps } = trouble;
     // Parsing turns `harmless: true` into `says: null`, i.e. no expected warning. So only `findings` still knows which
     // keys the file itself has.
     const isHarmless = trouble.says === null;
@@ -60,11 +46,55 @@ export function validateTroubles(recipe: RecipeFile, findings: ValidationFinding
           `Remove \`${key}\` or \`harmless\`.`,
         ]);
     return {
-      ...trouble,
-      // The file's key for these is `set`. They are settings of the recipe, not of an action.
-      settings: convertSettingValues(recipe, /* action */ null, trouble.settings ?? {}, pathOf('set'), findings),
-      stage: validateFaultSteps(trouble.stage, pathOf('stage')),
-      ...(repairSteps === undefined ? {} : { mend: validateFaultSteps(repairSteps, pathOf('mend')) }),
+      ...validateStaging(recipe, trouble, pathOf, findings),
+      ...(repairSteps === undefined ? {} : { mend: validateFaultSteps(recipe, repairSteps, pathOf('mend'), findings) }),
+    };
+  });
+}
+
+/** Checks the `variants` of a `recipe.yaml`, and returns them, as {@link validateTroubles} does for troubles. */
+export function validateVariants(recipe: RecipeFile, findings: ValidationFindings): readonly HealthyVariant[] {
+  requireCanary(recipe, 'variants', findings);
+  return recipe.variants.map((variant) =>
+    validateStaging(recipe, variant, (key) => ['variants', variant.name, key], findings),
+  );
+}
+
+function requireCanary(recipe: RecipeFile, key: 'troubles' | 'variants', findings: ValidationFindings): void {
+  const subject = key === 'troubles' ? 'Troubles' : 'Variants';
+  if (recipe[key].length > 0 && recipe.canary === null)
+    findings.refuse([key], [`${subject} are judged by writes, but the recipe has no test client.`, 'Add `canary`.']);
+}
+
+/** Checks what troubles and variants have in common: the size and settings of their lab, and the steps of `stage`. */
+function validateStaging<Staged extends Trouble | HealthyVariant>(
+  recipe: RecipeFile,
+  staged: Staged,
+  pathOf: (key: string) => YamlPath,
+  findings: ValidationFindings,
+): Staged {
+  const { nodes = null, expect = null } = staged;
+  checkTestLabSize(recipe, { nodes, expect }, pathOf, findings);
+  return {
+    ...staged,
+    // The file's key for these is `set`. They are settings of the recipe, not of an action.
+    settings: convertSettingValues(recipe, /* action */ null, staged.settings ?? {}, pathOf('set'), findings),
+    stage: validateFaultSteps(recipe, staged.stage, pathOf('stage'), findings),
+  };
+}
+
+function validateFaultSteps(
+  recipe: RecipeFile,
+  faultSteps: readonly FaultStep[],
+  path: YamlPath,
+  findings: ValidationFindings,
+): readonly FaultStep[] {
+  return faultSteps.map((faultStep, index): FaultStep => {
+    if (!('do' in faultStep)) return faultStep;
+    checkActionExists(recipe, faultStep.do, [...path, index, 'do'], findings);
+    return {
+      ...faultStep,
+      with: convertSettingValues(recipe, faultStep.do, faultStep.with ?? {}, [...path, index, 'with'], findings),
     };
   });
 }

@@ -13,7 +13,7 @@ import {
   type YamlShape,
 } from '../../../lib/files/shape/shape.ts';
 import { integerShape, strictLineShape, enumShape, wordShape } from '../../../lib/files/shape/values.ts';
-import { causesShape, troublesShape } from './trouble-keys.ts';
+import { causesShape, troublesShape, variantsShape } from './trouble-keys.ts';
 import { dataScriptsShape, recoveryShape, upgradeShape } from './operation-keys.ts';
 import { stepListShape } from './step-keys.ts';
 import { actionShape } from './action-keys.ts';
@@ -142,6 +142,11 @@ const topLevelKeysShape = section(
       troublesShape,
       [],
       'Faults specific to this product. The recipe test injects them in addition to the generic ones.',
+    ),
+    variants: optional(
+      variantsShape,
+      [],
+      'Healthy clusters that were customised as the guides of the product describe. The recipe test checks that they raise no alarm.',
     ),
     console: optional(
       listShape(strictLineShape(300), 'a list of commands', { max: 12 }),

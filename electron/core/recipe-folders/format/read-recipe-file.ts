@@ -10,7 +10,7 @@ import { maxRecipeFileBytes, type RecipeFile } from './recipe-file.ts';
 import { checkConsistency } from './check-consistency.ts';
 import { validateTests } from './test-cases.ts';
 import type { YamlPath } from '../../../lib/files/shape/tree.ts';
-import { checkCauses, validateTroubles } from './check-troubles.ts';
+import { checkCauses, validateTroubles, validateVariants } from './check-troubles.ts';
 
 /** The result of reading a `recipe.yaml`. */
 export interface RecipeFileResult {
@@ -75,7 +75,12 @@ export function readRecipeFile(
     );
   checkConsistency(parsed, findings);
   checkCauses(parsed, findings);
-  const recipe = { ...parsed, tests: validateTests(parsed, findings), troubles: validateTroubles(parsed, findings) };
+  const recipe = {
+    ...parsed,
+    tests: validateTests(parsed, findings),
+    troubles: validateTroubles(parsed, findings),
+    variants: validateVariants(parsed, findings),
+  };
   runExtraChecks?.(recipe, findings);
   return {
     recipe: findings.errors.length === 0 ? recipe : null,

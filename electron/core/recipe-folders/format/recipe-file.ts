@@ -3,7 +3,7 @@ import type { ProductRoleNames } from '../../../../shared/model/replication.ts';
 import type { ConnectionTemplate } from '../../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../../shared/model/request.ts';
 import type { NodeCapability } from '../../../engines/specs.ts';
-import type { ExpectedVerdict, Trouble } from '../../recipes/troubles/trouble.ts';
+import type { ExpectedVerdict, HealthyVariant, Trouble } from '../../recipes/troubles/trouble.ts';
 
 /** The accepted names of the recipe file in a recipe folder. The first is the usual one. */
 export const recipeFileNames = ['recipe.yaml', 'recipe.yml'] as const;
@@ -72,6 +72,7 @@ export interface RecipeFile {
   readonly causes: readonly FileCause[];
   /** The troubles that the recipe itself declares, without the generic ones. */
   readonly troubles: readonly Trouble[];
+  readonly variants: readonly HealthyVariant[];
 }
 
 /** The id of the action that Quorate adds to every recipe with services. */

@@ -1,4 +1,4 @@
-import type { Trouble } from '../../recipes/troubles/trouble.ts';
+import type { FaultStep } from '../../recipes/troubles/trouble.ts';
 import type { FileDatabase, FileStep, RecipeFile, BashScript } from './recipe-file.ts';
 import type { YamlPath } from '../../../lib/files/shape/tree.ts';
 import type { ScriptKind } from './variables.ts';
@@ -54,7 +54,7 @@ const canaryScriptKinds = {
  * review.
  */
 export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
-  const { services, databases, actions, canary, tests, troubles, upgrade, recoverQuorum, data } = recipe;
+  const { services, databases, actions, canary, tests, troubles, variants, upgrade, recoverQuorum, data } = recipe;
   return [
     ...services.flatMap(({ name, run, user }) =>
       scriptIfPresent(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
@@ -92,7 +92,11 @@ export function listRecipeScripts(recipe: RecipeFile): readonly RecipeScript[] {
     ...tests.flatMap(({ title, run }, index) =>
       scriptIfPresent(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),
-    ...troubles.flatMap((trouble) => [...listTroubleScripts(trouble, 'stage'), ...listTroubleScripts(trouble, 'mend')]),
+    ...troubles.flatMap(({ name, stage, mend = [] }) => [
+      ...listFaultScripts(['troubles', name, 'stage'], `trouble ${name}: stage`, stage),
+      ...listFaultScripts(['troubles', name, 'mend'], `trouble ${name}: mend`, mend),
+    ]),
+    ...variants.flatMap(({ name, stage }) => listFaultScripts(['variants', name, 'stage'], `variant ${name}`, stage)),
   ];
 }
 
@@ -123,14 +127,13 @@ function listDatabaseScripts(database: FileDatabase): readonly RecipeScript[] {
 }
 
 /**
- * Lists the scripts among the steps that cause a trouble (`stage`) or repair it (`mend`). Only some of these steps have
- * a script. Its kind is `move`, which gets the names and addresses of the leader and of two followers.
+ * Lists the scripts among the steps that stage a trouble or a variant, or repair a trouble. Their kind is `move`,
+ * which gets the names and addresses of the leader and of two followers.
  */
-function listTroubleScripts(trouble: Trouble, key: 'stage' | 'mend'): readonly RecipeScript[] {
-  return (trouble[key] ?? []).flatMap((faultStep, index) => {
+function listFaultScripts(path: YamlPath, title: string, steps: readonly FaultStep[]): readonly RecipeScript[] {
+  return steps.flatMap((faultStep, index) => {
     if (!('run' in faultStep)) return [];
-    const path = ['troubles', trouble.name, key, index, 'run'];
-    return scriptIfPresent(path, `trouble ${trouble.name}: ${key}`, faultStep.run, {
+    return scriptIfPresent([...path, index, 'run'], title, faultStep.run, {
       kind: 'move',
       user: faultStep.user ?? null,
     });

@@ -9,7 +9,7 @@ import {
   type YamlShape,
 } from '../../../lib/files/shape/shape.ts';
 import { strictLineShape, enumShape, scriptShape, booleanShape } from '../../../lib/files/shape/values.ts';
-import type { FaultStep, Trouble } from '../../recipes/troubles/trouble.ts';
+import type { FaultStep, HealthyVariant, Trouble } from '../../recipes/troubles/trouble.ts';
 import {
   expectedVerdictShape,
   nameShape,
@@ -204,4 +204,30 @@ export const troublesShape = transformShape(
         ...(raw.leavesNoTrace ? { leavesNoTrace: true } : {}),
       };
     }),
+);
+
+const variantShape = section(
+  'a variant',
+  {
+    title: required(titleShape, 'What was customised, e.g. `Clients use TLS`.'),
+    stage: required(faultStepListShape, 'The steps that customise the lab, in order.'),
+    expect: optional(
+      expectedVerdictShape,
+      null,
+      'The expected headline, as in `tests`. Default: the colour and the margin of the deployed lab.',
+    ),
+    nodes: optional(
+      nodeCountShape,
+      null,
+      'The number of nodes in the test lab. Default: the default size of the recipe.',
+    ),
+    set: optional(settingTextsShape, {}, 'The settings of the test lab.'),
+  },
+  { suggestedKeys: { name: 'title', steps: 'stage', settings: 'set' } },
+);
+
+/** The shape of the key `variants` in `recipe.yaml`. The values of their settings are left as strings. */
+export const variantsShape = transformShape(
+  mapShape(nameShape, variantShape, 'variants by name', { max: 20 }),
+  (entries) => entries.map(([name, { set, ...variant }]): HealthyVariant => ({ ...variant, name, settings: set })),
 );

@@ -210,10 +210,24 @@ export interface ClientScripts {
   readonly works?: Script;
 }
 
+/**
+ * A healthy cluster that was customised as its product's guides describe, e.g. with other ports or TLS. `quorate recipe
+ * test` stages it like a trouble, as the case `variants/NAME`. The lab must then stay healthy, no repair may be
+ * offered, and clients must work. Without `expect`, the headline must keep the deployed lab's colour and margin.
+ */
+export interface HealthyVariant extends Pick<
+  Trouble,
+  'name' | 'title' | 'nodes' | 'settings' | 'stage' | 'expect' | 'claims' | 'stableMs'
+> {
+  /** The client's scripts that differ once the variant is staged, e.g. because they name a port. */
+  readonly client?: Partial<ClientScripts>;
+}
+
 /** What `quorate recipe test` needs of a recipe. */
 export interface RecipeTroubles {
   readonly client: ClientScripts;
   /** The settings of all labs that the recipe test deploys, e.g. shorter timers. */
   readonly settings?: Settings;
   readonly troubles: readonly Trouble[];
+  readonly variants?: readonly HealthyVariant[];
 }

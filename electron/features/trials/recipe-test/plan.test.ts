@@ -6,7 +6,8 @@ import { caseGroups } from './report.ts';
 const file = simulatedRecipe(
   'majority',
   `settings: { sync: { title: Sync, help: Commits wait., type: boolean, default: false } }
-tests: [{ title: Five, nodes: 5, expect: 2 }]`,
+tests: [{ title: Five, nodes: 5, expect: 2 }]
+variants: { other-port: { title: It uses another port, stage: [{ run: 'true' }] } }`,
 );
 
 function planned(choice: Partial<CaseSelection>, recipe = file) {
@@ -31,6 +32,7 @@ test('the full test has every group and state, each setting the other way, and f
         'troubles',
         'node-killed node-paused node-disconnected server-stopped server-hangs server-crashes removed-by-hand',
       ),
+      'variants/other-port',
       ...inGroup('data', 'remove-leader remove-follower'),
       ...inGroup('members', 'add remove-leader remove-dead leave-twice verdict'),
       'operations/replace',

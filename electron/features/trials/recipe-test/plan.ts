@@ -8,11 +8,12 @@ import { fileCases, type ScriptLineMapper } from './cases/file.ts';
 import { memberCases } from './cases/members.ts';
 import { listDeclaredTestCases } from './cases/declared-tests.ts';
 import { statusCases, unformedCase } from './cases/status.ts';
-import { healthyCase, stateCases, variantCases } from './cases/verdict.ts';
+import { healthyCase, otherShapeCases, stateCases } from './cases/verdict.ts';
 import { wholeLabCases } from './cases/whole-lab.ts';
 import { caseGroups, type TestReport } from './report.ts';
 import { listRecipeTroubles } from '../../../core/recipe-folders/troubles.ts';
-import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
+import type { RecipeTroubles } from '../../../core/recipes/troubles/trouble.ts';
+import { healthyVariantCases } from './cases/variants.ts';
 import { troubleCases } from './cases/troubles.ts';
 import type { RecipeUnderTest } from '../scripted/recipe-under-test.ts';
 import { toRecipe } from '../../../core/recipe-folders/to-recipe.ts';
@@ -55,12 +56,17 @@ export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper
       ...folderCase,
       run: (context) => folderCase.run({ ...context, recipe: file }),
     }));
-  const labStateCases = [...stateCases(file), ...listDeclaredTestCases(file), ...variantCases(file)];
+  const labStateCases = [...stateCases(file), ...listDeclaredTestCases(file), ...otherShapeCases(file)];
   return selectCases(file, selection, {
     basicCases: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
     sequences: [
       ...asSeparateSequences(
-        bindToRecipe([...labStateCases, ...troubleCases(listRecipeTroubles(file)), ...dataCases(file)]),
+        bindToRecipe([
+          ...labStateCases,
+          ...troubleCases(listRecipeTroubles(file)),
+          ...healthyVariantCases(file.variants),
+          ...dataCases(file),
+        ]),
       ),
       { cases: bindToRecipe(memberCases(file)), usesUpLab: true },
       // The recipe is only built to see which operations it offers, so it needs no image.
@@ -74,13 +80,18 @@ export function planFolderTest(file: RecipeFile, mapScriptLine: ScriptLineMapper
 export const planBuiltInTest = (
   recipe: RecipeUnderTest,
   operations: Parameters<typeof operationCases>[0],
-  troubles: readonly Trouble[],
+  { troubles, variants = [] }: Pick<RecipeTroubles, 'troubles' | 'variants'>,
   selection: CaseSelection,
 ): TestPlan =>
   selectCases(recipe, selection, {
     basicCases: [],
     sequences: [
-      ...asSeparateSequences([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(operations)]),
+      ...asSeparateSequences([
+        healthyCase(recipe),
+        ...troubleCases(troubles),
+        ...healthyVariantCases(variants),
+        ...operationCases(operations),
+      ]),
       { cases: wholeLabCases, usesUpLab: true },
     ],
   });

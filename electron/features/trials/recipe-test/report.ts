@@ -7,6 +7,7 @@ export const caseGroups = [
   'canary',
   'verdict',
   'troubles',
+  'variants',
   'data',
   'members',
   'operations',

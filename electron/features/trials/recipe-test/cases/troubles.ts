@@ -164,7 +164,7 @@ function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
 }
 
 /** Kills a node that the headline says the lab can lose, if there is one, and checks that writes continue. */
-async function tryAllowedLoss(context: CaseContext, client: CanaryClient): Promise<void> {
+export async function tryAllowedLoss(context: CaseContext, client: CanaryClient): Promise<void> {
   const victim = findExpendableNode(client);
   if (victim === undefined) return;
   // The first line is the headline, which the check's own details already have.

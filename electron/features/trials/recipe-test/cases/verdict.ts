@@ -141,8 +141,8 @@ function quorumCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   ];
 }
 
-/** Returns the healthy case for variants of the lab: with each boolean setting flipped, and with five nodes. */
-export function variantCases(recipe: RecipeFile): readonly RecipeTestCase[] {
+/** Returns the healthy case for other shapes of the lab: with each boolean setting flipped, and with five nodes. */
+export function otherShapeCases(recipe: RecipeFile): readonly RecipeTestCase[] {
   const flippedSettingCases = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
     if (type !== 'boolean') return [];
     const shape = getLabSizeAndSettings(recipe, /* nodeCount */ null, { [key]: !defaultValue });
