@@ -10,6 +10,7 @@ export type * from './data.ts';
 export type * from './database.ts';
 export type * from './drill.ts';
 export type * from './error.ts';
+export type * from './evidence.ts';
 export type * from './experiment.ts';
 export type * from './files.ts';
 export type * from './graph.ts';

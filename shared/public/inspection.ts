@@ -1,6 +1,7 @@
 import type { Remedy, Warning } from './advice.ts';
 import type { Millis, Setting } from './common.ts';
 import type { Database } from './database.ts';
+import type { NodeEvidence } from './evidence.ts';
 import type { Entities, LabConnection, LabState, Logical, Member, Network, Node, Tunnel } from './lab.ts';
 import type { RecipeVersion } from './recipe-folder.ts';
 
@@ -38,6 +39,8 @@ export interface Lab {
   /** How to connect from your computer. Missing if the recipe does not say, or no member runs. */
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
+  /** What is new in the logs and files of nodes, those in trouble first. Missing if there is nothing to show. */
+  readonly evidence?: readonly NodeEvidence[];
   /**
    * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. In that case the
    * headline is not green.

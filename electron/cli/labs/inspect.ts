@@ -13,6 +13,7 @@ import { formatCommandForShell } from '../../../shared/shell/printed-commands.ts
 import { describeDatabaseStatus } from '../../../shared/verdict/strip-cell.ts';
 import { requireEngine, printResult, formatTable, type CliContext } from '../cli.ts';
 import { getUserShell } from '../process/user-shell.ts';
+import { formatEvidence } from './evidence-lines.ts';
 import { formatFollowUps } from './follow-ups.ts';
 import { formatHeadlineWithRepairs, withRepairNumbers } from './headline.ts';
 import { buildLabInspection, type LabInspection } from './inspection.ts';
@@ -59,8 +60,8 @@ export async function getLabRecipe(cli: CliContext, { name: lab, request }: LabV
 
 /**
  * Formats the text output of `quorate inspect`. Its sections are: the headline, the nodes, the link faults, the
- * databases, the members, the cluster's settings, the product's own objects (`entities`), how to connect, and the
- * warnings. A section without content is left out.
+ * databases, the members, the cluster's settings, the product's own objects (`entities`), how to connect, the
+ * warnings, and the evidence. A section without content is left out.
  */
 function formatInspection(view: LabInspection): string[] {
   const nonMembers = new Set(view.nodes.filter((node) => isUnlistedNode(view, node)).map(({ name }) => name));
@@ -100,6 +101,7 @@ function formatInspection(view: LabInspection): string[] {
     ...view.warnings
       .flatMap((warning) => formatWarning(view.name, warning))
       .map((line) => withRepairNumbers(view, line)),
+    ...formatEvidence(view.evidence ?? []),
   ];
 }
 

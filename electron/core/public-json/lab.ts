@@ -1,4 +1,5 @@
 import type { EntityView, EntityFact } from '../../../shared/model/entity.ts';
+import type { NodeEvidence } from '../../../shared/model/evidence.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LogicalView } from '../../../shared/model/logical-view.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
@@ -86,6 +87,13 @@ export const entityKeys: JsonKeys<EntityView, Json.Entity> = {
   command: 'text',
 };
 
+const evidenceKeys: JsonKeys<NodeEvidence, Json.NodeEvidence> = {
+  node: 'text',
+  newLogLines: [{ file: 'text', text: 'text', level: 'text', count: 'number', firstAt: 'number', lastAt: 'number' }],
+  changes: [{ path: 'text', what: 'text', before: 'text', after: 'text', at: 'number' }],
+  gaps: ['text'],
+};
+
 const logicalKeys: JsonKeys<LogicalView, Json.Logical> = {
   switches: [{ name: 'text', ports: 'number' }],
   routers: [{ name: 'text', ports: 'number' }],
@@ -153,6 +161,7 @@ export const labJsonKeys: JsonKeys<Omit<LabViewWithVerdict, 'entities'>, Omit<Js
   config: 'any',
   connections: [{ title: 'text', port: 'number', forward: 'text', commands: ['text'] }],
   warnings: [warningKeys],
+  evidence: [evidenceKeys],
   unsettled: 'flag',
   concealed: 'flag',
   at: 'number',

@@ -12,6 +12,7 @@
   import { labWords } from '../words.ts';
   import { getWriting } from '../writing/writing-state.svelte.ts';
   import FaultNumber from './fault-number.svelte';
+  import IncidentEvidence from './incident-evidence.svelte';
   import IncidentHead from './incident-head.svelte';
   import { getIncident, type IncidentCardModel } from './incident-state.svelte.ts';
   import Quote from './quote.svelte';
@@ -23,8 +24,8 @@
 
   /**
    * The panel beside the canvas that explains an incident. Its upper part has the sections "What happened" (a timeline
-   * that ends with the headline), "Why" and "At risk". Its lower part has the recommended repair, the other safe
-   * repairs, the risky repairs, which can lose data, and further effects.
+   * that ends with the headline), "Why", "At risk" and the evidence. Its lower part has the recommended repair, the
+   * other safe repairs, the risky repairs, which can lose data, and further effects.
    *
    * It shows two kinds of warning. A *cause* describes a fault itself, e.g. a full disk. An *effect* follows from the
    * faults, e.g. a lost quorum. "Why" shows the causes. If there are none, as after a kill or a cut, one effect stands
@@ -67,6 +68,9 @@
   const omitsAdvice = $derived(standInEffect !== undefined && recommendedRepair !== undefined);
   const warningsUnderWhy = $derived(standInEffect === undefined ? causes : [standInEffect]);
   const linkFaultQuote = $derived(faults.find(({ kind }) => kind === 'links')?.warnings[0]?.quote);
+  const shownQuotes = $derived(
+    [...warningsUnderWhy.map(({ quote }) => quote), linkFaultQuote].flatMap((one) => one ?? []),
+  );
   /** The effects listed in the lower part: all but the stand-in, which is only repeated to show its omitted advice. */
   const furtherEffects = $derived(
     effects.filter((effect) => effect !== standInEffect || (omitsAdvice && effect.fix !== undefined)),
@@ -134,6 +138,7 @@
                 </li>{/each}
             </ul>
           {/if}
+          <IncidentEvidence evidence={lab.view?.evidence ?? []} quotes={shownQuotes} />
         </div>
       </ScrollPart>
     </div>

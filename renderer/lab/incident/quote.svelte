@@ -11,16 +11,22 @@
    */
   interface Props {
     quote: Quote;
+    /** Replaces the quote's source. */
+    caption?: string;
+    /** Whether to show at most three lines. The log has the rest. */
+    isClamped?: boolean;
   }
-  let { quote }: Props = $props();
+  let { quote, caption, isClamped = false }: Props = $props();
 
   const logs = getLogs();
 </script>
 
 <figure>
-  <blockquote><Unbroken text={quote.text} /></blockquote>
+  <blockquote class:clamped={isClamped}>
+    {#if isClamped}{quote.text}{:else}<Unbroken text={quote.text} />{/if}
+  </blockquote>
   <figcaption>
-    {describeQuoteSource(quote)}
+    {caption ?? describeQuoteSource(quote)}
     {#if quote.log !== undefined}
       <button type="button" onclick={() => logs.openAtQuote(quote)}>{labWords.side.showInLogs}</button>
     {/if}
@@ -49,6 +55,13 @@
     font: 12px/16px var(--mono);
     overflow-wrap: anywhere;
     user-select: text;
+  }
+  .clamped {
+    display: -webkit-box;
+    overflow: hidden;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    line-clamp: 3;
   }
   button {
     min-height: 24px;

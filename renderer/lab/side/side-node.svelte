@@ -18,6 +18,7 @@
     listReplicaRows,
     listServiceFacts,
   } from './node-facts.ts';
+  import NodeEvidence from './node-evidence.svelte';
   import NodeHead from './node-head.svelte';
   import { listReplicaFacts } from './replica-facts.ts';
   import Replicas from './replicas.svelte';
@@ -26,8 +27,8 @@
   import TryCommands from './try-commands.svelte';
 
   /**
-   * The side panel for a selected node: its actions, links, replicas, services, membership, objects and container, and
-   * commands to try in its shell.
+   * The side panel for a selected node: its actions, links, replicas, evidence, services, membership, objects and
+   * container, and commands to try in its shell.
    */
   interface Props {
     node: NodeView;
@@ -87,6 +88,8 @@
     <Replicas node={node.name} rows={replicaRows} selectedDatabaseId={selectedRow?.database.id} />
   </Section>
 {/if}
+
+<NodeEvidence node={node.name} />
 
 <ReplicationLinks node={node.name} />
 

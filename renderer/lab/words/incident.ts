@@ -11,6 +11,9 @@ export const incidentWords = {
     repairSection: 'Ways to repair it',
     why: 'Why',
     atRisk: 'At risk',
+    olderChanges: 'Older changes',
+    otherLogLines: 'Other new lines',
+    notCompared: 'Not compared',
     repairs: 'Repairs',
     typeCommandOn: (node: string | undefined) =>
       node === undefined ? 'Type the command' : `Type the command on ${node}`,

@@ -1,0 +1,54 @@
+<script lang="ts">
+  import { mergeEvidence } from '../../../shared/incident/merge-evidence.ts';
+  import type { NodeEvidence } from '../../../shared/model/evidence.ts';
+  import type { Quote } from '../../../shared/model/quote.ts';
+  import { evidenceTitles } from '../../../shared/text/evidence.ts';
+  import Fold from '../../parts/fold.svelte';
+  import FileChanges from '../evidence/file-changes.svelte';
+  import LogLines from '../evidence/log-lines.svelte';
+  import { labWords } from '../words.ts';
+
+  /** The sections of the incident card with the evidence of all nodes. All but the first findings are folded. */
+  interface Props {
+    evidence: readonly NodeEvidence[];
+    /** The quotes that the card shows already. */
+    quotes: readonly Quote[];
+  }
+  let { evidence, quotes }: Props = $props();
+
+  const words = labWords.incident;
+  const shownChangeCount = 3;
+  const { newLogLines, changes } = $derived(mergeEvidence(evidence));
+  const lines = $derived(newLogLines.filter(({ text }) => quotes.every((quote) => quote.text !== text)));
+  const shownLineCount = $derived(quotes.length === 0 ? 2 : 1);
+</script>
+
+{#if changes.length > 0}
+  <section aria-label={evidenceTitles.changes}>
+    <h3>{evidenceTitles.changes}</h3>
+    <FileChanges changes={changes.slice(0, shownChangeCount)} namesNodes />
+    <Fold title={words.olderChanges} count={changes.length - shownChangeCount} compact>
+      <FileChanges changes={changes.slice(shownChangeCount)} namesNodes />
+    </Fold>
+  </section>
+{/if}
+{#if lines.length > 0}
+  <section aria-label={evidenceTitles.newLogLines}>
+    <h3>{evidenceTitles.newLogLines}</h3>
+    <LogLines lines={lines.slice(0, shownLineCount)} namesNodes />
+    <Fold title={words.otherLogLines} count={lines.length - shownLineCount} compact>
+      <LogLines lines={lines.slice(shownLineCount)} namesNodes />
+    </Fold>
+  </section>
+{/if}
+
+<style>
+  h3 {
+    margin: 18px 0 6px;
+    color: var(--ink-3);
+    font: var(--regular) var(--t-12) var(--sans);
+  }
+  section > :global(details[open] > div) {
+    padding-left: 0;
+  }
+</style>
