@@ -154,6 +154,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
       (await findTrialWarning(engine, openTrials, lab)) ?? findChangeWarning(engine, runs, openChanges, lab),
     findSnapshotInProgress: async (lab) => findSnapshotInProgress(await engine.getForLab(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
+    gathersEvidence: true,
   });
   const terminals = new Terminals({
     engine,
