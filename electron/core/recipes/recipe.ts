@@ -268,8 +268,12 @@ export interface ManualFailover {
   /**
    * Returns the commands that make an old primary read-only, and those that undo this. The node can still be made to
    * follow another primary while it is read-only.
+   * @param promotion set in a drill. The commands then cover each database that the drill has promoted elsewhere
    */
-  readonly buildWriteBlockCommands?: (node: string) => {
+  readonly buildWriteBlockCommands?: (
+    node: string,
+    promotion?: { readonly drill: DrillRequest; readonly executedCommands: readonly NodeCommand[] },
+  ) => {
     readonly block: readonly NodeCommand[];
     readonly unblock: readonly NodeCommand[];
   };
