@@ -113,6 +113,10 @@ export interface ConnectionTemplate {
   readonly commands: readonly string[];
   /** The setting that a lab needs for it. */
   readonly where?: SettingCondition;
+  /** The id of the database that it connects to. The port at which that was observed then replaces `port`. */
+  readonly database?: string;
+  /** The protocol that `Replica.clientAddress` must begin with, e.g. `ssl`. If that is known, it replaces `where`. */
+  readonly protocol?: string;
 }
 
 /** A privilege of a node, and its reason. */

@@ -131,6 +131,8 @@ export interface Replica extends Observed {
   readonly passedOver?: string;
   /** Raft address, e.g. `ssl:172.28.31.12:6643`. */
   readonly address: string | null;
+  /** Where clients reach it while it accepts writes, e.g. `ssl:172.28.31.12:6641`, if `address` does not say that. */
+  readonly clientAddress?: string;
   /** First and last entry of the log, as printed `[2, 1403]`. */
   readonly log: string | null;
   /** Number of entries in its log that are not committed yet. */
