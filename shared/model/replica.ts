@@ -133,6 +133,8 @@ export interface Replica extends Observed {
   readonly address: string | null;
   /** Where clients reach it while it accepts writes, e.g. `ssl:172.28.31.12:6641`, if `address` does not say that. */
   readonly clientAddress?: string;
+  /** The folder with the server's data. Only set if it was observed to be another one than the recipe has deployed. */
+  readonly dataFolder?: string;
   /** First and last entry of the log, as printed `[2, 1403]`. */
   readonly log: string | null;
   /** Number of entries in its log that are not committed yet. */

@@ -21,6 +21,8 @@ export interface ClientNode {
   readonly subnets: LabSubnets;
   /** Nodes with a replica of the database, sorted by name. */
   readonly replicaNodes: readonly string[];
+  /** The observed `Replica.address` of these nodes. A node is missing if its address is not known. */
+  readonly replicaAddresses?: ReadonlyMap<string, string>;
   readonly node: string;
   /** Opens connections from this node. */
   readonly sockets: NodeSockets;

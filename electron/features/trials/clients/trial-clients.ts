@@ -6,7 +6,7 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import type { ClientNode, TestClient } from '../../../core/recipes/test-client.ts';
 import { ConditionWaiter, type Cancellable } from '../condition-waiter.ts';
 import { defaultWriteIntervalMs } from '../write-history.ts';
-import { requireNodeContainer, listReplicaNodes, type TrialLab } from '../trial-lab.ts';
+import { findWrittenDatabase, requireNodeContainer, listReplicaNodes, type TrialLab } from '../trial-lab.ts';
 import { NodeClient } from './node-client.ts';
 import { SeriesWriter, type WriterOptions } from './writer.ts';
 
@@ -174,6 +174,10 @@ export function createTrialClients(
   const { request, subnets, canary, resources } = lab;
   const linkTimeoutFactor = getLinkTimeoutFactor(buildKnownLinks(resources), canary.linkDelayFactor);
   const replicaNodes = [...new Set([...listReplicaNodes(lab), ...nodes])].toSorted();
+  const replicas = findWrittenDatabase(lab, lab.view)?.replicas ?? [];
+  const replicaAddresses = new Map(
+    replicas.flatMap(({ node, address }) => (address === null ? [] : [[node, address]])),
+  );
   const exec: ClientNode['exec'] = async (node, argv, options) => {
     const container = requireNodeContainer(lab, node);
     return engine.exec(sockets.getContainerId(node), argv, {
@@ -190,6 +194,7 @@ export function createTrialClients(
         request,
         subnets,
         replicaNodes,
+        replicaAddresses,
         node,
         sockets: sockets.forNode(node),
         exec,
