@@ -102,4 +102,20 @@ export interface Warning extends Advice {
    * and the leader. The warning is left out while such a link is cut.
    */
   readonly peers?: readonly string[];
+  /** Set if the warning alone leaves the lab healthy, e.g. because neither clients nor redundancy are affected. */
+  readonly informational?: true;
+  /** The root cause of which this warning is a mere consequence. Missing if it is a root cause itself. */
+  readonly followsFrom?: WarningReference;
+}
+
+/** Identifies another entry of `warnings`: the first without `followsFrom` that has all these values. */
+export interface WarningReference {
+  /** Its code. */
+  readonly code: string;
+  /** Its node. */
+  readonly node?: string;
+  /** Its database. */
+  readonly database?: string;
+  /** Its message. */
+  readonly message?: string;
 }

@@ -196,3 +196,20 @@ it.each([
   const replicas = whole.replicas.map((one) => (one.node === 'node-3' ? { ...one, ...facts } : one));
   expect(await printed([], { databases: [{ ...whole, replicas }] })).toMatch(row);
 });
+
+it('prints the consequences of a warning under it', async () => {
+  const followsFrom = { code: 'replica/crashing', node: 'node-2' } as const;
+  const warnings = [
+    { code: 'replica/behind', node: 'node-3', message: 'node-3 is behind.', followsFrom },
+    { ...followsFrom, message: 'node-2 keeps crashing.' },
+    { code: 'disk/fault', node: 'node-1', message: 'The disk is slow.' },
+  ] as const;
+  expect(await printed([], { warnings })).toContain(
+    [
+      'warning: node-2 keeps crashing. [replica/crashing]',
+      '  What follows from it:',
+      '    warning: node-3 is behind. [replica/behind]',
+      'warning: The disk is slow. [disk/fault]',
+    ].join('\n'),
+  );
+});

@@ -5,7 +5,7 @@ import type { Replica, ReplicaKind, ReplicaSync } from '../../../shared/model/re
 import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabConnection, LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
+import { foldWarnings, type Warning } from '../../../shared/model/warning.ts';
 import { getReplicationStatus } from '../../../shared/verdict/activity.ts';
 import { isUnlistedNode } from '../../../shared/model/members.ts';
 import { listLabLinks } from '../../../shared/links/reach.ts';
@@ -98,8 +98,12 @@ function formatInspection(view: LabInspection): string[] {
     ...formatEntities(view.entities?.entities ?? []),
     ...(view.connections ?? []).flatMap(formatConnection),
     ...(view.warnings.length === 0 ? [] : ['']),
-    ...view.warnings
-      .flatMap((warning) => formatWarning(view.name, warning))
+    ...foldWarnings(view.warnings)
+      .flatMap(({ warning, consequences }) => [
+        ...formatWarning(view.name, warning),
+        ...(consequences.length === 0 ? [] : ['  What follows from it:']),
+        ...consequences.flatMap((consequence) => formatWarning(view.name, consequence)).map((line) => `    ${line}`),
+      ])
       .map((line) => withRepairNumbers(view, line)),
     ...formatEvidence(view.evidence ?? []),
   ];

@@ -1,6 +1,7 @@
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 import type * as Json from '../../../shared/public/index.ts';
+import { isInformationalWarning } from '../../../shared/verdict/health.ts';
 import type { Advice, Remedy } from '../../../shared/verdict/remedy.ts';
 import { computedKey, fromModelKey, type JsonKeys } from './keys.ts';
 
@@ -36,5 +37,7 @@ export const warningKeys: JsonKeys<Warning, Json.Warning> = {
   database: 'text',
   unfinished: 'flag',
   peers: ['text'],
+  informational: computedKey('flag', (warning: Warning) => isInformationalWarning(warning) || undefined),
+  followsFrom: { code: 'text', node: 'text', database: 'text', message: 'text' },
   ...adviceKeys,
 };

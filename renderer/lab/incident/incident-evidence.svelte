@@ -23,21 +23,21 @@
   const shownLineCount = $derived(quotes.length === 0 ? 2 : 1);
 </script>
 
-{#if changes.length > 0}
-  <section aria-label={evidenceTitles.changes}>
-    <h3>{evidenceTitles.changes}</h3>
-    <FileChanges changes={changes.slice(0, shownChangeCount)} namesNodes />
-    <Fold title={words.olderChanges} count={changes.length - shownChangeCount} compact>
-      <FileChanges changes={changes.slice(shownChangeCount)} namesNodes />
-    </Fold>
-  </section>
-{/if}
 {#if lines.length > 0}
   <section aria-label={evidenceTitles.newLogLines}>
     <h3>{evidenceTitles.newLogLines}</h3>
     <LogLines lines={lines.slice(0, shownLineCount)} namesNodes />
     <Fold title={words.otherLogLines} count={lines.length - shownLineCount} compact>
       <LogLines lines={lines.slice(shownLineCount)} namesNodes />
+    </Fold>
+  </section>
+{/if}
+{#if changes.length > 0}
+  <section aria-label={evidenceTitles.changes}>
+    <h3>{evidenceTitles.changes}</h3>
+    <FileChanges changes={changes.slice(0, shownChangeCount)} namesNodes />
+    <Fold title={words.olderChanges} count={changes.length - shownChangeCount} compact>
+      <FileChanges changes={changes.slice(shownChangeCount)} namesNodes />
     </Fold>
   </section>
 {/if}

@@ -19,8 +19,8 @@
   );
 </script>
 
-{#if changes.length > 0}<Section title={evidenceTitles.changes}><FileChanges {changes} /></Section>{/if}
 {#if newLogLines.length > 0}<Section title={evidenceTitles.newLogLines}><LogLines lines={newLogLines} /></Section>{/if}
+{#if changes.length > 0}<Section title={evidenceTitles.changes}><FileChanges {changes} /></Section>{/if}
 {#if gaps.length > 0}
   <Section title={labWords.incident.notCompared}>
     {#each gaps as gap (gap)}<p class="sub">{gap}</p>{/each}

@@ -7,7 +7,11 @@ export const incidentWords = {
     whatHappened: 'What happened',
     now: 'now',
     nodeBecameRole: (node: string, role: string) => `${node} became ${role}`,
-    moreBelow: (parts: readonly string[]) => (parts.length === 0 ? 'More below' : `More below: ${parts.join(', ')}`),
+    moreBelow: (parts: readonly string[]) => {
+      if (parts.length === 0) return 'More below';
+      const fitsOneLine = parts.join(', ').length <= 28;
+      return `More below: ${fitsOneLine ? parts.join(', ') : `${parts[0]}, …`}`;
+    },
     repairSection: 'Ways to repair it',
     why: 'Why',
     atRisk: 'At risk',
