@@ -1,4 +1,5 @@
 import { fillSmallDiskScript, freeSmallDiskScript, nodeTroubles, serviceTroubles } from '../recipes/troubles/common.ts';
+import { addSolutions, buildServiceSolutions } from '../recipes/troubles/solution.ts';
 import { cannotStageExitCode, type Trouble } from '../recipes/troubles/trouble.ts';
 import { getMainDatabase, type FileDatabase, type RecipeFile } from './format/recipe-file.ts';
 
@@ -12,7 +13,7 @@ export function listRecipeTroubles(file: RecipeFile): readonly Trouble[] {
   const services = [...new Set(file.databases.flatMap(({ service }) => service ?? []))];
   const genericTroubles = [
     ...nodeTroubles(mainDatabase.leaderless ? null : mainDatabase.words),
-    ...services.flatMap(buildServiceTroubles),
+    ...services.flatMap((service) => addSolutions(buildServiceTroubles(service), buildServiceSolutions(service))),
     ...buildDataTroubles(mainDatabase),
     ...buildMembershipTroubles(file, mainDatabase),
   ];

@@ -19,6 +19,8 @@ import { apiPort } from './commands.ts';
 import { buildLxdTroubles } from './troubles/troubles.ts';
 import { describeLxdVersions } from './actions/upgrade.ts';
 import { guardLocalData } from './local-data.ts';
+import { withSolutions } from '../../core/recipes/troubles/solution.ts';
+import { buildLxdSolutions } from './troubles/solutions.ts';
 
 /** Creates the recipe for LXD or Incus. Both use the same plans; `dialect` supplies the names and paths that differ. */
 export function createLxdRecipe(dialect: LxdDialect): Recipe {
@@ -59,7 +61,7 @@ export function createLxdRecipe(dialect: LxdDialect): Recipe {
       buildKillServerCommand: (node) =>
         nodeCommand(node, 'pkill', '-KILL', '-f', `${dialect.daemonProcessName} --group`),
     },
-    troubles: buildLxdTroubles(dialect),
+    troubles: withSolutions(buildLxdTroubles(dialect), buildLxdSolutions(dialect)),
     listDocuments: (lab) => buildPreseedDocuments(dialect, lab),
     observe: observeWith((lab) => watchLxd(lab, dialect.kind === 'lxd' ? lxdSources : incusSources)),
     // The daemons respond even if they have not joined a cluster.

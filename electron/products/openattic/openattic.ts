@@ -30,6 +30,8 @@ import { openatticWarnings } from './warning-codes.ts';
 import { psql } from '../postgres/psql.ts';
 import { openatticTroubles } from './troubles.ts';
 import { postgresDisk } from '../postgres/disk.ts';
+import { withSolutions } from '../../core/recipes/troubles/solution.ts';
+import { openatticSolutions } from './solutions.ts';
 
 const database = { id: 'postgres', title: 'Shared database', short: 'Database', ...streamingReplication } as const;
 
@@ -116,7 +118,7 @@ export const openattic = defineRecipe({
     replayAction,
     startServerAction,
   ],
-  troubles: openatticTroubles,
+  troubles: withSolutions(openatticTroubles, openatticSolutions),
   createComparer: () => postgresReplicaComparer,
   canary: {
     ...createPostgresClientSpec(openatticDatabaseName, pointHostsToNewPrimary),

@@ -20,6 +20,8 @@ import { psql } from './psql.ts';
 import { buildPostgresTroubles } from './troubles/troubles.ts';
 import { postgresDisk } from './disk.ts';
 import { postgresData } from './data.ts';
+import { withSolutions } from '../../core/recipes/troubles/solution.ts';
+import { buildPostgresSolutions } from './troubles/solutions.ts';
 
 const database = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streamingReplication } as const;
 
@@ -113,7 +115,7 @@ export const postgres = defineRecipe({
     ),
   actions: postgresActions,
   canary: createPostgresClientSpec(appRoleName),
-  troubles: buildPostgresTroubles(appRoleName),
+  troubles: withSolutions(buildPostgresTroubles(appRoleName), buildPostgresSolutions(appRoleName)),
   createComparer: () => postgresReplicaComparer,
   disk: postgresDisk,
   data: postgresData(database.id, appRoleName),

@@ -284,6 +284,16 @@ troubles:
       level: medium
       report: Reads work, but every write fails.
       look: Read `etcdctl alarm list` and `etcdctl endpoint status -w table`.
+      solution:
+        - on: leader
+          why: etcd keeps every old revision of a key until it is compacted, and these have used up the quota.
+          run: etcdctl --command-timeout=50s compact --physical "$(etcdctl endpoint status -w json | jq '.[0].Status.header.revision')"
+        - on: leader
+          why: Compaction only frees pages inside the file, but the quota counts its size. This shrinks it, on one member after the other.
+          run: etcdctl --command-timeout=50s defrag --cluster
+        - on: leader
+          why: The alarm refuses writes until it is cleared, even if there is space again.
+          run: etcdctl alarm disarm
     set: { quota: 4 }
     stage: [{ do: fill }]
     says: [NOSPACE, free-space]
@@ -308,6 +318,10 @@ troubles:
       level: medium
       report: Since the configuration was rolled out again, every write fails.
       look: Try `etcdctl put a b`, and compare its error with /etc/etcd.yaml.
+      solution:
+        - on: all
+          why: max-request-bytes counts bytes, so every request is too large. Each member applies its own limit, and reads it only at its start. Restart one at a time, so that the quorum stays.
+          run: sed -i /max-request-bytes/d /etc/etcd.yaml && systemctl restart etcd
     stage: [{ on: all, run: "echo 'max-request-bytes: 10' >>/etc/etcd.yaml && systemctl restart etcd" }]
     says: max-request-bytes
     expect: no-writes
@@ -344,6 +358,23 @@ troubles:
       level: medium
       report: After a reboot, one member has not come back.
       look: Find the member that is down with `etcdctl endpoint health --cluster`, and read its log.
+      solution:
+        - on: follower
+          why: A damaged WAL cannot be trusted, and the two other members have all the data. Stop the member, and set its files aside.
+          run: systemctl stop etcd && mv /var/lib/etcd/member /var/tmp/member.damaged
+        - on: leader
+          why: The cluster remembers what the old member has acknowledged, so it must not return empty under the same ID. Remove it first, because a fourth voter would raise the quorum to three.
+          run: etcdctl member remove "$(etcdctl member list | grep -F //$followerAddress:2380 | cut -d, -f1)"
+        - on: leader
+          why: Announce the new member, which gets a new ID.
+          run: etcdctl member add $follower --peer-urls=http://$followerAddress:2380
+        - on: follower
+          why: Without data, etcd reads from its configuration which cluster to join. Give it the members that the last command has printed.
+          run: |-
+            sed -i -E '/^initial-cluster(-state)?:/d' /etc/etcd.yaml && printf '%s\n' 'initial-cluster-state: existing' 'initial-cluster: $leader=http://$leaderAddress:2380,$follower=http://$followerAddress:2380,$other=http://$otherAddress:2380' >>/etc/etcd.yaml
+        - on: follower
+          why: The member starts empty, and the leader sends it the data.
+          run: systemctl start etcd
     stage:
       - on: follower
         run: |
@@ -369,6 +400,10 @@ troubles:
       level: medium
       report: All three servers are healthy, but the loss of one would stop all writes.
       look: Count the voters in `etcdctl member list -w table`.
+      solution:
+        - on: leader
+          why: A member votes from the moment it is added, even if it never starts. Four voters need three for a quorum, so no running one may fail. Adding members with --learner avoids this.
+          run: etcdctl member remove "$(etcdctl member list | grep unstarted | cut -d, -f1)"
     stage:
       - run: until etcdctl member add ghost --peer-urls="http://${address%.*}.14:2380"; do sleep 1; done
     says: [node-4, member remove]

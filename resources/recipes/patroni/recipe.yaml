@@ -625,6 +625,10 @@ troubles:
       level: medium
       report: Writes work, but they would stop for good if the primary failed.
       look: Read `patronictl list` to its last line.
+      solution:
+        - on: leader
+          why: In maintenance mode, Patroni leaves PostgreSQL alone, and would promote no standby. The mode is stored in etcd, so it outlasts every restart.
+          run: patronictl resume --wait
     stage: [{ do: pause }]
     says: [paused, resume]
     expect: followers
@@ -641,6 +645,14 @@ troubles:
       level: medium
       report: Writes work, but reports that are read from a standby show old data.
       look: Find the standby that is not streaming in `patronictl list`, and read its log.
+      solution:
+        - on: follower
+          why: Patroni passes the password of replicator from its own configuration to the standby, and would overwrite a change in PostgreSQL's files. Correct it there, as the other nodes have it.
+          run: |-
+            sed -i '/username: replicator/s/"wrong/"/' /etc/patroni/config.yml
+        - on: follower
+          why: Patroni reads the file again when it starts. Only this standby is interrupted.
+          run: systemctl restart patroni
     stage:
       - on: follower
         run: |
@@ -657,6 +669,10 @@ troubles:
       level: medium
       report: The application can read, but every write fails.
       look: Try a write on $leader, and read `patronictl show-config`.
+      solution:
+        - on: leader
+          why: The setting is in the dynamic configuration in etcd, which Patroni applies to every member. Remove it there. ALTER SYSTEM would only hide it on one server, until the next failover.
+          run: patronictl edit-config --force -p default_transaction_read_only=null
     stage: [{ run: patronictl edit-config --force -p default_transaction_read_only=on }]
     about: leader
     says: default_transaction_read_only

@@ -543,6 +543,10 @@ troubles:
       alone: true
       report: After a restart, one replica has not come back.
       look: Find the replica that is missing in `valkey-cli INFO replication` on $leader, and read its log.
+      solution:
+        - on: follower
+          why: Valkey refuses to start if it does not know a directive, and its log names the line. Remove the misspelt one. The replica then gets the data from the primary.
+          run: sed -i /maxmemroy/d /etc/valkey/valkey.conf && systemctl restart valkey
     stage: [{ on: follower, run: echo 'maxmemroy 1g' >>/etc/valkey/valkey.conf && systemctl restart valkey }]
     about: follower
     says: [keeps crashing, has a mistake]
@@ -553,6 +557,10 @@ troubles:
     challenge:
       report: Writes work, but one replica shows old data.
       look: Ask each server for `valkey-cli INFO replication`, and read the log of the one whose link is down.
+      solution:
+        - on: follower
+          why: The replica sends a password to a primary that has none, which is an error too. It retries every second, so it needs no restart.
+          run: valkey-cli CONFIG SET primaryauth ''
     stage: [{ on: follower, run: valkey-cli -e CONFIG SET primaryauth wrong && valkey-cli -e CLIENT KILL TYPE primary }]
     about: follower
     says: [does not replicate, primaryauth]
@@ -565,6 +573,10 @@ troubles:
     challenge:
       report: Reads work, but every write fails.
       look: Try `valkey-cli SET a b` on $leader, and read `valkey-cli INFO memory`.
+      solution:
+        - on: all
+          why: maxmemory counts bytes, and above it the primary refuses writes, so deleting keys would not help. Settings are not replicated. Correct the replicas too, or the fault returns with the next failover.
+          run: valkey-cli CONFIG SET maxmemory 0
     stage: [{ on: all, run: valkey-cli -e CONFIG SET maxmemory 1 }]
     about: leader
     says: maxmemory
@@ -611,6 +623,10 @@ troubles:
       level: medium
       report: Writes work, but a failover would take most of an hour.
       look: Compare `valkey-cli -p 26379 SENTINEL PRIMARY lab` on all nodes.
+      solution:
+        - on: followers
+          why: A failover begins when two Sentinels consider the primary down, and each has its own timeout. SENTINEL SET changes only the Sentinel that gets it, and saves the value in its file.
+          run: valkey-cli -p 26379 SENTINEL SET lab down-after-milliseconds 3000
     stage: [{ on: followers, run: valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds 3000000 }]
     about: followers
     says: down-after-milliseconds

@@ -109,6 +109,19 @@ const faultStepShape = refineShape(rawFaultStepShape, invalidStepPlaceholder, (r
 
 const faultStepListShape = listShape(faultStepShape, 'a list of fault steps', { min: 1, max: 12 });
 
+const solutionStepShape = section(
+  'a solution step',
+  {
+    on: optional(roleShape, 'leader', 'The nodes on which to type the command, by their roles before the trouble.'),
+    why: required(sentenceShape, 'The reason for the step. It can contain `$leader`, `$follower` and `$other`.'),
+    run: required(
+      strictLineShape(400),
+      'The command, for a POSIX shell of root. `$node`, `$leader`, `$follower` and `$other` become the names of these nodes, and `$address`, `$leaderAddress` and so on their addresses.',
+    ),
+  },
+  { suggestedKeys: { command: 'run', script: 'run', reason: 'why', title: 'why' } },
+);
+
 const challengeShape = section('a challenge', {
   level: optional(
     enumShape('easy', 'medium'),
@@ -125,6 +138,11 @@ const challengeShape = section('a challenge', {
     booleanShape,
     false,
     'Excludes the trouble from `hard` challenges, which combine two troubles. Set it if one of the two would hide the warning of the other.',
+  ),
+  solution: optional(
+    listShape(solutionStepShape, 'a list of solution steps', { min: 1, max: 12 }),
+    null,
+    'The model repair, with the commands of the product: the last hint, which is also shown at the end. Default: `mend`, followed by the repairs that Quorate offers.',
   ),
 });
 

@@ -110,6 +110,19 @@ export interface ExpectedWarning {
 export type ExpectedVerdict = number | 'followers' | 'no-writes' | 'split';
 
 /**
+ * One step of a challenge's model repair: what an operator would type in a node, and why. In both texts, `$leader`,
+ * `$follower` and `$other` become the names of these nodes, and `$leaderAddress` and so on their addresses. In the
+ * command, `$node` and `$address` stand for the node on which it runs.
+ */
+export interface SolutionStep {
+  readonly on: NodeSelector;
+  /** The reason for the step, in whole sentences. */
+  readonly why: string;
+  /** A command line for a POSIX shell, which runs as root. It must not need Quorate. */
+  readonly run: string;
+}
+
+/**
  * How a trouble is presented as a challenge. In its texts, `$leader`, `$follower` and `$other` become the names of
  * these nodes.
  */
@@ -127,6 +140,8 @@ export interface ChallengeSpec {
    * Never combine this trouble with another in one challenge, because the warning of one would hide that of the other.
    */
   readonly alone?: boolean;
+  /** The model repair. Default: the trouble's `mend`, followed by the repairs that Quorate offers. */
+  readonly solution?: readonly SolutionStep[] | null;
 }
 
 /**
@@ -208,6 +223,8 @@ export interface ClientScripts {
   readonly probeFollower?: string | null;
   /** Checks anything else that works on every node of a healthy lab, e.g. that its OVN chassis receives a change. */
   readonly works?: Script;
+  /** Like `works`, but for the nodes that remain while others are lost. The check of a challenge runs it. */
+  readonly worksOnSurvivor?: Script;
 }
 
 /**

@@ -20,6 +20,8 @@ import { ovnConnection } from '../connections.ts';
 import { activeBackupReplicaComparer } from './replica-comparer.ts';
 import { activeBackupTroubles } from './troubles.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
+import { activeBackupSolutions } from '../solutions/active-backup.ts';
 
 const northbound = {
   id: 'nb',
@@ -113,7 +115,7 @@ export const ovnActiveBackup = defineRecipe({
   planAddMember: planActiveBackupAddNode,
   planRemoveMember: planActiveBackupRemoveNode,
   actions: activeBackupActions,
-  troubles: activeBackupTroubles,
+  troubles: withSolutions(activeBackupTroubles, activeBackupSolutions),
   canary: activeBackupCanary,
   data: northboundData({ idleMiB: 20 }),
   createComparer: () => activeBackupReplicaComparer,

@@ -36,6 +36,9 @@ import { withMicroovnAdvice } from './observe/product-advice.ts';
 import { withTunnelAddressWarnings } from './observe/tunnel-addresses.ts';
 import { microovnRecoverAction } from './recover.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
+import { chassisFollowsScript } from '../solutions/common.ts';
+import { microovnSolutions } from '../solutions/microovn.ts';
 
 /** MicroOVN's own database, which lists the members. MicroOVN decides which of them vote (`assignsVotes`). */
 const clusterDatabase = {
@@ -232,7 +235,7 @@ export const microovn = defineRecipe({
   buildIdleWaitCommand: waitForExitCommand('microovn', 90),
   actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
   disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
-  troubles: microovnTroubles,
+  troubles: withSolutions(microovnTroubles, microovnSolutions, chassisFollowsScript),
   canary,
   data: northboundData({ idleMiB: 60, socketPath: northboundServerPaths.socket, programPrefix: 'microovn.' }),
   observe: observeWith(

@@ -32,6 +32,9 @@ import { createPacemakerComparer } from './takeover.ts';
 import { pacemakerTroubles } from './troubles/troubles.ts';
 import { pacemakerRecoverAction } from './actions/recover.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
+import { chassisFollowsScript } from '../solutions/common.ts';
+import { pacemakerSolutions } from '../solutions/pacemaker.ts';
 
 /**
  * Defaults that complete a lab's subnets to the type that OVN's helpers take. A subnet that the lab has overrides its
@@ -174,7 +177,7 @@ export const ovnPacemaker = defineRecipe({
   buildIdleWaitCommand: waitForExitCommand('pcs', 180),
   actions: [...pacemakerActions, pacemakerRecoverAction],
   disk: ovsdbDisk('/var/lib/ovn'),
-  troubles: pacemakerTroubles,
+  troubles: withSolutions(pacemakerTroubles, pacemakerSolutions, chassisFollowsScript),
   canary,
   // Saves and loads the Northbound's rows. `idleMiB` is the memory that a node uses while the Northbound is empty.
   data: northboundData({ idleMiB: 190 }),

@@ -34,6 +34,9 @@ import { ovnRaftTroubles } from './troubles.ts';
 import { ovnRaftRecoverAction } from './recover.ts';
 import { ovnRaftVersions } from './versions.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
+import { chassisFollowsScript } from '../solutions/common.ts';
+import { ovnRaftSolutions } from '../solutions/raft.ts';
 
 const info: Omit<RecipeInfo, 'actions'> = {
   kind: 'ovn-raft',
@@ -125,7 +128,7 @@ export const ovnRaft = defineRecipe({
   actions: [addWorkloadAction(/* programPrefix */ ''), renewOvnCertificateAction, ovnRaftRecoverAction],
   versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),
-  troubles: ovnRaftTroubles,
+  troubles: withSolutions(ovnRaftTroubles, ovnRaftSolutions, chassisFollowsScript),
   canary,
   data: northboundData({ idleMiB: 35 }),
   observe: observeWith(
