@@ -9,6 +9,7 @@ import type { ReplicaComparer, ReplicaDigester } from './guard/replica-comparer.
 import type { RecipeData } from './data/data.ts';
 import type { KnownPort } from './known-port.ts';
 import type { LogFile } from './log-file.ts';
+import type { NodeFiles } from './node-files.ts';
 import type { ClientNode, TestClient } from './test-client.ts';
 import type { DrillWorkloads } from './workloads.ts';
 import type { Observer, ObserveContext } from '../observers/observer.ts';
@@ -79,6 +80,8 @@ export interface Recipe {
   readonly versions?: ProductVersions;
   /** Where the servers store their data. If this is missing, all disk faults are refused. */
   readonly disk?: DiskSpec;
+  /** Where its nodes have configuration and data outside the places that all recipes share. */
+  readonly files?: NodeFiles;
   /** Starts an observer of the lab's status. It runs while somebody watches the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */

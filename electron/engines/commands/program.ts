@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { packageRoot } from '../../lib/package-root.ts';
 
 /** The name of a Perl program in `resources/node-programs/`. */
-export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files' | 'stage-files';
+export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files' | 'stage-files' | 'baseline';
 
 /** The libraries that precede each program. `frames.pl` has the protocol, and `drafts.pl` helps to transfer files. */
 const librariesByProgram: Readonly<Record<NodeProgram, readonly string[]>> = {
@@ -13,6 +13,7 @@ const librariesByProgram: Readonly<Record<NodeProgram, readonly string[]>> = {
   'receive-files': ['frames', 'drafts'],
   'send-files': ['frames', 'drafts'],
   'stage-files': [],
+  baseline: [],
 };
 
 const commandCache = new Map<NodeProgram, readonly string[]>();

@@ -1,0 +1,279 @@
+# Records the baseline of a node's files, and compares the node with it (electron/core/evidence/changes/).
+#
+#   record STORE ROOT…   ROOT is `config:PATH` or `data:PATH`. Replaces the baseline in the folder STORE.
+#   complete STORE ROOT… The same, unless there is a baseline already.
+#   compare STORE        Prints one line for each path that differs. Exits with 3 if there is no baseline, and with 4 if
+#                        it is damaged. It writes no file, so it works on a full disk.
+#
+# A line has these fields, separated by tabs and percent-encoded: the path; `config` or `data`; the old type, mode, owner
+# and detail; the same four as they are now; the mtime and ctime in seconds; and the file's lines, each after `-`, `+` or
+# a space. The type is empty on the side where the path does not exist. The detail is the target of a link, or the size
+# of a file whose lines cannot be compared. Nothing is masked here. A folder that cannot be listed gets a line with
+# its path and `unreadable`.
+#
+# STORE/files is a sequence of strings, each after its length as 32 bits: the format's name, the roots, the time in
+# seconds, and then the fields of each entry. The roots are stored so that a later version compares the same folders.
+
+use strict;
+use warnings;
+use Fcntl qw(:mode O_RDONLY O_NOFOLLOW O_NONBLOCK);
+
+$0 = 'quorate-baseline';
+
+use constant { NO_BASELINE => 3, DAMAGED_BASELINE => 4 };
+use constant { MAX_FILE_BYTES => 128 << 10, MAX_STORED_BYTES => 8 << 20, MAX_DIFF_BYTES => 2 << 20, MAX_DIFFS => 50 };
+use constant { MAX_ENTRIES_PER_ROOT => 5000, MAX_DATA_DEPTH => 3, MAX_SETTINGS_DEPTH => 2 };
+
+my $format = 'quorate-baseline-1';
+# `state` is `listed` for a folder whose entries are known, `read` for a file whose content is, or `unreadable`.
+my @fields = qw(path zone type mode uid gid owner size mtime ctime state content);
+
+# The state of supervisors, caches, locks, the backups of editors and tools, and tables that only packages change.
+my $ignored = qr{
+    /(?:supervise|lost\+found|ld\.so\.cache|mtab|\.git)$
+  | (?:[-~]|\.(?:sw[a-p]|bak|backup|old|orig|tmp|lock|~lock~|pid|log|dpkg-\w+))$
+  | ^/etc/(?:ssl/certs/(?:[0-9a-f]{8}\.\d|ca-certificates\.crt)|alternatives|rc\w\.d|fonts|terminfo)$
+}x;
+# The files in a data folder that are configuration.
+my $settings = qr/\.(?:conf|cnf|cfg|ini|ya?ml|toml|properties|env|acl|signal|crt|key|pem)$/;
+
+my ($verb, $store, @given_roots) = @ARGV;
+my (%user_names, %group_names);
+
+sub get_type {
+  my ($mode) = @_;
+  return S_ISDIR($mode) ? 'folder' : S_ISREG($mode) ? 'file' : S_ISLNK($mode) ? 'link' : 'special file';
+}
+
+# Runs a function that returns undef on failure. If root is denied, as it is in a node without CAP_DAC_OVERRIDE, runs it
+# again as this user. That only has an effect if the recipe lets root become other users.
+sub retry_as {
+  my ($uid, $function) = @_;
+  my $result = $function->();
+  return $result if defined $result || !$!{EACCES} || $> != 0;
+  local $> = $uid;
+  return $function->();
+}
+
+sub read_file {
+  my ($path) = @_;
+  sysopen my $file, $path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK or return undef;
+  local $/;
+  return scalar(<$file>) // '';
+}
+
+# Returns the fields of lstat by name for the entries of a folder, or undef if it cannot be read.
+sub list_folder {
+  my ($path) = @_;
+  opendir my $folder, $path or return undef;
+  my %status_by_name;
+  while (defined(my $name = readdir $folder)) {
+    next if $name eq '.' || $name eq '..' || "$path/$name" =~ $ignored;
+    my @status = lstat "$path/$name";
+    return undef if !@status && $!{EACCES};
+    $status_by_name{$name} = \@status if @status;
+    last if keys %status_by_name > MAX_ENTRIES_PER_ROOT;
+  }
+  return \%status_by_name;
+}
+
+sub create_entry {
+  my ($path, $zone, $depth, $status) = @_;
+  my ($device, undef, $mode, undef, $uid, $gid, undef, $size, undef, $mtime, $ctime) = @$status;
+  my $type = get_type($mode);
+  my $is_setting = $type ne 'folder' && $depth <= MAX_SETTINGS_DEPTH && $path =~ $settings;
+  my $owner = ($user_names{$uid} //= getpwuid($uid) // $uid) . ':' . ($group_names{$gid} //= getgrgid($gid) // $gid);
+  my %entry = (path => $path, zone => $is_setting ? 'config' : $zone, type => $type, depth => $depth, state => '');
+  @entry{qw(mode uid gid owner size mtime ctime device)} =
+    (sprintf('%04o', S_IMODE($mode)), $uid, $gid, $owner, $size, $mtime, $ctime, $device);
+  $entry{content} = $type eq 'link' ? retry_as($uid, sub { readlink $path }) // '' : '';
+  return \%entry;
+}
+
+# Returns the entries below these roots by path, without the contents of files. It goes breadth first, so that a limit
+# leaves out the deepest ones. Only a root may be a link that is followed, and mounts below it are not entered.
+sub walk {
+  my %entries;
+  my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @_;
+  for (@_) {
+    my ($zone, $root) = split /:/, $_, 2;
+    my @status = stat $root;
+    if (!@status) {
+      $entries{$root} = { path => $root, zone => $zone, state => 'unreadable', type => '' } if $!{EACCES};
+      next;
+    }
+    my @queue = ($entries{$root} = create_entry($root, $zone, 0, \@status));
+    $entries{$root}{type} = 'special file' if -l $root && !-d $root;
+    my $room = MAX_ENTRIES_PER_ROOT;
+    while (my $entry = shift @queue) {
+      my ($path, $depth) = @$entry{qw(path depth)};
+      next if $entry->{type} ne 'folder' || $entry->{device} != $status[0] || ($zone eq 'data' && $depth >= MAX_DATA_DEPTH);
+      my $children = retry_as($entry->{uid}, sub { list_folder($path) });
+      $entry->{state} = 'unreadable' if !$children && !$!{ENOENT};
+      next if !$children || keys %$children > $room;
+      $room -= keys %$children;
+      $entry->{state} = 'listed';
+      $entry->{is_empty} = !%$children;
+      for my $name (grep { !$is_root{"$path/$_"} } sort keys %$children) {
+        push @queue, $entries{"$path/$name"} = create_entry("$path/$name", $zone, $depth + 1, $children->{$name});
+      }
+    }
+  }
+  return \%entries;
+}
+
+# Reads the content of a configuration file into its entry, unless it is too large.
+sub load_content {
+  my ($entry) = @_;
+  return if $entry->{zone} ne 'config' || $entry->{type} ne 'file' || $entry->{size} > MAX_FILE_BYTES;
+  my $content = retry_as($entry->{uid}, sub { read_file($entry->{path}) });
+  @$entry{qw(state content)} = defined $content ? ('read', $content) : ('unreadable', '');
+}
+
+sub write_atomically {
+  my ($path, $content) = @_;
+  open my $file, '>', "$path.new" or die "Cannot create $path.new: $!\n";
+  print {$file} $content and close $file or die "Cannot write $path.new: $!\n";
+  rename "$path.new", $path or die "Cannot create $path: $!\n";
+}
+
+sub record {
+  my $now_ms = qx(date +%s%3N);
+  my $entries = walk(@given_roots);
+  my @strings = ($format, join("\0", @given_roots), int($now_ms / 1000));
+  my $room = MAX_STORED_BYTES;
+  for my $entry (map { $entries->{$_} } sort keys %$entries) {
+    load_content($entry) if $room > 0;
+    $room -= length($entry->{content} // '');
+    push @strings, map { $_ // '' } @$entry{@fields};
+  }
+  mkdir $store =~ s{/[^/]+$}{}r, 0755;
+  # The baseline has copies of keys and passwords.
+  umask 0077;
+  mkdir $store;
+  chmod 0700, $store or die "Cannot protect $store: $!\n";
+  write_atomically("$store/files", pack '(N/a)*', @strings, $format);
+  write_atomically("$store/time", $now_ms);
+}
+
+# Returns the roots, the time and the entries of the baseline. Exits if there is no usable one.
+sub read_baseline {
+  exit NO_BASELINE if !-e "$store/time";
+  my ($name, $roots, $time, @strings) = eval { unpack '(N/a)*', read_file("$store/files") // '' };
+  my $end = pop @strings;
+  exit DAMAGED_BASELINE if !defined $end || $name ne $format || $end ne $format || @strings % @fields;
+  my %entries;
+  while (my @values = splice @strings, 0, scalar @fields) { @{ $entries{ $values[0] } }{@fields} = @values }
+  return [split /\0/, $roots], $time, \%entries;
+}
+
+# Returns all lines of two texts, each after `-`, `+` or a space. diff(1) reads both from pipes.
+sub diff_texts {
+  my @texts = @_;
+  # Keeps the pipes open in diff.
+  local $^F = 1000;
+  my @pipes = map {
+    my $text = $_;
+    my $writer = open(my $pipe, '-|') // die "Cannot start diff: $!\n";
+    if ($writer == 0) { print $text; exit }
+    $pipe;
+  } @texts;
+  my @formats = ("--old-line-format=-%l\n", "--new-line-format=+%l\n", "--unchanged-line-format= %l\n");
+  open my $diff, '-|', 'diff', '--text', @formats, map { '/dev/fd/' . fileno $_ } @pipes or die "Cannot start diff: $!\n";
+  my $lines = do { local $/; <$diff> };
+  close $diff;
+  die "diff has failed.\n" if $? != 0 && $? != 1 << 8;
+  return $lines // '';
+}
+
+sub get_parent { return $_[0] =~ s{/[^/]*$}{}r }
+
+# Whether a file is missing or has lines to show. Text may have a few bytes that are not UTF-8, unlike a random key.
+sub is_text {
+  my ($entry) = @_;
+  return 1 if !$entry;
+  my $content = $entry->{content};
+  return 0 if $entry->{state} ne 'read' || $content =~ /[\x00-\x08\x0e-\x1a\x1c-\x1f]/;
+  return utf8::decode($content) || ($content =~ tr/\x80-\xff//) * 8 < length $content;
+}
+
+# Whether a configuration file has another content. Files that cannot be read are compared by their size and mtime.
+sub has_other_content {
+  my ($old, $new, $baseline_time) = @_;
+  my $looks_same = $old->{size} == $new->{size} && $old->{mtime} == $new->{mtime};
+  # Times have whole seconds, so a file from the baseline's own second could have changed without a new ctime.
+  return 0 if $looks_same && $old->{ctime} == $new->{ctime} && $old->{ctime} < $baseline_time;
+  load_content($new);
+  return $old->{state} eq 'read' && $new->{state} eq 'read' ? $old->{content} ne $new->{content} : !$looks_same;
+}
+
+sub print_line {
+  print join("\t", map { ($_ // '') =~ s/([^ -\$&-~])/sprintf '%%%02X', ord $1/ger } @_), "\n";
+}
+
+sub compare {
+  my ($roots, $baseline_time, $before) = read_baseline();
+  my $after = walk(@$roots);
+  my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @$roots;
+  my %has_entries = map { get_parent($_) => 1 } keys %$before;
+  # Whether a path is known not to exist on one side, rather than being beyond a limit or in an unreadable folder.
+  my $is_absent = sub {
+    my ($entries, $path) = @_;
+    until ($entries->{$path}) {
+      return 1 if $is_root{$path};
+      $path = get_parent($path);
+    }
+    return $entries->{$path}{state} eq 'listed' || $entries->{$path}{type} !~ /^(?:folder)?$/;
+  };
+  my $find_root = sub { my ($path) = @_; $path = get_parent($path) until $is_root{$path}; $path };
+
+  my @differences;
+  for my $path (keys %{ { %$before, %$after } }) {
+    my ($old, $new) = ($before->{$path}, $after->{$path});
+    my $zone = ($new // $old)->{zone};
+    my $is_unreadable = $new && $new->{state} eq 'unreadable';
+    if ($is_unreadable) { print_line($path, 'unreadable') }
+    next if grep { $_ && $_->{type} eq '' } $old, $new;
+    next if (!$old && !$is_absent->($before, $path)) || (!$new && !$is_absent->($after, $path));
+    my $root = $find_root->($path);
+    my ($is_different, $has_other_content);
+    if ($old && $new) {
+      my $is_same_type = $old->{type} eq $new->{type};
+      $has_other_content = $zone eq 'config' && $is_same_type && $new->{type} eq 'file' && has_other_content($old, $new, $baseline_time);
+      $new->{type} = 'empty folder' if $zone eq 'data' && $path eq $root && $new->{is_empty} && $has_entries{$path};
+      $is_different = $has_other_content || grep { $old->{$_} ne $new->{$_} } qw(type mode uid gid);
+      $is_different ||= $zone eq 'config' && $new->{type} eq 'link' && $old->{content} ne $new->{content};
+    } elsif ($zone eq 'config') {
+      $is_different = $new || $old->{type} ne 'folder' || $has_entries{$path};
+      $has_other_content = $new && $new->{type} eq 'file';
+      load_content($new) if $new;
+    } elsif ($old) {
+      # A server creates and removes its files all the time, but keeps the folders at the top.
+      $is_different = $old->{type} eq 'folder' && ($path eq $root || get_parent($path) eq $root);
+    } else {
+      # A new file only matters if the server, which owns the data folder, may be unable to use it.
+      my $server_uid = $before->{$root} && $before->{$root}{uid};
+      $is_different = $server_uid && $new->{uid} != $server_uid;
+    }
+    next if !$is_different;
+    my $nearest = $path;
+    $nearest = get_parent($nearest) until $after->{$nearest} || $is_root{$nearest};
+    my $timed = $after->{$nearest} // { mtime => (stat get_parent($nearest))[9], ctime => (stat _)[10] };
+    push @differences, [$path, $zone, $old, $new, $has_other_content, map { $_ // 0 } @$timed{qw(mtime ctime)}];
+  }
+
+  my ($diffs_left, $bytes_left) = (MAX_DIFFS, MAX_DIFF_BYTES);
+  for (sort { $b->[6] <=> $a->[6] || $a->[0] cmp $b->[0] } @differences) {
+    my ($path, $zone, $old, $new, $has_other_content, @times) = @$_;
+    my $shows_lines = $has_other_content && is_text($old) && is_text($new) && $diffs_left-- > 0 && $bytes_left > 0;
+    my $lines = $shows_lines ? diff_texts($old ? $old->{content} : '', $new->{content}) : '';
+    $bytes_left -= length $lines;
+    my @sides = map {
+      $_ ? (@$_{qw(type mode owner)}, $_->{type} eq 'link' ? $_->{content} : $has_other_content && !$shows_lines ? $_->{size} : '') : ('') x 4
+    } $old, $new;
+    print_line($path, $zone, @sides, @times, $lines);
+  }
+}
+
+if    ($verb eq 'compare')                      { compare() }
+elsif ($verb eq 'record' || !-e "$store/time") { record() }
