@@ -15,6 +15,7 @@ import { createHandlers } from './handlers.ts';
 import { Images } from '../engines/images/images.ts';
 import { prebuildAppImages } from './prebuild-images.ts';
 import type { InventoryScope } from '../core/labs/inventory.ts';
+import { recordBaselines } from '../core/evidence/changes/record-baseline.ts';
 import { Labs } from '../core/labs/labs.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
@@ -181,6 +182,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     trials: createTrialHooks(openTrials, writingCoordinator),
     onRun,
     onPlanning: (lab) => work.begin({ lab, title: `Prepare a change of ${lab}` }),
+    recordBaselines,
     onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
     // A failed run quotes a warning as its cause, but must not reveal the trouble that a challenge conceals.
     listWarnings: async (lab): Promise<readonly Warning[]> =>

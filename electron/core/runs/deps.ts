@@ -1,5 +1,6 @@
 import type { Engine } from '../../engines/engine.ts';
 import type { Images } from '../../engines/images/images.ts';
+import type { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import type { Labs } from '../labs/labs.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 import type { OpenChanges } from './recovery/open-changes.ts';
@@ -15,6 +16,8 @@ export interface RunsDeps {
    * The store of multi-step changes in progress. If it is absent, `quorate finish` cannot detect an interrupted change.
    */
   readonly openChanges?: OpenChanges;
+  /** Records the files of new and upgraded nodes, so that later changes can be shown. If it is absent, none are. */
+  readonly recordBaselines?: typeof recordBaselines;
   /** Removes what this computer has stored for a lab that no longer exists. */
   readonly onDestroyed?: (lab: string) => Promise<void>;
   /**

@@ -34,6 +34,7 @@ import { resolveLabNodeNames } from '../labs/resolve-node-names.ts';
 import type { RemovalRequest } from '../recipes/lab.ts';
 import { buildJoinSteps, readLabForJoin } from './add-member.ts';
 import { getRecoveryAdvice, findResumedRecovery, withRecoveryRecord } from './recovery/retained-nodes.ts';
+import { withBaselineRenewal } from './renew-baseline.ts';
 import { endReplacements } from './snapshots/replaced-disks.ts';
 
 /**
@@ -95,6 +96,7 @@ export class RunPlanner {
       steps: await planWithFreeSubnets(),
       replan,
       ...followUpFields,
+      onDone: async () => this.deps.recordBaselines?.(this.deps.engine, lab, recipe),
       found: emptyLab.resources,
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
@@ -122,8 +124,11 @@ export class RunPlanner {
       steps: await planSteps(),
       replan: planSteps,
       ...followUpFields,
-      // The replacement of a node retains its old disk until the new node works. Finishing the lab ends that.
-      onDone: () => endReplacements(this.deps, lab),
+      onDone: async () => {
+        await this.#recordBaselines(lab);
+        // The replacement of a node retains its old disk until the new node works. Finishing the lab ends that.
+        await endReplacements(this.deps, lab);
+      },
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -186,6 +191,14 @@ export class RunPlanner {
     return async () => void (await Promise.all(writers.map((write) => write())));
   }
 
+  /** Records the baseline of one node, or of all nodes that have none. */
+  async #recordBaselines(lab: string, node?: string): Promise<void> {
+    if (this.deps.recordBaselines === undefined) return;
+    const resources = await this.deps.labs.requireResources(lab);
+    const recipe = getLabRecipe(this.deps.recipes, readLabRequest(lab, resources), resources);
+    await this.deps.recordBaselines(this.deps.engine, lab, recipe, node);
+  }
+
   /**
    * Plans adding a node to the cluster.
    * @param followsRemoval whether a member has just left, so that the cluster may first need time to recover
@@ -200,8 +213,11 @@ export class RunPlanner {
       steps: joinSteps,
       replan: planSteps,
       onNodesRunning: await this.#preserveRecords(lab, joinSteps),
-      // If the node replaces an earlier one, the old disk that was retained can now be removed.
-      onDone: () => endReplacements(this.deps, lab, node),
+      onDone: async () => {
+        await this.#recordBaselines(lab, node);
+        // If the node replaces an earlier one, the old disk that was retained can now be removed.
+        await endReplacements(this.deps, lab, node);
+      },
       closeTerminals: () => this.deps.closeTerminals(lab),
     };
   }
@@ -299,7 +315,7 @@ export class RunPlanner {
     const request = { ...labState, ...overrides, node, settings };
     return {
       title: rejoinRole === undefined || node === null ? title : formatBringBackTitle(node, rejoinRole),
-      steps: planAction(action, request),
+      steps: withBaselineRenewal(this.deps, action, request, planAction(action, request)),
       ...(action.listDeletedNodes && { nodesToDelete: action.listDeletedNodes(request) }),
     };
   }

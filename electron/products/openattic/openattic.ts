@@ -30,6 +30,7 @@ import { openatticWarnings } from './warning-codes.ts';
 import { psql } from '../postgres/psql.ts';
 import { openatticTroubles } from './troubles.ts';
 import { postgresDisk } from '../postgres/disk.ts';
+import { openatticFiles } from './files.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { openatticSolutions } from './solutions.ts';
 
@@ -126,5 +127,6 @@ export const openattic = defineRecipe({
     createClient: (from) => createPostgresTestClient(from, openatticDatabaseName, '127.0.0.1'),
   },
   disk: postgresDisk,
+  files: openatticFiles,
   observe: observeWith((lab) => watchOpenattic(lab, database)),
 });

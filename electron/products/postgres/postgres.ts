@@ -19,6 +19,7 @@ import { streamingReplication } from './traits.ts';
 import { psql } from './psql.ts';
 import { buildPostgresTroubles } from './troubles/troubles.ts';
 import { postgresDisk } from './disk.ts';
+import { postgresFiles } from './files.ts';
 import { postgresData } from './data.ts';
 import { withSolutions } from '../../core/recipes/troubles/solution.ts';
 import { buildPostgresSolutions } from './troubles/solutions.ts';
@@ -118,6 +119,7 @@ export const postgres = defineRecipe({
   troubles: withSolutions(buildPostgresTroubles(appRoleName), buildPostgresSolutions(appRoleName)),
   createComparer: () => postgresReplicaComparer,
   disk: postgresDisk,
+  files: postgresFiles,
   data: postgresData(database.id, appRoleName),
   observe: observeWith((lab) => watchPostgres(lab, database, describeClients(lab.request.name))),
 });

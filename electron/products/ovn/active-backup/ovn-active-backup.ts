@@ -20,6 +20,7 @@ import { ovnConnection } from '../connections.ts';
 import { activeBackupReplicaComparer } from './replica-comparer.ts';
 import { activeBackupTroubles } from './troubles.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { ovnFiles } from '../files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { activeBackupSolutions } from '../solutions/active-backup.ts';
 
@@ -120,5 +121,6 @@ export const ovnActiveBackup = defineRecipe({
   data: northboundData({ idleMiB: 20 }),
   createComparer: () => activeBackupReplicaComparer,
   disk: ovsdbDisk('/var/lib/ovn'),
+  files: ovnFiles,
   observe: observeWith((lab) => watchOvn(lab, sources)),
 });

@@ -36,6 +36,7 @@ import { withMicroovnAdvice } from './observe/product-advice.ts';
 import { withTunnelAddressWarnings } from './observe/tunnel-addresses.ts';
 import { microovnRecoverAction } from './recover.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { microovnFiles } from './files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { microovnSolutions } from '../solutions/microovn.ts';
@@ -235,6 +236,7 @@ export const microovn = defineRecipe({
   buildIdleWaitCommand: waitForExitCommand('microovn', 90),
   actions: [addWorkloadAction('microovn.'), microovnRecoverAction],
   disk: ovsdbDisk(`${microovnCommonFolder}/data/central/db`, `${microovnCommonFolder}/state/database`),
+  files: microovnFiles,
   troubles: withSolutions(microovnTroubles, microovnSolutions, chassisFollowsScript),
   canary,
   data: northboundData({ idleMiB: 60, socketPath: northboundServerPaths.socket, programPrefix: 'microovn.' }),

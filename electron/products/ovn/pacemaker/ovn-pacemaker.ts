@@ -32,6 +32,7 @@ import { createPacemakerComparer } from './takeover.ts';
 import { pacemakerTroubles } from './troubles/troubles.ts';
 import { pacemakerRecoverAction } from './actions/recover.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { pacemakerFiles } from './files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { pacemakerSolutions } from '../solutions/pacemaker.ts';
@@ -177,6 +178,7 @@ export const ovnPacemaker = defineRecipe({
   buildIdleWaitCommand: waitForExitCommand('pcs', 180),
   actions: [...pacemakerActions, pacemakerRecoverAction],
   disk: ovsdbDisk('/var/lib/ovn'),
+  files: pacemakerFiles,
   troubles: withSolutions(pacemakerTroubles, pacemakerSolutions, chassisFollowsScript),
   canary,
   // Saves and loads the Northbound's rows. `idleMiB` is the memory that a node uses while the Northbound is empty.

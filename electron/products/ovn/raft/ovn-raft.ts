@@ -34,6 +34,7 @@ import { ovnRaftTroubles } from './troubles.ts';
 import { ovnRaftRecoverAction } from './recover.ts';
 import { ovnRaftVersions } from './versions.ts';
 import { ovsdbDisk } from '../disk.ts';
+import { ovnFiles } from '../files.ts';
 import { withSolutions } from '../../../core/recipes/troubles/solution.ts';
 import { chassisFollowsScript } from '../solutions/common.ts';
 import { ovnRaftSolutions } from '../solutions/raft.ts';
@@ -128,6 +129,7 @@ export const ovnRaft = defineRecipe({
   actions: [addWorkloadAction(/* programPrefix */ ''), renewOvnCertificateAction, ovnRaftRecoverAction],
   versions: ovnRaftVersions,
   disk: ovsdbDisk('/var/lib/ovn'),
+  files: ovnFiles,
   troubles: withSolutions(ovnRaftTroubles, ovnRaftSolutions, chassisFollowsScript),
   canary,
   data: northboundData({ idleMiB: 35 }),
