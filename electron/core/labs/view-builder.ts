@@ -7,6 +7,7 @@ import type { Observations } from '../observers/observer.ts';
 import { ProblemDebouncer } from '../observers/problem-debouncer.ts';
 import { FormerMembers } from './former-members.ts';
 import { HealedLinks } from './healed-links.ts';
+import { withInconsistencyWarnings } from './inconsistency-warnings.ts';
 import { InitialOutageTracker } from './initial-outages.ts';
 import { InterruptionMask } from './interruption-mask.ts';
 import type { LabObserverDependencies, LabObservers } from './lab-observers.ts';
@@ -181,7 +182,7 @@ export class LabViewBuilder {
     // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
     const withWarnings = this.#debouncer.runRound(
       view.at,
-      (hasPersisted) => withMissingWarnings(view, actions, hasPersisted),
+      (hasPersisted) => withMissingWarnings(withInconsistencyWarnings(view, hasPersisted), actions, hasPersisted),
       {
         hasAllData: isProductSettled,
       },
