@@ -153,6 +153,7 @@ export const parts = [
   { name: 'guard', files: 'engine/guard-*', images: 'etcd patroni valkey postgres pacemaker ovn microovn lxd net' },
   { name: 'recipe-examples', files: 'endurance/recipe-test-examples', images: 'node net' },
   { name: 'recipe-test', files: 'engine/recipe-test', images: 'etcd patroni valkey net' },
+  { ...buildRecipeCasesPart(recipeNames), name: 'evidence', files: 'endurance/evidence' },
   { name: 'hunt', files: 'endurance/hunt*' },
   {
     name: 'kill-ovn',

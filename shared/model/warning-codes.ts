@@ -38,6 +38,8 @@ export const genericWarnings: WarningCodes = {
   'lab/starting': 'The lab is starting after a restart of the engine or its computer, and is not healthy yet.',
   'link/cut': 'Links between nodes are cut, for all ports or for one.',
   'link/slow': 'Links between nodes delay or lose packets, or have a limited rate.',
+  'log/repeated-error':
+    'A node of a healthy lab keeps logging an error that it did not log until the end of its deploy.',
   'member/duplicate': 'Several servers or members have the same id, name or address, or a node is listed twice.',
   'member/lists-differ': 'Servers of one cluster have different lists of its members.',
   'member/no-container': 'The cluster counts a member whose container is gone.',

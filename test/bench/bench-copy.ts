@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { appendFile, mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { compare, limit, roundsOr, type Result } from './measure.ts';
+import { compare, comparison, limit, roundsOr, type Result } from './measure.ts';
 import { peakOf, run } from './commands.ts';
 
 const lab = 'bench-copy';
 const container = `${lab}-node-1`;
+const logPath = '/var/log/postgresql/postgresql-17-main.log';
 
 const inNode = async (line: string) => (await run('docker', ['exec', container, 'sh', '-c', line])).stdout;
 
@@ -20,7 +21,10 @@ export async function benchCopy(parts: ReadonlySet<string>): Promise<Result[]> {
   const folder = await mkdtemp('/var/tmp/quorate-bench-');
   try {
     await quorate('deploy', 'postgres', '--name', lab, '--nodes', '1');
-    return [...(parts.has('cp') ? await copies(folder) : []), ...(parts.has('logs') ? await logs() : [])];
+    return [
+      ...(parts.has('cp') ? await copies(folder) : []),
+      ...(parts.has('logs') ? [...(await logs()), await evidence()] : []),
+    ];
   } finally {
     await rm(folder, { recursive: true });
     await quorate('destroy', lab, '--yes');
@@ -73,8 +77,7 @@ while grep -s VmHWM /proc/$pid/status; do sleep 0.05; done`;
 
 async function logs(): Promise<Result[]> {
   const line = `$(date -u '+%F %T.000') UTC [1] LOG:  statement: ${'0'.repeat(200)}`;
-  const file = '/var/log/postgresql/postgresql-17-main.log';
-  await inNode(`yes "${line}" | head -c 200M | runuser -u postgres -- tee -a ${file} >/dev/null`);
+  await inNode(`yes "${line}" | head -c 200M | runuser -u postgres -- tee -a ${logPath} >/dev/null`);
   const results: Result[] = [];
   for (const [state, verbs] of [
     ['running', []],
@@ -87,4 +90,20 @@ async function logs(): Promise<Result[]> {
     results.push(limit({ name: `memory of logs, ${state} node`, unit: 'MiB', judged: 'worst', bar: 200, samples }));
   }
   return results;
+}
+
+/** Compares the memory of `inspect` for a node in trouble with a log of 200 MiB, and with one of 1 MiB. */
+async function evidence(): Promise<Result> {
+  await quorate('start', lab, 'node-1');
+  await inNode('systemctl stop postgresql');
+  // Random letters make each line a kind of its own.
+  const lines = `tr -dc g-z </dev/urandom | fold -w 200 | sed "s/^/$(date -u '+%F %T.000') UTC [1] ERROR:  /"`;
+  const measure = async (size: string) => {
+    await inNode(`${lines} | head -c ${size} | runuser -u postgres -- tee ${logPath} >/dev/null`);
+    const samples: number[] = [];
+    for (let round = 0; round < roundsOr(3); round++) samples.push(await quorate('inspect', lab));
+    return samples;
+  };
+  const contest = { name: 'memory of inspect with a log of 200 MiB', unit: 'MiB', bar: 1.1 };
+  return comparison(contest, await measure('200M'), await measure('1M'));
 }

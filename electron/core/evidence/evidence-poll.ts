@@ -12,7 +12,7 @@ export interface EvidenceSource {
 }
 
 /** How long a first read holds up a single inspection of the lab. */
-const patienceMs = 5000;
+export const patienceMs = 5000;
 
 interface Reading {
   /** Identifies the node's container and state. */

@@ -10,6 +10,8 @@ export interface EvidenceContext {
   readonly engine: NodeAccess;
   readonly recipe: Recipe;
   readonly now: () => Millis;
+  /** Reads when any Quorate process has last changed the lab. Zero if that is not known. */
+  readonly readLastChangeTime: () => Promise<Millis>;
   /** To be called when a source has something new, so that a new view is built. */
   readonly onChange: () => void;
 }

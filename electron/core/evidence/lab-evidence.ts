@@ -3,33 +3,50 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
 import { EvidencePoll, type EvidenceSource } from './evidence-poll.ts';
 import type { EvidenceContext } from './evidence-source.ts';
+import { LogEvidence } from './logs/log-evidence.ts';
+import { SuppliedQuotes } from './logs/supplied-quotes.ts';
 import { listTroubledNodes } from './troubled-nodes.ts';
 
 /** Gathers the evidence of the nodes in trouble while a lab is watched, and adds it to the lab's views. */
 export class LabEvidence {
   readonly #polls: readonly EvidencePoll[];
+  readonly #logs: LogEvidence;
+  readonly #quotes = new SuppliedQuotes();
+  #hasSettled = false;
 
-  constructor({ onChange }: EvidenceContext) {
-    const sources: readonly EvidenceSource[] = [];
-    this.#polls = sources.map((source) => new EvidencePoll(source, onChange));
+  constructor(context: EvidenceContext) {
+    this.#logs = new LogEvidence(context);
+    const sources: readonly EvidenceSource[] = [this.#logs];
+    this.#polls = sources.map((source) => new EvidencePoll(source, context.onChange));
   }
 
   /** True while the last view lacks evidence that is being read. */
   get isPending(): boolean {
-    return this.#polls.some(({ isPending }) => isPending);
+    return this.#logs.isPending || this.#polls.some(({ isPending }) => isPending);
   }
 
-  /** Returns the view with the evidence that is known, and starts reading that of the nodes in trouble. */
-  annotateView(view: LabView, nodes: readonly FoundNode[]): LabView {
-    const troubledNodes = listTroubledNodes(view).flatMap((name) => nodes.find(({ node }) => node === name) ?? []);
+  /**
+   * Returns the view with the evidence that is known, and with the warnings and quotes that follow from it. Also
+   * starts reading the evidence of the nodes in trouble.
+   * @param isSettled whether every observer has responded. Before that, each node seems to be in trouble
+   */
+  annotateView(plainView: LabView, nodes: readonly FoundNode[], isSettled: boolean): LabView {
+    this.#hasSettled ||= isSettled;
+    const logWarnings = this.#logs.follow(plainView, nodes, this.#hasSettled);
+    const view =
+      logWarnings.length === 0 ? plainView : { ...plainView, warnings: [...plainView.warnings, ...logWarnings] };
+    const troubledNames = this.#hasSettled ? listTroubledNodes(view) : [];
+    const troubledNodes = troubledNames.flatMap((name) => nodes.find(({ node }) => node === name) ?? []);
+    this.#logs.setTroubledNodes(troubledNames);
     for (const poll of this.#polls) poll.setNodes(troubledNodes);
     const evidence = troubledNodes
       .map(({ node }) => this.#merge(node))
       .filter(({ newLogLines, changes, gaps = [] }) => newLogLines.length + changes.length + gaps.length > 0);
-    return evidence.length === 0 ? view : { ...view, evidence };
+    return evidence.length === 0 ? view : this.#quotes.supply({ ...view, evidence });
   }
 
   close(): void {
+    this.#logs.close();
     for (const poll of this.#polls) poll.close();
   }
 

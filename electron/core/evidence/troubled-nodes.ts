@@ -25,7 +25,9 @@ export const isLeftToItself = (view: LabView): boolean =>
  */
 export function listTroubledNodes(view: LabView): readonly string[] {
   if (!isLeftToItself(view) || view.nodes.every(({ state }) => state !== 'running')) return [];
-  const faults = view.warnings.filter((warning) => !isInformationalWarning(warning));
+  const faults = view.warnings.filter(
+    (warning) => !isInformationalWarning(warning) || warning.code === 'log/repeated-error',
+  );
   if (faults.length === 0 && explainUnhealthy(view) === null) return [];
   const members = view.nodes.filter(({ outside }) => outside !== true);
   const suspects = [

@@ -92,7 +92,11 @@ export class LabObservers {
             now,
           });
     this.failedRepairs = watchHistory === undefined ? null : new FailedRepairs(watchHistory.bind(null, lab), onChange);
-    this.evidence = records.gathersEvidence === true ? new LabEvidence({ lab, engine, recipe, now, onChange }) : null;
+    const readLastChangeTime = () => this.#readLastChangeTime();
+    this.evidence =
+      records.gathersEvidence === true
+        ? new LabEvidence({ lab, engine, recipe, now, readLastChangeTime, onChange })
+        : null;
   }
 
   /** Whether every source has responded or timed out. */
@@ -136,6 +140,18 @@ export class LabObservers {
       this.openRunWatch,
     ])
       source?.close();
+  }
+
+  /** Reads from the command history when the lab was last changed. Zero if that is not known. */
+  #readLastChangeTime(): Promise<Millis> {
+    const { lab, records } = this.dependencies;
+    return new Promise((resolve) => {
+      const unwatch = records.watchHistory?.(lab, ({ entries }) => {
+        queueMicrotask(() => unwatch?.());
+        resolve(Math.max(0, ...entries.map(({ startedAt, endedAt }) => endedAt ?? startedAt)));
+      });
+      if (unwatch === undefined) resolve(0);
+    });
   }
 
   /**

@@ -115,7 +115,8 @@ export class LabViewBuilder {
     const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
     const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
     const processedView = this.#postProcess(withContainerWarnings, observers);
-    const finalView = observers?.evidence?.annotateView(processedView, listing.nodes) ?? processedView;
+    const finalView =
+      observers?.evidence?.annotateView(processedView, listing.nodes, observers.settled) ?? processedView;
     viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
     return finalView;
   }

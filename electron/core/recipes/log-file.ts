@@ -97,3 +97,11 @@ function parseTimestamp(text: string, modifiedAt: Millis): Millis | null {
   if (!/^\d{4}-\d\d-\d\d[T ]/.test(text)) return null;
   return nullIfNaN(Date.parse(text.replace(' ', 'T').replace(/Z?$/, 'Z')));
 }
+
+/** Reduces a line in JSON to its message and error, since the rest can be a whole stack trace. Keeps any other line. */
+export function simplifyJsonLine(text: string): string {
+  if (!text.startsWith('{')) return text;
+  // Captures the string values of the keys `msg`, `message` and `error`.
+  const messages = [...text.matchAll(/"(?:msg|message|error)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, value]) => value);
+  return messages.length > 0 ? messages.join(': ') : text;
+}

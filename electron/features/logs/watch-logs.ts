@@ -8,7 +8,7 @@ import type { FoundNode } from '../../engines/found-resources.ts';
 import type { Labs } from '../../core/labs/labs.ts';
 import { readLabRequest } from '../../core/labs/read-lab-request.ts';
 import { createNoSuchNodeError } from '../../lib/unknown-errors.ts';
-import { NodeLogReader, type NewLogLines } from './node-log-reader.ts';
+import { NodeLogReader, type NewLogLines } from '../../core/evidence/logs/node-log-reader.ts';
 import { getLabRecipe, type Catalogue } from '../../core/recipes/catalogue.ts';
 
 export interface LogDependencies {

@@ -2,6 +2,7 @@ import { formatRemedyCommand, type Remedy } from '../../../../../shared/verdict/
 import { buildCheck, type CaseContext } from '../case.ts';
 import type { CaseCheck } from '../report.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
+import { judgeRemainingErrors } from './judge-initial-poll.ts';
 import { formatShownState } from './judge-state.ts';
 import type { SimulatedUser } from '../../scripted/simulated-user.ts';
 import { describeClientFailure } from '../../scripted/client-works.ts';
@@ -23,7 +24,7 @@ const maxRepairs = 10;
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
-  { labFixture, reportProgress, onJudgedMoment }: CaseContext,
+  { labFixture, reportCheck, reportProgress, onJudgedMoment }: CaseContext,
   user: SimulatedUser,
   client: CanaryClient,
   wasRepairedByHand: boolean,
@@ -68,7 +69,10 @@ export async function followAdvice(
   ];
   const { view } = lab;
   const failure = labFixture.describeDegradation(lab) ?? (await describeClientFailure(client));
-  if (failure === null) onJudgedMoment({ kind: 'repaired', view });
+  if (failure === null) {
+    onJudgedMoment({ kind: 'repaired', view });
+    for (const check of await judgeRemainingErrors(client)) reportCheck(check);
+  }
   const title = `law 5: ${repairsMade.join('; ') || 'follow the advice'}`;
   const reportedFailure = failure !== null && repairsMade.length === 0 ? 'no repair is offered' : failure;
   return buildCheck(title, 'the lab is healthy, and works', reportedFailure, [

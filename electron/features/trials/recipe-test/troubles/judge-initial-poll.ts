@@ -61,3 +61,14 @@ export function describeMissedTrouble(
   );
   return nodesWithoutWarning.length === 0 ? null : `no warning names ${formatList(nodesWithoutWarning)}`;
 }
+
+/**
+ * Warns if a fresh `quorate inspect` says of a repaired lab that it keeps logging an error. Either the repair has left
+ * something broken, or the errors of the trouble were mistaken for present ones.
+ */
+export async function judgeRemainingErrors({ lab }: TroubleInLab['client']): Promise<readonly CaseCheck[]> {
+  const view = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
+  if (view.warnings.every(({ code }) => code !== 'log/repeated-error')) return [];
+  const check = buildCheck('read the logs after the repair', 'no error repeats', 'one does', formatWarningLines(view));
+  return [{ ...check, result: 'warning' }];
+}

@@ -1,8 +1,8 @@
-import { LabError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/observed.ts';
-import type { Engine } from '../../engines/engine.ts';
-import type { FoundNode } from '../../engines/found-resources.ts';
-import type { LogFile } from '../../core/recipes/log-file.ts';
+import { LabError } from '../../../../shared/errors.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import type { LogFile } from '../../recipes/log-file.ts';
 
 /** The current state of one log file in a node. */
 export interface NodeLogFile {
@@ -11,8 +11,8 @@ export interface NodeLogFile {
   readonly inode: string | null;
   readonly size: number;
   readonly changedAt: Millis;
-  /** Reads the file's text from this byte offset up to `size`. */
-  readonly read: (startOffset: number) => Promise<string>;
+  /** Reads the file's text between two byte offsets. The end is `size` by default. */
+  readonly read: (startOffset: number, endOffset?: number) => Promise<string>;
 }
 
 type LogEngine = Pick<Engine, 'exec' | 'copyTailFrom'>;
@@ -45,12 +45,8 @@ export async function listLogsOfRunningNode(
     const [inode = '', size, modifiedAtSeconds, userId, groupId, path] = line.split(' ');
     const log = logs.find((candidate) => candidate.path === path);
     if (log === undefined) return [];
-    const read = async (startOffset: number) => {
-      const rangeOptions = [
-        `skip=${startOffset}`,
-        `count=${Number(size) - startOffset}`,
-        'iflag=skip_bytes,count_bytes',
-      ];
+    const read = async (startOffset: number, endOffset = Number(size)) => {
+      const rangeOptions = [`skip=${startOffset}`, `count=${endOffset - startOffset}`, 'iflag=skip_bytes,count_bytes'];
       const ddArgv = ['dd', `if=${path}`, ...rangeOptions, 'bs=64K', 'status=none'];
       let result = await run(...ddArgv);
       // In most nodes, root cannot read the files of other users, but it can switch to the file's owner.
@@ -80,8 +76,9 @@ export async function copyLogsOfStoppedNode(
     if (tail === null) continue;
     // `size` is that of the whole file, whereas `bytes` holds only its end.
     const { fileSize, bytes } = tail;
-    const read = (startOffset: number) =>
-      Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (fileSize - startOffset))));
+    const tailOffset = fileSize - bytes.length;
+    const read = (startOffset: number, endOffset = fileSize) =>
+      Promise.resolve(new TextDecoder().decode(bytes.subarray(startOffset - tailOffset, endOffset - tailOffset)));
     files.push({ log, inode: null, size: fileSize, changedAt: stoppedAt ?? Date.now(), read });
   }
   return files;

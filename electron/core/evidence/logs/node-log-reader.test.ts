@@ -3,8 +3,8 @@ import { appendFileSync, createReadStream, existsSync, mkdtempSync, renameSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
-import type { FoundNode } from '../../engines/found-resources.ts';
-import { readStreamTail, type FileTail } from '../../lib/file-end.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { readStreamTail, type FileTail } from '../../../lib/file-end.ts';
 import { NodeLogReader } from './node-log-reader.ts';
 
 let path = '';

@@ -1,9 +1,9 @@
-import { toWireError } from '../../../shared/errors.ts';
-import type { Millis } from '../../../shared/model/observed.ts';
-import { getLaterTime, type LogBatch, type LogLine, type LogNote } from '../../../shared/model/logs.ts';
-import type { Engine } from '../../engines/engine.ts';
-import type { FoundNode } from '../../engines/found-resources.ts';
-import { parseLogLines, type LogFile, type LogTimeAndLevel } from '../../core/recipes/log-file.ts';
+import { toWireError } from '../../../../shared/errors.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import { getLaterTime, type LogBatch, type LogLine, type LogNote } from '../../../../shared/model/logs.ts';
+import type { Engine } from '../../../engines/engine.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import { parseLogLines, type LogFile, type LogTimeAndLevel } from '../../recipes/log-file.ts';
 import { listLogsOfRunningNode, copyLogsOfStoppedNode, type NodeLogFile } from './node-files.ts';
 
 /**
@@ -18,6 +18,7 @@ interface Position {
   readonly inode: string | null;
   /** The byte offset of the first unread line. */
   readonly offset: number;
+  readonly changedAt: Millis;
   readonly lastLine: LogTimeAndLevel | null;
 }
 
@@ -44,8 +45,9 @@ export class NodeLogReader {
   /**
    * Returns the new lines. It never throws: a file that cannot be read becomes a note, and is tried again at the next
    * poll.
+   * @param changedSince leaves the files that have not changed since then to a later poll
    */
-  async poll(node: FoundNode, signal: AbortSignal): Promise<NewLogLines> {
+  async poll(node: FoundNode, signal: AbortSignal, changedSince = -Infinity): Promise<NewLogLines> {
     const isRunning = node.state === 'running';
     const stopKey = `${node.id} ${node.state} ${node.since}`;
     if (!isRunning && this.#lastStoppedRead?.stopKey === stopKey)
@@ -63,7 +65,7 @@ export class NodeLogReader {
         ? listLogsOfRunningNode(this.engine, node, this.logs, signal)
         : copyLogsOfStoppedNode(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
-      for (const file of files) {
+      for (const file of files.filter(({ changedAt }) => changedAt >= changedSince)) {
         const fileResult = await this.#readNewLines(node, file).catch((thrown: unknown) =>
           addFailureNote(file.log.path, thrown),
         );
@@ -76,6 +78,11 @@ export class NodeLogReader {
     const hasFailed = notes.some((note) => note.failed);
     this.#lastStoppedRead = isRunning || hasFailed ? null : { stopKey, notes };
     return { lines: lines.flat(), notes, completeFrom };
+  }
+
+  /** Returns when a log had last changed at its last read. Null if it was not read. */
+  getChangeTime(logName: string): Millis | null {
+    return this.#positions.get(logName)?.changedAt ?? null;
   }
 
   /** Reads the new lines of one file. @returns the lines, and whether the size limit left a gap before them */
@@ -102,6 +109,7 @@ export class NodeLogReader {
       containerId,
       inode: inode ?? (isResuming ? position.inode : null),
       offset: size - Buffer.byteLength(heldBackLine),
+      changedAt,
       lastLine: lines.at(-1) ?? position?.lastLine ?? null,
     });
     // If any of these lines was seen before, the skipped bytes were too, and there is no gap.

@@ -1,0 +1,230 @@
+import { spawnSync } from 'node:child_process';
+import { appendFileSync, createReadStream, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { LabView } from '../../../shared/model/lab.ts';
+import type { Warning } from '../../../shared/model/warning.ts';
+import { threeVoters } from '../../../test/fakes/shared/states.ts';
+import type { FoundNode } from '../../engines/found-resources.ts';
+import type { NodeAccess } from '../../engines/node-access.ts';
+import { readStreamTail } from '../../lib/file-end.ts';
+import { adviseUnknownCause } from '../recipes/causes.ts';
+import type { LogFile } from '../recipes/log-file.ts';
+import type { Recipe } from '../recipes/recipe.ts';
+import { LabEvidence } from './lab-evidence.ts';
+
+const names = ['node-1', 'node-2', 'node-3'];
+const log: LogFile = {
+  name: 'server',
+  path: '/server.log',
+  format: { timestampPattern: /^(\S+Z) /, levelPattern: /^(\w+):/, levelsByName: { warn: 'warning', error: 'error' } },
+};
+const deployedSecondsAgo = 3600;
+
+let folder = '';
+let now = 0;
+beforeEach(({ skip }) => {
+  skip(process.platform !== 'linux', 'The programs of this machine stand for those of a node.');
+  folder = mkdtempSync(join(tmpdir(), 'quorate-evidence-'));
+  now = Date.now();
+  for (const node of names) write(node, 'ERROR: cannot read 10.0.0.1:5, will create it', deployedSecondsAgo + 5);
+  return () => rmSync(folder, { recursive: true });
+});
+
+/** Logs a line at each of these times. */
+function write(node: string, text: string, ...secondsAgo: readonly number[]): void {
+  const lines = secondsAgo.map((seconds) => `${new Date(now - seconds * 1000).toISOString()} ${text}\n`);
+  appendFileSync(join(folder, node), lines.join(''));
+}
+
+interface Situation {
+  readonly warnings?: readonly Warning[];
+  readonly stoppedNode?: string;
+  readonly state?: LabView['state'];
+  readonly hasBaseline?: boolean;
+  readonly changedSecondsAgo?: number;
+}
+
+/** Returns the view that a new process shows of a lab whose nodes have their logs in `folder`. */
+async function inspect(situation: Situation = {}): Promise<LabView> {
+  const { warnings = [], stoppedNode, state = 'complete', hasBaseline = true, changedSecondsAgo = 9999 } = situation;
+  const engine: Pick<NodeAccess, 'exec' | 'copyFrom' | 'copyTailFrom'> = {
+    exec: (id, [program = '', ...words]) => {
+      const path = join(folder, id);
+      const localWords = words.map((word) => word.replace(log.path, path));
+      const { status, stdout, stderr } = spawnSync(program, localWords, { encoding: 'utf8' });
+      return Promise.resolve({
+        exitCode: status ?? 1,
+        stdout: stdout.replace(path, log.path),
+        stderr,
+        timedOut: false,
+      });
+    },
+    copyFrom: () => Promise.resolve(hasBaseline ? Buffer.from(String(now - deployedSecondsAgo * 1000)) : null),
+    copyTailFrom: async (id, _path, maxBytes) =>
+      existsSync(join(folder, id)) ? readStreamTail(createReadStream(join(folder, id)), maxBytes) : null,
+  };
+  const evidence = new LabEvidence({
+    lab: 'a',
+    engine: engine as NodeAccess,
+    recipe: { logs: [log] } as unknown as Recipe,
+    now: () => now,
+    readLastChangeTime: () => Promise.resolve(now - changedSecondsAgo * 1000),
+    onChange: () => undefined,
+  });
+  onTestFinished(() => evidence.close());
+  const nodes = names.map((name) => ({
+    id: name,
+    name,
+    node: name,
+    addresses: [],
+    ...(name === stoppedNode ? { state: 'stopped', since: now } : { state: 'running', since: 0 }),
+  }));
+  const view = {
+    observed: true,
+    state,
+    nodes,
+    networks: [],
+    databases: [threeVoters()],
+    warnings,
+    at: now,
+  } as unknown as LabView;
+  return vi.waitFor(
+    () => {
+      const annotated = evidence.annotateView(view, nodes as unknown as FoundNode[], true);
+      expect(evidence.isPending).toBe(false);
+      return annotated;
+    },
+    { timeout: 20_000, interval: 5 },
+  );
+}
+
+const unexplained: Warning = {
+  code: 'replica/stopped',
+  node: 'node-2',
+  message: 'It is down.',
+  ...adviseUnknownCause(),
+};
+const listTexts = ({ evidence = [] }: LabView) =>
+  evidence.flatMap(({ newLogLines }) => newLogLines.map(({ text }) => text));
+
+describe('a node in trouble', () => {
+  it('has the kinds of line that no node logged during the deploy, the most telling first', async () => {
+    write('node-2', 'ERROR: cannot read 172.16.9.9:6641, will create it', 9);
+    write('node-2', 'WARN: connection to 10.0.0.3 failed', 8, 7, 6, 5, 4);
+    write('node-2', 'ERROR: block 17: permission denied', 3);
+    write('node-2', 'ERROR: block 2a0f: permission denied', 2);
+    // The leader.
+    write('node-1', 'WARN: node-2 does not respond', 2);
+    const { evidence = [] } = await inspect({ warnings: [unexplained] });
+    expect(evidence.map(({ node }) => node)).toEqual(['node-2', 'node-1']);
+    expect(evidence[0]?.newLogLines).toMatchObject([
+      { text: 'ERROR: block 2a0f: permission denied', count: 2, firstAt: now - 3000, lastAt: now - 2000 },
+      { text: 'WARN: connection to 10.0.0.3 failed', count: 5, level: 'warning' },
+    ]);
+  });
+
+  it('lacks routine lines that other nodes log too, and an incident that is over', async () => {
+    write('node-2', 'ERROR: no space left on device', 900, 899);
+    write('node-2', 'ready', 890);
+    for (const node of ['node-2', 'node-3']) write(node, 'compacting 12 entries', 20);
+    write('node-2', 'shutting down', 5);
+    expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual(['shutting down', 'ready']);
+  });
+
+  it('has the last words of a stopped node, even without a timestamp, and no secret', async () => {
+    appendFileSync(join(folder, 'node-2'), 'panic: bad URL postgres://app:hunter2@db\n\tmain.go:12\n');
+    expect(listTexts(await inspect({ stoppedNode: 'node-2' }))).toEqual(['panic: bad URL postgres://app:$PASSWORD@db']);
+  });
+
+  it('compares with the deploy although a flood has followed it', async () => {
+    write('node-2', 'ERROR: only node-2 logs this', deployedSecondsAgo + 1);
+    write('node-2', `flood ${'x'.repeat(100)}`, ...Array.from({ length: 5000 }, () => 10));
+    write('node-2', 'ERROR: only node-2 logs this', 1);
+    expect(listTexts(await inspect({ warnings: [unexplained] }))).toEqual([`flood ${'x'.repeat(100)}`]);
+  });
+
+  it('says so if the end of the deploy is not known', async () => {
+    write('node-2', 'ERROR: permission denied', 2);
+    const { evidence } = await inspect({ warnings: [unexplained], hasBaseline: false });
+    expect(evidence?.[0]?.newLogLines).toEqual([]);
+    expect(evidence?.[0]?.gaps?.[0]).toContain('What is new in the logs of node-2 is not known');
+  });
+
+  it('has no evidence while Quorate changes the lab', async () => {
+    write('node-2', 'ERROR: permission denied', 2);
+    expect((await inspect({ warnings: [unexplained], state: 'forming' })).evidence).toBeUndefined();
+  });
+
+  it('supplies a quote only where the cause is unknown, and no better quote exists', async () => {
+    write('node-2', 'ERROR: permission denied', 2);
+    const quote = (text: string) => ({ node: 'node-2', text, log: { file: 'server', at: 1 } });
+    const { warnings } = await inspect({
+      warnings: [
+        unexplained,
+        { ...unexplained, quote: quote('ERROR: it is not running') },
+        { ...unexplained, quote: quote('FATAL: checksum mismatch') },
+        { ...unexplained, quote: { node: 'node-1', text: 'what a client got' } },
+        { code: 'replica/stopped', node: 'node-2', message: 'It was stopped.', fix: 'Start it.' },
+      ],
+    });
+    expect(warnings.map((warning) => warning.quote?.text)).toEqual([
+      'ERROR: permission denied',
+      'ERROR: permission denied',
+      'FATAL: checksum mismatch',
+      'what a client got',
+      undefined,
+    ]);
+  });
+});
+
+describe('a healthy lab', () => {
+  const steadily = [41, 36, 31, 26, 21, 16, 11, 6, 1];
+  const listQuotes = async (situation?: Situation) =>
+    (await inspect(situation)).warnings.map(({ quote }) => quote?.text);
+
+  it('gets an informational warning about a failure that keeps repeating, at any level', async () => {
+    write('node-1', 'the backup has failed', ...steadily);
+    const view = await inspect();
+    expect(view.warnings).toMatchObject([{ code: 'log/repeated-error', node: 'node-1', informational: true }]);
+    expect(listTexts(view)).toEqual(['the backup has failed']);
+  });
+
+  it('gets it in the pause after a burst of retries', async () => {
+    write('node-1', 'the backup has failed', 26, 25, 24, 23, 22, 21);
+    expect(await listQuotes()).toEqual(['the backup has failed']);
+  });
+
+  it('gets it if a worker is restarted between the errors', async () => {
+    for (const seconds of steadily) {
+      write('node-1', 'ERROR: duplicate key', seconds);
+      write('node-1', 'the worker has started', seconds - 0.5);
+    }
+    expect(await listQuotes()).toEqual(['ERROR: duplicate key']);
+  });
+
+  it.each<[string, string, readonly number[]]>([
+    ['an error of the deploy', 'ERROR: cannot read 10.0.0.2:7, will create it', steadily],
+    ['a few errors', 'ERROR: syntax error', [30, 20, 10, 1]],
+    ['many errors at once', 'ERROR: syntax error', [2, 1.7, 1.4, 1.1, 0.8, 0.5]],
+    ['an error that has missed its turn', 'ERROR: no such table', steadily.map((seconds) => seconds + 10)],
+    ['a burst that the probes contradict', 'ERROR: connection refused', [26, 25, 24, 23, 22, 21]],
+    ['a line that is no failure', 'sync done, 0 failed, error=<nil>', steadily],
+  ])('gets none about %s', async (_what, text, secondsAgo) => {
+    write('node-1', text, ...secondsAgo);
+    expect(await inspect()).toMatchObject({ warnings: [] });
+  });
+
+  it('gets none once the other end has recovered', async () => {
+    write('node-1', 'ERROR: connection refused', ...steadily);
+    write('node-2', 'listening on port 5', 0.5);
+    expect(await listQuotes()).toEqual([]);
+  });
+
+  it('gets none about the errors during a change, nor without a baseline', async () => {
+    write('node-1', 'the backup has failed', ...steadily);
+    expect(await listQuotes({ changedSecondsAgo: 1 })).toEqual([]);
+    expect(await listQuotes({ hasBaseline: false })).toEqual([]);
+  });
+});

@@ -1,0 +1,94 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
+import { explainUnhealthy } from '../../../../shared/verdict/health.ts';
+import type { FoundNode } from '../../../engines/found-resources.ts';
+import type { EvidenceSource } from '../evidence-poll.ts';
+import type { EvidenceContext, EvidencePart } from '../evidence-source.ts';
+import { isLeftToItself } from '../troubled-nodes.ts';
+import type { KindTally } from './kind-tally.ts';
+import { LabLogs } from './lab-logs.ts';
+import { RepeatedErrorWatch } from './repeated-error-watch.ts';
+import { chooseTellingLines } from './telling-lines.ts';
+
+/** How long a fault can be in the logs before a view shows it. */
+const detectionDelayMs = 60_000;
+/** The most nodes without a trouble whose logs are read for comparison. */
+const maxBystanders = 2;
+
+/** Finds what is new in the logs of a lab: the lines of its nodes in trouble, and the errors of a healthy lab. */
+export class LogEvidence implements EvidenceSource {
+  readonly subject = 'logs';
+  readonly intervalMs = 5000;
+  readonly #abortController = new AbortController();
+  readonly #logs: LabLogs;
+  readonly #repeatedErrors: RepeatedErrorWatch;
+  #nodes: readonly FoundNode[] = [];
+  #troubledNodes: readonly string[] = [];
+  /** When this process last saw the lab without any trouble. */
+  #healthyAt: Millis = 0;
+
+  constructor(private readonly context: EvidenceContext) {
+    this.#logs = new LabLogs(context.engine, context.recipe.logs ?? [], this.#abortController.signal);
+    this.#repeatedErrors = new RepeatedErrorWatch(context, this.#logs);
+  }
+
+  /** True while the logs of a healthy lab are checked for the first time. */
+  get isPending(): boolean {
+    return this.#repeatedErrors.isPending;
+  }
+
+  /**
+   * Takes note of the lab's state, and returns the warnings about errors that keep repeating.
+   * @param isSettled false while the view still lacks the first responses, so that it only seems to have faults
+   */
+  follow(view: LabView, nodes: readonly FoundNode[], isSettled: boolean): readonly Warning[] {
+    if ((this.context.recipe.logs ?? []).length === 0) return [];
+    this.#nodes = nodes;
+    this.#logs.keepOnly(nodes);
+    const isHealthy = isLeftToItself(view) && explainUnhealthy(view) === null;
+    this.#repeatedErrors.follow(nodes, view.state === 'forming' || (isSettled && !isHealthy));
+    const warnings = isHealthy ? this.#repeatedErrors.warnings : [];
+    if (isHealthy && isSettled && warnings.length === 0 && !this.isPending) this.#healthyAt = view.at;
+    return warnings;
+  }
+
+  /** Takes note of the nodes in trouble. The others are bystanders, whose lines are probably routine. */
+  setTroubledNodes(nodes: readonly string[]): void {
+    this.#troubledNodes = nodes;
+  }
+
+  readonly read = async (node: FoundNode): Promise<EvidencePart> => {
+    if ((this.context.recipe.logs ?? []).length === 0) return {};
+    const logs = this.#logs;
+    const running = this.#nodes.filter(({ state }) => state === 'running');
+    const bystanders = running.filter((one) => !this.#troubledNodes.includes(one.node)).slice(0, maxBystanders);
+    const troubled = running.filter((one) => this.#troubledNodes.includes(one.node));
+    const readOwnLogs = async () => ({ gaps: await logs.poll(node), deployedAt: await logs.loadBaseline(node) });
+    const [{ gaps, deployedAt }] = await Promise.all([
+      readOwnLogs(),
+      // The other nodes only serve for comparison, so this node's lines are shown even if they cannot be read.
+      Promise.allSettled([
+        ...bystanders.map((one) => logs.poll(one)),
+        ...[...troubled, ...bystanders].map((one) => logs.loadBaseline(one)),
+      ]),
+    ]);
+    if (deployedAt === null)
+      return {
+        gaps: [`What is new in the logs of ${node.node} is not known, because the end of its deploy was not recorded.`],
+      };
+    const healthyUntil = this.#healthyAt - detectionDelayMs;
+    const newLogLines = chooseTellingLines(logs.listKinds(node.node), {
+      now: node.state === 'running' ? this.context.now() : (node.since ?? this.context.now()),
+      since: Math.max(deployedAt, healthyUntil),
+      isNew: (kind) => logs.isNew(kind),
+      isCommon: ({ key }: KindTally) => bystanders.some((one) => logs.hasLogged(one.node, key)),
+    });
+    return { newLogLines, gaps };
+  };
+
+  close(): void {
+    this.#abortController.abort();
+    this.#repeatedErrors.close();
+  }
+}

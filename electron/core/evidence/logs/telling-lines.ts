@@ -1,0 +1,57 @@
+import type { NewLogLine } from '../../../../shared/model/evidence.ts';
+import type { LogLine } from '../../../../shared/model/logs.ts';
+import type { Millis } from '../../../../shared/model/observed.ts';
+import { maskSecrets } from '../../../lib/secrets/mask-secrets.ts';
+import { simplifyJsonLine } from '../../recipes/log-file.ts';
+import type { KindTally } from './kind-tally.ts';
+
+/** The most lines that are shown of one node. */
+const maxLines = 5;
+const maxTextLength = 500;
+/** A failure is over once it has not recurred for this long, and its log has since reported that something works. */
+const overAfterMs = 120_000;
+
+/** What is known about a node, beside its logs. */
+export interface Circumstances {
+  readonly now: Millis;
+  /** Lines from before this time belong to earlier incidents. */
+  readonly since: Millis;
+  readonly isNew: (kind: KindTally) => boolean;
+  /** Whether the kind is also logged where or when nothing is wrong. */
+  readonly isCommon: (kind: KindTally) => boolean;
+}
+
+/** Returns the text of a line as it may be shown. */
+export function formatLineText({ text }: Pick<LogLine, 'text'>): string {
+  const masked = maskSecrets(simplifyJsonLine(text)).trim();
+  return masked.length > maxTextLength ? `${masked.slice(0, maxTextLength)}…` : masked;
+}
+
+/**
+ * Chooses the new kinds of line that say most about a node's present trouble. A kind counts by its level and words, by
+ * how often it is repeated, and by how recent it is.
+ */
+export function chooseTellingLines(kinds: readonly KindTally[], circumstances: Circumstances): readonly NewLogLine[] {
+  const { now, since, isNew, isCommon } = circumstances;
+  const recoveries = kinds.filter(({ isRecovery }) => isRecovery).map(({ latestLine }) => latestLine);
+  const isOver = ({ latestLine: { at, file } }: KindTally) =>
+    at < since || (now - at > overAfterMs && recoveries.some((line) => line.file === file && line.at > at + 1000));
+  const isRoutine = (kind: KindTally) => kind.weight === 0 && isCommon(kind);
+  const candidates = kinds.filter((kind) => isNew(kind) && !isOver(kind) && !isRoutine(kind));
+  const getScore = (kind: KindTally) => {
+    const repetition = Math.min(1.5, Math.log2(kind.count) / 3);
+    const age = Math.min(3, Math.log2(1 + Math.max(0, now - kind.latestLine.at) / 60_000));
+    return kind.weight + repetition - age - (isCommon(kind) ? 1 : 0);
+  };
+  return (
+    candidates
+      .map((kind) => ({ kind, score: Math.round(getScore(kind) * 4) }))
+      // Of several failures in a row, the first tends to cause the others.
+      .toSorted((a, b) => b.score - a.score || a.kind.firstAt - b.kind.firstAt)
+      .slice(0, maxLines)
+      .map(({ kind: { latestLine, count, firstAt } }) => {
+        const { file, level, at: lastAt } = latestLine;
+        return { file, text: formatLineText(latestLine), level, count, firstAt, lastAt };
+      })
+  );
+}
