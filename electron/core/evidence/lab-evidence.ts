@@ -1,6 +1,7 @@
 import type { NodeEvidence } from '../../../shared/model/evidence.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { FoundNode } from '../../engines/found-resources.ts';
+import { readFileChanges } from './changes/read-file-changes.ts';
 import { EvidencePoll, type EvidenceSource } from './evidence-poll.ts';
 import type { EvidenceContext } from './evidence-source.ts';
 import { LogEvidence } from './logs/log-evidence.ts';
@@ -16,7 +17,12 @@ export class LabEvidence {
 
   constructor(context: EvidenceContext) {
     this.#logs = new LogEvidence(context);
-    const sources: readonly EvidenceSource[] = [this.#logs];
+    const files: EvidenceSource = {
+      subject: 'files',
+      intervalMs: 10_000,
+      read: (node, signal) => readFileChanges(context.engine, node, context.recipe, signal),
+    };
+    const sources = [this.#logs, files];
     this.#polls = sources.map((source) => new EvidencePoll(source, context.onChange));
   }
 
