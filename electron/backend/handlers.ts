@@ -147,7 +147,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'labFile.apply': (application) => labFiles.apply(application),
       // `afresh` uses new observers, so that the view shows what a new process would see.
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
-        labs.inspect(lab, {
+        labs.inspectForUser(lab, {
           timeoutMs: inspectTimeoutMs,
           waitsForWarnings: warnings,
           measuresUsage: usage,

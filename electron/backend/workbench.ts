@@ -16,6 +16,8 @@ import { Images } from '../engines/images/images.ts';
 import { prebuildAppImages } from './prebuild-images.ts';
 import type { InventoryScope } from '../core/labs/inventory.ts';
 import { recordBaselines } from '../core/evidence/changes/record-baseline.ts';
+import { NodeWorkStore } from '../core/labs/node-work-store.ts';
+import { buildOtherProcessWarning } from '../core/labs/node-work-view.ts';
 import { Labs } from '../core/labs/labs.ts';
 import { packageRoot } from '../lib/package-root.ts';
 import type { Catalogue } from '../core/recipes/catalogue.ts';
@@ -26,7 +28,7 @@ import { removeDataBackups } from '../core/runs/data/data-backup.ts';
 import { DataTransfers } from '../core/runs/data/transfers.ts';
 import { CommandHistory } from '../core/runs/history/history.ts';
 import { recordRunInHistory } from '../core/runs/history/run-entries.ts';
-import { lockedLabWarning, lockLab } from '../core/runs/lab-lock.ts';
+import { lockLab } from '../core/runs/lab-lock.ts';
 import type { LiveRun } from '../core/runs/live-run.ts';
 import { Runs } from '../core/runs/runs.ts';
 import { DamagedFiles } from '../lib/state/damaged-files.ts';
@@ -145,10 +147,12 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const history = new CommandHistory(join(getStateFolder(thisHost()), 'history'));
   // The records of changes that have started and not finished, e.g. because their process was killed.
   const openChanges = new OpenChanges(getStateFolder(thisHost()));
+  const nodeWork = new NodeWorkStore(getStateFolder(thisHost()));
   // The services below refer to each other in cycles, so some callbacks use a service that is declared later.
   const labs = new Labs({
     engine,
     recipes,
+    nodeWork,
     scope: options.observedLabs,
     retainsPastViews: options.retainsPastViews,
     findUnfinishedRunWarning: async (lab): Promise<Warning | null> =>
@@ -179,11 +183,15 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     closeTerminals: (lab: string, node?: string) => terminals.closeAll(lab, node),
     holdTerminals: (lab: string) => terminals.keepOpenDuringReplacement(lab),
     openChanges,
+    nodeWork,
     trials: createTrialHooks(openTrials, writingCoordinator),
     onRun,
     onPlanning: (lab) => work.begin({ lab, title: `Prepare a change of ${lab}` }),
     recordBaselines,
-    onDestroyed: (lab) => removeDataBackups(getStateFolder(thisHost()), lab),
+    onDestroyed: async (lab) => {
+      await nodeWork.forget(lab);
+      await removeDataBackups(getStateFolder(thisHost()), lab);
+    },
     // A failed run quotes a warning as its cause, but must not reveal the trouble that a challenge conceals.
     listWarnings: async (lab): Promise<readonly Warning[]> =>
       challenges.isConcealed(lab) ? [] : labs.listProductWarnings(lab),
@@ -353,7 +361,7 @@ async function findChangeWarning(
   openChanges: OpenChanges,
   lab: string,
 ): Promise<Warning | null> {
-  if (await runs.isChangedByOtherProcess(lab, await engine.getForLab(lab))) return lockedLabWarning(lab);
+  if (await runs.isChangedByOtherProcess(lab, await engine.getForLab(lab))) return buildOtherProcessWarning(lab);
   const openChange = await openChanges.findApplicable(lab, () => engine.list(lab));
   if (openChange === null) return null;
   // A change is also open while it runs, e.g. in this process. So it was only interrupted if no process is working on

@@ -1,6 +1,7 @@
 import { listLabLinks } from '../links/reach.ts';
 import type { StoredIncident } from '../model/incident.ts';
 import type { LabView } from '../model/lab.ts';
+import { findNodeWork } from '../model/node-work.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Warning } from '../model/warning.ts';
 import { getVerdictSeverity, computeVerdict } from '../verdict/verdict.ts';
@@ -28,7 +29,8 @@ const maxEntries = 12;
 
 type RecordedFaults = StoredIncident['faults'];
 
-const hasActiveRun = (view: LabView): boolean => view.runId !== null || isChangedByOtherProcess(view);
+const hasActiveRun = (view: LabView): boolean =>
+  view.runId !== null || isChangedByOtherProcess(view) || findNodeWork(view) !== null;
 
 /**
  * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults

@@ -6,6 +6,8 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { LogicalNetwork } from '../../../shared/network/network.ts';
 import { createUnknownLabError } from '../../lib/unknown-errors.ts';
+import type { NodeWorkStore } from './node-work-store.ts';
+import { showNodeWork } from './node-work-view.ts';
 import { NodeExitTracker } from './node-exit-tracker.ts';
 import type { LabListing } from '../../engines/engine.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
@@ -32,6 +34,8 @@ export interface LabsDependencies extends LabRecords {
   readonly engine: LabListing & NodeAccess;
   readonly recipes: Catalogue;
   readonly now?: () => Millis;
+  /** Knows which nodes a run is working on. Without it, views show the effects of such work as faults. */
+  readonly nodeWork?: Pick<NodeWorkStore, 'getKnown' | 'read' | 'watch'>;
   /**
    * Which labs the inventory lists at first: `all` (the default), or `asked`, which means only those that callers use.
    * The scope widens to `all` once the list of labs is needed.
@@ -56,6 +60,7 @@ export class Labs {
   readonly #recipes: Catalogue;
   readonly #now: () => Millis;
   readonly #records: LabRecords;
+  readonly #nodeWork: LabsDependencies['nodeWork'];
   readonly #exitTracker = new NodeExitTracker();
   readonly #recorder: FlightRecorder;
   readonly #inventory: EngineInventory;
@@ -68,7 +73,8 @@ export class Labs {
     this.#engine = deps.engine;
     this.#recipes = deps.recipes;
     this.#now = deps.now ?? Date.now;
-    this.#recorder = new FlightRecorder(this.#now, deps.retainsPastViews);
+    this.#nodeWork = deps.nodeWork;
+    this.#recorder = new FlightRecorder(this.#now, deps.retainsPastViews, (view) => this.#showKnownWork(view));
     this.#inventory = new EngineInventory(
       {
         list: async (lab) => unmarkUserStops(await deps.engine.list(lab), (name) => this.#readHistory(name)),
@@ -114,7 +120,7 @@ export class Labs {
 
   /**
    * Sends the current view of a lab, then each new view. The lab is only observed while it has watchers. A lab can be
-   * watched before a run has created it.
+   * watched before a run has created it. The views are meant for users; see {@link showNodeWork}.
    * @param onEnd gets null when the lab is destroyed, or an error if there is no such lab
    * @param needsUsage whether to measure the processor and memory usage of the nodes
    * @returns a function that unsubscribes
@@ -125,7 +131,34 @@ export class Labs {
     onEnd: (error: WireError | null) => void,
     needsUsage = true,
   ): () => void {
-    return this.#addWatcher(lab, { onView, onEnd, needsUsage });
+    let latestView: LabView | null = null;
+    let isWorkKnown = this.#nodeWork === undefined;
+    const send = () => {
+      if (latestView !== null && isWorkKnown) onView(this.#showKnownWork(latestView));
+    };
+    const stopWatchingWork = this.#nodeWork?.watch(lab, () => {
+      isWorkKnown = true;
+      send();
+    });
+    const unsubscribe = this.#addWatcher(lab, {
+      needsUsage,
+      onView: (view) => {
+        latestView = view;
+        send();
+      },
+      onEnd: (error) => {
+        stopWatchingWork?.();
+        onEnd(error);
+      },
+    });
+    return () => {
+      stopWatchingWork?.();
+      unsubscribe();
+    };
+  }
+
+  #showKnownWork(view: LabView): LabView {
+    return showNodeWork(view, this.#nodeWork?.getKnown(view.name) ?? null);
   }
 
   /**
@@ -198,6 +231,14 @@ export class Labs {
     );
     separateWatch.setListing(resources);
     return awaitView(separateWatch).finally(() => separateWatch.close());
+  }
+
+  /** Like {@link inspect}, but returns the view as users see it; see {@link showNodeWork}. */
+  async inspectForUser(...[lab, options]: Parameters<Labs['inspect']>): Promise<LabView> {
+    // Work that ends during the inspection can still be in the view.
+    const workBefore = (await this.#nodeWork?.read(lab)) ?? null;
+    const view = await this.inspect(lab, options);
+    return showNodeWork(view, (await this.#nodeWork?.read(lab)) ?? workBefore);
   }
 
   /**

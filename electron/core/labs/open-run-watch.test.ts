@@ -1,7 +1,7 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { listRepairs } from '../../../shared/verdict/repairs.ts';
 import { labView } from '../../../test/e2e/lab/views.ts';
-import { lockedLabWarning } from '../runs/lab-lock.ts';
+import { buildOtherProcessWarning } from './node-work-view.ts';
 import { buildProofWarning } from '../../features/trials/trial-hooks.ts';
 import { OpenRunWatch } from './open-run-watch.ts';
 
@@ -38,7 +38,7 @@ it('follows a proof of another process to its end, and then asks no more', async
 
 it('advises no repair while another process sets a lab up, but keeps its faults', async () => {
   const watch = new OpenRunWatch(
-    async () => lockedLabWarning('a'),
+    async () => buildOtherProcessWarning('a'),
     () => undefined,
   );
   onTestFinished(() => watch.close());

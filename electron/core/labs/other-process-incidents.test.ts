@@ -3,7 +3,7 @@ import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { ScriptedLab } from '../../../test/fakes/runs/scripted-lab.ts';
 import { cluster } from '../../../test/fakes/shared/replicas.ts';
-import { lockedLabWarning } from '../runs/lab-lock.ts';
+import { buildOtherProcessWarning } from './node-work-view.ts';
 import { IncidentRecorder } from './incidents.ts';
 import { Labs } from './labs.ts';
 
@@ -27,7 +27,7 @@ beforeEach(async () => {
   [incidents, isLocked, lockIsReadable] = [[], true, Promise.resolve()];
   const findUnfinishedRunWarning = async () => {
     await lockIsReadable;
-    return isLocked ? lockedLabWarning('a') : null;
+    return isLocked ? buildOtherProcessWarning('a') : null;
   };
   labs = new Labs({ engine: lab.engine, recipes: lab.recipes, now: () => Date.now(), findUnfinishedRunWarning });
 });

@@ -81,6 +81,8 @@ export class FlightRecorder {
   constructor(
     private readonly now: () => Millis,
     private readonly storesPastViews = true,
+    /** Returns a view as users see it, which is how it is stored. */
+    private readonly toShownView = (view: LabView) => view,
   ) {}
 
   /** Sends all events so far, then new ones in batches. */
@@ -152,7 +154,7 @@ export class FlightRecorder {
     const runningNodes = view.nodes.filter(({ state }) => state === 'running');
     history.haltTimeByNode = new Map(runningNodes.map(({ name }) => [name, history.haltTimeByNode.get(name) ?? null]));
     if (this.storesPastViews) {
-      history.pastViews.store(withBoundPorts(view), validFrom);
+      history.pastViews.store(withBoundPorts(this.toShownView(view)), validFrom);
       history.pastNetworks.store(network, validFrom);
     }
     for (const draft of history.changeDetector.deriveEvents(view)) this.add(view.name, draft);

@@ -2,6 +2,7 @@ import type { Engine } from '../../engines/engine.ts';
 import type { Images } from '../../engines/images/images.ts';
 import type { recordBaselines } from '../evidence/changes/record-baseline.ts';
 import type { Labs } from '../labs/labs.ts';
+import type { NodeWorkStore } from '../labs/node-work-store.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 import type { OpenChanges } from './recovery/open-changes.ts';
 
@@ -18,6 +19,8 @@ export interface RunsDeps {
   readonly openChanges?: OpenChanges;
   /** Records the files of new and upgraded nodes, so that later changes can be shown. If it is absent, none are. */
   readonly recordBaselines?: typeof recordBaselines;
+  /** Announces which nodes a run works on. If it is absent, views show the effects of that work as faults. */
+  readonly nodeWork?: Pick<NodeWorkStore, 'begin' | 'during'>;
   /** Removes what this computer has stored for a lab that no longer exists. */
   readonly onDestroyed?: (lab: string) => Promise<void>;
   /**

@@ -1,7 +1,7 @@
 import { LabError } from '../../../shared/errors.ts';
-import type { Warning } from '../../../shared/model/warning.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { isProcessLocked, takeProcessLock } from '../../lib/state/process-lock.mjs';
+import { buildOtherProcessWarning } from '../labs/node-work-view.ts';
 
 /** How long to wait for the lock, in case the run that holds it is about to end. */
 const lockTimeoutMs = 200;
@@ -20,15 +20,8 @@ export const lockLab: LockLab = (engine, lab) => takeProcessLock(lockName(engine
 /** Whether a run of any process on this machine holds the lab's lock. */
 export const isLabLocked = (engine: Engine, lab: string): Promise<boolean> => isProcessLocked(lockName(engine, lab));
 
-const fix = 'Wait until it has ended, or cancel it there.';
-
-/** Builds the warning shown for a lab that another process has locked. */
-export const lockedLabWarning = (lab: string): Warning => ({
-  code: 'change/running',
-  message: `Another Quorate process is changing ${lab}.`,
-  fix,
-});
-
 /** Builds the error for a run that cannot start because another process has locked the lab. */
-export const lockedLabError = (lab: string): LabError =>
-  new LabError('lab/busy', lockedLabWarning(lab).message, { fix });
+export function lockedLabError(lab: string): LabError {
+  const { message, fix } = buildOtherProcessWarning(lab);
+  return new LabError('lab/busy', message, { fix });
+}

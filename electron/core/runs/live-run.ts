@@ -46,6 +46,7 @@ export class LiveRun {
   readonly startedAt = Date.now();
   readonly record: ExecutionRecord;
   readonly equivalentRemedy: RunPlan['equivalentRemedy'];
+  readonly work: RunPlan['work'];
   #steps: PlannedSteps;
   #state: RunState = 'running';
   #endedAt: number | null = null;
@@ -67,6 +68,7 @@ export class LiveRun {
     this.record = new ExecutionRecord(plan.steps, deps.engine.traits.commandLines, plan.lab);
     this.#steps = this.#createPlannedSteps(plan);
     this.equivalentRemedy = plan.equivalentRemedy;
+    this.work = plan.work;
   }
 
   get lab(): string {

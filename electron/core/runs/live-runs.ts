@@ -232,9 +232,11 @@ export class LiveRuns {
   #trackRun(run: LiveRun, runEnded: Promise<void>, unlock: () => void): void {
     const { labs } = this.deps;
     labs.setRun(run.lab, run.id, { isDeploy: run.kind === 'deploy' });
+    const endWork = run.work === undefined ? undefined : this.deps.nodeWork?.begin(run.lab, run.work);
     const stopObserving = run.kind === 'destroy' ? () => undefined : observeDuringRun(run, labs);
     const releaseTerminals = run.kind === 'restore-snapshot' ? this.deps.holdTerminals?.(run.lab) : undefined;
     void runEnded.finally(() => {
+      endWork?.();
       unlock();
       stopObserving();
       releaseTerminals?.();

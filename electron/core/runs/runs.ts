@@ -29,6 +29,7 @@ import { LiveRuns, type PreparePlan } from './live-runs.ts';
 import { RunPlanner } from './plans.ts';
 import { emptyLab, inspectLab } from './read-lab.ts';
 import { planWhenIdle } from './recovery/running-commands.ts';
+import { getActionWork } from './action-work.ts';
 import { assertStepsApproved } from './approval.ts';
 import { findLabRecipe, getLabRecipe } from '../recipes/catalogue.ts';
 import { planSnapshotRollback } from './recovery/snapshot-rollback.ts';
@@ -140,7 +141,13 @@ export class Runs extends LiveRuns {
     const maxNodes = findLabRecipe(this.deps.recipes, readRequestOrGuess(lab, resources), resources)?.info.maxNodes;
     const node = chooseFreeNodeName(resources, listMembersWithoutContainer(resources, view), maxNodes);
     const runId = await this.beginChange(
-      { kind: 'add-node', lab, title: `Add ${node} to ${lab}`, equivalentRemedy: { do: 'add-member' } },
+      {
+        kind: 'add-node',
+        lab,
+        title: `Add ${node} to ${lab}`,
+        equivalentRemedy: { do: 'add-member' },
+        work: { kind: 'join', nodes: [node] },
+      },
       (planner) => planner.addMember(lab, node),
     );
     return { runId, node };
@@ -163,7 +170,13 @@ export class Runs extends LiveRuns {
     const equivalentRemedy = { do: 'remove-member', node, ...(force ? { force } : {}) } as const;
     return {
       runId: await this.beginChange(
-        { kind: 'remove-node', lab, title: `Remove ${node} from ${lab}`, equivalentRemedy },
+        {
+          kind: 'remove-node',
+          lab,
+          title: `Remove ${node} from ${lab}`,
+          equivalentRemedy,
+          work: { kind: 'leave', nodes: [node] },
+        },
         preparePlan,
       ),
     };
@@ -172,7 +185,13 @@ export class Runs extends LiveRuns {
   /** Replaces a node with an empty one of the same name. @throws LabError as {@link removeMember} */
   async replaceMember(lab: string, node: string, force: boolean): Promise<{ readonly runId: string }> {
     const equivalentRemedy = { do: 'replace-member', node, ...(force ? { force } : {}) } as const;
-    const runIdentity = { kind: 'remove-node', lab, title: formatReplaceTitle(lab, node), equivalentRemedy } as const;
+    const runIdentity = {
+      kind: 'remove-node',
+      lab,
+      title: formatReplaceTitle(lab, node),
+      equivalentRemedy,
+      work: { kind: 'replace', nodes: [node] },
+    } as const;
     return {
       runId: await this.beginChange(runIdentity, (planner, deps) => planReplace(deps, planner, lab, { node, force })),
     };
@@ -188,10 +207,11 @@ export class Runs extends LiveRuns {
 
   /** Runs an action of the recipe. @throws LabError 'input/*' before anything runs */
   async startAction(lab: string, input: ActionInput): Promise<{ readonly runId: string }> {
-    const { title } = await (await this.#createPlanner(lab)).resolveAction(lab, input);
+    const { title, action, node } = await (await this.#createPlanner(lab)).resolveAction(lab, input);
+    const work = getActionWork(action.info, node);
     const equivalentRemedy = actionRemedy(input.action, input.node ?? undefined);
     return {
-      runId: await this.beginChange({ kind: 'action', lab, title, equivalentRemedy }, (planner) =>
+      runId: await this.beginChange({ kind: 'action', lab, title, equivalentRemedy, work }, (planner) =>
         planner.action(lab, input),
       ),
     };
@@ -248,7 +268,8 @@ export class Runs extends LiveRuns {
     const preparePlan: PreparePlan = async (_planner, deps) => {
       const runPlan = await planRestore(deps, lab, name);
       await this.deps.trials?.announceRun(deps, lab, 'restore-snapshot');
-      return runPlan;
+      const nodes = runPlan.steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes.map(({ node }) => node) : []));
+      return { ...runPlan, work: { kind: 'restore', nodes } };
     };
     return { runId: await this.startRun(lab, preparePlan) };
   }
@@ -314,10 +335,10 @@ export class Runs extends LiveRuns {
    * @returns the id of the run
    */
   beginChange(
-    runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'equivalentRemedy'>,
+    runIdentity: Pick<RunPlan, 'kind' | 'lab' | 'title' | 'snapshot' | 'equivalentRemedy' | 'work'>,
     preparePlan: PreparePlan,
   ): Promise<string> {
-    const { lab, equivalentRemedy } = runIdentity;
+    const { lab, equivalentRemedy, work } = runIdentity;
     return this.startRun(lab, async (planner, deps) => {
       await refuseDuringProof(deps.engine, lab);
       await this.deps.trials?.refuseWhileRunning(deps, lab);
@@ -327,7 +348,7 @@ export class Runs extends LiveRuns {
       await clearRestoreMarker(deps.engine, lab);
       await this.deps.trials?.beforeChange(deps, lab);
       await recordOpenChange(deps, lab, runPlan);
-      return equivalentRemedy === undefined ? runPlan : { ...runPlan, equivalentRemedy };
+      return { ...runPlan, work, ...(equivalentRemedy === undefined ? {} : { equivalentRemedy }) };
     });
   }
 

@@ -1,5 +1,6 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
+import type { NodeWork } from '../../../shared/model/node-work.ts';
 import type { RunsDeps } from '../../core/runs/deps.ts';
 import { planInspectTimeoutMs } from '../../core/runs/read-lab.ts';
 import type { StepConductor } from '../../core/runs/run-plan.ts';
@@ -82,6 +83,14 @@ export class TrialStage {
     const wasUncancellable = this.#isUncancellable;
     this.#isUncancellable = true;
     return work().finally(() => (this.#isUncancellable = wasUncancellable));
+  }
+
+  /** Runs `task`, while views say that Quorate is working on these nodes, and do not blame them. */
+  workOnNodes<T>(work: NodeWork | undefined, task: () => Promise<T>): Promise<T> {
+    const { nodeWork } = this.deps;
+    return work === undefined || work.nodes.length === 0 || nodeWork === undefined
+      ? task()
+      : nodeWork.during(this.lab, work, task);
   }
 
   /** Multiplies a timeout by the engine's timeout factor. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { MemberView } from '../../../shared/model/member-view.ts';
+import { buildWorkNotices } from '../../../shared/model/node-work.ts';
 import type { NodeView } from '../../../shared/model/node.ts';
 import { database, replica } from '../../../test/fakes/shared/replicas.ts';
 import { formatTimeOfDay } from '../../lib/format.ts';
@@ -35,6 +36,12 @@ describe('cardsOf', () => {
       view([node(1, { disk: { slowMs: 9, full: true } }), node(2, { disk: { slowMs: 9 } })]),
     );
     expect([...cards.values()].map(({ condition }) => condition?.label)).toEqual(['disk full', 'disk slow']);
+  });
+
+  it('says that Quorate is working on a node, in place of its fault', () => {
+    const lab = view([node(1, { answers: silent }), node(2, { answers: silent })]);
+    const cards = buildNodeCards({ ...lab, warnings: buildWorkNotices({ kind: 'upgrade', nodes: ['node-2'] }) });
+    expect([...cards.values()].map(({ condition }) => condition?.label)).toEqual(['silent', 'upgrading']);
   });
 
   it('says who has fenced a node', () => {

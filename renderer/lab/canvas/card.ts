@@ -13,6 +13,7 @@ import { mapFailureDomains, isOnline } from '../../lib/members.ts';
 import { listVirtualIpAddresses, type VirtualIpAddress } from './addresses.ts';
 import { summariseNodeEntities, type NodeEntitySummary } from './node-entities.ts';
 import { replicaKindLabels, buildCardRole, findMostUrgentRole, type CardRole, type FieldTone } from './role.ts';
+import { findNodeWork, nodeWorkPhrases } from '../../../shared/model/node-work.ts';
 import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
 
 /**
@@ -22,8 +23,18 @@ import { formatDiskFaultLabel } from '../../../shared/model/disk.ts';
  * - `dead`: killed, removed, or exited by itself.
  * - `stopped`: stopped by a user, or never started.
  * - `unknown`: the engine cannot reach the node.
+ * - `working`: Quorate is working on the node, e.g. upgrading it, which explains any other state.
  */
-export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'silent' | 'waiting' | 'unknown';
+export type CardState =
+  | 'running'
+  | 'dead'
+  | 'stopped'
+  | 'paused'
+  | 'cut'
+  | 'silent'
+  | 'waiting'
+  | 'unknown'
+  | 'working';
 
 /** Where a load balancer sends the clients of one database. */
 export interface CardRoute {
@@ -141,6 +152,7 @@ export function buildNodeCards(
  */
 function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[]): CardState {
   if (node.state === 'unreachable') return 'unknown';
+  if (findNodeWork(view)?.nodes.includes(node.name) === true) return 'working';
   if (node.state === 'paused') return 'paused';
   if (node.state === 'gone') return 'dead';
   if (node.state === 'created') return 'stopped';
@@ -163,8 +175,15 @@ function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[])
 /**
  * Returns the card's note on what happened to a node in this state. For a running node, only a disk fault is reported.
  */
-function describeCondition(node: NodeView, state: CardState, isFenced: boolean): NodeCardModel['condition'] {
+function describeCondition(
+  view: LabView,
+  node: NodeView,
+  state: CardState,
+  isFenced: boolean,
+): NodeCardModel['condition'] {
   switch (state) {
+    case 'working':
+      return { label: nodeWorkPhrases[findNodeWork(view)?.kind ?? 'change'], since: null, timePhrasing: 'for' };
     case 'running':
       return node.disk === undefined
         ? null
@@ -268,7 +287,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     (node.addresses.find((entry) => entry.network === managementNetwork) ?? node.addresses[0])?.address ?? '';
   const state = getCardState(view, node, roles);
   const fencer = findFencer(view, node.name);
-  const condition = describeCondition(node, state, fencer !== undefined);
+  const condition = describeCondition(view, node, state, fencer !== undefined);
   const exitText = fencer === undefined ? `exit ${String(node.exitCode)}` : `fenced by ${fencer}`;
   const hasExited = state === 'dead' || state === 'stopped';
   const isDown = hasExited || state === 'silent' || state === 'paused';
@@ -286,7 +305,7 @@ function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): O
     roles,
     routes,
     mostUrgentRole: findMostUrgentRole(roles),
-    memberStatus: findMemberStatus(view, node),
+    memberStatus: state === 'working' ? null : findMemberStatus(view, node),
     replicationPosition: findReplicationPosition(view, node),
     entitySummary,
     footer: isDown ? lastSeenText : node.services.join(' · '),

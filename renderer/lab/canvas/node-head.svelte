@@ -53,6 +53,7 @@
 
 <header class:whole={isFullSize}>
   {#if faultNumber !== null}<FaultNumber number={faultNumber} />
+  {:else if card.state === 'working'}<Mark kind="run" size={14} />
   {:else if card.state === 'dead'}<Mark kind="danger" size={14} />
   {:else if card.state === 'stopped'}<Mark kind="stopped" size={14} />
   {:else if card.state === 'paused'}<Glyph kind="frozen" size={14} />

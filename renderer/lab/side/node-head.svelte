@@ -42,6 +42,7 @@
   /** The note beside the name: the node's state or its incident, and how long that has lasted. */
   const stateNote = $derived.by(() => {
     const durationText = node.since === null ? '' : words.duration(lab.shownTime - node.since);
+    if (card?.state === 'working') return card.condition?.label ?? '';
     if (node.state === 'running') return words.running(node.cut, durationText);
     const stateText = card?.condition?.label ?? node.state;
     return card?.condition && durationText !== '' ? words.incident(stateText, durationText) : stateText;

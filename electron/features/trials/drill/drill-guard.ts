@@ -13,6 +13,9 @@ import type { CanarySpec, DrillRequest, ManualFailover, Recipe } from '../../../
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 
+/** The commands that make an old primary read-only, and those that undo this. */
+export type WriteBlockCommands = ReturnType<NonNullable<ManualFailover['buildWriteBlockCommands']>>;
+
 /**
  * Protects the user's data during a drill whose target is a primary. It refuses a step that would lose writes, unless
  * the user forces it.
@@ -80,18 +83,17 @@ export class DrillGuard {
 
   /**
    * Checks that making the old primary follow erases none of the user's data. It may have received writes that the
-   * promoted node is missing, even while it was disconnected. After a `cut`, this runs twice: while the node is still
-   * disconnected, and again after the fault has ended. After other faults, only the second check runs.
+   * promoted node is missing, even while it was disconnected. The node must still be disconnected.
    * @param waitForView returns a view in which the old primary's server responds
-   * @param isFinalCheck true for the check after the fault has ended. Clients reach the old primary again by then, so
-   *   it is first made read-only if the recipe can do that, even in a forced drill. That is undone if the check fails
+   * @param writeBlock makes the old primary read-only first, even in a forced drill, because clients will reach it
+   *   again. That is undone if the check fails
    * @returns the result as text for the step
    * @throws LabError 'input/invalid'
    */
   async checkBeforeRejoin(
     operator: Operator,
     waitForView: () => Promise<LabView>,
-    isFinalCheck: boolean,
+    writeBlock: WriteBlockCommands | null,
   ): Promise<string> {
     const { recipe, canary, drill, parameters } = this;
     const { manualFailover } = canary;
@@ -99,10 +101,6 @@ export class DrillGuard {
     const notComparedText = 'Not compared.';
     if (promotedNode === null || manualFailover === undefined) return notComparedText;
     const view = await waitForView();
-    const wasPrimary = drill.view.databases.some(
-      (one) => one.id === canary.database && getTally(one).leader === drill.target,
-    );
-    const writeBlock = isFinalCheck && wasPrimary ? manualFailover.buildWriteBlockCommands?.(drill.target) : undefined;
     const { block: blockCommands = [], unblock: unblockCommands = [] } = writeBlock ?? {};
     for (const command of blockCommands) await operator.run(command);
     if (parameters.force === true) return notComparedText;
@@ -118,7 +116,7 @@ export class DrillGuard {
           ? comparer
           : ignoringTestRows(comparer, manualFailover.digester, this.digestBeforeFault, canBlockWrites),
       consent,
-      advice: `${drill.target} ${isFinalCheck ? 'is back in its old role, so the lab is split' : 'stays disconnected'}. Save what you need from it.`,
+      advice: `${drill.target} stays disconnected. Save what you need from it.`,
     }).catch(async (error: unknown) => {
       for (const command of unblockCommands) await operator.run(command);
       throw error;

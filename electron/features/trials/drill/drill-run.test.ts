@@ -28,12 +28,22 @@ test('promotes by hand, leaves the node broken, and brings it back as a follower
     'promote',
     'repoint node-2',
   ]);
-  expect(ended.drill?.remedy.map(({ line }) => line)).toEqual(['docker start a-node-1', 'follow node-2']);
+  // No client reaches the old primary between its start and the block of its writes.
+  const repairLines = [
+    'docker network disconnect a-mgmt a-node-1',
+    'docker network disconnect a-underlay a-node-1',
+    'docker start a-node-1',
+    'hold',
+    expect.stringMatching(/^docker network connect .* a-mgmt a-node-1$/),
+    expect.stringMatching(/^docker network connect .* a-underlay a-node-1$/),
+    'follow node-2',
+  ];
+  expect(ended.drill?.remedy.map(({ line }) => line)).toEqual(repairLines);
   expect(await lab.state()).toMatchObject({ states: ['stopped', 'running', 'running'], record: null });
-  expect(await lab.follow(await lab.trials.repair(ended.id))).toMatchObject({
-    state: 'done',
-    drill: { restored: true },
-  });
+  const repaired = await lab.follow(await lab.trials.repair(ended.id));
+  expect(repaired).toMatchObject({ state: 'done', drill: { restored: true } });
+  const executedLines = repaired.steps.flatMap(({ commands }) => commands.map(({ line }) => line));
+  expect(executedLines.filter((line) => ended.drill?.remedy.some((one) => one.line === line))).toEqual(repairLines);
   expect(await lab.state()).toMatchObject({ states: clean.states, primaries: ['node-2'], record: null });
   await expect(lab.trials.repair(ended.id)).rejects.toMatchObject({ code: 'input/invalid' });
 });
@@ -79,6 +89,7 @@ test('leaves an old primary disconnected that has got a write of the user', asyn
   lab.server('node-1').rows.add('late');
   expect(await lab.follow(started)).toMatchObject({ error: { code: 'input/invalid' }, drill: { restored: false } });
   expect([...lab.server('node-1').rows]).toContain('late');
+  expect(lab.server('node-1').isHeld).toBe(false);
   expect((await lab.engine.list('a')).nodes.map(({ attachedNetworks }) => attachedNetworks.length > 0)).toEqual([
     false,
     true,
@@ -91,9 +102,8 @@ test.for(['kill', 'cut'] as const)(
   async (fault) => {
     const acknowledged = lab.writeAfterEachDigest('node-1');
     const { error } = await lab.follow(await start({ fault, restore: true }));
-    expect(error?.code).toBe(fault === 'cut' ? 'input/invalid' : undefined);
+    expect(error?.code).toBeUndefined();
     expect((await lab.state()).rows[0]?.split(',')).toEqual(expect.arrayContaining(['mine', ...acknowledged]));
-    if (fault === 'cut') expect(lab.server('node-1').isHeld).toBe(false);
   },
 );
 

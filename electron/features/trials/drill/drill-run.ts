@@ -3,13 +3,13 @@ import type { LabView } from '../../../../shared/model/lab.ts';
 import { thisProcess } from '../../../lib/process-liveness.ts';
 import { procedureStep } from '../../../core/recipes/commands.ts';
 import { createUnrecordedOperator } from '../../../core/steps/unrecorded-operator.ts';
-import type { NodeCommand, Operator, Step, StepTaskContext } from '../../../core/steps/step.ts';
+import type { EngineCallRecorder, NodeCommand, Operator, Step, StepTaskContext } from '../../../core/steps/step.ts';
 import { describeInstability, describePendingRepair } from '../checks/stable.ts';
 import type { Results } from '../results.ts';
 import { runTrial, type RollbackAttempt, type TrialConductor } from '../run-trial.ts';
 import { workStep, type TrialStage } from '../trial-stage.ts';
 import { Trial } from '../trial.ts';
-import type { DrillGuard } from './drill-guard.ts';
+import type { DrillGuard, WriteBlockCommands } from './drill-guard.ts';
 import type { DrillMeasurement } from './drill-measurement.ts';
 import { formatNodeCommands, type PlannedFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
@@ -32,6 +32,8 @@ export interface ManualPromotion {
    * databases, it may be the only active server.
    */
   listRejoinCommands(): readonly NodeCommand[];
+  /** Returns the commands that make the returning node read-only in those databases. Null if the recipe has none. */
+  listWriteBlockCommands(): WriteBlockCommands | null;
 }
 
 export interface DrillRunDependencies {
@@ -53,8 +55,8 @@ export interface DrillRunDependencies {
  */
 export class DrillRun implements TrialConductor {
   /**
-   * The outcome of the repair. `refused` means that the guard has stopped it, so the node still has its data and its
-   * role. Only `failed` leaves work for `quorate finish`.
+   * The outcome of the repair. `refused` means that the guard has stopped it, so the node is disconnected, and still
+   * has its data and its role. Only `failed` leaves work for `quorate finish`.
    */
   #repairState: 'untried' | 'failed' | 'refused' | 'done' = 'untried';
 
@@ -214,9 +216,18 @@ export class DrillRun implements TrialConductor {
     return this.#repairState !== 'failed';
   }
 
-  async #repairAndWait(stage: TrialStage): Promise<void> {
+  #repairAndWait(stage: TrialStage): Promise<void> {
+    const { subject, promotion } = this.dependencies;
+    // Without a write block, the old primary really accepts writes for a moment, and views must show that split.
+    const isKeptFromWrites = promotion.listRejoinCommands().length > 0 && promotion.listWriteBlockCommands() !== null;
+    return stage.workOnNodes({ kind: isKeptFromWrites ? 'rejoin' : 'return', nodes: [subject.target] }, async () => {
+      await this.#runRepairSteps(stage);
+      await this.#waitUntilStable(stage);
+    });
+  }
+
+  async #waitUntilStable(stage: TrialStage): Promise<void> {
     const { database, target } = this.dependencies.subject;
-    await this.#runRepairSteps(stage);
     await stage.runStep('restore', 'Wait until the cluster is stable', async (task) => {
       const unmet = (view: LabView) =>
         describeInstability(view, database.id, /* ignoredNode */ null) ??
@@ -246,39 +257,53 @@ export class DrillRun implements TrialConductor {
     this.dependencies.measurement.repairedAt = Date.now();
   }
 
-  /** Without a promotion, the repair only ends the fault. After one, the old primary is also compared, and rejoins. */
+  /**
+   * Without a promotion, the repair only ends the fault. After one, the old primary returns in its old role. So it is
+   * disconnected first, and only reconnected once it refuses writes and has been compared. Then it rejoins.
+   */
   #buildRepairSteps(stage: TrialStage): readonly Step[] {
     const { subject, guard, promotion } = this.dependencies;
     const { target, database, parameters } = subject;
     const rejoinCommands = promotion.listRejoinCommands();
-    const endFaultStep = this.#buildEndFaultStep();
-    if (rejoinCommands.length === 0) return [endFaultStep];
+    if (rejoinCommands.length === 0) return [this.#buildEndFaultStep()];
     const waitUntilRecovered = () =>
       stage.waitForView(recoveryTimeoutMs, (view) => describePendingRepair(view, database.id, target));
-    const buildCompareStep = (id: string, isFinalCheck: boolean) =>
-      procedureStep(id, `Check what only ${target} has`, (operator) =>
-        guard.checkBeforeRejoin(operator, waitUntilRecovered, isFinalCheck),
-      );
+    const wakeSteps = [
+      workStep('apart', `Keep clients away from ${target}`, (_task, onCommand) =>
+        this.trial.faults.actOnNodes([target], 'cut', onCommand),
+      ),
+      this.#buildEndFaultStep(parameters.fault === 'pause' ? 'resume' : 'start'),
+    ];
     return [
-      // The server of a disconnected node is still running, so it is also compared before clients can reach it again.
-      ...(parameters.fault === 'cut' ? [buildCompareStep('guard-apart', /* isFinalCheck */ false)] : []),
-      endFaultStep,
-      buildCompareStep('guard-rejoin', /* isFinalCheck */ true),
+      ...(parameters.fault === 'cut' ? [] : wakeSteps),
+      procedureStep('guard-rejoin', `Check what only ${target} has`, (operator) =>
+        guard.checkBeforeRejoin(operator, waitUntilRecovered, promotion.listWriteBlockCommands()),
+      ),
+      workStep('reconnect', `Reconnect ${target}`, (_task, onCommand) => this.#endFaults(onCommand)),
       buildCommandsStep('follow', `Let ${target} follow`, rejoinCommands),
     ];
   }
 
-  /** A killed server process is restarted with a command. Any other fault is ended through the engine. */
-  #buildEndFaultStep(): Step {
+  /**
+   * A killed server process is restarted with a command. Any other fault is ended through the engine.
+   * @param onlyAction wakes the node with this action, and leaves it disconnected
+   */
+  #buildEndFaultStep(onlyAction?: 'start' | 'resume'): Step {
     const { subject, fault } = this.dependencies;
     const title = `Bring ${subject.target} back`;
     if (fault.startServerCommand !== undefined) return buildCommandsStep('wake', title, [fault.startServerCommand]);
-    return workStep('wake', title, async (_task, onCommand) => {
-      // A node that returns with less data could overwrite the others, unless a failover has happened first. After a
-      // cancellation, that failover may still be pending.
-      if (subject.parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
-      await this.trial.faults.end(onCommand);
-    });
+    return workStep('wake', title, (_task, onCommand) =>
+      onlyAction === undefined
+        ? this.#endFaults(onCommand)
+        : this.trial.faults.actOnNodes([subject.target], onlyAction, onCommand),
+    );
+  }
+
+  async #endFaults(onCommand: EngineCallRecorder): Promise<void> {
+    // A node that returns with less data could overwrite the others, unless a failover has happened first. After a
+    // cancellation, that failover may still be pending.
+    if (this.dependencies.subject.parameters.force !== true) await waitUntilSafeToEndFaults(this.trial);
+    await this.trial.faults.end(onCommand);
   }
 }
 

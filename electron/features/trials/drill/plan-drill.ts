@@ -1,4 +1,4 @@
-import type { DrillParameters } from '../../../../shared/model/drill.ts';
+import type { DrillParameters, DrillView } from '../../../../shared/model/drill.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import type { DrillRequest } from '../../../core/recipes/recipe.ts';
@@ -21,7 +21,7 @@ import { DataPathMonitor } from './data-path.ts';
 import { DrillGuard } from './drill-guard.ts';
 import { DrillRun, type ManualPromotion } from './drill-run.ts';
 import { DrillMeasurement, type DrillInstruments } from './drill-measurement.ts';
-import { formatNodeCommands, planDrillFault } from './planned-fault.ts';
+import { formatNodeAction, formatNodeCommands, planDrillFault } from './planned-fault.ts';
 import type { DrillSubject } from './subject.ts';
 import { chooseDrillTarget, chooseWriterNode } from './targets.ts';
 
@@ -62,7 +62,8 @@ export function buildDrillPlan(
   const writerNode = chooseWriterNode(options, view, database, target);
   const leader = findDatabaseLeader(database);
   const drillRequest: DrillRequest = { ...lab, nodes: listReplicaNodes(lab), target, fault: options.fault };
-  const fault = planDrillFault(options.fault, requireNodeContainer(lab, target), deps.engine, canary);
+  const container = requireNodeContainer(lab, target);
+  const fault = planDrillFault(options.fault, container, deps.engine, canary);
   // A fault has no repair commands if it only kills a server that a supervisor restarts.
   const { remedy: repairCommands } = fault;
   const isRestartedBySupervisor = repairCommands === null;
@@ -73,6 +74,22 @@ export function buildDrillPlan(
     commands: canary.buildPromoteCommands?.(drillRequest) ?? [],
     executedCommands: [],
     listRejoinCommands: () => canary.buildRejoinCommands?.(drillRequest, promotion.executedCommands) ?? [],
+    listWriteBlockCommands: () =>
+      canary.manualFailover?.buildWriteBlockCommands?.(target, {
+        drill: drillRequest,
+        executedCommands: promotion.executedCommands,
+      }) ?? null,
+  };
+  // These are the commands of `DrillRun`'s repair, which keeps an old primary disconnected until it refuses writes.
+  const listRepairCommands = (endFaultCommands: DrillView['remedy']): DrillView['remedy'] => {
+    const rejoinCommands = promotion.listRejoinCommands();
+    if (rejoinCommands.length === 0) return endFaultCommands;
+    return [
+      ...(options.fault === 'cut' ? [] : [...formatNodeAction('cut', container, deps.engine), ...endFaultCommands]),
+      ...formatNodeCommands(promotion.listWriteBlockCommands()?.block ?? []),
+      ...formatNodeAction('reconnect', container, deps.engine),
+      ...formatNodeCommands(rejoinCommands),
+    ];
   };
   const subject: DrillSubject = {
     lab: request.name,
@@ -84,9 +101,7 @@ export function buildDrillPlan(
     writerNode,
     faultEventText: fault.faultEventText,
     // A function, because the commands to rejoin depend on how far the promotion has got.
-    getRepairCommands: isRestartedBySupervisor
-      ? null
-      : () => [...repairCommands, ...formatNodeCommands(promotion.listRejoinCommands())],
+    getRepairCommands: isRestartedBySupervisor ? null : () => listRepairCommands(repairCommands),
     // The failover resources, such as a gateway, must move off the node before the drill ends. None has to if the
     // server comes back by itself.
     failoverResources: isRestartedBySupervisor ? [] : (canary.workloads?.listFailoverResources(view, target) ?? []),

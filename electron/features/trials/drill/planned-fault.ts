@@ -26,6 +26,20 @@ export interface PlannedFault {
 export const formatNodeCommands = (commands: readonly NodeCommand[]): DrillView['remedy'] =>
   commands.map((command) => ({ on: command.node, line: formatCommandLine(command) }));
 
+/** Formats the engine's commands for an action on a node, which is listed as it was before the drill. */
+export function formatNodeAction(
+  action: NodeAction,
+  container: FoundNode,
+  engine: Pick<Engine, 'traits'>,
+): DrillView['remedy'] {
+  const addresses = container.attachedNetworks.map((one) => ({ ...one, connected: action !== 'reconnect' }));
+  const { nodeActionTemplates } = engine.traits.commandLines;
+  return fillNodeCommandTemplates(nodeActionTemplates, action, container.name, addresses).map((line) => ({
+    on: 'engine',
+    line,
+  }));
+}
+
 /**
  * Translates the kind of fault that the user chose into what is done to the node.
  * @throws LabError 'engine/refused' if the engine does not support the fault
@@ -37,19 +51,7 @@ export function planDrillFault(
   serverCommands: Pick<CanarySpec, 'buildKillServerCommand' | 'buildStartServerCommand'>,
 ): PlannedFault {
   const nodeName = container.node;
-  const formatEngineCommands = (action: NodeAction) => {
-    const isConnectedAfterFault = fault !== 'cut';
-    const addresses = container.attachedNetworks.map((one) => ({ ...one, connected: isConnectedAfterFault }));
-    return fillNodeCommandTemplates(
-      engine.traits.commandLines.nodeActionTemplates,
-      action,
-      container.name,
-      addresses,
-    ).map((line) => ({
-      on: 'engine',
-      line,
-    }));
-  };
+  const formatEngineCommands = (action: NodeAction) => formatNodeAction(action, container, engine);
   switch (fault) {
     case 'kill':
       return {

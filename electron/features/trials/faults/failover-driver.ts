@@ -61,13 +61,16 @@ export class FailoverDriver {
     if (!trial.record.hasBegun) return true;
     const areDisksHealed = await attempt('Not all disks were healed', () => this.disks.heal());
     await attempt('A server did not start', () => this.startServers());
-    const areFaultsEnded = await attempt('Not all faults were ended', async () => {
-      await stage.runStep('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
-      await this.disks.replaceWiped();
-    });
-    await attempt('The lab has not recovered', async () => {
-      const unmetReason = await this.waitUntilSettled();
-      if (unmetReason !== null) throw new LabError('step/timeout', unmetReason);
+    const areFaultsEnded = await stage.workOnNodes({ kind: 'return', nodes: trial.record.broken }, async () => {
+      const areEnded = await attempt('Not all faults were ended', async () => {
+        await stage.runStep('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
+        await this.disks.replaceWiped();
+      });
+      await attempt('The lab has not recovered', async () => {
+        const unmetReason = await this.waitUntilSettled();
+        if (unmetReason !== null) throw new LabError('step/timeout', unmetReason);
+      });
+      return areEnded;
     });
     await attempt('Not all servers follow one leader', async () => {
       await this.#removeRowsFromRivals();

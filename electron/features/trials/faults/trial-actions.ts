@@ -4,6 +4,7 @@ import { listUsableNodes } from '../trial-lab.ts';
 import type { Trial } from '../trial.ts';
 import { forceParameter, hasForceParameter } from '../../../core/recipes/losses.ts';
 import type { ActionInput } from '../../../core/requests/read-actions.ts';
+import { getActionWork } from '../../../core/runs/action-work.ts';
 import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import { UserDataChecker } from './user-data-checker.ts';
 import type { TrialStage } from '../trial-stage.ts';
@@ -121,7 +122,10 @@ export class TrialActions {
     // The record lists each node that the trial may have promoted. In a split brain, the latest of them keeps its data.
     if (node !== null && input.action === trial.lab.canary.manualFailover?.promoteActionId)
       await trial.updateRecord({ leaders: [...trial.record.leaders, node] });
-    await trial.timeline.recordAction(title, node, () => stage.runSteps(steps, uncancellable));
+    const actionInfo = trial.lab.recipe.info.actions.find(({ id }) => id === input.action);
+    await stage.workOnNodes(actionInfo && getActionWork(actionInfo, node), () =>
+      trial.timeline.recordAction(title, node, () => stage.runSteps(steps, uncancellable)),
+    );
     // A step of the kind `nodes` creates containers, e.g. to replace a member.
     const hasCreatedContainers = steps.some(({ kind }) => kind === 'nodes');
     if (hasCreatedContainers) await trial.trackReplacedContainers();

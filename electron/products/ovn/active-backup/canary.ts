@@ -68,7 +68,21 @@ export const activeBackupCanary: CanarySpec = {
       isActive ? { action: 'mend', node: survivor } : { action: 'repoint', node, settings: { source: survivor } },
     replicaOverwritingActionIds: ['mend', 'demote'],
     digester: readDigest,
-    buildWriteBlockCommands: (node) => buildHoldCommands({ node, database: activeBackupDatabases[0] }),
+    buildWriteBlockCommands: (node, promotion) => {
+      const databases =
+        promotion === undefined
+          ? [activeBackupDatabases[0]]
+          : listPromotedDatabases(promotion.drill, promotion.executedCommands);
+      const holds = databases.map((database) => buildHoldCommands({ node, database }));
+      return {
+        // The node may still be starting, and only the Northbound's server is known to respond.
+        block: [
+          nodeCommand(node, 'wait-for', ...databases.map(getControlSocket)),
+          ...holds.flatMap(({ block }) => block),
+        ],
+        unblock: holds.flatMap(({ unblock }) => unblock),
+      };
+    },
   },
   chooseCandidate: (drill) => planPromotion(drill)?.successor ?? null,
   buildPromoteCommands: (drill) => {
@@ -103,6 +117,15 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
   );
   const successor = candidates.find((node) => candidatesOfOtherDatabases.every((nodes) => nodes.includes(node)));
   return successor === undefined ? null : { successor, promotedDatabases };
+}
+
+/** Lists the databases that a drill has promoted, from the commands that it has run so far. */
+function listPromotedDatabases(drill: DrillRequest, executed: readonly NodeCommand[]): readonly OvnDatabase[] {
+  const promotion = planPromotion(drill);
+  const executedKeys = new Set(executed.map((command) => JSON.stringify(command)));
+  const isPromoted = (database: OvnDatabase, successor: string) =>
+    executedKeys.has(JSON.stringify(buildPromoteCommand(successor, database)));
+  return promotion?.promotedDatabases.filter((database) => isPromoted(database, promotion.successor)) ?? [];
 }
 
 /**
@@ -173,14 +196,14 @@ function buildPromotionCommands(
  */
 function buildRejoinCommands(
   drill: DrillRequest,
-  { successor, promotedDatabases }: Promotion,
+  { successor }: Promotion,
   executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const { target: lostNode, fault } = drill;
   const isOnlyServerKilled = fault === 'process';
   const executedKeys = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => executedKeys.has(JSON.stringify(command));
-  const alreadyPromoted = promotedDatabases.filter((database) => isDone(buildPromoteCommand(successor, database)));
+  const alreadyPromoted = listPromotedDatabases(drill, executed);
   const { successorServer, movesNorthd, buildStartNorthd, buildSaveSuccessorRoles, buildSaveBackupRoles } =
     predictStateAfterPromotion(drill, { successor, promotedDatabases: alreadyPromoted });
   // Nothing remains to be done if no database was promoted, or if only the server was killed and its new role was
