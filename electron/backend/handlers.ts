@@ -249,6 +249,7 @@ export function createHandlers(deps: HandlerDependencies): RpcHandlers {
       'challenge.list': async () => challenges.list(),
       'challenge.start': (input) => challenges.start(input),
       'challenge.again': ({ lab }, signal) => challenges.restart(lab, signal),
+      'challenge.confirm': ({ lab }, signal) => challenges.confirm(lab, signal),
       'challenge.check': ({ lab }, signal) => challenges.check(lab, signal),
       'challenge.hint': ({ lab }, signal) => challenges.revealNextHint(lab, signal),
       'challenge.giveUp': ({ lab }, signal) => challenges.giveUp(lab, signal),

@@ -9,7 +9,7 @@ import { packageRoot } from '../lib/package-root.ts';
  * The background jobs on a lab that continue after the command or the app has exited. Each ends by itself, at the
  * latest when its lab is destroyed.
  */
-export const jobNames = ['guard-timed-links', 'notice-challenge'] as const;
+export const jobNames = ['guard-timed-links', 'notice-challenge', 'guard-challenge-check'] as const;
 /** The name of a background job. */
 export type JobName = (typeof jobNames)[number];
 

@@ -209,7 +209,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   );
   const incidents = new IncidentRecorder(labs, async (incident): Promise<void> => {
     // Do not store the incident, because Results would reveal the trouble that a challenge conceals.
-    if (challenges.isConcealed(incident.lab)) return;
+    if (challenges.isIncidentConcealed(incident)) return;
     await results.figuresByKind.incident.add(incident).catch((error: unknown) => results.reportStoreFailure(error));
   });
   const keepWritingService = new KeepWritingService(runs, writingCoordinator, results);
@@ -241,12 +241,15 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const challengeRecords = openChallengeRecords(getStateFolder(thisHost()));
   // A *job* is work that has to outlast the command that started it. `startJob` starts a detached process, whose own
-  // workbench then calls this function. There are two jobs:
+  // workbench then calls this function. There are three jobs:
   // - `notice-challenge` waits until the fault of a challenge has a warning.
+  // - `guard-challenge-check` brings back the nodes that the check of a challenge has taken out, if it is killed.
   // - `guard-timed-links` watches link faults with a duration, and makes them permanent if their end would lose data.
   const runJob: Workbench['runJob'] = async (job, lab) => {
     if (job === 'notice-challenge')
       return targets.checkAll().then(() => challenges.waitForWarning(lab, shutdown.signal));
+    if (job === 'guard-challenge-check')
+      return targets.checkAll().then(() => challenges.guardLossTest(lab, shutdown.signal));
     const connectToLab = () => targets.checkAll().then(() => runs.getLabDeps(lab));
     return guardTimedLinks(
       connectToLab,
@@ -272,6 +275,7 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     results,
     history,
     waitForWarningInBackground: startNoticeJob,
+    guardLossTestInBackground: createJobStarter('guard-challenge-check'),
     onSetUp: (lab) => {
       const end = work.begin({ lab, title: formatChallengeSetUpTitle(lab), lacksRollback: true });
       // The error of a failed set-up stays on the page, since it may name the trouble.

@@ -1,5 +1,5 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
-import type { ChallengeView } from '../../shared/model/challenge.ts';
+import type { ChallengeView, NextChallenge } from '../../shared/model/challenge.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
@@ -63,6 +63,24 @@ export class ChallengeState {
       confirmTitle: challengeTexts.giveUpConfirm,
     };
     if (await this.shell.questions.confirm(question)) await this.call('challenge.giveUp');
+  }
+
+  /** After confirmation, starts the suggested challenge in a new lab. */
+  async startNext({ recipe, title, level, seed }: NextChallenge): Promise<void> {
+    const { shell } = this;
+    const question = {
+      title: challengeTexts.startNextQuestion,
+      lead: `${challengeTexts.nextChallenge(title, level)}. ${challengeTexts.startNextLead(this.lab)}`,
+      cancelTitle: words.common.cancel,
+      confirmTitle: challengeTexts.start,
+    };
+    if (!(await shell.questions.confirm(question))) return;
+    const started = await shell.awaitOrShowError(
+      shell.callWithRecipeApproval('challenge.start', { recipe, level, seed }),
+    );
+    if (started === undefined) return;
+    shell.followRun(started.lab, started.runId, 'deploy');
+    shell.router.go({ page: 'lab', lab: started.lab });
   }
 
   /** After confirmation, destroys the lab and deploys the same challenge again. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { ChallengeCause, TypedCommand } from '../../shared/model/challenge.ts';
+  import { listRepairSteps, type ChallengeCause, type TypedCommand } from '../../shared/model/challenge.ts';
   import { words } from '../lib/words.ts';
   import RichText from '../parts/rich-text.svelte';
   import Unbroken from '../parts/unbroken.svelte';
@@ -27,7 +27,7 @@
       <p class="sub t12"><RichText text={warning} /></p>
     {/each}
   </Part>
-  <Part title={text.repairHeading}><Repair commands={causes.flatMap(({ repair }) => repair)} /></Part>
+  <Part title={text.repairHeading}><Repair steps={causes.flatMap(listRepairSteps)} /></Part>
 {/if}
 <Part title={text.typedCommandsHeading}>
   {#if typedCommands.length === 0}<p class="sub">{text.noTypedCommands}</p>{/if}

@@ -3,6 +3,7 @@
   import { formatTimeOfDay } from '../lib/format.ts';
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
+  import TypedCommand from '../parts/typed-command.svelte';
   import Part from './part.svelte';
 
   // The goals of a challenge in the challenge pane, each marked with the result of the last check.
@@ -29,6 +30,12 @@
         <div class="grow">
           <p>{goal.text}</p>
           {#if observation !== ''}<p class="sub t12">{observation}</p>{/if}
+          {#if goal.failure !== undefined}
+            <p class="label dim t12">{challengeWords.clientCommand(goal.failure.node)}</p>
+            <TypedCommand lines={[goal.failure.command]} />
+            <p class="label dim t12">{challengeWords.clientError}</p>
+            <samp>{goal.failure.error}</samp>
+          {/if}
         </div>
       </li>
     {/each}
@@ -40,5 +47,18 @@
     display: flex;
     gap: 8px;
     padding: 4px 0;
+  }
+  li :global(code),
+  samp {
+    white-space: pre-wrap;
+  }
+  .label {
+    margin-top: 6px;
+  }
+  samp {
+    display: block;
+    padding-left: 8px;
+    border-left: 2px solid var(--danger);
+    font: var(--t-12) var(--mono);
   }
 </style>

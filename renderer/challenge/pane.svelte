@@ -28,7 +28,8 @@
   let { view, challenge }: Props = $props();
 
   const challengeWords = words.challenge;
-  const labTasks = new LabTasks(getShell());
+  const shell = getShell();
+  const labTasks = new LabTasks(shell);
   const titleByState = {
     starting: challengeWords.starting,
     failed: challengeWords.setupFailed,
@@ -40,8 +41,10 @@
   const isBusy = $derived(challenge.pendingCall !== null);
   /** Whether the challenge was solved or given up. The pane then explains the fault and its repair. */
   const hasEnded = $derived(view.ending !== null);
+  const nextChallenge = $derived(view.ending?.next ?? null);
   const progressText = $derived.by(() => {
     if (view.state === 'starting') return challengeWords.settingUp;
+    if (view.lostNodes.length > 0) return challengeWords.testingLoss(view.lostNodes);
     return challenge.pendingCall === 'challenge.check' ? challengeWords.checking : null;
   });
   /**
@@ -65,6 +68,10 @@
     await challenge.call('challenge.hint');
     await tick();
     body?.scrollTo(0, body.scrollHeight);
+  }
+
+  function startNext(): void {
+    if (nextChallenge !== null) void challenge.startNext(nextChallenge);
   }
 
   async function check(): Promise<void> {
@@ -97,15 +104,36 @@
   {/if}
   <!-- The challenge cannot be solved any more if its setup failed, or if the user has erased the data. -->
   {#if view.state === 'failed' || hasErasedData(view.goals)}
-    <div><Button disabled={isBusy} onclick={() => void challenge.restart()}>{challengeWords.startAgain}</Button></div>
+    <div class="choices">
+      <Button disabled={isBusy} onclick={() => void challenge.restart()}>{challengeWords.startAgain}</Button>
+      {#if view.state === 'failed'}
+        <Button onclick={() => void labTasks.destroy(view.lab)}>{challengeWords.destroy}</Button>
+      {/if}
+    </div>
   {/if}
   {#if view.ending !== null}<Ending causes={view.ending.causes} typedCommands={view.ending.typed} />{/if}
-  {#each visibleHints as { kind, lines } (kind)}
+  {#each visibleHints as { kind, lines, steps } (kind)}
     <Part title={challengeWords.hintTitles[kind]}>
-      {#if kind === 'repair'}<Repair commands={lines} />
+      {#if steps !== undefined}<Repair {steps} />
       {:else}{#each lines as line, index (index)}<p><RichText text={line} /></p>{/each}{/if}
     </Part>
   {/each}
+  {#if view.ending !== null}
+    <Part title={challengeWords.whatNext}>
+      <p class="sub">
+        {nextChallenge === null
+          ? challengeWords.allSolved
+          : `${challengeWords.nextChallenge(nextChallenge.title, nextChallenge.level)}.`}
+      </p>
+      <div class="choices">
+        {#if view.state === 'given-up' && nextChallenge !== null}
+          <Button small disabled={isBusy} onclick={startNext}>{challengeWords.startNext}</Button>
+        {/if}
+        <Button small onclick={() => (shell.isChallengeDialogOpen = true)}>{challengeWords.chooseAnother}</Button>
+        <Button small onclick={() => void labTasks.destroy(view.lab)}>{challengeWords.destroy}</Button>
+      </div>
+    </Part>
+  {/if}
 
   {#snippet footer()}
     {#if view.state === 'running'}
@@ -119,9 +147,12 @@
       <Button disabled={isBusy} onclick={() => void challenge.call('challenge.close')}>{challengeWords.keepLab}</Button>
     {/if}
     <span class="right">
-      {#if view.state === 'solved' || view.state === 'failed'}
-        <Button kind="danger" onclick={() => void labTasks.destroy(view.lab)}>{challengeWords.destroy}</Button>
-      {:else}
+      <!-- Nothing that destroys takes the place of Check, where the pointer still is. -->
+      {#if view.state === 'solved'}
+        {#if nextChallenge !== null}
+          <Button kind="primary" disabled={isBusy} onclick={startNext}>{challengeWords.startNext}</Button>
+        {/if}
+      {:else if view.state !== 'failed'}
         <Button
           kind="primary"
           disabled={view.state === 'starting'}
@@ -136,6 +167,11 @@
 </PaneFrame>
 
 <style>
+  .choices {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 6px;
+  }
   blockquote {
     margin: 0;
     padding: 8px 12px;

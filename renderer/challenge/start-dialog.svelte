@@ -65,11 +65,13 @@
   </Field>
   {#if formError !== null}<Failure error={formError} />{/if}
   <ul>
-    {#each recipeOffers.value ?? [] as { recipe, title, counts } (recipe)}
+    {#each recipeOffers.value ?? [] as { recipe, title, counts, solved } (recipe)}
       <li>
         <div class="grow">
           <b class="cut">{title}</b>
-          <span class="dim t12">{text.challengeCount(counts[level])}</span>
+          <span class="dim t12">
+            {solved[level] === 0 ? text.challengeCount(counts[level]) : text.solvedCount(solved[level], counts[level])}
+          </span>
         </div>
         <Button
           small

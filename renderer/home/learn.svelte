@@ -1,8 +1,8 @@
 <script lang="ts">
   import FileText from '@lucide/svelte/icons/file-text';
   import List from '@lucide/svelte/icons/list';
-  import Puzzle from '@lucide/svelte/icons/puzzle';
   import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
+  import ChallengesCard from '../challenge/home-card.svelte';
   import { getShell } from '../lib/shell.svelte.ts';
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
@@ -15,7 +15,7 @@
 
   /**
    * The walkthroughs section of the home page: the next walkthrough, and a tile with the progress for each part of the
-   * course. A tile opens a dialog that lists its walkthroughs.
+   * course. A tile opens a dialog that lists its walkthroughs. The card of the challenges ends the row.
    */
   interface Props {
     cards: readonly WalkthroughCard[];
@@ -54,9 +54,6 @@
   isRegion
 >
   {#snippet actions()}
-    <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.isChallengeDialogOpen = true)}>
-      {words.challenge.openDialog}
-    </Button>
     <Button small kind="quiet" icon={List} onclick={() => (openedPart = allParts)}>{text.openListDialog}</Button>
     <Button
       small
@@ -92,6 +89,7 @@
         {/each}
       </ul>
     {/if}
+    <ChallengesCard />
   </div>
 </HomeSection>
 
@@ -114,7 +112,7 @@
 <style>
   .learn {
     display: grid;
-    grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
+    grid-template: minmax(0, 1fr) / minmax(0, 0.9fr) repeat(2, minmax(0, 1fr)) clamp(148px, 14%, 200px);
     gap: var(--between);
   }
   .parts {

@@ -29,6 +29,8 @@ export interface RecipeChallengeCounts {
   readonly recipe: string;
   readonly title: string;
   readonly counts: Readonly<Record<ChallengeLevel, number>>;
+  /** How many of them the user has solved. */
+  readonly solved: Readonly<Record<ChallengeLevel, number>>;
 }
 
 /**
@@ -36,10 +38,16 @@ export interface RecipeChallengeCounts {
  */
 export const hintKinds = ['where', 'line', 'repair'] as const;
 
+/** One step of a repair. `why` is empty if no reason is known. The commands are `quorate` command lines. */
+export const repairStep = v.object({ why: v.string(), commands: readonlyArray(v.string()) });
+export type RepairStep = v.InferOutput<typeof repairStep>;
+
 export interface ChallengeHintView {
   readonly kind: (typeof hintKinds)[number];
   /** Sentences, quoted lines, or the commands of the repair. */
   readonly lines: readonly string[];
+  /** For the `repair`: the commands of `lines`, with their reasons. */
+  readonly steps?: readonly RepairStep[];
 }
 
 /** A trouble that was staged in the lab. It is revealed when the challenge ends. */
@@ -49,10 +57,16 @@ export const challengeCause = v.object({
   title: v.string(),
   /** The warning that Quorate has hidden. */
   warning: v.string(),
-  /** The shortest repair, as commands of Quorate. */
+  /** The model repair, as `quorate` command lines. */
   repair: readonlyArray(v.string()),
+  /** The commands of `repair`, with their reasons. Earlier releases did not store them. */
+  steps: v.exactOptional(readonlyArray(repairStep)),
 });
 export type ChallengeCause = v.InferOutput<typeof challengeCause>;
+
+/** Returns the steps of a cause's model repair. A repair that was stored without reasons is one step. */
+export const listRepairSteps = ({ repair, steps }: ChallengeCause): readonly RepairStep[] =>
+  steps ?? (repair.length === 0 ? [] : [{ why: '', commands: repair }]);
 
 /**
  * A command that the learner has typed, with masked secrets. If `node` is null, `text` is instead the title of a change
@@ -60,6 +74,16 @@ export type ChallengeCause = v.InferOutput<typeof challengeCause>;
  */
 export const typedCommand = v.object({ at: v.number(), node: v.nullable(v.string()), text: v.string() });
 export type TypedCommand = v.InferOutput<typeof typedCommand>;
+
+/** A client's request that has failed during a check. Secrets are masked. */
+export const clientFailure = v.object({
+  node: v.string(),
+  /** The script that the client ran, which can be pasted into a shell on that node. */
+  command: v.string(),
+  /** The last lines that it printed, or else how it ended. */
+  error: v.string(),
+});
+export type ClientFailure = v.InferOutput<typeof clientFailure>;
 
 /**
  * One of the three conditions that solve a challenge: a client works, the headline's margin is back, and the data is
@@ -72,6 +96,8 @@ export const challengeGoal = v.object({
   isMet: v.nullable(v.boolean()),
   /** Why the goal is not met, without naming the cause. Can be empty. */
   seen: v.string(),
+  /** The request that `seen` is about, if a client has failed. */
+  failure: v.exactOptional(clientFailure),
 });
 export type ChallengeGoalView = v.InferOutput<typeof challengeGoal>;
 
@@ -103,6 +129,15 @@ export const storedChallenge = v.object({
 });
 export type StoredChallenge = v.InferOutput<typeof storedChallenge>;
 
+/** The challenge that is suggested after another has ended. */
+export interface NextChallenge {
+  readonly recipe: string;
+  /** The recipe's title. */
+  readonly title: string;
+  readonly level: ChallengeLevel;
+  readonly seed: number;
+}
+
 /** What a learner may know of the challenge in a lab. */
 export interface ChallengeView {
   readonly lab: string;
@@ -118,6 +153,8 @@ export interface ChallengeView {
   readonly report: string;
   readonly goals: readonly ChallengeGoalView[];
   readonly checkedAt: Millis | null;
+  /** The nodes that a check has taken out of the lab at the moment, to see whether it survives their loss. */
+  readonly lostNodes: readonly string[];
   /** The hints that the learner has requested. */
   readonly hints: readonly ChallengeHintView[];
   /** Null until it is solved or given up. */
@@ -125,5 +162,7 @@ export interface ChallengeView {
     readonly at: Millis;
     readonly causes: readonly ChallengeCause[];
     readonly typed: readonly TypedCommand[];
+    /** Null if all other challenges are solved. */
+    readonly next: NextChallenge | null;
   } | null;
 }

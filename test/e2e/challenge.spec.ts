@@ -36,11 +36,11 @@ test('a challenge is solved in a terminal, over a restart of the app, and kept i
   await expect(lab.verdict).toHaveText('A challenge hides the status');
   await expect(page.locator('[data-region=incident]')).toHaveCount(0);
   await pane.getByRole('button', { name: 'Check' }).click();
-  await expect(pane).toContainText('At least one fails', { timeout: 60_000 });
+  await expect(pane).toContainText('cannot execute INSERT in a read-only transaction', { timeout: 60_000 });
   await pane.getByRole('button', { name: 'Hint 1 of 3' }).click();
   await expect(pane.getByRole('group', { name: 'Where to look' })).toBeVisible();
   await expect(page.getByRole('button', { name: 'Results', exact: true })).toBeVisible();
-  await expect(page.locator('body')).not.toContainText(/read.only/i);
+  await expect(page.locator('body')).not.toContainText(/default_transaction_read_only|role of clients/i);
   await expectFitsBoth(page, 'a running challenge');
   await expectAccessible(page, 'a running challenge');
 
@@ -53,7 +53,7 @@ test('a challenge is solved in a terminal, over a restart of the app, and kept i
   await shell.type('psql -c "ALTER ROLE app RESET ALL"');
   await shell.says('"ALTER ROLEroot@');
   await pane.getByRole('button', { name: 'Check' }).click();
-  await expect(pane.getByRole('heading', { name: 'Solved', exact: true })).toBeVisible({ timeout: 60_000 });
+  await expect(pane.getByRole('heading', { name: 'Solved', exact: true })).toBeVisible({ timeout: 180_000 });
   await expect(pane.getByRole('group', { name: 'What you typed' })).toContainText('ALTER ROLE app RESET ALL');
   await expect(lab.verdict).not.toHaveText('A challenge hides the status');
   await expectFitsBoth(page, 'a solved challenge');

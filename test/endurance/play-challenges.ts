@@ -52,7 +52,7 @@ const chosenChallenges = challengeLevels.flatMap((level) =>
 
 /**
  * Registers a test for each chosen challenge of a recipe. It checks that the challenge does not solve itself, and that
- * the commands of the third hint solve it.
+ * the commands of the third hint, its model repair, solve it.
  */
 export function playChallenges(name: string): void {
   const failoverSeconds = getRecipeSubject(name).recipeUnderTest.canary!.failover;
@@ -60,7 +60,7 @@ export function playChallenges(name: string): void {
   if (recipeChallenges.length === 0) return test.skip(`the sample has no challenge of ${name}`);
   beforeAll(buildCli, 300_000);
   for (const { level, seed, task } of recipeChallenges)
-    test(`${name}, ${level}: ${getTaskKey(task)}`, { timeout: 600_000, tags: ['independent'] }, async () => {
+    test(`${name}, ${level}: ${getTaskKey(task)}`, { timeout: 900_000, tags: ['independent'] }, async () => {
       const lab = `play-${level}-${seed}-${process.pid}`;
       onTestFinished(() => destroyChallengeLab(lab), 120_000);
       await quorateJson('challenge', name, '--name', lab, '--level', level, '--seed', String(seed));

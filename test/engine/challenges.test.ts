@@ -25,8 +25,11 @@ test('gives nothing away, tells of erased data, starts again, and takes a repair
     const [verb = '', ...rest] = words;
     const { stdout, stderr } = await quorate(...verb.split(' '), lab, ...rest);
     expect(`${stdout}${stderr}`, verb).toMatch(/challenge|Not solved/);
-    expect(`${stdout}${stderr}`, verb).not.toMatch(/read.only|Can lose (any|only)/i);
+    expect(`${stdout}${stderr}`, verb).not.toMatch(/default_transaction_read_only|ALTER ROLE|Can lose (any|only)/);
   }
+  expect((await quorate('challenge', 'check', lab)).stdout).toMatch(
+    /The client on node-1 ran:.*INSERT INTO.*It got:.*cannot execute INSERT in a read-only transaction/s,
+  );
   expect((await quorate('exec', lab, 'primary', 'true')).stderr).toContain('A challenge hides the roles');
   expect((await quorate('list', '--json')).stdout).not.toMatch(/read.only/i);
 
@@ -99,3 +102,23 @@ test("works for a user's folder, and shows all hints and the status after giving
   for (const line of hints[2]!.lines) await typeLine(line);
   expect(await runChallengeCheck(lab)).toMatchObject({ exitCode: 0, state: 'given-up' });
 }, 600_000);
+
+test('is not solved by a chassis that knows only one server, and gets its node back after a killed check', async () => {
+  const lab = labOf('half');
+  await quorateJson('challenge', 'ovn-raft', '--level', 'medium', '--seed', '2', '--name', lab);
+  await quorateJson('challenge', 'hint', lab);
+  await quorateJson('challenge', 'hint', lab);
+  const [repair = ''] = (await quorateJson<Challenge>('challenge', 'hint', lab)).hints[2]!.lines;
+  // Keeps only the first of the three addresses.
+  await typeLine(repair.replace(/,.*/, ''));
+  expect(await runChallengeCheck(lab)).toMatchObject({ exitCode: 1, goals: [{}, { isMet: false }, {}] });
+
+  await typeLine(repair);
+  const listCutNodes = async () => (await quorateJson<Inspection>('inspect', lab)).nodes.filter(({ cut }) => cut);
+  const { child, ended } = startQuorate(['challenge', 'check', lab]);
+  await expect.poll(listCutNodes, { timeout: 120_000 }).not.toEqual([]);
+  child.kill('SIGKILL');
+  await ended;
+  await expect.poll(listCutNodes, { timeout: 60_000 }).toEqual([]);
+  await expect.poll(() => runChallengeCheck(lab), { timeout: 300_000 }).toMatchObject({ state: 'solved' });
+}, 900_000);

@@ -17,3 +17,9 @@ it.each(singles)('%s has some, and the canvas shows none of them', (_, troubles)
   expect(troubles).not.toEqual([]);
   expect(troubles.filter(({ stage }) => stage.some((move) => 'act' in move || 'linkTo' in move))).toEqual([]);
 });
+
+it.each(singles)('%s has a model repair for each, which says why and does not need Quorate', (_, troubles) => {
+  const hasModelRepair = ({ challenge }: (typeof troubles)[number]) =>
+    challenge?.solution?.every(({ why, run }) => why.endsWith('.') && !/\bquorate /.test(run)) === true;
+  expect(troubles.filter((trouble) => !hasModelRepair(trouble)).map(({ name }) => name)).toEqual([]);
+});

@@ -1,5 +1,6 @@
 import { hasErasedData } from '../../../shared/model/challenge.ts';
-import { requireEngine, printResult, type CliContext } from '../cli.ts';
+import { challengeTexts } from '../../../shared/text/challenge-texts.ts';
+import { printNote, requireEngine, printResult, type CliContext } from '../cli.ts';
 import { formatChallengeEnding, formatChallengeGoals, formatChallengeHint } from './lines.ts';
 
 /**
@@ -8,12 +9,18 @@ import { formatChallengeEnding, formatChallengeGoals, formatChallengeHint } from
  */
 export async function checkChallenge(cli: CliContext, lab: string): Promise<number> {
   await requireEngine(cli);
-  const challenge = await cli.client.call('challenge.check', { lab }, cli.signal);
+  let lastNote = '';
+  const unsubscribe = cli.client.subscribe('challenge', { lab }, (view) => {
+    const note = view === null || view.lostNodes.length === 0 ? lastNote : challengeTexts.testingLoss(view.lostNodes);
+    if (note !== lastNote) printNote(cli, `${note}.`);
+    lastNote = note;
+  });
+  const challenge = await cli.client.call('challenge.check', { lab }, cli.signal).finally(unsubscribe);
   const areAllGoalsMet = challenge.goals.every(({ isMet }) => isMet === true);
   const successMessage = challenge.state === 'given-up' ? 'The lab works again.' : 'Solved.';
   printResult(cli, 'challenge', challenge, () => [
     areAllGoalsMet ? successMessage : 'Not solved yet.',
-    ...formatChallengeGoals(challenge.goals).map((line) => `  ${line}`),
+    ...formatChallengeGoals(challenge.goals),
     ...(hasErasedData(challenge.goals)
       ? [`Restore it, or try again from the start: \`quorate challenge --again ${lab}\``]
       : []),

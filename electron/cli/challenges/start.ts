@@ -107,15 +107,21 @@ async function requestChallenge(cli: CliContext, recipeArgument: string | undefi
   return withApproval(cli, options, () => cli.client.call('challenge.start', request));
 }
 
-/** Waits until the challenge has been set up. @throws LabError 'command/failed' if the set-up failed */
+/**
+ * Waits until the challenge has been set up, and its trouble has had an effect.
+ * @throws LabError 'command/failed' if the set-up failed
+ */
 async function waitForSetUp(cli: CliContext, lab: string): Promise<ChallengeView> {
   const isSetUpOver = (view: ChallengeView | null) => view?.state !== 'starting';
-  const view = await awaitFirstValue(
+  const stagedView = await awaitFirstValue(
     cli,
     'challenge',
     { lab },
     { subject: 'the trouble', timeoutMs: setUpTimeoutMs, isWanted: isSetUpOver },
   );
+  // A script could repair the trouble before its effect has been seen, and the challenge would then fail.
+  const view =
+    stagedView?.state === 'running' ? await cli.client.call('challenge.confirm', { lab }, cli.signal) : stagedView;
   if (view !== null && view.error === null) return view;
   throw new LabError('command/failed', 'The challenge could not be set up, so its lab was removed.', {
     detail: view?.error?.message ?? '',

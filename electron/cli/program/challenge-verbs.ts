@@ -48,7 +48,11 @@ export function addChallengeVerbs(program: Command, runner: Pick<CommandRunner, 
       .action((lab: string, options: WithJsonOption<object>) =>
         runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs[verb](cli, lab)),
       );
-  addLabSubcommand('check', 'check with a real client whether the challenge is solved', 'checkChallenge');
+  addLabSubcommand(
+    'check',
+    'check with real clients and real node losses whether the challenge is solved',
+    'checkChallenge',
+  );
   addLabSubcommand('hint', 'print the next of three hints', 'hintAtChallenge');
   addLabSubcommand('give-up', 'print all hints and the cause, and show the status of the lab again', 'giveUpChallenge');
 }

@@ -20,3 +20,17 @@ it('destroys a lab although its commands cannot be read, and its result cannot b
   expect(await calls['lab.destroy']({ lab: 'quiz' }, new AbortController().signal)).toEqual({ runId: 'a' });
   expect(reportStoreFailure.mock.calls).toEqual([[unreachable], [full]]);
 });
+
+it('fails instead of being solved if its trouble was never seen to have an effect', async () => {
+  const setUp = { troubles: [{ cause: { name: 'harmless', warning: '' } }] };
+  let record: object = { lab: 'quiz', state: 'running', process: { at: 0 }, setUp, typed: [{ text: 'ls' }] };
+  const records = {
+    list: () => [record],
+    update: async (_: string, change: (stored: object) => object) => void (record = change(record)),
+  };
+  const challenges = new Challenges({ records } as unknown as ChallengeDependencies);
+  await expect(challenges.check('quiz', new AbortController().signal)).rejects.toMatchObject({
+    detail: expect.stringContaining('has not had the effect'),
+  });
+  expect(record).toMatchObject({ state: 'failed' });
+});

@@ -5,6 +5,7 @@ import {
   type RecipeChallengeCounts,
   type ChallengeView,
 } from '../../../shared/model/challenge.ts';
+import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { Engines } from '../../engines/engine.ts';
 import { thisProcess } from '../../lib/process-liveness.ts';
 import type { RecipeStore } from '../../core/recipe-folders/recipe-store.ts';
@@ -20,10 +21,13 @@ import { getLabSizeAndSettings } from '../trials/scripted/lab-shape.ts';
 import { TestedLab } from '../trials/scripted/tested-lab.ts';
 import type { Results } from '../trials/results.ts';
 import { checkChallengeGoals, buildChallengeGoals } from './check.ts';
+import { createNoEffectError, wasEffectSeen } from './effect.ts';
+import { LossTests } from './loss-tests.ts';
+import { chooseNextChallenge, countChallenges, type RecipeChallenges } from './progress.ts';
 import { chooseChallenge, getTaskKey, listChallengeTasks, type ChallengeTask } from './choose.ts';
 import { refreshRepairHints, awaitWarningHints } from './later-hints.ts';
 import { addTypedCommands, type ChallengeRecord } from './record.ts';
-import { stageChallenge, createNoEffectError } from './stage.ts';
+import { stageChallenge } from './stage.ts';
 import { ChallengeStore, createChallengeNotReadyError } from './store.ts';
 import { findChallengeRecipe, type ChallengeRecipe } from './challenge-recipe.ts';
 import { needsConcealment, isChallengeStarting, buildChallengeResult, buildChallengeView } from './view.ts';
@@ -42,6 +46,8 @@ export interface ChallengeDependencies extends Pick<RecipeTestBackend, 'client' 
    * Calls {@link Challenges.waitForWarning} in a background process, so that the wait continues if this process exits.
    */
   readonly waitForWarningInBackground: (lab: string) => Promise<void>;
+  /** Calls {@link Challenges.guardLossTest} in a background process, which outlives this one if it is killed. */
+  readonly guardLossTestInBackground: (lab: string) => Promise<void>;
   /** Called when the set-up of a challenge begins. The function that it returns is called when the set-up has ended. */
   readonly onSetUp?: (lab: string) => () => void;
 }
@@ -57,37 +63,44 @@ type StartedChallenge = { readonly lab: string; readonly runId: string };
  * Most hints come from Quorate's warning about the trouble, which the learner does not see, and which can take half a
  * minute to appear. So a challenge can be `running` while its warning is still pending. `setUp.noticeBy` is then the
  * deadline for the warning, and the methods that need the warning first call {@link waitForWarning}.
+ * That warning is also the evidence that the trouble has had an effect. Without it, a challenge fails.
  */
 export class Challenges {
   readonly #closing = new AbortController();
   readonly #pendingSetUps = new Set<Promise<void>>();
   readonly #store: ChallengeStore;
+  readonly #lossTests: LossTests;
 
   constructor(private readonly dependencies: ChallengeDependencies) {
     this.#store = new ChallengeStore(dependencies.records);
+    this.#lossTests = new LossTests(this.#store, dependencies);
   }
 
   list(): readonly RecipeChallengeCounts[] {
-    const { recipes } = this.dependencies;
-    return recipes.values().flatMap((recipe) => {
-      const { easy, medium, hard } = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
-      const counts = { easy: easy.length, medium: medium.length, hard: hard.length };
-      // A hard task combines two easy or medium troubles, so hard tasks need not be counted here.
-      const hasNoTasks = easy.length + medium.length === 0;
-      return hasNoTasks ? [] : { recipe: recipe.info.kind, title: recipe.info.title, counts };
-    });
+    return this.#listRecipeChallenges().map(countChallenges);
   }
 
   /** Returns a lab's challenge, or null if it has none. */
   find(lab: string): ChallengeView | null {
     const record = this.#store.find(lab);
-    return record === undefined ? null : buildChallengeView(record);
+    return record === undefined ? null : this.#buildView(record);
   }
 
   /** Whether a lab's status is currently hidden from the learner. */
   isConcealed(lab: string): boolean {
     const record = this.#store.find(lab);
     return record !== undefined && needsConcealment(record);
+  }
+
+  /**
+   * Whether an incident must not be stored, because it would reveal the trouble of a challenge: one that is running, or
+   * one that was left unsolved and can be tried again. An incident ends only after its lab has been destroyed.
+   */
+  isIncidentConcealed({ lab, at, until }: Pick<StoredIncident, 'lab' | 'at' | 'until'>): boolean {
+    const overlapsLeftChallenge = this.dependencies.results.figuresByKind.challenge
+      .list()
+      .some((one) => one.lab === lab && one.outcome === 'left' && at <= one.until && one.at <= until);
+    return overlapsLeftChallenge || this.isConcealed(lab);
   }
 
   /** See {@link ChallengeStore.onChange}. */
@@ -107,14 +120,11 @@ export class Challenges {
     const { client, recipes, records, results } = this.dependencies;
     const { recipe, recipeVersion } = readRequest(deployInput, { recipes, takenNames: [] });
     const challengeRecipe = findChallengeRecipe(recipes, getLabRecipe(recipes, { recipe, recipeVersion }));
-    const solvedResults = results.figuresByKind.challenge
-      .list()
-      .filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = chooseChallenge(
       recipe,
       challengeRecipe?.troubles ?? [],
       { level: requestedLevel, seed: requestedSeed },
-      new Set(solvedResults.map(({ causes }) => getTaskKey(causes))),
+      this.#listSolvedTaskKeys(recipe),
     );
     // `challengeRecipe` is null if the recipe has no test client, without which a repair cannot be judged.
     if (challengeRecipe === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
@@ -208,27 +218,44 @@ export class Challenges {
     const setUpWithHints = await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
       awaitWarningHints(challengeRecipe, testedLab, setUp, isStillWaiting),
     );
-    const isWarningMissing = setUpWithHints === null;
-    if (isWarningMissing) await this.storeTypedCommands(lab);
     await this.#store.update(record, (stored) => {
       if (!isStillWaiting(stored)) return stored;
-      // Without a warning, the challenge fails only if the learner has typed nothing. Otherwise the learner may have
-      // repaired the trouble before its warning was due.
-      const hadNoEffect = isWarningMissing && stored.typed.length === 0;
-      if (hadNoEffect) return { ...stored, ...toFailedState(createNoEffectError()) };
-      return { ...stored, setUp: { ...(setUpWithHints ?? setUp), noticeBy: undefined } };
+      if (setUpWithHints === null) return { ...stored, ...toFailedState(createNoEffectError()) };
+      return { ...stored, setUp: { ...setUpWithHints, noticeBy: undefined } };
     });
   }
 
+  /** Waits until the trouble has had its effect, or the challenge has failed. @throws LabError as {@link check} */
+  async confirm(lab: string, signal: AbortSignal): Promise<ChallengeView> {
+    if (this.#store.require(lab).setUp !== null) await this.waitForWarning(lab, signal);
+    return this.#buildView(this.#store.require(lab));
+  }
+
+  /** See {@link LossTests.guard}. */
+  guardLossTest(lab: string, signal: AbortSignal): Promise<void> {
+    return this.#lossTests.guard(lab, signal);
+  }
+
   /**
-   * Checks the goals against the lab, and ends the challenge as solved if all are met.
-   * @throws LabError 'input/*' if the lab has no challenge that is set up; 'engine/*'
+   * Checks the goals against the lab, and ends the challenge as solved if all are met. If everything else is in order,
+   * that includes the real loss of each node that the lab should be able to lose.
+   * @throws LabError 'input/*' if the lab has no challenge that is set up; 'lab/busy' during another check; 'engine/*'
    */
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.waitForWarning(lab, signal);
+    await this.#lossTests.finishInterrupted(lab);
+    // An earlier release let a challenge go on without its warning.
+    await this.#store.update(this.#store.require(lab), (stored) =>
+      stored.state === 'running' && stored.setUp?.troubles.every(wasEffectSeen) === false
+        ? { ...stored, ...toFailedState(createNoEffectError()) }
+        : stored,
+    );
     const record = this.#store.requireSetUp(lab);
     const goals = await this.#withTestedLab(record, signal, (challengeRecipe, testedLab) =>
-      checkChallengeGoals(challengeRecipe, testedLab, record.setUp),
+      checkChallengeGoals(challengeRecipe, testedLab, record.setUp, async (test) => {
+        await this.storeTypedCommands(lab);
+        return this.#lossTests.run(record, testedLab, test);
+      }),
     );
     await this.#store.update(record, (stored) => ({
       ...stored,
@@ -237,7 +264,7 @@ export class Challenges {
       checkedAt: Date.now(),
     }));
     if (goals.every(({ isMet }) => isMet === true)) await this.#end(lab, 'solved');
-    return buildChallengeView(this.#store.require(lab));
+    return this.#buildView(this.#store.require(lab));
   }
 
   /**
@@ -263,16 +290,17 @@ export class Challenges {
       hints: revealedHintCount,
       setUp: refreshedSetUp ?? stored.setUp,
     }));
-    return buildChallengeView(this.#store.require(lab));
+    return this.#buildView(this.#store.require(lab));
   }
 
   /** Ends the challenge unsolved. @throws LabError as {@link checkChallengeGoals} */
   async giveUp(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.waitForWarning(lab, signal);
+    await this.#lossTests.finishInterrupted(lab);
     // Throws if the challenge is not set up, e.g. because the wait has made it fail.
     this.#store.requireSetUp(lab);
     await this.#end(lab, 'given-up');
-    return buildChallengeView(this.#store.require(lab));
+    return this.#buildView(this.#store.require(lab));
   }
 
   /**
@@ -309,7 +337,9 @@ export class Challenges {
       readCommandsTypedSince(engine, lab, record.at),
       history.read(lab),
     ]);
-    const labChanges = entries.filter(({ startedAt }) => startedAt >= record.at);
+    // A check disconnects and reconnects nodes, which is not the learner's doing.
+    const changesSince = record.lossTest === undefined ? (record.lossTestEndedAt ?? record.at) : Infinity;
+    const labChanges = entries.filter(({ startedAt }) => startedAt >= changesSince);
     const newEntries = [
       ...shellCommands.map((one) => ({ ...one, text: redactCommand(one.text) })),
       ...labChanges.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
@@ -321,6 +351,29 @@ export class Challenges {
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.all(this.#pendingSetUps);
+  }
+
+  #buildView(record: ChallengeRecord): ChallengeView {
+    return buildChallengeView(record, () => chooseNextChallenge(record, this.#listRecipeChallenges()));
+  }
+
+  /** Returns the recipes that have challenges. */
+  #listRecipeChallenges(): readonly RecipeChallenges[] {
+    const { recipes } = this.dependencies;
+    return recipes.values().flatMap((recipe) => {
+      const { kind, title } = recipe.info;
+      const tasks = listChallengeTasks(findChallengeRecipe(recipes, recipe)?.troubles ?? []);
+      // A hard task combines two easy or medium troubles, so hard tasks need not be counted here.
+      const hasNoTasks = tasks.easy.length + tasks.medium.length === 0;
+      return hasNoTasks ? [] : { recipe: kind, title, tasks, solvedTaskKeys: this.#listSolvedTaskKeys(kind) };
+    });
+  }
+
+  #listSolvedTaskKeys(recipe: string): ReadonlySet<string> {
+    const solvedResults = this.dependencies.results.figuresByKind.challenge
+      .list()
+      .filter((one) => one.recipe === recipe && one.outcome === 'solved');
+    return new Set(solvedResults.map(({ causes }) => getTaskKey(causes)));
   }
 
   /** Waits for the deploy, stages the first of `tasks` that works, and records the challenge as running or failed. */

@@ -4,12 +4,16 @@ import { canWrite } from '../../../shared/verdict/can-write.ts';
 import { explainUnhealthy } from '../../../shared/verdict/health.ts';
 import { parseCanaryList } from '../../core/recipe-folders/client/script-client.ts';
 import type { TestedLab } from '../trials/scripted/tested-lab.ts';
-import { describeClientFailure, waitUntilWritesWork } from '../trials/scripted/client-works.ts';
+import { waitUntilWritesWork } from '../trials/scripted/client-works.ts';
 import { runScriptedTrial } from '../trials/scripted/run-scripted.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
+import { findClientFailure } from './client-failure.ts';
 import { findTroubleWarnings } from './diagnose.ts';
+import { toFinding, uncheckedFinding, type Finding } from './finding.ts';
+import type { LossTestRunner } from './loss-tests.ts';
 import type { ChallengeSetUp, LabRedundancy } from './record.ts';
 import { describeLostRedundancy } from './redundancy.ts';
+import { listAllowedLosses, testLosses } from './survival.ts';
 import type { ChallengeRecipe } from './challenge-recipe.ts';
 
 /**
@@ -17,12 +21,6 @@ import type { ChallengeRecipe } from './challenge-recipe.ts';
  * i.e. to stop changing.
  */
 const repairGraceMs = 5000;
-
-/** The outcome for one goal. `isMet` is null if unknown, and `seen` tells the learner what is wrong. */
-type Finding = Pick<ChallengeGoalView, 'isMet' | 'seen'>;
-
-const uncheckedFinding: Finding = { isMet: null, seen: '' };
-const toFinding = (problem: string | null): Finding => ({ isMet: problem === null, seen: problem ?? '' });
 
 /**
  * Returns the three goals that solve a challenge: clients work (`client`), the fault tolerance is back (`margin`), and
@@ -49,19 +47,20 @@ export function buildChallengeGoals(
 
 /**
  * Tests a challenge's goals against the lab's current state, however the learner has repaired it. The test runs as a
- * trial without faults, so that the rows which its client writes are removed afterwards.
+ * trial, so that the rows which its client writes are removed afterwards.
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function checkChallengeGoals(
   challengeRecipe: ChallengeRecipe,
   lab: TestedLab,
   setUp: ChallengeSetUp,
+  runLossTest: LossTestRunner,
 ): Promise<readonly ChallengeGoalView[]> {
   const client = new CanaryClient(challengeRecipe.recipeUnderTest, lab);
   const { goals } = await runScriptedTrial(client, {
-    schedule: () => judgeGoals(challengeRecipe, client, setUp),
-    // `undo` receives the result of `schedule`, and the trial removes its test rows only if `undo` returns true. There
-    // are no faults to end, so return whether clients work.
+    schedule: () => judgeGoals(challengeRecipe, client, setUp, runLossTest),
+    // `undo` receives the result of `schedule`, and the trial removes its test rows only if `undo` returns true. The
+    // lost nodes are already back, so return whether clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
   });
   return goals;
@@ -72,38 +71,49 @@ export async function checkChallengeGoals(
  * 1. It runs the test client, and meanwhile gives a recent repair time to restore the fault tolerance.
  * 2. It lists the data from before the trouble.
  * 3. It compares the lab's fault tolerance with that before the trouble.
+ * 4. If all that is in order, it takes each node out that the lab should be able to lose, and runs the clients again.
  */
-async function judgeGoals(challengeRecipe: ChallengeRecipe, client: CanaryClient, setUp: ChallengeSetUp) {
+async function judgeGoals(
+  challengeRecipe: ChallengeRecipe,
+  client: CanaryClient,
+  setUp: ChallengeSetUp,
+  runLossTest: LossTestRunner,
+) {
   const { lab } = client;
   const { before: redundancyBefore } = setUp;
   // Null once the fault tolerance is back, and no staged trouble remains.
   const describeFaultToleranceProblem = () =>
     describeLostRedundancy(lab.view, redundancyBefore) ?? describeRemainingTrouble(challengeRecipe, lab, setUp);
-  const [workedAtOnce] = await Promise.all([
-    doClientsWorkImmediately(client),
+  const [firstFinding] = await Promise.all([
+    checkClients(client, /* patienceMs */ 0),
     lab.waitUntil(
       repairGraceMs * lab.timeoutFactor,
       () => lab.isHeadlineStable && describeFaultToleranceProblem() === null,
     ),
   ]);
   // If the first test has failed but the lab now looks repaired, test again: a client can need a moment to find a
-  // server that has just returned. `describeClientFailure` runs that second test, and returns null if it passes.
-  const clientsWork =
-    workedAtOnce || (describeFaultToleranceProblem() === null && (await describeClientFailure(client)) === null);
+  // server that has just returned.
+  const deservesSecondTest = firstFinding.isMet !== true && describeFaultToleranceProblem() === null;
+  const clientFinding = deservesSecondTest ? await checkClients(client, client.timeoutMs) : firstFinding;
+  const clientsWork = clientFinding.isMet === true;
   const writeAbility = canWrite(lab.view, /* lostNodes */ []);
   // In a split brain, every client can succeed although they write to different primaries.
   const isSplit = !writeAbility.canWrite && writeAbility.cause === 'split';
-  const dataFinding = await checkEarlierData(client, setUp, clientsWork);
-  let clientProblem: string | null = null;
-  if (isSplit) clientProblem = 'Clients do not all write to the same copy.';
-  else if (!clientsWork) clientProblem = 'At least one fails.';
+  const data = await checkEarlierData(client, setUp, clientsWork);
   const unsteadyProblem = lab.isHeadlineStable ? null : 'The cluster has not come to rest yet.';
-  const goals = buildChallengeGoals(redundancyBefore, {
-    client: toFinding(clientProblem),
+  const findings = {
+    client: isSplit ? toFinding('Clients do not all write to the same copy.') : clientFinding,
     margin: toFinding(describeFaultToleranceProblem() ?? unsteadyProblem),
-    data: dataFinding,
-  });
-  return { goals, clientsWork };
+    data,
+  };
+  const losses = listAllowedLosses(client, redundancyBefore);
+  if (findings.margin.isMet === true && losses.length > 0) {
+    const isRecovered = () => describeFaultToleranceProblem() === null;
+    findings.margin = Object.values(findings).every(({ isMet }) => isMet === true)
+      ? await runLossTest((loseNodes) => testLosses(client, { losses, loseNodes, isRecovered, setUp }))
+      : { isMet: null, seen: 'The loss of a node is tested when the other goals are met.' };
+  }
+  return { goals: buildChallengeGoals(redundancyBefore, findings), clientsWork };
 }
 
 /**
@@ -126,24 +136,24 @@ function describeRemainingTrouble(
   // A trouble's warning can briefly go unrecognised, while the error that it quotes is missing. So also require healthy
   // nodes and servers. Other warnings do not count, because the lab may have had them before the trouble.
   const isHealthy = explainUnhealthy({ ...view, warnings: [] }) === null;
-  return hasTroubleWarning || !isHealthy ? 'Something is still wrong.' : null;
+  return hasTroubleWarning || !isHealthy ? 'A server or a service does not work as it did before.' : null;
 }
 
 /**
- * Whether clients work at the first attempt. On every member, the test client's `write` script and the recipe's own
- * test of a client, the script `works`, must succeed. The lab must then accept writes steadily.
+ * Checks that clients work. On every member, the test client's `write` script and the recipe's own test of a client,
+ * the script `works`, must succeed. The lab must then accept writes steadily.
+ * @param patienceMs for how long a failed script is repeated
  */
-async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
+async function checkClients(client: CanaryClient, patienceMs: number): Promise<Finding> {
   const { clientNodes } = client.lab;
   const [firstMember] = clientNodes;
-  if (firstMember === undefined) return false;
+  if (firstMember === undefined) return toFinding('No node is running and connected.');
   // `prepare` creates the client's table. If the learner has dropped it, the later listing then succeeds and shows the
   // data as erased, instead of failing and leaving the goal unknown.
   await client.run('prepare', firstMember);
-  const worksOn = async (node: string) =>
-    (await client.run('write', node, { n: client.nextWriteNumber() })).exitCode === 0 &&
-    (await client.run('works', node)).exitCode === 0;
-  return (await Promise.all(clientNodes.map(worksOn))).every(Boolean) && waitUntilWritesWork(client);
+  const failed = await findClientFailure(client, clientNodes, patienceMs);
+  if (failed !== null) return { isMet: false, seen: `${failed.summary}.`, failure: failed.failure };
+  return toFinding((await waitUntilWritesWork(client)) ? null : 'Writes keep pausing.');
 }
 
 /**

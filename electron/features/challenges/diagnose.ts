@@ -1,3 +1,4 @@
+import type { RepairStep } from '../../../shared/model/challenge.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
@@ -12,12 +13,14 @@ import type { RoleAssignment } from '../trials/scripted/role-assignment.ts';
 import { hasExpectedWarning, findMatchingWarnings } from '../trials/scripted/judge-warnings.ts';
 import type { StagedTrouble, LabRedundancy } from './record.ts';
 import { describeLostRedundancy } from './redundancy.ts';
+import { substituteVariables } from './variables.ts';
 
 // Builds the symptom report and the hints of a challenge. A challenge has three hints: `where` to look, the `line` with
 // the evidence, and the `repair`. When it ends, it shows the `cause`, with a copy of the repair.
 // The hints are built in two passes: first from the trouble's definition alone, and again once the lab shows a warning
 // about it. A definition has the warning to expect (`says`), the steps of a manual repair (`mend`), and optionally its
-// own texts (`challenge`). It refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these to nodes.
+// own texts and model repair (`challenge`).
+// It refers to nodes by role, such as `leader`, and a `RoleAssignment` maps these to nodes.
 
 type Actions = RecipeInfo['actions'];
 
@@ -51,14 +54,20 @@ export function buildInitialHints(
     affectedNodes.length === 0
       ? 'Write as a client does, and read the error.'
       : `Look at ${formatList(affectedNodes)}.`;
+  const solution = buildSolution(view, trouble, roles);
+  const modelRepair =
+    solution === undefined
+      ? { repair: manualRepair }
+      : { repair: solution.flatMap(({ commands }) => commands), steps: solution };
   return {
-    cause: { name, title, warning: '', repair: manualRepair },
+    cause: { name, title, warning: '', ...modelRepair },
+    ...(solution !== undefined && { solution }),
     // `about` and `mend` are not hints, but inputs for the second pass. That extends `repair`, and leaves `mend` as it
     // is.
     about: affectedNodes,
     mend: manualRepair,
     where: substituteVariables(customWhereHint ?? defaultWhereHint, roles.scriptVariables),
-    line: 'Quorate saw no warning about this trouble. You may have repaired it already.',
+    line: '',
     repair: manualRepair,
   };
 }
@@ -78,13 +87,19 @@ export function addHintsFromWarning(
   if (expectedWarning === null || !hasExpectedWarning(view, expectedWarning, affectedNodes)) return null;
   const warnings = findTroubleWarnings(view, trouble, affectedNodes);
   const repair = listRepairCommands(view, warnings, manualRepair, actions);
-  if (repair.length === 0) return null;
-  const { message = '', quote } = pickClearestWarning(warnings) ?? {};
+  const hasSolution = staged.solution !== undefined;
+  if (repair.length === 0 && !hasSolution) return null;
+  const { message = '', quote, fix = '' } = pickClearestWarning(warnings) ?? {};
   const logAdvice = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
   const hasCustomWhereHint = trouble.challenge?.look != null;
   return {
     ...staged,
-    cause: { ...staged.cause, warning: message, repair },
+    // Without a model repair, the warning's advice is the best reason that is known.
+    cause: {
+      ...staged.cause,
+      warning: message,
+      ...(!hasSolution && { repair, steps: [{ why: fix, commands: repair }] }),
+    },
     where: hasCustomWhereHint ? staged.where : `${staged.where}${logAdvice}`,
     line: buildEvidenceLine(warnings),
     repair,
@@ -187,9 +202,13 @@ function toUserCommands(
     .map((remedy) => formatRemedyCommand(labName, remedy));
 }
 
-/** Replaces `$name` and `${name}` with these values. Other variables stay as they are. */
-const substituteVariables = (text: string, values: Readonly<Record<string, string>>): string =>
-  text.replaceAll(/\$(?:\{(\w+)\}|(\w+))/g, (match, braced?: string, bare?: string) => {
-    const name = braced ?? bare ?? '';
-    return Object.hasOwn(values, name) ? (values[name] ?? match) : match;
-  });
+/** Translates a trouble's model repair into commands for this lab. Returns undefined if it defines none. */
+const buildSolution = (
+  view: LabView,
+  { challenge }: Trouble,
+  roles: RoleAssignment,
+): readonly RepairStep[] | undefined =>
+  challenge?.solution?.map(({ on, why, run }) => ({
+    why: substituteVariables(why, roles.scriptVariables),
+    commands: toUserCommands(view, { on, run }, roles, /* actions */ []),
+  }));

@@ -1,6 +1,8 @@
+import { parseRemedyCommand } from '../../../shared/verdict/remedy.ts';
 import type { TestedLab } from '../trials/scripted/tested-lab.ts';
 import { SimulatedUser } from '../trials/scripted/simulated-user.ts';
-import { addHintsFromWarning, listRepairCommands, findTroubleWarnings } from './diagnose.ts';
+import { listRepairCommands, findTroubleWarnings } from './diagnose.ts';
+import { awaitEffect } from './effect.ts';
 import type { ChallengeSetUp } from './record.ts';
 import type { ChallengeRecipe } from './challenge-recipe.ts';
 
@@ -24,11 +26,11 @@ export async function awaitWarningHints(
   const trouble = challengeRecipe.troubles.find(({ name }) => name === lastStaged?.cause.name);
   if (lastStaged === undefined || trouble === undefined) return null;
   const { recipe } = await SimulatedUser.create(lab);
-  const tryAddHints = () => addHintsFromWarning(lab.view, trouble, lastStaged, recipe.actions);
-  const warningDeadline = setUp.noticeBy ?? 0;
-  const timeoutMs = Math.max(warningDeadline - Date.now(), minWaitMs * lab.timeoutFactor);
-  await lab.waitUntil(timeoutMs, () => tryAddHints() !== null || !isStillNeeded());
-  const troubleWithHints = tryAddHints();
+  const timeoutMs = Math.max((setUp.noticeBy ?? 0) - Date.now(), minWaitMs * lab.timeoutFactor);
+  const troubleWithHints = await awaitEffect(lab, trouble, lastStaged, recipe.actions, {
+    timeoutMs,
+    shouldStop: () => !isStillNeeded(),
+  });
   return troubleWithHints === null ? null : { ...setUp, troubles: [troubleWithHints, ...earlierStaged] };
 }
 
@@ -42,14 +44,20 @@ export async function refreshRepairHints(
   setUp: ChallengeSetUp,
 ): Promise<ChallengeSetUp> {
   const { recipe } = await SimulatedUser.create(lab);
+  const hasItsNode = (command: string) => {
+    const remedy = parseRemedyCommand(command)?.remedy;
+    return remedy?.do !== 'type' || lab.view.nodes.some(({ name }) => name === remedy.node);
+  };
   const troubles = setUp.troubles.map((staged) => {
     const trouble = challengeRecipe.troubles.find(({ name }) => name === staged.cause.name);
     const { about: affectedNodes, mend: manualRepair } = staged;
     const warnings = trouble === undefined ? [] : findTroubleWarnings(lab.view, trouble, affectedNodes);
     const currentRepair =
       warnings.length === 0 ? [] : listRepairCommands(lab.view, warnings, manualRepair, recipe.actions);
-    const originalRepair = staged.cause.repair;
-    return { ...staged, repair: currentRepair.length === 0 ? originalRepair : currentRepair };
+    if (currentRepair.length === 0) return staged;
+    const { solution, ...withoutSolution } = staged;
+    const isSolutionPossible = solution?.every(({ commands }) => commands.every(hasItsNode)) === true;
+    return { ...(isSolutionPossible ? staged : withoutSolution), repair: currentRepair };
   });
   return { ...setUp, troubles };
 }

@@ -5,6 +5,7 @@ import {
   challengeGoal,
   hintKinds,
   challengeLevels,
+  repairStep,
   typedCommand,
   type TypedCommand,
 } from '../../../shared/model/challenge.ts';
@@ -35,10 +36,12 @@ const stagedTroubleSchema = v.object({
   /** The second hint: the evidence. */
   line: v.string(),
   /**
-   * The last hint: the repair commands. They are recomputed when that hint is shown, so they can differ from those in
-   * `cause`.
+   * The last hint if there is no `solution`: `mend`, and the remedies of the warning. They are recomputed when that
+   * hint is shown, so they can differ from those in `cause`.
    */
   repair: stringsSchema,
+  /** The last hint: the model repair that the trouble defines. It is dropped if one of its nodes has been removed. */
+  solution: v.exactOptional(readonlyArrayOf(repairStep)),
 });
 /** One staged trouble of a challenge, with its hints. */
 export type StagedTrouble = v.InferOutput<typeof stagedTroubleSchema>;
@@ -59,6 +62,8 @@ const setUpSchema = v.object({
 /** What was staged for a challenge, and the state before it against which a repair is checked. */
 export type ChallengeSetUp = v.InferOutput<typeof setUpSchema>;
 
+const processSchema = v.object({ host: v.string(), pid: v.number(), at: v.number() });
+
 const challengeRecordSchema = v.object({
   lab: v.string(),
   at: v.number(),
@@ -70,7 +75,7 @@ const challengeRecordSchema = v.object({
   seed: v.number(),
   state: v.picklist(['deploying', 'staging', 'failed', 'running', 'solved', 'given-up']),
   /** The Quorate process that sets up the challenge. */
-  process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
+  process: processSchema,
   error: v.nullable(v.string()),
   setUp: v.nullable(setUpSchema),
   goals: readonlyArrayOf(challengeGoal),
@@ -82,6 +87,13 @@ const challengeRecordSchema = v.object({
   /** The learner's commands and actions. */
   typed: readonlyArrayOf(typedCommand),
   endedAt: v.nullable(v.number()),
+  /**
+   * Set while a check tests the loss of nodes. It is stored before each loss, so that another process can bring the
+   * `lost` nodes back, and start those of the `running` nodes that a failover manager has powered off.
+   */
+  lossTest: v.optional(v.object({ process: processSchema, lost: stringsSchema, running: stringsSchema })),
+  /** When the last such test ended. The changes of the lab until then are either in `typed`, or were the test's own. */
+  lossTestEndedAt: v.optional(v.number()),
 });
 
 /** The stored state of the challenge in a lab, including its solution. */

@@ -9,7 +9,8 @@ import { FaultStepRunner } from '../trials/scripted/fault-step-runner.ts';
 import { SimulatedUser } from '../trials/scripted/simulated-user.ts';
 import { CanaryClient } from '../trials/scripted/canary-client.ts';
 import type { ChallengeTask } from './choose.ts';
-import { addHintsFromWarning, buildSymptomReport, buildInitialHints } from './diagnose.ts';
+import { buildSymptomReport, buildInitialHints } from './diagnose.ts';
+import { awaitEffect, createNoEffectError } from './effect.ts';
 import type { ChallengeSetUp, StagedTrouble } from './record.ts';
 import { measureRedundancy } from './redundancy.ts';
 
@@ -85,12 +86,6 @@ async function stageTask(
   return stagedTroubles;
 }
 
-/** Creates the error for a trouble whose warning does not appear. */
-export const createNoEffectError = (): LabError =>
-  new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
-    fix: 'Try another seed. The test of the recipe says what is wrong with a trouble.',
-  });
-
 /** Writes one row from each node, and waits until all replicas have the last one. @returns the numbers of the rows */
 async function writeData(client: CanaryClient): Promise<readonly number[]> {
   const createFailure = () =>
@@ -139,9 +134,10 @@ async function stageTrouble(
   const initialHints = buildInitialHints(lab.view, trouble, roles, user.recipe.actions);
   if (!waitsForWarning) return initialHints;
   const startedAt = Date.now();
-  const findHintsIfWarned = () => addHintsFromWarning(lab.view, trouble, initialHints, user.recipe.actions);
   const hasHealed = () =>
     mayHeal === true && lab.headline.healthy && Date.now() - startedAt > harmlessAfterMs * lab.timeoutFactor;
-  await lab.waitUntil(getWarningTimeoutMs(client), () => findHintsIfWarned() !== null || hasHealed());
-  return findHintsIfWarned();
+  return awaitEffect(lab, trouble, initialHints, user.recipe.actions, {
+    timeoutMs: getWarningTimeoutMs(client),
+    shouldStop: hasHealed,
+  });
 }

@@ -74,5 +74,6 @@ export const createChallengeNotReadyError = (record: ChallengeRecord): LabError 
     ? new LabError('lab/busy', `The challenge in ${record.lab} is still being set up.`, { fix: 'Wait for its report.' })
     : new LabError('input/invalid', `The challenge in ${record.lab} could not be set up.`, {
         field: 'lab',
+        ...(record.error !== null && { detail: record.error }),
         fix: `Start it again in its pane or with \`quorate challenge --again ${record.lab}\`.`,
       });

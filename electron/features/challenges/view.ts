@@ -1,6 +1,15 @@
-import { hasErasedData, hintKinds, type ChallengeView, type StoredChallenge } from '../../../shared/model/challenge.ts';
+import {
+  hasErasedData,
+  hintKinds,
+  listRepairSteps,
+  type ChallengeHintView,
+  type ChallengeView,
+  type NextChallenge,
+  type RepairStep,
+  type StoredChallenge,
+} from '../../../shared/model/challenge.ts';
 import { isOwnerRunning } from '../../lib/process-liveness.ts';
-import type { ChallengeRecord } from './record.ts';
+import type { ChallengeRecord, StagedTrouble } from './record.ts';
 
 /** Whether a challenge is still being set up, by a process that is alive. */
 export const isChallengeStarting = ({ state, process }: ChallengeRecord): boolean =>
@@ -15,11 +24,18 @@ function getViewState(record: ChallengeRecord): ChallengeView['state'] {
   return isChallengeStarting(record) ? 'starting' : 'failed';
 }
 
+function listHintSteps({ solution, repair, cause }: StagedTrouble): readonly RepairStep[] {
+  if (solution !== undefined) return solution;
+  const isRepairUnchanged = repair.join('\n') === cause.repair.join('\n');
+  return isRepairUnchanged ? listRepairSteps(cause) : [{ why: '', commands: repair }];
+}
+
 /**
  * Returns what the learner may see of a challenge: the `report` of its symptom, the goals, and the hints revealed so
  * far. The causes are only included once the challenge has ended.
+ * @param findNext only called if the challenge has ended
  */
-export function buildChallengeView(record: ChallengeRecord): ChallengeView {
+export function buildChallengeView(record: ChallengeRecord, findNext: () => NextChallenge | null): ChallengeView {
   const {
     lab,
     recipe,
@@ -38,13 +54,12 @@ export function buildChallengeView(record: ChallengeRecord): ChallengeView {
   const getTroublePrefix = (index: number) => (troubles.length > 1 ? `Trouble ${index + 1}: ` : '');
   // Giving up reveals all hints.
   const revealedKinds = state === 'given-up' ? hintKinds : hintKinds.slice(0, requestedHintCount);
-  const hints = revealedKinds.map((kind) => ({
-    kind,
-    lines:
-      kind === 'repair'
-        ? troubles.flatMap(({ repair }) => repair)
-        : troubles.map((one, index) => `${getTroublePrefix(index)}${one[kind]}`),
-  }));
+  const hints = revealedKinds.map((kind): ChallengeHintView => {
+    if (kind !== 'repair')
+      return { kind, lines: troubles.map((one, index) => `${getTroublePrefix(index)}${one[kind]}`) };
+    const steps = troubles.flatMap(listHintSteps);
+    return { kind, lines: steps.flatMap(({ commands }) => commands), steps };
+  });
   return {
     lab,
     recipe,
@@ -53,12 +68,16 @@ export function buildChallengeView(record: ChallengeRecord): ChallengeView {
     at,
     goals,
     checkedAt,
+    lostNodes: record.lossTest?.lost ?? [],
     state,
     hints,
     error:
       state === 'failed' ? { message: record.error ?? 'Quorate exited while the challenge was being set up.' } : null,
     report: setUp?.report ?? '',
-    ending: endedAt === null ? null : { at: endedAt, causes: troubles.map(({ cause }) => cause), typed: typedCommands },
+    ending:
+      endedAt === null
+        ? null
+        : { at: endedAt, causes: troubles.map(({ cause }) => cause), typed: typedCommands, next: findNext() },
   };
 }
 

@@ -13,7 +13,12 @@ export const challengeCalls = {
   'challenge.start': challengeInput,
   /** Destroys the lab, and starts the same challenge in a new lab of the same name. */
   'challenge.again': labNameInput,
-  /** Checks the challenge's goals with a real client. If all are met, the challenge is solved. */
+  /** Waits until the trouble of a running challenge has had its effect. If it has none, the challenge fails. */
+  'challenge.confirm': labNameInput,
+  /**
+   * Checks the challenge's goals with real clients, also while each node that the lab may lose is disconnected. If all
+   * are met, the challenge is solved.
+   */
   'challenge.check': labNameInput,
   /**
    * Reveals the next hint. If all hints are revealed already, recomputes the repair commands for the lab's current
@@ -29,6 +34,7 @@ export interface ChallengeOutputs {
   'challenge.list': readonly RecipeChallengeCounts[];
   'challenge.start': { readonly lab: string; readonly runId: string };
   'challenge.again': { readonly lab: string; readonly runId: string };
+  'challenge.confirm': ChallengeView;
   'challenge.check': ChallengeView;
   'challenge.hint': ChallengeView;
   'challenge.giveUp': ChallengeView;

@@ -18,6 +18,7 @@ const challenge: ChallengeView = {
   report: 'Since this morning, some of our writes fail.',
   goals: [{ id: 'client', text: 'A client can write on every node', isMet: null, seen: '' }],
   checkedAt: null,
+  lostNodes: [],
   hints: [{ kind: 'where', lines: ['Look at node-1.'] }],
   ending: null,
 };

@@ -1,0 +1,67 @@
+import { expect, it, vi } from 'vitest';
+import type { NodeAction } from '../../../shared/model/node-action.ts';
+import { thisProcess } from '../../lib/process-liveness.ts';
+import { toFinding } from './finding.ts';
+import { LossTests } from './loss-tests.ts';
+import type { ChallengeRecord } from './record.ts';
+import { listAllowedLosses } from './survival.ts';
+
+function createLab(lossTest?: ChallengeRecord['lossTest']) {
+  const nodes = ['node-1', 'node-2'].map((node) => ({ node, state: 'running', attachedNetworks: ['net'] }));
+  const state = { record: { lab: 'quiz', lossTest } as ChallengeRecord, actions: [] as string[] };
+  const act = async (_: string, { node, action }: { node: string; action: NodeAction }) => {
+    state.actions.push(`${action} ${node}, with [${state.record.lossTest?.lost.join()}] stored`);
+    const target = nodes.find((one) => one.node === node)!;
+    if (action === 'start') target.state = 'running';
+    else target.attachedNetworks = action === 'cut' ? [] : ['net'];
+  };
+  const guardLossTestInBackground = vi.fn(() => Promise.resolve());
+  const tests = new LossTests(
+    { find: () => state.record, update: async (_, change) => void (state.record = change(state.record)) },
+    { client: { call: act }, engine: { list: async () => ({ nodes }) }, guardLossTestInBackground } as never,
+  );
+  const lab = {
+    usableNodes: ['node-1', 'node-2'],
+    isHeadlineStable: true,
+    applyChange: async (work: () => Promise<unknown>) => void (await work()),
+    waitUntil: async (_: number, isMet: () => boolean | Promise<boolean>) => isMet(),
+  };
+  const loseFirstNode = (whileLost: () => Promise<void>) =>
+    tests.run(state.record, lab, async (loseNodes) => {
+      await loseNodes(['node-1'], { whileLost, isRecovered: () => true, recoveryTimeoutMs: 1 });
+      return toFinding(null);
+    });
+  return { nodes, state, tests, loseFirstNode, guardLossTestInBackground };
+}
+
+it('stores a loss before it begins, and ends it even if the test fails', async () => {
+  const { state, loseFirstNode, guardLossTestInBackground } = createLab();
+  await expect(loseFirstNode(() => Promise.reject(new Error('cancelled')))).rejects.toThrow('cancelled');
+  expect(state.actions).toEqual(['cut node-1, with [node-1] stored', 'reconnect node-1, with [node-1] stored']);
+  expect(state.record.lossTest).toBeUndefined();
+  expect(guardLossTestInBackground).toHaveBeenCalledOnce();
+});
+
+it('refuses a second check during a loss', async () => {
+  const { tests, loseFirstNode } = createLab();
+  await loseFirstNode(() => expect(tests.finishInterrupted('quiz')).rejects.toMatchObject({ code: 'lab/busy' }));
+});
+
+it('brings back the node of a killed check, even if it was fenced, but not one that the learner has cut', async () => {
+  const beforeLastBoot = { ...thisProcess(), pid: process.pid + 1, at: 0 };
+  const { nodes, state, tests } = createLab({ process: beforeLastBoot, lost: ['node-1'], running: ['node-1'] });
+  for (const node of nodes) Object.assign(node, { state: 'exited', attachedNetworks: [] });
+  await tests.guard('quiz', new AbortController().signal);
+  expect(state.actions.map((action) => action.split(',')[0])).toEqual(['reconnect node-1', 'start node-1']);
+  expect(state.record.lossTest).toBeUndefined();
+});
+
+it.each([
+  [1, 'a b c', ['b', 'c', 'a']],
+  [2, 'a b c d e', ['b c', 'd e', 'e a']],
+  [0, 'b c', ['b', 'c']],
+  [0, '', []],
+])('with the margin %i, tests the loss of each of "%s", and of the leader last', (margin, nodes, expected) => {
+  const client = { lab: { headline: { expendable: nodes.split(' ').filter(Boolean) } }, roles: { leader: 'a' } };
+  expect(listAllowedLosses(client as never, { margin }).map((loss) => loss.join(' '))).toEqual(expected);
+});
