@@ -13,7 +13,7 @@ it('names the nodes whose clients fail, and the command and error of the first, 
   } as unknown as CanaryClient;
   expect(await findClientFailure(client, nodes, 0)).toEqual({
     summary: 'The clients on node-2 and node-3 fail',
-    failure: { node: 'node-2', command: expect.stringMatching(/^PGPASSWORD=\W+ put s\/7 10.0.0.2$/), error: 'refused' },
+    failure: { node: 'node-2', command: 'PGPASSWORD=$PASSWORD put s/7 10.0.0.2', error: 'refused' },
   });
   expect(await findClientFailure(client, ['node-1'], 0)).toBeNull();
 });
