@@ -8,7 +8,7 @@ import { apiPort, buildRemoveRaftServerCommand, waitReadyCommand } from './comma
 import type { LxdLabDialect } from './daemon-commands.ts';
 import { createLxdErrorExplainer } from './explain.ts';
 import { killDaemon, startLxdDaemon } from './actions/daemon.ts';
-import { getMemberName, listNodesServingApi } from './members.ts';
+import { getMemberName, listNodesServingApi, withMembersNamedByNode } from './members.ts';
 
 /**
  * Returns the nodes that are upgraded and wait for the upgrade of the other members. An upgraded daemon serves no
@@ -55,7 +55,8 @@ export function planLastOutdatedRemoval(
   const sqlEscapedName = getMemberName(view, node).replaceAll("'", "''");
   // Type 2 marks the certificate of a member.
   const patch = `DELETE FROM certificates WHERE type = 2 AND name = '${sqlEscapedName}';\nDELETE FROM nodes WHERE name = '${sqlEscapedName}';`;
-  const address = `${getClusterAddress(nodeToRemove)}:${apiPort}`;
+  const member = withMembersNamedByNode(view).members.find(({ name }) => name === node);
+  const address = member?.address ?? `${getClusterAddress(nodeToRemove)}:${apiPort}`;
   const explainFailure = createLxdErrorExplainer(dialect);
   return [
     commandsStep(

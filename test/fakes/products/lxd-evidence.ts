@@ -25,6 +25,9 @@ export function buildLxdEvidence(
     diskProblem: null,
     loggedErrors: [],
     addressError: null,
+    listeners: null,
+    clientAddress: null,
+    restartCommand: 'systemctl restart lxd',
     ...members[n],
   });
   return { members: [1, 2, 3].map(member), trustStore: fingerprints, productWarnings: [], now, ...overrides };

@@ -5,7 +5,7 @@ import type { ActionRequest, NodeActionRequest } from '../../../core/recipes/lab
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { forceParameter } from '../../../core/recipes/losses.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import { lxdAdminCommand, apiPort, lxdClientCommand, buildRemoveMemberCommand, waitReadyCommand } from '../commands.ts';
+import { lxdAdminCommand, lxdClientCommand, buildRemoveMemberCommand, waitReadyCommand } from '../commands.ts';
 import { daemonCommand, getLabDialect, type LxdLabDialect } from '../daemon-commands.ts';
 import type { LxdDialect } from '../dialect.ts';
 import { describeMissingOnlineStatus } from '../health.ts';
@@ -14,6 +14,7 @@ import { confirmedClusterCommand, findDqliteDatabase, findDqliteQuorum, withUndo
 import { startLxdDaemon } from './daemon.ts';
 import { checkRecoveryLossesStep } from './recovery-losses.ts';
 import { recoveryInfo, assertRecoveryApplies } from '../../../core/recipes/recover-quorum.ts';
+import { parseRaftHost } from '../../../engines/nodes/addresses.ts';
 
 /**
  * Returns the action that recovers a cluster which has permanently lost a majority of its voters, as LXD's
@@ -164,10 +165,8 @@ function listStillPresent(view: LabView, lostNodes: readonly string[], { subnets
   const servers =
     findDqliteDatabase(view)?.replicas.flatMap((replica) => (replica.answers ? replica.servers : [])) ?? [];
   return lostNodes.filter((lostNode) => {
-    const addresses = Object.values(getNodeAddresses(lostNode, subnets).addressByRole).map(
-      (host) => `${host}:${apiPort}`,
-    );
-    const isRaftServer = servers.some(({ address }) => addresses.includes(address));
+    const hosts = Object.values(getNodeAddresses(lostNode, subnets).addressByRole);
+    const isRaftServer = servers.some(({ address }) => hosts.includes(parseRaftHost(address)));
     return isRaftServer || withMembersNamedByNode(view).members.some(({ name }) => name === lostNode);
   });
 }

@@ -139,7 +139,7 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
 
 /**
  * Returns the URL at which clients reach a member. A member also serves clients at its cluster address, which is used
- * if `httpsAddress` names no single IPv4 address.
+ * if `httpsAddress` names no single IPv4 address that other nodes can reach.
  * @param httpsAddress the setting `core.https_address`, e.g. `172.28.32.11:8443`, `:8444`, `[::]` or a host name
  * @param clusterAddress the member's cluster address, e.g. `172.28.31.11:8443`
  * @returns null if neither has an IPv4 address
@@ -147,10 +147,10 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
 export function getClientUrl(httpsAddress: string | null, clusterAddress: string): string | null {
   const [, host = '', port = '8443'] = /^(.*?)(?::(\d+))?$/.exec(httpsAddress ?? clusterAddress) ?? [];
   const isWildcard = ['', '0.0.0.0', '[::]'].includes(host);
-  const isIpv4 = /^[\d.]+$/.test(host);
+  const isRemoteIpv4 = /^(?!127\.)[\d.]+$/.test(host);
   let address = clusterAddress;
   // A wildcard listens on the host of the cluster address too, but with its own port.
   if (isWildcard) address = clusterAddress.replace(/\d+$/, port);
-  else if (isIpv4) address = `${host}:${port}`;
+  else if (isRemoteIpv4) address = `${host}:${port}`;
   return /^[\d.]+:\d+$/.test(address) ? `https://${address}` : null;
 }

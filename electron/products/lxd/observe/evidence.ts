@@ -12,6 +12,10 @@ export interface MemberEvidence extends MemberFileFacts {
   readonly isAddressPersistent: boolean;
   /** The member's setting `cluster.https_address` if it differs from `address`, otherwise null. */
   readonly mismatchedAddressSetting: string | null;
+  /** The member's setting `core.https_address`, or null if it is unknown or not set. */
+  readonly clientAddress: string | null;
+  /** The shell line that restarts the member's daemon. */
+  readonly restartCommand: string;
   /** Whether the member's API responds. */
   readonly isServing: boolean;
   /**

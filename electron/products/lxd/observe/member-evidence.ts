@@ -7,6 +7,7 @@ import type { ClusterEvidence, MemberEvidence } from './evidence.ts';
 import { MemberFiles } from './member-files.ts';
 import { getCellText } from './sql-results.ts';
 import type { LxdSources } from './sources.ts';
+import { formatServiceCommand } from '../../../core/recipes/service-commands.ts';
 
 /**
  * Collects the evidence for diagnosing LXD members: their certificates, disks and logs, and the cluster's trust store
@@ -19,7 +20,7 @@ export class EvidenceSource implements ObserverPart {
 
   constructor(
     private readonly lab: ObservedLab,
-    sources: LxdSources,
+    private readonly sources: LxdSources,
     private readonly daemons: NodeSources<DaemonSource>,
   ) {
     this.#files = lab.openSources(
@@ -108,6 +109,7 @@ export class EvidenceSource implements ObserverPart {
     const container = this.lab.nodes.findByName(node);
     const address = this.#findRaftAddress(node);
     if (daemon === undefined || address === null || fileFacts === null || container === undefined) return null;
+    const { serviceName } = this.sources;
     return {
       ...fileFacts,
       // A cut node is expected to lack its address.
@@ -117,6 +119,11 @@ export class EvidenceSource implements ObserverPart {
       isAddressPersistent: this.lab.nodes.listAddresses(node).includes(parseRaftHost(address)),
       // A daemon that does not find itself among the Raft servers has an edited address setting.
       mismatchedAddressSetting: daemon.ownRaftServer === null ? daemon.address : null,
+      clientAddress: daemon.clientAddress,
+      restartCommand: formatServiceCommand(this.lab.nodes.all, node, 'restart', {
+        unit: serviceName,
+        runitName: serviceName,
+      }),
       isServing: daemon.isServing,
       trustedFingerprints: daemon.trustedFingerprints,
     };

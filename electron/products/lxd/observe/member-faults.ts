@@ -19,6 +19,7 @@ import {
   type MemberEvidence,
 } from './evidence.ts';
 import { findCrashLoopError } from './log-errors.ts';
+import { isListeningAt } from '../../../core/observers/running-programs.ts';
 
 /**
  * An impairment of a member. If its `effect` is missing, the impairment is only a symptom, and the member may still
@@ -47,15 +48,20 @@ export interface MemberFaultFacts extends LxdCauseFacts {
 /** The time within which all members learn of a certificate that was properly added or replaced. */
 const certificatePropagationMs = 5000;
 
+/** The time within which the sockets of a daemon that has just started are read again. */
+const listenerGraceMs = 3000;
+
 /**
- * Diagnoses an LXD member from its files and its log: a full disk, a missing or changed address, bad certificates, or a
- * crash loop. Returns the first fault found, or null. These are root causes, so they take precedence over any symptom.
+ * Diagnoses an LXD member from its files and its log: a full disk, a missing, changed or closed address, bad
+ * certificates, or a crash loop. Returns the first fault found, or null. These are root causes, so they take precedence
+ * over any symptom.
  */
 export function diagnoseMember(facts: MemberFaultFacts, member: MemberEvidence): MemberFault | null {
   return (
     detectDiskFault(facts, member) ??
     detectMissingAddress(facts, member) ??
     detectChangedAddress(facts, member) ??
+    detectClosedListener(facts, member) ??
     detectCertificateFault(facts, member) ??
     detectCrashLoop(facts, member)
   );
@@ -110,6 +116,28 @@ function detectChangedAddress(
     message: `${node} has the setting cluster.https_address=${mismatchedAddressSetting}, but is known as ${address}`,
     ...advise(labName, 'Set it back', actionRemedy('restore-address', node)),
     ...(quote === null ? {} : { quote }),
+  };
+}
+
+/**
+ * Detects a daemon that serves its unix socket, but does not listen at its cluster address. Members and clients share a
+ * listener if their addresses overlap, and a change of `core.https_address` then closes it for both.
+ */
+function detectClosedListener(
+  { productName, hasPersisted }: MemberFaultFacts,
+  { node, address, clientAddress, listeners, isServing, restartCommand }: MemberEvidence,
+): MemberFault | null {
+  const [, host = '', port] = /^([\d.]+):(\d+)$/.exec(address) ?? [];
+  if (!isServing || listeners === null || port === undefined) return null;
+  const isListening = listeners.some((one) => one.port === Number(port) && isListeningAt(one, host));
+  if (isListening || !hasPersisted(`${node} does not listen`, listenerGraceMs)) return null;
+  const setting = clientAddress === null ? 'is not set' : `is ${clientAddress}`;
+  return {
+    cause: 'unreachable',
+    effect: 'later',
+    message: `${productName} on ${node} does not listen at its cluster address, ${address}. Its core.https_address ${setting}`,
+    fix: `A change of that setting can close the listener of the members too. A restart opens it again. On ${node}: \`${restartCommand}\``,
+    remedies: [{ do: 'type', node, command: restartCommand }],
   };
 }
 

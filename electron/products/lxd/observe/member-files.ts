@@ -9,6 +9,8 @@ import { PolledSource } from '../../../core/observers/polled-source.ts';
 import { readLastLogLines } from '../../../core/recipes/causes.ts';
 import { selectRecentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
+import { readRunningPrograms, type Listener } from '../../../core/observers/running-programs.ts';
+import { tryRead } from '../../../core/recipes/losses.ts';
 
 const pollIntervalMs = 5000;
 const troubledPollIntervalMs = 2000;
@@ -51,6 +53,8 @@ export interface MemberFileFacts {
   readonly loggedErrors: readonly LogLine[];
   /** The kernel's error if the node does not have its cluster address. Only tested while the lab is troubled. */
   readonly addressError: string | null;
+  /** The node's listening TCP sockets, or null if they could not be read. */
+  readonly listeners: readonly Listener[] | null;
 }
 
 export interface MemberFilesOptions extends SourceOptions {
@@ -60,8 +64,9 @@ export interface MemberFilesOptions extends SourceOptions {
 }
 
 /**
- * Polls the certificates and the database folder of an LXD node. While the lab is troubled (it has a problem that needs
- * an explanation), it polls more often, and also reads the daemon's log and tests the node's cluster address.
+ * Polls the certificates, the database folder and the listening sockets of an LXD node. While the lab is troubled (it
+ * has a problem that needs an explanation), it polls more often, and also reads the daemon's log and tests the node's
+ * cluster address.
  */
 export class MemberFiles extends PolledSource {
   #facts: MemberFileFacts | null = null;
@@ -109,12 +114,13 @@ export class MemberFiles extends PolledSource {
     const wasTroubledAtStart = this.#isTroubled;
     this.#needsRepoll = false;
     try {
-      const [certificate, clusterCertificate, folder, logLines, addressError] = await Promise.all([
+      const [certificate, clusterCertificate, folder, logLines, addressError, running] = await Promise.all([
         this.#loadCertificate(sources.serverCertificatePath),
         this.#loadCertificate(sources.clusterCertificatePath),
         this.#readDatabaseFolder(),
         wasTroubledAtStart ? readLastLogLines(sockets, node, sources.log) : null,
         wasTroubledAtStart ? this.#findAddressError() : null,
+        tryRead(readRunningPrograms(sockets, readTimeoutMs * sockets.timeoutFactor)),
       ]);
       this.#facts = {
         serverCertificate: certificate,
@@ -122,6 +128,7 @@ export class MemberFiles extends PolledSource {
         diskProblem: folder === null ? null : findDqliteDiskProblem(folder),
         loggedErrors: selectRecentErrors(logLines ?? [], now()),
         addressError,
+        listeners: running?.listeners ?? null,
       };
     } catch (error) {
       // The node does not respond. Its `DaemonSource` reports that, so the error is ignored here.

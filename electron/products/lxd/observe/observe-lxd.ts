@@ -1,4 +1,4 @@
-import type { DatabaseView } from '../../../../shared/model/database.ts';
+import { type DatabaseView, type DatabasePorts } from '../../../../shared/model/database.ts';
 import type { EntitiesView } from '../../../../shared/model/entity.ts';
 import type { Observed } from '../../../../shared/model/observed.ts';
 import type { MemberView } from '../../../../shared/model/member-view.ts';
@@ -36,6 +36,7 @@ import { StuckMembers } from './stuck-members.ts';
 import { UnreachablePeers } from './unreachable-peers.ts';
 import { findLeftovers, buildLxdWarnings } from './warnings.ts';
 import { dqliteReplication, lxdPorts } from '../traits.ts';
+import { getClientUrl } from './client-request.ts';
 
 /**
  * Starts observing a lab with LXD or Incus: the daemon and the dqlite server of each node, and through one of them the
@@ -398,7 +399,7 @@ class LxdWatch implements ProductWatch {
       databaseInfo: {
         ...this.productLayout.database,
         ...dqliteReplication,
-        ports: lxdPorts,
+        ports: findLxdPorts(this.#listResponsiveMembers()[0]),
         electionTimer: null,
         ...(since === null ? {} : { leaderlessSince: since }),
       },
@@ -412,6 +413,17 @@ class LxdWatch implements ProductWatch {
       now: this.lab.now(),
     });
   }
+}
+
+/** Returns the ports that a member advertises, or the deployed ones while no member responds. */
+function findLxdPorts(member: DaemonSource | undefined): DatabasePorts {
+  if (member?.address == null) return lxdPorts;
+  const getPort = (address: string | null) => Number(/:(\d+)$/.exec(address ?? '')?.[1] ?? lxdPorts.peers);
+  return {
+    ...lxdPorts,
+    peers: getPort(member.address),
+    clients: getPort(getClientUrl(member.clientAddress, member.address)),
+  };
 }
 
 const listServingNodes = (servers: readonly LxdServer[]): readonly string[] =>
