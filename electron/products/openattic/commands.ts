@@ -1,6 +1,6 @@
 import type { NodeCommand } from '../../core/steps/step.ts';
 import { nodeCommand } from '../../core/recipes/commands.ts';
-import { postgresConfigFolder } from '../postgres/commands.ts';
+import { postgresConfigFolder, defaultPostgresPort, type PostgresServer } from '../postgres/commands.ts';
 import { getOpenatticHostName } from './hosts.ts';
 
 /** The name of the PostgreSQL role and database that the openATTIC hosts use. */
@@ -21,13 +21,16 @@ export const readOpenatticPasswordCommand = (node: string): NodeCommand => ({
   capture: { name: passwordCaptureName, secret: true },
 });
 
+/** Formats the line of `database.ini` with the server's port. An empty value stands for the default. */
+const formatPortLine = ({ port }: PostgresServer) => `port     =${port === defaultPostgresPort ? '' : ` ${port}`}`;
+
 /** Step 2 of the guide: writes the `database.ini` of an additional host, with the captured password. */
-export const writeDatabaseIniCommand = (node: string, databaseHost: string): NodeCommand => ({
+export const writeDatabaseIniCommand = (node: string, primary: PostgresServer): NodeCommand => ({
   ...nodeCommand(node, 'tee', databaseIniFile),
   stdin: [
     '[default]\nengine   = django.db.backends.postgresql_psycopg2\nname     = openattic\nuser     = openattic\npassword = ',
     { captured: passwordCaptureName },
-    `\nhost     = ${databaseHost}\nport     =`,
+    `\nhost     = ${getOpenatticHostName(primary.node)}\n${formatPortLine(primary)}`,
   ],
 });
 
@@ -35,12 +38,12 @@ export const writeDatabaseIniCommand = (node: string, databaseHost: string): Nod
  * Builds the command that points a host to the database on the node `primary`. On the primary itself it uses localhost,
  * because `pg_hba.conf` may only list the other hosts.
  */
-export const pointHostToDatabaseCommand = (node: string, primary: string): NodeCommand =>
+export const pointHostToDatabaseCommand = (node: string, primary: PostgresServer): NodeCommand =>
   nodeCommand(
     node,
     'sed',
     '-i',
-    `s/^host .*/host     = ${node === primary ? 'localhost' : getOpenatticHostName(primary)}/`,
+    `s/^host .*/host     = ${node === primary.node ? 'localhost' : getOpenatticHostName(primary.node)}/; s/^port .*/${formatPortLine(primary)}/`,
     databaseIniFile,
   );
 

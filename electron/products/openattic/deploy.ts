@@ -10,6 +10,7 @@ import {
   getNodeHostAddress,
   getPostgresNodeAddresses,
   requirePrimaryNode,
+  locateServer,
 } from '../postgres/server-state.ts';
 import {
   allowHostsCommands,
@@ -21,6 +22,7 @@ import {
   writeDatabaseIniCommand,
 } from './commands.ts';
 import { getOpenatticHostName, openatticNodeKind, listRegisteredHosts } from './hosts.ts';
+import { type PostgresServer } from '../postgres/commands.ts';
 
 /**
  * Plans the deployment of an openATTIC lab, whose nodes share one PostgreSQL database. openATTIC calls a node a host.
@@ -77,7 +79,7 @@ export function joinHostsSteps(lab: LabContext, primary: string, joiningNodes: r
     commandsStep(
       'remote',
       `Step 2: configure the database on ${joiningHostNames}`,
-      joiningNodes.map((node) => [writeDatabaseIniCommand(node, getOpenatticHostName(primary))]),
+      joiningNodes.map((node) => [writeDatabaseIniCommand(node, locateServer(lab, primary))]),
     ),
     commandsStep('database', `Step 3: let ${joiningHostNames} use the database on ${getOpenatticHostName(primary)}`, [
       [
@@ -117,9 +119,9 @@ function describeMissingHost({ members }: LabView, nodes: readonly string[]): st
 }
 
 /** Returns the step that points these hosts to the database on the node `primary`. */
-export const pointHostsStep = (nodes: readonly string[], primary: string): Step =>
+export const pointHostsStep = (nodes: readonly string[], primary: PostgresServer): Step =>
   commandsStep(
     'point',
-    `Let every host use the database on ${getOpenatticHostName(primary)}`,
+    `Let every host use the database on ${getOpenatticHostName(primary.node)}`,
     nodes.map((node) => [pointHostToDatabaseCommand(node, primary)]),
   );

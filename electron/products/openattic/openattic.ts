@@ -9,7 +9,7 @@ import { shouldSetUpServers } from '../postgres/deploy.ts';
 import { replayAction, startServerAction } from '../postgres/actions/servers.ts';
 import { createPostgresTestClient } from '../postgres/test-client.ts';
 import { defineRecipe } from '../../core/recipes/define-recipe.ts';
-import { requiringDatabase } from '../../core/recipes/recipe.ts';
+import { requiringDatabase, type DrillRequest } from '../../core/recipes/recipe.ts';
 import { openatticDatabaseName, pointHostToDatabaseCommand } from './commands.ts';
 import { planOpenatticDeployment } from './deploy.ts';
 import { createMirrorAction, deleteMirrorAction } from './actions/mirrors.ts';
@@ -23,7 +23,7 @@ import {
 import { planOpenatticHostAddition, planOpenatticHostRemoval } from './resize.ts';
 import type { LogFile } from '../../core/recipes/log-file.ts';
 import { rootPrivilege } from '../../core/recipes/root-privilege.ts';
-import { listDatabasesStartingAsPrimary } from '../postgres/server-state.ts';
+import { listDatabasesStartingAsPrimary, locateServer } from '../postgres/server-state.ts';
 import { postgresServerLog } from '../postgres/logs.ts';
 import { streamingReplication } from '../postgres/traits.ts';
 import { openatticWarnings } from './warning-codes.ts';
@@ -81,8 +81,8 @@ const info: Omit<RecipeInfo, 'actions'> = {
 const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', format: {} };
 
 /** Returns the commands that point every host to the new primary after a failover in a trial. */
-const pointHostsToNewPrimary = (_drill: unknown, nodes: readonly string[], primary: string) =>
-  nodes.map((node) => pointHostToDatabaseCommand(node, primary));
+const pointHostsToNewPrimary = (drill: DrillRequest, nodes: readonly string[], primary: string) =>
+  nodes.map((node) => pointHostToDatabaseCommand(node, locateServer(drill, primary)));
 
 /**
  * The openATTIC recipe: several storage hosts that are managed as one, because they share a PostgreSQL database. A

@@ -16,9 +16,10 @@ import {
   psqlCommand,
   startPostgresCommand,
   stopPostgresCommand,
+  startPostgresUnitCommand,
 } from './commands.ts';
 import { setSynchronous } from './actions/synchronous.ts';
-import { requirePostgresDatabase, getNodeHostAddress } from './server-state.ts';
+import { requirePostgresDatabase, locateServer } from './server-state.ts';
 
 /**
  * Describes how drills and Keep writing work in a PostgreSQL lab: the test client, how to kill the server, and the
@@ -34,7 +35,7 @@ export const createPostgresClientSpec = (
   database: 'postgres',
   createClient: (clientNode) => createPostgresTestClient(clientNode, clientRole),
   buildKillServerCommand: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
-  buildStartServerCommand: startPostgresCommand,
+  buildStartServerCommand: startPostgresUnitCommand,
   chooseCandidate: choosePromotionCandidate,
   getObservedSettings: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
@@ -57,7 +58,7 @@ export const createPostgresClientSpec = (
       promotePostgresCommand(candidate),
       // Turn off synchronous replication, because no standby is left to confirm the new primary's commits.
       ...(wouldBlockCommits ? [disableSynchronous(candidate)] : []),
-      ...otherStandbys.map((node) => followPrimaryCommand(node, getNodeHostAddress(drill, candidate))),
+      ...otherStandbys.map((node) => followPrimaryCommand(node, locateServer(drill, candidate))),
       ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
@@ -74,8 +75,8 @@ export const createPostgresClientSpec = (
     return [
       awaitPostgresCommand(target),
       stopPostgresCommand(target),
-      rewindCommand(target, getNodeHostAddress(drill, candidate)),
-      startPostgresCommand(target),
+      rewindCommand(locateServer(drill, target), locateServer(drill, candidate)),
+      startPostgresCommand(locateServer(drill, target)),
       // Undo each command with which the promotion turned synchronous replication off.
       ...synchronousOffCommands.map(() => setSynchronous(candidate, anyStandby)),
       ...repointClients(drill, [target], candidate),

@@ -14,13 +14,26 @@ export type PostgresNodeAddresses = NodeAddresses<'mgmt'>;
 export const postgresBinFolder = '/usr/lib/postgresql/17/bin';
 export const postgresConfigFolder = '/etc/postgresql/17/main';
 export const postgresDataFolder = '/var/lib/postgresql/17/main';
-export const walFolder = `${postgresDataFolder}/pg_wal`;
+/** Returns the folder with the write-ahead log of a data folder. */
+export const getWalFolder = (dataFolder: string) => `${dataFolder}/pg_wal`;
+export const walFolder = getWalFolder(postgresDataFolder);
+/** The port on which Quorate deploys a server. */
+export const defaultPostgresPort = 5432;
 const logFile = postgresServerLog.path;
 export const postgresUnit = 'postgresql@17-main';
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
+/** Where the server of a node listens and keeps its data. */
+export interface PostgresServer {
+  readonly node: string;
+  /** The address at which other nodes reach it. */
+  readonly host: string;
+  readonly port: number;
+  readonly dataFolder: string;
+}
+
 /** The libpq password file of the user postgres, with the password of the role `replicator`. */
-const replicatorPasswordFile = '/var/lib/postgresql/.pgpass';
+export const replicatorPasswordFile = '/var/lib/postgresql/.pgpass';
 /** The libpq password file of root, with the password of the clients' role. */
 export const clientPasswordFile = '/root/.pgpass';
 
@@ -44,7 +57,10 @@ const pgCtl = (node: string, subcommand: string, ...options: readonly string[]) 
  */
 const controlCluster = (node: string, verb: 'start' | 'reload') => nodeCommand(node, 'systemctl', verb, postgresUnit);
 
-export const startPostgresCommand = (node: string) => controlCluster(node, 'start');
+export const startPostgresUnitCommand = (node: string) => controlCluster(node, 'start');
+/** Builds the command that starts a server. The unit only starts one whose data is in the deployed folder. */
+export const startPostgresCommand = ({ node, dataFolder }: PostgresServer) =>
+  dataFolder === postgresDataFolder ? startPostgresUnitCommand(node) : startNewPostgresCommand(node);
 /** Starts the server of a new node without `systemctl`, whose own start would slow down every deploy. */
 export const startNewPostgresCommand = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
 /**
@@ -101,15 +117,15 @@ export const psqlQueryCommand = (node: string, statement: string): NodeCommand =
  * Returns the connection string with which a standby reaches its primary. The password comes from the standby's
  * password file.
  */
-export const buildPrimaryConninfo = (primaryHost: string) => `host=${primaryHost} port=5432 user=replicator`;
+export const buildPrimaryConninfo = ({ host, port }: PostgresServer) => `host=${host} port=${port} user=replicator`;
 
 /**
  * Builds the `pg_basebackup` command that copies the primary's data into an empty directory, configured as a standby.
  */
-export const baseBackupCommand = (node: string, primaryHost: string, folder = postgresDataFolder) =>
+export const baseBackupCommand = (node: string, { host, port }: PostgresServer, folder = postgresDataFolder) =>
   asPostgres(
     node,
-    ...['pg_basebackup', `--host=${primaryHost}`, '--username=replicator', `--pgdata=${folder}`],
+    ...['pg_basebackup', `--host=${host}`, `--port=${port}`, '--username=replicator', `--pgdata=${folder}`],
     ...['--write-recovery-conf', '--checkpoint=fast', '--no-sync'],
   );
 
@@ -117,22 +133,26 @@ export const baseBackupCommand = (node: string, primaryHost: string, folder = po
  * Builds the `pg_rewind` command, which discards what this node has written since its timeline diverged from the
  * primary's, and configures the node as a standby. The server must be stopped.
  */
-export const rewindCommand = (node: string, primaryHost: string, ...options: readonly string[]) =>
+export const rewindCommand = (
+  { node, dataFolder }: PostgresServer,
+  primary: PostgresServer,
+  ...options: readonly string[]
+) =>
   asPostgres(
     node,
     ...[
       `${postgresBinFolder}/pg_rewind`,
-      `--target-pgdata=${postgresDataFolder}`,
+      `--target-pgdata=${dataFolder}`,
       `--config-file=${postgresConfigFolder}/postgresql.conf`,
     ],
-    ...[`--source-server=${buildPrimaryConninfo(primaryHost)} dbname=postgres`, '--write-recovery-conf', ...options],
+    ...[`--source-server=${buildPrimaryConninfo(primary)} dbname=postgres`, '--write-recovery-conf', ...options],
   );
 
 /** Builds the command that makes a running standby follow a primary. */
-export const followPrimaryCommand = (node: string, primaryHost: string) =>
+export const followPrimaryCommand = (node: string, primary: PostgresServer) =>
   psqlCommand(
     node,
-    `ALTER SYSTEM SET primary_conninfo = '${buildPrimaryConninfo(primaryHost)}'`,
+    `ALTER SYSTEM SET primary_conninfo = '${buildPrimaryConninfo(primary)}'`,
     'SELECT pg_reload_conf()',
   );
 
@@ -195,17 +215,18 @@ export const passwordCaptureNames = { replicator: 'replicator-password', client:
 
 /**
  * Builds the commands that capture both passwords from the password files of a node. The password is the text after the
- * last colon.
+ * last colon. A file can also have lines for other roles.
  */
-export const capturePasswordsCommands = (node: string): readonly NodeCommand[] => [
+export const capturePasswordsCommands = (node: string, clientRole: string): readonly NodeCommand[] => [
   {
-    ...asPostgres(node, 'sed', 's/.*://', replicatorPasswordFile),
+    ...asPostgres(node, 'sed', '-n', buildPasswordSedScript('replicator'), replicatorPasswordFile),
     ...captureAsSecret(passwordCaptureNames.replicator),
   },
-  captureClientPasswordCommand(node),
+  captureClientPasswordCommand(node, clientRole),
 ];
-const captureClientPasswordCommand = (node: string): NodeCommand => ({
-  ...nodeCommand(node, 'sed', 's/.*://', clientPasswordFile),
+const buildPasswordSedScript = (role: string) => `/:${role}:/{s/.*://p;q}`;
+const captureClientPasswordCommand = (node: string, clientRole: string): NodeCommand => ({
+  ...nodeCommand(node, 'sed', '-n', buildPasswordSedScript(clientRole), clientPasswordFile),
   ...captureAsSecret(passwordCaptureNames.client),
 });
 

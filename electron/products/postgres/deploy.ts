@@ -28,9 +28,9 @@ import {
 import { postgresHealthStep } from './health-step.ts';
 import {
   requirePostgresDatabase,
-  getNodeHostAddress,
   listServerObjectNames,
   getPostgresNodeAddresses,
+  locateServer,
 } from './server-state.ts';
 import { installConfigFilesCommands, readConfigFilesStep } from './new-standby.ts';
 
@@ -78,7 +78,7 @@ export function planPostgresDeployment(lab: LabContext): readonly Step[] {
       commandsStep(
         'start',
         `Start the ${nodesWithStoppedServer.length === 1 ? 'server' : 'servers'} on ${formatList(nodesWithStoppedServer)}`,
-        nodesWithStoppedServer.map((node) => [startPostgresCommand(node)]),
+        nodesWithStoppedServer.map((node) => [startPostgresCommand(locateServer(lab, node))]),
       ),
       commandsStep(
         'roles',
@@ -101,8 +101,8 @@ export const withoutEmptySteps = (...candidates: readonly Step[]): readonly Step
   candidates.filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 
 /** Returns the step that captures the lab's passwords on the primary, for a new standby. */
-export const capturePasswordsStep = (primary: string): Step =>
-  commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswordsCommands(primary)]);
+export const capturePasswordsStep = (primary: string, clientRole = appRoleName): Step =>
+  commandsStep('passwords', `Read the passwords on ${primary}`, [capturePasswordsCommands(primary, clientRole)]);
 
 /**
  * Returns the step that copies the primary's data to new standbys and starts them. With `adoptsSettings`, the standbys
@@ -122,7 +122,7 @@ export function createStandbysStep(
       ...configureNode(lab, node, user),
       ...(adoptsSettings ? installConfigFilesCommands(lab, primary, node) : []),
       ...writePasswordsCommands(node, user),
-      baseBackupCommand(node, getNodeHostAddress(lab, primary)),
+      baseBackupCommand(node, locateServer(lab, primary)),
       startNewPostgresCommand(node),
     ]),
     { timeout: 180_000 },
@@ -154,7 +154,7 @@ const setUpPrimary = (lab: LabContext, node: string): readonly NodeCommand[] => 
 function createMissingRolesAndDatabase({ view }: LabContext, node: string): readonly NodeCommand[] {
   const createRolesCommands = [
     ...ensurePasswordFilesCommands(node, appRoleName),
-    ...capturePasswordsCommands(node),
+    ...capturePasswordsCommands(node, appRoleName),
     createRolesCommand(node, appRoleName),
   ];
   const hasAppRole = listServerObjectNames(view, 'role').includes(appRoleName);

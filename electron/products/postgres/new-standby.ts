@@ -2,8 +2,8 @@ import { findCauseLine } from '../../../shared/text/cause-line.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
 import type { LabContext } from '../../core/recipes/lab.ts';
 import type { NodeCommand, Step } from '../../core/steps/step.ts';
-import { asPostgres, buildPrimaryConninfo, postgresConfigFolder } from './commands.ts';
-import { getNodeHostAddress } from './server-state.ts';
+import { asPostgres, buildPrimaryConninfo, postgresConfigFolder, postgresDataFolder } from './commands.ts';
+import { getNodeHostAddress, locateServer } from './server-state.ts';
 
 /**
  * Holds the primary's configuration files between two steps. They are treated as a secret, because they can contain
@@ -33,7 +33,8 @@ export const readConfigFilesStep = (primary: string): Step =>
  */
 export function installConfigFilesCommands(lab: LabContext, primary: string, node: string): readonly NodeCommand[] {
   // Sets `cluster_name` to the node's name, and replaces the primary's address in `listen_addresses` with the node's.
-  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${getNodeHostAddress(lab, primary)}\\b/${getNodeHostAddress(lab, node)}/`;
+  // The copy goes into the deployed data folder, wherever the primary has its own.
+  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *data_directory/s,=.*,= '${postgresDataFolder}',; /^ *listen_addresses/s/\\b${getNodeHostAddress(lab, primary)}\\b/${getNodeHostAddress(lab, node)}/`;
   return [
     {
       ...bashAsPostgres(node, `base64 -d | tar -C ${postgresConfigFolder} -xzp`),
@@ -73,7 +74,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
   WHERE client_addr IS DISTINCT FROM ${address} HAVING count(*) + 2 > current_setting('max_wal_senders')::int`;
   // Test the password by logging in from the primary. A pg_hba.conf error is ignored, because the rule for standbys
   // need not cover the primary's own address.
-  const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(getNodeHostAddress(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
+  const loginScript = `said=$(psql -Xw '${buildPrimaryConninfo(locateServer(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
   const checkLogin = bashAsPostgres(primary, loginScript);
   // Fails if the query prints anything.
   const checkObstacles = {

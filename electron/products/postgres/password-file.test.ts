@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { findPgpassPassword } from './password-file.ts';
 
-const lookup = { hosts: ['node-1', '172.28.0.11'], database: 'app', user: 'app' };
+const lookup = { hosts: ['node-1', '172.28.0.11'], port: 5432, database: 'app', user: 'app' };
 
 it.each([
   ['*:*:*:app:secret\n', 'secret'],

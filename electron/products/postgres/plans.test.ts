@@ -89,7 +89,7 @@ describe('promote', () => {
   });
 
   it('kills a primary that hangs, but not a standby that does', () => {
-    const hung = postgresServerFacts('node-1', {}, { answers: false, report: null, startsAsPrimary: true });
+    const hung = postgresServerFacts('node-1', {}, { answers: false, report: null, startMode: 'primary' });
     const steps = plan(
       'promote',
       lab(hung, postgresStandbyFacts('node-2', 1), postgresStandbyFacts('node-3', 1, {}, { answers: false })),

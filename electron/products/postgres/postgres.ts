@@ -64,6 +64,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     {
       title: 'PostgreSQL',
       port: 5432,
+      database: database.id,
       commands: [
         `PGPASSWORD=$(quorate exec -n $lab $node -- ${printPasswordCommand}) psql -h 127.0.0.1 -p $port -U ${appRoleName} ${appRoleName}`,
       ],
@@ -79,7 +80,7 @@ const describeClients = (lab: string): PostgresClientProfile => ({
   name: appRoleName,
   passwordFile: clientPasswordFile,
   needsPrivateFile: true,
-  findPassword: (text, hosts) => findPgpassPassword(text, { hosts, user: appRoleName, database: appRoleName }),
+  findPassword: (text, server) => findPgpassPassword(text, { ...server, user: appRoleName, database: appRoleName }),
   printPasswordCommand,
   recreateAdvice: advise(lab, `This creates the role and the database ${appRoleName} again, without its tables`, {
     do: 'finish',

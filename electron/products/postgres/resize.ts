@@ -10,7 +10,7 @@ import { findReplica } from '../../core/recipes/manual-promotion.ts';
 import { postgresReplicaComparer } from './replicas/replica-comparer.ts';
 import { createStandbysStep, postgresNodeKind, capturePasswordsStep } from './deploy.ts';
 import { postgresHealthStep } from './health-step.ts';
-import { requirePostgresDatabase, getPostgresNodeAddresses, requirePrimaryNode } from './server-state.ts';
+import { requirePostgresDatabase, getPostgresNodeAddresses, requirePrimaryNode, locateServer } from './server-state.ts';
 import type { RemovalRequest } from '../../core/recipes/lab.ts';
 import { commandsStep } from '../../core/recipes/commands.ts';
 import { startPostgresCommand } from './commands.ts';
@@ -28,7 +28,7 @@ export function planStandbyAddition(lab: LabContext & { readonly node: string })
   if (replica?.answers === true && replica.kind === 'standby') return [postgresHealthStep([node])];
   if (replica?.kind === 'stopped' && replica.leads === false)
     return [
-      commandsStep('start', `Start the server on ${node}`, [[startPostgresCommand(node)]]),
+      commandsStep('start', `Start the server on ${node}`, [[startPostgresCommand(locateServer(lab, node))]]),
       postgresHealthStep([node]),
     ];
   return [

@@ -9,9 +9,16 @@ import {
   type TestClient,
 } from '../../core/recipes/test-client.ts';
 import { clientPasswordFile } from './commands.ts';
-import { mayBeTlsMismatch, PostgresClient } from './observe/postgres-client.ts';
+import {
+  mayBeTlsMismatch,
+  PostgresClient,
+  readClientCertificate,
+  type ClientCertificate,
+} from './observe/postgres-client.ts';
 import { findPgpassPassword } from './password-file.ts';
 import { getNodeHostAddress } from './server-state.ts';
+import { getServerPort } from './server-location.ts';
+import { tryRead } from '../../core/recipes/losses.ts';
 
 /**
  * The table that the test client writes to. Each row has a series (column `drill`) and the number of a write (column
@@ -44,29 +51,41 @@ export function createPostgresTestClient(
   const { sockets, replicaNodes } = clientNode;
   let cachedPasswordFile: Promise<string> | null = null;
   const readPasswordFile = () => (cachedPasswordFile ??= text(sockets.stream(`file:${clientPasswordFile}`)));
+  const getPort = (node: string) => getServerPort(clientNode.replicaAddresses?.get(node));
   const remotes = replicaNodes.map((node) => ({
-    address: `tcp:${node === clientNode.node ? localHost : getNodeHostAddress(clientNode, node)}:5432`,
+    address: `tcp:${node === clientNode.node ? localHost : getNodeHostAddress(clientNode, node)}:${getPort(node)}`,
     node,
   }));
   const addressesNeedingTls = new Set<string>();
+  let certificate: ClientCertificate = {};
   return {
     addresses: remotes,
-    localEndpoint: { address: 'tcp:127.0.0.1:5432', node: clientNode.node },
+    localEndpoint: { address: `tcp:127.0.0.1:${getPort(clientNode.node)}`, node: clientNode.node },
     connect: ({ address, node }, events) => {
       const serverHostNames = node === null ? [] : [node, getNodeHostAddress(clientNode, node)];
       const password = async () =>
         findPgpassPassword(await readPasswordFile(), {
           hosts: serverHostNames,
+          port: getServerPort(address),
           user: loginName,
           database: loginName,
         }) ?? '';
-      const login = { user: loginName, database: loginName, password, usesTls: addressesNeedingTls.has(address) };
+      const login = {
+        user: loginName,
+        database: loginName,
+        password,
+        certificate,
+        usesTls: addressesNeedingTls.has(address),
+      };
       // The relay in the client's node opens the TCP connection. The callback runs when the session ends.
       const session = new PostgresClient(sockets.stream(`peer:${address}`, events.onArrival), login, (reason) => {
         // The next connection to this server tries the opposite TLS setting.
         if (mayBeTlsMismatch(reason)) {
           if (login.usesTls) addressesNeedingTls.delete(address);
           else addressesNeedingTls.add(address);
+          void tryRead(readClientCertificate(sockets, getClientTimeouts(clientNode).request)).then(
+            (read) => (certificate = read ?? certificate),
+          );
         }
         events.onEnded();
       });

@@ -5,8 +5,9 @@ import type { DataLoss } from '../../core/recipes/guard/replica-comparer.ts';
 import { tryReadNodeFile, tryRead } from '../../core/recipes/losses.ts';
 import { findReplica, respondsWithRole } from '../../core/recipes/manual-promotion.ts';
 import type { Operator, NodeCommandResult } from '../../core/steps/step.ts';
-import { postgresDataFolder } from './commands.ts';
 import { queryEachDatabase } from './each-database.ts';
+import { readDataFolder } from './server-location.ts';
+import { type PostgresServer } from './commands.ts';
 
 const tableNameSql = "current_database() || '.' || oid::regclass";
 const fromUnloggedTables = "FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'";
@@ -64,14 +65,15 @@ async function describeLossFromFiles(
   database: DatabaseView,
   { node, kind }: Replica,
 ): Promise<string | null> {
-  const standbySignal = await inspectDataFile(operator, node, 'standby.signal');
+  const files = { node, dataFolder: await readDataFolder(operator, node) };
+  const standbySignal = await inspectDataFile(operator, files, 'standby.signal');
   const isStandby = isPresent(standbySignal);
   if (isStandby) return null;
   // `gone` means that the whole node is down, and `stopped` that only its server is.
   const isNodeDown = kind === 'gone';
   const isServerDown = isNodeDown || kind === 'stopped';
   // A clean shutdown removes `postmaster.pid`. After a crash, the unlogged tables are lost already.
-  const hasCrashed = isServerDown && isPresent(await inspectDataFile(operator, node, 'postmaster.pid'));
+  const hasCrashed = isServerDown && isPresent(await inspectDataFile(operator, files, 'postmaster.pid'));
   if (hasCrashed) return null;
 
   // A primary is preferred as the listing server.
@@ -79,14 +81,14 @@ async function describeLossFromFiles(
     .filter((one) => respondsWithRole(database, one.node))
     .toSorted((a, b) => Number(b.leads) - Number(a.leads));
   if (listingServer === undefined) return `${node} may have unlogged tables, since no server can list them`;
-  const listedLoss = await describeListedTables(operator, node, listingServer.node);
+  const listedLoss = await describeListedTables(operator, files, listingServer.node);
   if (listedLoss !== null) return listedLoss;
 
   if (listingServer.leads !== true) return null;
   // The search is skipped if the node is down and its files cannot be read. Such a node has to start before it can
   // become a standby, and the action `rejoin` then queries its server for unlogged tables.
   if (isNodeDown && standbySignal === 'unreadable') return null;
-  const unlistedLoss = await tryRead(describeUnlistedTables(operator, node));
+  const unlistedLoss = await tryRead(describeUnlistedTables(operator, files));
   const hasSearchFailed = unlistedLoss === undefined;
   return hasSearchFailed ? `${node} may have unlogged tables, since its files cannot be read` : unlistedLoss;
 }
@@ -94,7 +96,12 @@ async function describeLossFromFiles(
 /**
  * Asks the server on `listingNode` for the files of the unlogged tables, and describes those with content on `node`.
  */
-async function describeListedTables(operator: Operator, node: string, listingNode: string): Promise<string | null> {
+async function describeListedTables(
+  operator: Operator,
+  files: ServerFiles,
+  listingNode: string,
+): Promise<string | null> {
+  const { node } = files;
   const queryResult = await queryEachDatabase(operator, listingNode, tableFilesQuery);
   const nonEmptyTables: string[] = [];
   const unreadableTables: string[] = [];
@@ -102,7 +109,7 @@ async function describeListedTables(operator: Operator, node: string, listingNod
     // A line is e.g. `base/16385/16390 app.sessions`.
     const [, path, name = ''] = /^((?:base|pg_tblspc)\/[\w/]+) (.*)/.exec(line) ?? [];
     if (path === undefined) continue;
-    const fileState = await inspectDataFile(operator, node, path);
+    const fileState = await inspectDataFile(operator, files, path);
     if (fileState === 'unreadable') unreadableTables.push(name);
     else if (fileState === 'non-empty') nonEmptyTables.push(name);
   }
@@ -113,14 +120,20 @@ async function describeListedTables(operator: Operator, node: string, listingNod
   );
 }
 
+type ServerFiles = Pick<PostgresServer, 'node' | 'dataFolder'>;
+
 /** `unreadable` means that the engine could not tell whether the file exists. */
 type FileState = 'unreadable' | 'missing' | 'empty' | 'non-empty';
 
 const isPresent = (state: FileState): boolean => state === 'empty' || state === 'non-empty';
 
 /** Returns the state of a file in a node's data directory. */
-async function inspectDataFile(operator: Operator, node: string, path: string): Promise<FileState> {
-  const content = await tryReadNodeFile(operator, node, `${postgresDataFolder}/${path}`);
+async function inspectDataFile(
+  operator: Operator,
+  { node, dataFolder }: ServerFiles,
+  path: string,
+): Promise<FileState> {
+  const content = await tryReadNodeFile(operator, node, `${dataFolder}/${path}`);
   if (content === undefined) return 'unreadable';
   if (content === null) return 'missing';
   return content === '' ? 'empty' : 'non-empty';
@@ -130,9 +143,10 @@ async function inspectDataFile(operator: Operator, node: string, path: string): 
  * Searches the data directory for unlogged tables that a second primary has created during a split brain, which are
  * missing from the other primary's catalog.
  */
-async function describeUnlistedTables(operator: Operator, node: string): Promise<string | null> {
-  const listFolder = async (path: string) => (await operator.listFolder(node, `${postgresDataFolder}/${path}`)) ?? [];
-  const isEmpty = async (path: string) => (await inspectDataFile(operator, node, path)) === 'empty';
+async function describeUnlistedTables(operator: Operator, files: ServerFiles): Promise<string | null> {
+  const { node, dataFolder } = files;
+  const listFolder = async (path: string) => (await operator.listFolder(node, `${dataFolder}/${path}`)) ?? [];
+  const isEmpty = async (path: string) => (await inspectDataFile(operator, files, path)) === 'empty';
   for (const database of (await listFolder('base')).filter((name) => /^\d+$/.test(name)))
     for (const name of await listFolder(`base/${database}`)) {
       // Each unlogged relation has a file `…_init`. That file is empty for a table, but not for an index or a sequence.

@@ -1,6 +1,6 @@
 import { tryRead } from '../../core/recipes/losses.ts';
 import type { Operator } from '../../core/steps/step.ts';
-import { asPostgres, postgresBinFolder, walFolder } from './commands.ts';
+import { asPostgres, postgresBinFolder } from './commands.ts';
 import { findFork } from './replicas/find-fork.ts';
 import { getCurrentTimeline, type WalState } from './replicas/history.ts';
 import { endOfWalError } from './replicas/unreplicated-commits.ts';
@@ -36,7 +36,7 @@ const userTablesQuery = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM
   WHERE datname = current_database() AND c.oid >= 16384 AND relkind = 'r' AND relname <> '${canaryTable}'`;
 
 /** Prints `DATABASE/FILE` for each table with an INSERT, UPDATE or DELETE in a range of the write-ahead log. */
-const changedTablesScript = String.raw`${postgresBinFolder}/pg_waldump --path=${walFolder} --rmgr=Heap --rmgr=Heap2 "$@" |
+const changedTablesScript = String.raw`${postgresBinFolder}/pg_waldump --rmgr=Heap --rmgr=Heap2 "$@" |
 sed -nE 's,.*desc: [A-Z_]*(INSERT|UPDATE|DELETE).* rel [0-9]+/([0-9/]+).*,\2,p' | sort -u`;
 
 /**
@@ -63,6 +63,7 @@ export async function mayHaveWrittenSinceFork(
     const hasPartAfterFork = index >= fork.historyIndex && to > from;
     if (!hasPartAfterFork) continue;
     const rangeArgs = [
+      `--path=${replica.walFolder}`,
       `--timeline=${timelineNumber}`,
       `--start=${formatWalPosition(from)}`,
       `--end=${formatWalPosition(to)}`,
@@ -104,7 +105,7 @@ export async function hasOnlyAnalyzed(
       asPostgres(
         after.node,
         `${postgresBinFolder}/pg_waldump`,
-        `--path=${walFolder}`,
+        `--path=${after.walFolder}`,
         ...rangeArgs,
         ...resourceManagers,
       ),

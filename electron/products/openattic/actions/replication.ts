@@ -15,7 +15,7 @@ import { requireRunningActionNode } from '../../postgres/actions/guards.ts';
 import { promoteAction } from '../../postgres/actions/promote.ts';
 import { requirePrimaryToFollow, rejoinAction } from '../../postgres/actions/rejoin.ts';
 import { describeStandbyProblem, replicationStatusCommand } from '../../postgres/health-step.ts';
-import { requirePostgresDatabase, requirePrimaryNode } from '../../postgres/server-state.ts';
+import { requirePostgresDatabase, requirePrimaryNode, locateServer } from '../../postgres/server-state.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction, type RecipeAction } from '../../../core/recipes/recipe.ts';
 import { openatticDatabaseName } from '../commands.ts';
@@ -55,7 +55,7 @@ export const addStandbyAction = nodeAction({
     // If the primary has the only replica, it is not yet set up for replication.
     const isFirstStandby = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
-      isFirstStandby ? preparePrimaryStep(primary) : capturePasswordsStep(primary),
+      isFirstStandby ? preparePrimaryStep(primary) : capturePasswordsStep(primary, openatticDatabaseName),
       createStandbysStep(actionRequest, primary, [node], { user: openatticDatabaseName }),
       {
         kind: 'wait',
@@ -78,7 +78,7 @@ const preparePrimaryStep = (primary: string): Step =>
   commandsStep('prepare', `Prepare ${primary} for standbys`, [
     [
       ...ensurePasswordFilesCommands(primary, openatticDatabaseName),
-      ...capturePasswordsCommands(primary),
+      ...capturePasswordsCommands(primary, openatticDatabaseName),
       createRolesCommand(primary, null),
       allowClientsCommand(primary, openatticDatabaseName),
       retainWalCommand(primary),
@@ -123,7 +123,7 @@ export const rejoinAndPointAction: RecipeAction = {
     );
     if (host === undefined) return steps;
     const primary = requirePrimaryToFollow(requirePostgresDatabase(actionRequest), host);
-    return [...steps, pointHostsStep([host], primary)];
+    return [...steps, pointHostsStep([host], locateServer(actionRequest, primary))];
   },
 };
 
@@ -135,7 +135,7 @@ export const usePrimaryAction: RecipeAction = {
   info: {
     id: 'use-primary',
     title: 'Use the current primary',
-    help: 'Writes the host of the current primary into /etc/openattic/database.ini on every running node.',
+    help: 'Writes the host and the port of the current primary into /etc/openattic/database.ini on every running node.',
     group: 'Database',
     on: 'lab',
     parameters: [],
@@ -155,7 +155,10 @@ function pointRunningHostsSteps(actionRequest: ActionRequest, primary: string): 
     (node) => listRegisteredHosts(actionRequest.view).includes(node) && !nodesBeyondPartition.includes(node),
   );
   const hostsReachingPrimary = hosts.filter((node) => canReach(actionRequest, node, primary));
-  return [pointHostsStep(hosts, primary), { ...openatticHealthStep(hostsReachingPrimary), id: 'hosts' }];
+  return [
+    pointHostsStep(hosts, locateServer(actionRequest, primary)),
+    { ...openatticHealthStep(hostsReachingPrimary), id: 'hosts' },
+  ];
 }
 
 /** Whether `host` can reach the database on the node `server`, i.e. no cut link is in the way. */

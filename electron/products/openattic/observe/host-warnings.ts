@@ -21,6 +21,8 @@ export interface HostFacts {
   readonly hosts: readonly AgentFacts[];
   /** The node with the primary database. Null if there is none, or several. */
   readonly primary: string | null;
+  /** The port on which the primary listens. */
+  readonly primaryPort: number | null;
   /** Returns the node that a host name in `database.ini` refers to, or null if it is unknown. */
   readonly findNode: (host: string) => string | null;
 }
@@ -48,11 +50,18 @@ export function buildHostWarnings(facts: HostFacts, hasPersisted: HasPersisted):
   });
 }
 
+/** Returns the port to which a host has failed to connect, from libpq's message, or null if that names none. */
+export const findFailedPort = (error: string | null | undefined): number | null =>
+  Number(/, port (\d+) failed/.exec(error ?? '')?.[1]) || null;
+
 /**
- * Advises `use-primary` if the host is configured for another node than the primary. Otherwise passes on the agent's
- * hint.
+ * Advises `use-primary` if the host is configured for another node or port than the primary's. Otherwise passes on the
+ * agent's hint.
  */
-function adviseOnLostDatabase({ lab, primary, findNode }: HostFacts, { node, status }: AgentFacts): Advice {
+function adviseOnLostDatabase(
+  { lab, primary, primaryPort, findNode }: HostFacts,
+  { node, status }: AgentFacts,
+): Advice {
   // The agent reports the database host only within its error, which is libpq's message, e.g.
   // `connection to server at "localhost" (::1), port 5432 failed`.
   const databaseHost = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
@@ -61,6 +70,13 @@ function adviseOnLostDatabase({ lab, primary, findNode }: HostFacts, { node, sta
     return advise(
       lab,
       `Its database.ini names ${databaseHost}, but the primary is on ${primary}`,
+      actionRemedy('use-primary'),
+    );
+  const port = findFailedPort(status?.error);
+  if (primary !== null && port !== null && port !== primaryPort)
+    return advise(
+      lab,
+      `Its database.ini names port ${port}, but the primary listens on ${primaryPort}`,
       actionRemedy('use-primary'),
     );
   return status?.hint == null ? {} : { fix: status.hint };

@@ -28,9 +28,10 @@ it('shows each object on the host that owns it, and hosts that lost the database
 
 it('warns of a host without the database or an agent, and points it at the primary if it names another node', () => {
   const warned = (hosts: AgentFacts[], meant: string, nodes: KnownNodes = []) =>
-    buildHostWarnings({ lab: 'oa', nodes, hosts, primary: 'node-1', findNode: () => meant }, () => true).map(
-      ({ code, node, remedies }) => [code, node, remedies?.[0]?.do],
-    );
+    buildHostWarnings(
+      { lab: 'oa', nodes, hosts, primary: 'node-1', primaryPort: 5432, findNode: () => meant },
+      () => true,
+    ).map(({ code, node, remedies }) => [code, node, remedies?.[0]?.do]);
   const blind = [agent(1, null), agent(2, 'connection to server at "a", port 5432 failed')];
   expect(warned(blind, 'node-1')).toEqual([['host/no-database', 'node-2', undefined]]);
   expect(warned(blind, 'node-2')).toEqual([['host/no-database', 'node-2', 'action']]);

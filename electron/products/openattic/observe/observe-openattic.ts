@@ -4,7 +4,7 @@ import { pollNodes } from '../../../core/observers/poll-nodes.ts';
 import { watchPostgres, type PostgresDatabaseIdentity } from '../../postgres/observe/observe-postgres.ts';
 import { openatticDatabaseName, databaseIniFile } from '../commands.ts';
 import { agentPoll } from './agent-source.ts';
-import { buildHostWarnings } from './host-warnings.ts';
+import { buildHostWarnings, findFailedPort } from './host-warnings.ts';
 import { listPossibleHosts, buildStorageEntities, buildHostMembers, type AgentFacts } from './inventory.ts';
 import { buildMirrorEntities, buildMirrorWarnings } from './mirrors.ts';
 
@@ -27,6 +27,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatab
       // It only connects from hosts that are set up. On the database's own node, it connects to `localhost`.
       canRunOn: (node) => getAgents().some(({ name, report }) => name === node && report?.isSetUp === true),
       usesLoopback: true,
+      findConfiguredPort: (node) => findFailedPort(getAgents().find(({ name }) => name === node)?.report?.error),
     }),
   );
   return {
@@ -55,6 +56,7 @@ export function watchOpenattic(lab: ObservedLab, databaseIdentity: PostgresDatab
           nodes: lab.nodes.all,
           hosts: polledMemberAgents,
           primary,
+          primaryPort: databaseObservations.databases[0]?.ports?.clients ?? null,
           findNode: findNodeByHostName,
         },
         hasPersisted,

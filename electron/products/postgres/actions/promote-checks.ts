@@ -15,9 +15,9 @@ import { describeCommitLoss, readWalState, readStoppedWalState } from '../replic
 import { endsBeforeFork, computeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
 import { awaitWalCatchUp, postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import { queryWalState } from '../replicas/read-wal-state.ts';
-import { getNodeHostAddress } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { checkReplicationLogin, ensureReplicationSlot } from './standby-steps.ts';
+import { locateServer } from '../server-state.ts';
 
 /** The nodes that take part in the promotion of a standby (the candidate), grouped by what happens to them. */
 export interface PromotionParticipants {
@@ -62,7 +62,7 @@ export function checkCandidateStep(promotion: PromotionParticipants): Step {
     const { acceptedLosses, skippedReplicas } = await compareWithCandidate(operator, promotion, otherReplicas);
     if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, candidate);
     for (const oldPrimary of oldPrimaries.filter((one) => futureFollowers.includes(one)))
-      await checkReplicationLogin(operator, oldPrimary, candidate, getNodeHostAddress(actionRequest, candidate));
+      await checkReplicationLogin(operator, oldPrimary, locateServer(actionRequest, candidate));
     const comparedReplicas = otherReplicas.filter((other) => !skippedReplicas.includes(other));
     const summary = await describeCandidatePosition(operator, candidate, comparedReplicas);
     const skippedNote =
@@ -254,8 +254,8 @@ export function unblockFollowersStep({
       });
       for (const command of [
         stopPostgresCommand(follower),
-        rewindCommand(follower, getNodeHostAddress(actionRequest, newPrimary)),
-        startPostgresCommand(follower),
+        rewindCommand(locateServer(actionRequest, follower), locateServer(actionRequest, newPrimary)),
+        startPostgresCommand(locateServer(actionRequest, follower)),
       ])
         await operator.run(command);
       summaryLines.push(`${follower} was ahead of ${newPrimary}, and was rewound.`);

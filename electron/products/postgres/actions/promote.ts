@@ -13,7 +13,6 @@ import type { NodeActionRequest } from '../../../core/recipes/lab.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import {
   asPostgres,
-  postgresDataFolder,
   followPrimaryCommand,
   killPostgresCommand,
   promotePostgresCommand,
@@ -21,10 +20,11 @@ import {
   rewindCommand,
   psqlCommand,
   startPostgresCommand,
+  type PostgresServer,
 } from '../commands.ts';
 import { withoutEmptySteps } from '../deploy.ts';
 import { describeStandbyProblem, replicationStatusCommand } from '../health-step.ts';
-import { getNodeHostAddress } from '../server-state.ts';
+import { getNodeHostAddress, locateServer } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { assertStandbyNotBlocked, requireRespondingServer } from './guards.ts';
 import {
@@ -73,14 +73,14 @@ export const promoteAction = nodeAction({
 function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
   const promotion = classifyParticipants(actionRequest);
   const { candidate, futureFollowers, partitionedNodes, database } = promotion;
-  const candidateHost = getNodeHostAddress(actionRequest, candidate);
+  const newPrimary = locateServer(actionRequest, candidate);
   const partitionedPrimaries = getQuorum(database).leaders.filter((one) => partitionedNodes.includes(one));
   return [
     ...unreachableNodesSteps(candidate, partitionedNodes, partitionedPrimaries),
     ...(hasReplicasToCompare(promotion) ? [checkCandidateStep(promotion)] : []),
     ...fenceSteps(promotion),
-    promoteStep(candidate),
-    ...withoutEmptySteps(followStep(promotion, candidateHost)),
+    promoteStep(newPrimary),
+    ...withoutEmptySteps(followStep(promotion, newPrimary)),
     // Creates the followers' replication slots, and rewinds each standby whose WAL has diverged.
     ...(futureFollowers.length === 0 ? [] : [unblockFollowersStep(promotion)]),
     waitUntilSettledStep(promotion),
@@ -94,7 +94,7 @@ function hasReplicasToCompare(promotion: PromotionParticipants): boolean {
 }
 
 /** Returns the step that promotes the candidate. Once it has taken effect, the run cannot be rolled back. */
-function promoteStep(candidate: string): Step {
+function promoteStep({ node: candidate, dataFolder }: PostgresServer): Step {
   return commandsStep('promote', `Promote ${candidate}`, [[promotePostgresCommand(candidate)]], {
     timeout: 70_000,
     // The rollback restarts the server, which ends a promotion that is still in progress. If `standby.signal` still
@@ -102,7 +102,7 @@ function promoteStep(candidate: string): Step {
     undo: [restartPostgresImmediatelyCommand(candidate)],
     undoesWithoutAsking: true,
     irreversible: {
-      noEffectCheck: asPostgres(candidate, 'test', '-e', `${postgresDataFolder}/standby.signal`),
+      noEffectCheck: asPostgres(candidate, 'test', '-e', `${dataFolder}/standby.signal`),
       defersCancellation: true,
     },
   });
@@ -112,15 +112,17 @@ function promoteStep(candidate: string): Step {
  * Returns the step that points the standbys at the new primary. The old primaries that can reach it are rewound
  * (`pg_rewind`) and started as standbys.
  */
-function followStep(promotion: PromotionParticipants, candidateHost: string): Step {
-  const { candidate, oldPrimaries, standbys, futureFollowers } = promotion;
+function followStep(promotion: PromotionParticipants, newPrimary: PostgresServer): Step {
+  const { actionRequest, candidate, oldPrimaries, standbys, futureFollowers } = promotion;
   const primariesToRewind = oldPrimaries.filter((one) => futureFollowers.includes(one));
   return commandsStep(
     'follow',
     `Let ${formatList([...standbys, ...primariesToRewind].toSorted())} follow ${candidate}`,
     [
-      ...standbys.map((one) => [followPrimaryCommand(one, candidateHost)]),
-      ...primariesToRewind.map((one) => [rewindCommand(one, candidateHost), startPostgresCommand(one)]),
+      ...standbys.map((one) => [followPrimaryCommand(one, newPrimary)]),
+      ...primariesToRewind
+        .map((one) => locateServer(actionRequest, one))
+        .map((one) => [rewindCommand(one, newPrimary), startPostgresCommand(one)]),
     ],
   );
 }

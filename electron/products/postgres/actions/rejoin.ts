@@ -13,7 +13,6 @@ import {
   psqlQueryCommand,
   asPostgres,
   awaitPostgresCommand,
-  postgresDataFolder,
   restartPostgresImmediatelyCommand,
   psqlCommand,
 } from '../commands.ts';
@@ -22,7 +21,7 @@ import { postgresReplicaComparer } from '../replicas/replica-comparer.ts';
 import type { WalState } from '../replicas/history.ts';
 import { queryWalState, type LiveWalState } from '../replicas/read-wal-state.ts';
 import { describeStandbyProblem, replicationStatusCommand } from '../health-step.ts';
-import { requirePostgresDatabase, getNodeHostAddress, requirePrimaryNode } from '../server-state.ts';
+import { requirePostgresDatabase, requirePrimaryNode, locateServer } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { requireRunningActionNode } from './guards.ts';
 import { planBaseBackupReplacement, planRewindReplacement, findRewindObstacle } from './replace-data.ts';
@@ -61,7 +60,8 @@ export const rejoinAction = nodeAction({
   plan: planRejoin,
 });
 
-const standbySignalPath = `${postgresDataFolder}/standby.signal`;
+const getStandbySignalPath = (actionRequest: NodeActionRequest) =>
+  `${locateServer(actionRequest, actionRequest.node).dataFolder}/standby.signal`;
 
 /**
  * The steps that bring back an old primary which is stopped, paused or disconnected, without letting it accept writes.
@@ -80,7 +80,6 @@ interface Rejoin {
   readonly node: string;
   /** The node that it is to follow. */
   readonly primary: string;
-  readonly primaryHost: string;
   /** Null if the node need not be brought back. */
   readonly safeReturn: SafeReturn | null;
   /** The state of the node's replica now, e.g. `active` (a primary), `standby`, `stopped` or `none` (no data). */
@@ -102,15 +101,17 @@ interface Rejoin {
  */
 function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const rejoin = prepareRejoin(actionRequest);
-  const { database, node, primary, primaryHost, safeReturn, kindAfterReturn, usesBaseBackup } = rejoin;
+  const { database, node, primary, safeReturn, kindAfterReturn, usesBaseBackup } = rejoin;
+  const server = locateServer(actionRequest, node);
+  const primaryServer = locateServer(actionRequest, primary);
   const isStopped = kindAfterReturn === 'stopped';
   const mayAcceptWritesUntilStop = !isStopped && kindAfterReturn !== 'standby';
   const { stepsBeforeStop, stepsAfterStop } = usesBaseBackup
-    ? planBaseBackupReplacement(node, primaryHost)
-    : planRewindReplacement(node, primaryHost, { isStopped, copyCommand: quoteCopyCommand(rejoin) });
+    ? planBaseBackupReplacement(server, primaryServer)
+    : planRewindReplacement(server, primaryServer, { isStopped, copyCommand: quoteCopyCommand(rejoin) });
   const lossCheck = new LossCheck(rejoin);
   const compareStep = procedureStep('compare', `Check what only ${node} has`, async (operator) => {
-    await checkReplicationLogin(operator, node, primary, primaryHost);
+    await checkReplicationLogin(operator, node, primaryServer);
     // `readWalState` goes by `database`, which predates the safe return and may show the server as unresponsive.
     const replicaState =
       safeReturn?.replicaKind === 'standby' ? queryWalState(operator, node) : readWalState(operator, database, node);
@@ -139,7 +140,6 @@ function prepareRejoin(actionRequest: NodeActionRequest): Rejoin {
   const primary = requirePrimaryToFollow(database, node);
   // The node could not replicate over a cut link.
   refuseCutSource(actionRequest.request.name, database, node, primary);
-  const primaryHost = getNodeHostAddress(actionRequest, primary);
   const initialKind = findReplica(database, node)?.kind;
   const kindAfterReturn = safeReturn?.replicaKind ?? initialKind;
   if (kindAfterReturn === 'none')
@@ -152,7 +152,6 @@ function prepareRejoin(actionRequest: NodeActionRequest): Rejoin {
     database,
     node,
     primary,
-    primaryHost,
     safeReturn,
     initialKind,
     kindAfterReturn,
@@ -379,7 +378,7 @@ function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView
   // The node gets an empty `standby.signal`, so that PostgreSQL starts as a standby. The file is writable for all,
   // because the engine creates it as root and pg_rewind writes it again as postgres.
   const isolatedRestart = planIsolatedRestart(actionRequest, [database], {
-    file: { path: standbySignalPath, mode: 0o666, edit: () => '' },
+    file: { path: getStandbySignalPath(actionRequest), mode: 0o666, edit: () => '' },
   });
   if (isolatedRestart === null) return null;
   // The `wake` steps leave the node running but disconnected. `startsServers` is true if they start the node for that,
@@ -413,7 +412,7 @@ function buildBlockWritesStep(actionRequest: NodeActionRequest, database: Databa
           },
           consent: getActionConsent('rejoin', actionRequest),
         });
-      await operator.run(asPostgres(node, 'touch', standbySignalPath));
+      await operator.run(asPostgres(node, 'touch', getStandbySignalPath(actionRequest)));
       await operator.run(restartPostgresImmediatelyCommand(node));
     }
     // Forget any server that this one replicated from earlier. After the reconnect, that server could otherwise send it

@@ -3,14 +3,15 @@ import { commandsStep } from '../../../core/recipes/commands.ts';
 import {
   asPostgres,
   baseBackupCommand,
-  postgresDataFolder,
   postgresBinFolder,
   rewindCommand,
   startPostgresCommand,
+  type PostgresServer,
 } from '../commands.ts';
 import { findFork } from '../replicas/find-fork.ts';
 import { endsBeforeFork, getCurrentTimeline, type WalState } from '../replicas/history.ts';
 import { listWalSegments, type LiveWalState } from '../replicas/read-wal-state.ts';
+import { formatShellLine } from '../../../../shared/text/shell-line.ts';
 
 /** The steps of one method to replace a node's data with that of the primary. */
 export interface DataReplacement {
@@ -21,7 +22,6 @@ export interface DataReplacement {
 }
 
 const timeoutMs = 180_000;
-const [newFolder, oldFolder] = [`${postgresDataFolder}.new`, `${postgresDataFolder}.old`];
 
 /**
  * Plans the replacement with `pg_basebackup`, in three steps:
@@ -29,10 +29,13 @@ const [newFolder, oldFolder] = [`${postgresDataFolder}.new`, `${postgresDataFold
  * 2. Move the data folder to `oldFolder`, put the copy in its place, and start the server.
  * 3. Delete `oldFolder`. This is the point of no return. A failure before it brings the old data back.
  */
-export function planBaseBackupReplacement(node: string, primaryHost: string): DataReplacement {
+export function planBaseBackupReplacement(server: PostgresServer, primary: PostgresServer): DataReplacement {
+  const { node, dataFolder } = server;
+  const [newFolder, oldFolder] = [`${dataFolder}.new`, `${dataFolder}.old`];
+  const [data, copy, old] = [dataFolder, newFolder, oldFolder].map((folder) => formatShellLine([folder]));
   const removeFolders = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
   const shellCommand = (line: string) => asPostgres(node, 'sh', '-c', line);
-  const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${postgresDataFolder} --mode=immediate`;
+  const stopCommand = `${postgresBinFolder}/pg_ctl stop --pgdata=${data} --mode=immediate`;
   // If the run fails, a step's `undo` runs without asking the user, and any failure of that undo is reported.
   const rollbackOptions = {
     undoesWithoutAsking: true,
@@ -44,7 +47,7 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
       commandsStep(
         'copy',
         `Copy the database to ${node}`,
-        [[removeFolders(newFolder, oldFolder), baseBackupCommand(node, primaryHost, newFolder)]],
+        [[removeFolders(newFolder, oldFolder), baseBackupCommand(node, primary, newFolder)]],
         {
           ...rollbackOptions,
           undo: [removeFolders(newFolder)],
@@ -55,19 +58,10 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
       commandsStep(
         'swap',
         `Start ${node} with the copy`,
-        [
-          [
-            shellCommand(`mv -T ${postgresDataFolder} ${oldFolder} && mv -T ${newFolder} ${postgresDataFolder}`),
-            startPostgresCommand(node),
-          ],
-        ],
+        [[shellCommand(`mv -T ${data} ${old} && mv -T ${copy} ${data}`), startPostgresCommand(server)]],
         {
           ...rollbackOptions,
-          undo: [
-            shellCommand(
-              `test ! -d ${oldFolder} || { ${stopCommand}; rm -rf ${postgresDataFolder} && mv -T ${oldFolder} ${postgresDataFolder}; }`,
-            ),
-          ],
+          undo: [shellCommand(`test ! -d ${old} || { ${stopCommand}; rm -rf ${data} && mv -T ${old} ${data}; }`)],
         },
       ),
       commandsStep('tidy', `Delete the old data of ${node}`, [[removeFolders(oldFolder)]], { irreversible: {} }),
@@ -82,10 +76,11 @@ export function planBaseBackupReplacement(node: string, primaryHost: string): Da
  *   everything instead, and is suggested if `pg_rewind` fails
  */
 export function planRewindReplacement(
-  node: string,
-  primaryHost: string,
+  server: PostgresServer,
+  primary: PostgresServer,
   { isStopped, copyCommand }: { readonly isStopped: boolean; readonly copyCommand: string },
 ): DataReplacement {
+  const { node } = server;
   const explainRewindFailure = (output: string) => {
     const reason = /pg_rewind: error: (.*)/.exec(output)?.[1];
     return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: copyCommand };
@@ -93,7 +88,7 @@ export function planRewindReplacement(
   const dryRunStep = commandsStep(
     'try',
     'Try pg_rewind without changes',
-    [[rewindCommand(node, primaryHost, '--dry-run')]],
+    [[rewindCommand(server, primary, '--dry-run')]],
     {
       explainFailure: explainRewindFailure,
     },
@@ -108,7 +103,7 @@ export function planRewindReplacement(
       commandsStep(
         'rejoin',
         `Rewind and start ${node}`,
-        [[rewindCommand(node, primaryHost), startPostgresCommand(node)]],
+        [[rewindCommand(server, primary), startPostgresCommand(server)]],
         {
           timeout: timeoutMs,
           explainFailure: explainRewindFailure,

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
 import { psqlCommand, startPostgresCommand } from '../commands.ts';
-import { requirePostgresDatabase } from '../server-state.ts';
+import { requirePostgresDatabase, locateServer } from '../server-state.ts';
 import { findReplica, respondsWithRole } from '../../../core/recipes/manual-promotion.ts';
 import { assertStandbyNotBlocked, requireRespondingServer, requireRunningActionNode } from './guards.ts';
 
@@ -24,7 +24,7 @@ export const startServerAction = nodeAction({
     if (respondsWithRole(requirePostgresDatabase(actionRequest), node))
       throw new LabError('input/invalid', `The server of ${node} is running.`, { field: 'node' });
     return [
-      commandsStep('start', `Start the server of ${node}`, [[startPostgresCommand(node)]]),
+      commandsStep('start', `Start the server of ${node}`, [[startPostgresCommand(locateServer(actionRequest, node))]]),
       {
         kind: 'wait',
         id: 'answers',

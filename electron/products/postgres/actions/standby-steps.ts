@@ -7,6 +7,7 @@ import {
   psqlQueryCommand,
   restartPostgresImmediatelyCommand,
   stopPostgresCommand,
+  type PostgresServer,
 } from '../commands.ts';
 
 /** Returns the step that stops these servers, and restarts them if the action fails later. */
@@ -27,21 +28,16 @@ export function stopServersStep(
  * `pg_rewind`.
  * @throws LabError 'input/invalid' with the message of the server or of libpq
  */
-export async function checkReplicationLogin(
-  operator: Operator,
-  node: string,
-  primary: string,
-  primaryHost: string,
-): Promise<void> {
-  const connection = `${buildPrimaryConninfo(primaryHost)} replication=true connect_timeout=10`;
+export async function checkReplicationLogin(operator: Operator, node: string, primary: PostgresServer): Promise<void> {
+  const connection = `${buildPrimaryConninfo(primary)} replication=true connect_timeout=10`;
   const { exitCode, stderr } = await operator.attempt(
     asPostgres(node, 'psql', connection, '-XAtwc', 'IDENTIFY_SYSTEM'),
   );
   if (exitCode === 0) return;
   const reason = /failed: (?:FATAL: +)?(.*)/.exec(stderr)?.[1] ?? stderr.trim();
-  throw new LabError('input/invalid', `${node} could not replicate from ${primary}: ${reason}.`, {
+  throw new LabError('input/invalid', `${node} could not replicate from ${primary.node}: ${reason}.`, {
     detail: stderr,
-    fix: `Check the network of ${node}, its /var/lib/postgresql/.pgpass, and pg_hba.conf on ${primary}.`,
+    fix: `Check the network of ${node}, its /var/lib/postgresql/.pgpass, and pg_hba.conf on ${primary.node}.`,
   });
 }
 

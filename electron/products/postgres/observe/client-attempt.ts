@@ -4,8 +4,9 @@ import { nodeTimers } from '../../../lib/node-timers.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { ClientAttempt } from '../../../core/observers/client-probe.ts';
 import type { PostgresClientProfile } from './clients.ts';
-import { mayBeTlsMismatch, PostgresClient } from './postgres-client.ts';
+import { mayBeTlsMismatch, PostgresClient, readClientCertificate } from './postgres-client.ts';
 import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
+import { getServerPort } from '../server-location.ts';
 
 /** Returns a subquery for the name of one permanent user table that meets the SQL condition. */
 const buildFirstTableSubquery = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
@@ -109,6 +110,7 @@ async function runSession(
   usesTls: boolean,
 ): Promise<void> {
   const { sockets, address, timeout: timeoutMs, acceptsWrites } = attempt;
+  const certificate = usesTls ? await readClientCertificate(sockets, timeoutMs) : {};
   const timeoutSeconds = Math.ceil(timeoutMs / 1000);
   let stopTimer = () => {};
   const restartTimer = () => {
@@ -124,6 +126,7 @@ async function runSession(
     database: clientProfile.name,
     password: () => readPassword(clientProfile, attempt),
     usesTls,
+    certificate,
   };
   const client = new PostgresClient(stream, login, () => undefined);
   // The first query includes the five round trips of the login.
@@ -164,7 +167,10 @@ async function readPassword(
     );
   });
   // The address is `tcp:HOST:PORT`.
-  const password = clientProfile.findPassword(file?.toString() ?? '', [serverNode, address.split(':')[1] ?? '']);
+  const password = clientProfile.findPassword(file?.toString() ?? '', {
+    hosts: [serverNode, address.split(':')[1] ?? ''],
+    port: getServerPort(address),
+  });
   if (password !== null && password !== '') return password;
   throw new LabError(
     'source/unreadable',

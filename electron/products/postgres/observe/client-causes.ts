@@ -11,6 +11,7 @@ import {
   formatSetAndReload,
   adviseShellCommand,
 } from './shell-advice.ts';
+import { getServerPort } from '../server-location.ts';
 
 /** The context in which a PostgreSQL server has refused a client. */
 export interface RefusalContext {
@@ -84,7 +85,9 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
     },
     {
       pattern: /^Connection refused/,
-      advice: () => adviseOnListenAddress(node, address.split(':')[1] ?? '', report) ?? adviseUnknownCause(),
+      advice: () =>
+        adviseOnListenAddress(node, { host: address.split(':')[1] ?? '', port: getServerPort(address) }, report) ??
+        adviseUnknownCause(),
     },
   ];
   return explainError(quote, knownCauses, error.reason);
@@ -96,14 +99,14 @@ export function adviseOnClientError({ node, address, quote, error }: ClientFailu
  */
 export function adviseOnListenAddress(
   node: string,
-  host: string,
+  { host, port: triedPort }: { readonly host: string; readonly port: number },
   { listen: listenAddresses, port }: ServerReport,
 ): Advice | null {
-  if (port !== 5432)
+  if (port !== triedPort)
     return adviseShellCommand(
-      `The server listens on port ${port}`,
+      `The server listens on port ${port}. Move its clients and standbys there, or set the port back`,
       node,
-      `PGPORT=${port} ${formatSetAndRestart(['port', 5432])}`,
+      `PGPORT=${port} ${formatSetAndRestart(['port', triedPort])}`,
     );
   const addresses = listenAddresses.split(',').map((one) => one.trim());
   if (['*', '0.0.0.0', host, node].some((one) => addresses.includes(one))) return null;

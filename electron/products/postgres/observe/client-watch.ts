@@ -8,6 +8,8 @@ import { createClientAttempt } from './client-attempt.ts';
 import { adviseOnClientError } from './client-causes.ts';
 import type { PostgresClientProfile } from './clients.ts';
 import type { PostgresServerFacts } from './database-view.ts';
+import { getServerPort } from '../server-location.ts';
+import type { ServerReport } from './report.ts';
 
 /** The time that a deployment may need from the start of the first server until the clients' database exists. */
 const databaseCreationMs = 6000;
@@ -51,7 +53,16 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
     getAddress: ({ node, address }) => {
       if (!isReadyToProbe || address === null) return null;
       // Some clients connect to `localhost` if the server is on their own node, so a probe that runs there does too.
-      return clients.usesLoopback === true && isProbedFromOwnNode(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
+      return clients.usesLoopback === true && isProbedFromOwnNode(node)
+        ? `tcp:127.0.0.1:${getServerPort(address)}`
+        : `tcp:${address}`;
+    },
+    getConfiguredAddress: (clientNode, { node, address }) => {
+      const port =
+        clients.findConfiguredPort === undefined
+          ? findAbandonedPort(servers, node)
+          : clients.findConfiguredPort(clientNode);
+      return port === null || port === getServerPort(address) ? undefined : address.replace(/\d+$/, String(port));
     },
     attempt: createClientAttempt(clients),
     explainFailure: (failure) => {
@@ -76,6 +87,20 @@ export function watchPostgresClients(lab: ObservedLab, clients: PostgresClientPr
       databases !== undefined && (hasClientDatabase() || canOtherNodeRunClients() || isSingleServerOverdue());
     return deduplicateRefusals(addProbeResults(database), primary);
   };
+}
+
+/**
+ * Returns the port at which all other servers listen and look for the primary, or null if they do not agree on one. If
+ * the primary listens elsewhere, it has moved without the rest of the lab, and so without its clients.
+ */
+export function findAbandonedPort(servers: readonly PostgresServerFacts[], primary: string): number | null {
+  const reports = servers.flatMap(({ node, answers, report }) =>
+    answers && node.name !== primary ? (report ?? []) : [],
+  );
+  const port = reports[0]?.port;
+  const looksThere = (report: ServerReport) =>
+    report.port === port && report.primaryPort === port && report.receiver !== 'streaming';
+  return port !== undefined && reports.every(looksThere) ? port : null;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
-import type { AddressBook, PostgresServerFacts } from './database-view.ts';
+import { type AddressBook, type PostgresServerFacts, isPrimaryServer } from './database-view.ts';
 import { describeLowDisk } from './low-disk.ts';
 import { getCommitMode, countRequiredStandbys, waitsForStandbys, type ServerReport } from './report.ts';
 
@@ -46,13 +46,9 @@ export function assessCommits(servers: readonly PostgresServerFacts[], addressBo
   return { ...diskStatus, ...assessSynchronousCommits(servers, node.name, report, addressBook) };
 }
 
-/**
- * Whether a server is a primary that has stopped responding. It cannot be asked for its role, so the role is taken from
- * its files (`startsAsPrimary`), or else from its last report.
- */
-function isStalledPrimary({ isStalled, startsAsPrimary, report }: PostgresServerFacts): boolean {
-  return isStalled === true && (startsAsPrimary ?? report?.recovery === false);
-}
+/** Whether a server is a primary that has stopped responding. */
+const isStalledPrimary = (server: PostgresServerFacts): boolean =>
+  server.isStalled === true && isPrimaryServer(server) === true;
 
 /**
  * Returns an outage if the data disk is full. It is partial, because rows still fit into pages that have free space.

@@ -10,11 +10,13 @@ import type { WatchedNode } from '../../../core/observers/node-sources.ts';
 import { adviseUnknownCause } from '../../../core/recipes/causes.ts';
 import { adviseFreeingSpace, describeLowDisk } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
-import type { LowDisk } from './server-files.ts';
+import { type LowDisk, type StartMode } from './server-files.ts';
 import type { ServerAbsence } from './server-source.ts';
 import type { ServerStop } from './stop-reason.ts';
 import { readStreamStatus } from './stream.ts';
 import { formatSetAndRestart, adviseShellCommand } from './shell-advice.ts';
+import { defaultPostgresPort, postgresDataFolder } from '../commands.ts';
+import { describeServerWork, findServerWork, isMakingStandby, type DataTool } from './server-work.ts';
 
 /** Everything that is known about the PostgreSQL server of one node. */
 export interface PostgresServerFacts {
@@ -25,8 +27,17 @@ export interface PostgresServerFacts {
   readonly asking: boolean;
   /** Why it does not respond. */
   readonly absenceReason: ServerAbsence;
-  /** Whether the server would start as a primary, according to its files. Only read while it does not respond. */
-  readonly startsAsPrimary?: boolean | null;
+  /** How the server would start, according to its files. Only read while it does not respond. */
+  readonly startMode?: StartMode | null;
+  /** The port on which it listens, or would listen. */
+  readonly port?: number;
+  readonly dataFolder?: string;
+  /** The program that works on the data while no server runs. */
+  readonly tool?: DataTool | null;
+  /** Whether the server accepts no sessions until it has replayed its WAL. */
+  readonly isStarting?: boolean;
+  /** Whether the server refuses the observer's login. It may still serve clients. */
+  readonly isLockedOut?: boolean;
   /** The error with which a running server refuses sessions. */
   readonly sessionRefusal: string | null;
   readonly report: ServerReport | null;
@@ -38,6 +49,15 @@ export interface PostgresServerFacts {
   readonly lowDisk?: LowDisk | null;
   /** Whether the server is stalled: a primary that has stopped responding, or a standby that confirms no new writes. */
   readonly isStalled?: boolean;
+}
+
+/**
+ * Whether a server is a primary, or null if that is not known. The files of a server that is down are more recent than
+ * its last report.
+ */
+export function isPrimaryServer({ startMode, report }: PostgresServerFacts): boolean | null {
+  if (startMode != null) return startMode === 'primary';
+  return report === null ? null : isPrimaryReport(report);
 }
 
 /** Maps between the nodes of a lab and their addresses. */
@@ -68,12 +88,11 @@ function buildReplica(
   servers: readonly PostgresServerFacts[],
   addressBook: AddressBook,
 ): Replica {
-  const { node, report, asking } = facts;
+  const { node, report, asking, port = defaultPostgresPort, dataFolder = postgresDataFolder } = facts;
   const kind = classifyReplica(facts);
-  // The files of a server that is down are more recent than its last report. Null if neither is known.
-  const isPrimary = facts.startsAsPrimary ?? (report === null ? null : isPrimaryReport(report));
+  const isPrimary = isMakingStandby(facts) ? false : isPrimaryServer(facts);
   const knownRole = isPrimary ? 'primary' : 'standby';
-  const impaired = kind === 'standby' ? findImpairment(facts, servers) : null;
+  const impaired = findWorkImpairment(facts) ?? (kind === 'standby' ? findImpairment(facts, servers) : null);
   const upstreamHost = report?.primary ?? null;
   const upstreamNode = upstreamHost === null ? null : addressBook.findNodeByHost(upstreamHost);
   const address = addressBook.findNodeAddress(node.name);
@@ -93,7 +112,9 @@ function buildReplica(
     leader: isPrimary === true ? node.name : upstreamNode,
     clusterId: report?.system ?? null,
     ...(isNodeCut ? { cut: true as const } : {}),
-    address: address === null ? null : `${address}:5432`,
+    address: address === null ? null : `${address}:${port}`,
+    ...(dataFolder === postgresDataFolder ? {} : { dataFolder }),
+    ...(facts.isLockedOut === true ? { refusesStatus: true as const } : {}),
     log: report?.position ?? null,
     ...(isReportingStandby ? { sync: buildReplicationState(facts, report, upstreamNode, servers, addressBook) } : {}),
     ...(impaired === null ? {} : { impaired }),
@@ -131,6 +152,16 @@ function buildReplicationState(
 
 /** Whether a report is from a primary. PostgreSQL calls a standby "in recovery". */
 const isPrimaryReport = (report: ServerReport) => !report.recovery;
+
+/**
+ * Returns the impairment of a server with work in progress, which keeps Quorate from counting on it, or from offering
+ * to start it. A stopped server that is set up for a recovery has none, because starting it is the next step.
+ */
+function findWorkImpairment(facts: PostgresServerFacts): Impairment | null {
+  const work = findServerWork(facts);
+  if (work === null || (work.kind === 'recovery' && facts.absenceReason === 'stopped')) return null;
+  return { cause: 'behind', message: describeServerWork(facts, work) };
+}
 
 /**
  * Returns why a standby that responds cannot take over, or null if it can. The reasons, in order of precedence: limits
@@ -212,5 +243,6 @@ function describeStatus({ sessionRefusal, report }: PostgresServerFacts): string
   if (sessionRefusal !== null) return sessionRefusal;
   if (report === null) return null;
   if (isPrimaryReport(report)) return 'accepts writes';
+  if (report.isRestoring) return report.paused ? 'recovery paused' : 'recovering';
   return `${report.receiver ?? 'not receiving'}${report.paused ? ', replay paused' : ''}`;
 }

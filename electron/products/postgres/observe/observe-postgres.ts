@@ -12,16 +12,15 @@ import { streamingReplication } from '../traits.ts';
 import { watchPostgresClients } from './client-watch.ts';
 import type { PostgresClientProfile } from './clients.ts';
 import { assessCommits, listWaitingPrimaries } from './commits.ts';
-import { buildPostgresReplicas, type AddressBook, type PostgresServerFacts } from './database-view.ts';
+import { buildPostgresReplicas, type AddressBook, type PostgresServerFacts, isPrimaryServer } from './database-view.ts';
 import { buildPostgresEntities } from './entities.ts';
 import { PostgresServerSource } from './server-source.ts';
 import { replicationLinkCommands } from './stream.ts';
 import { buildPostgresWarnings } from './warnings.ts';
+import { defaultPostgresPort } from '../commands.ts';
 
 /** The ID and the titles that a recipe gives its PostgreSQL database. */
 export type PostgresDatabaseIdentity = Pick<DatabaseView, 'id' | 'title' | 'short'>;
-
-const port = 5432;
 
 /** The timeout for a command in a node. */
 const commandTimeoutMs = 5000;
@@ -69,7 +68,7 @@ export function watchPostgres(
   const addressBook: AddressBook = {
     findNodeByHost: (host) => nodes.findNameByAddress(host) ?? nodes.findByName(host.split('.')[0] ?? '')?.node ?? null,
     findNodeAddress: (node) => nodes.listAddresses(node)[0] ?? null,
-    isCut: (a, b) => lab.links.isCut(a, b, { port }),
+    isCut: (a, b) => lab.links.isCut(a, b, { port: sources.get(a)?.location.port ?? defaultPostgresPort }),
   };
 
   // Each call is one round of the stall detection, which forgets the conditions that the round no longer reports.
@@ -81,6 +80,7 @@ export function watchPostgres(
   const buildDatabaseView = (facts: readonly PostgresServerFacts[]): DatabaseView => {
     const { since } = leaderlessTimer;
     const waitingPrimaries = listWaitingPrimaries(facts, addressBook);
+    const port = facts.find((server) => isPrimaryServer(server) === true)?.port ?? defaultPostgresPort;
     const database = {
       ...identity,
       ...streamingReplication,
@@ -141,7 +141,10 @@ function readServerFacts(sources: NodeSources<PostgresServerSource>): readonly P
       answers: node.state === 'running' && source?.answers === true,
       asking: sources.isAwaitingFirstResponse(node.name),
       absenceReason: source?.absenceReason ?? 'unknown',
-      startsAsPrimary: source?.startsAsPrimary ?? null,
+      ...source?.location,
+      startMode: source?.startMode ?? null,
+      isStarting: source?.isStarting === true,
+      isLockedOut: source?.isLockedOut === true,
       stopReason: source?.stopReason ?? null,
       hasLostData: source?.hasLostData === true,
       lowDisk: source?.lowDisk ?? null,
@@ -185,21 +188,8 @@ export function markStalledServers(
     return isBehind && hasPersisted(`${node.name} ${positions.join()}`, stallThresholdMs.standby);
   };
   const isStalled = (server: PostgresServerFacts) => {
-    if (server.node.state !== 'running' || locksOutObserver(server)) return false;
-    return isPrimary(server) ? isPrimaryStalled(server) : isStandbyStalled(server);
+    if (server.node.state !== 'running' || server.isLockedOut === true) return false;
+    return isPrimaryServer(server) === true ? isPrimaryStalled(server) : isStandbyStalled(server);
   };
   return servers.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
-}
-
-/** Whether a server refuses the login of the observer, which is the superuser. It may still serve clients. */
-function locksOutObserver({ sessionRefusal }: PostgresServerFacts): boolean {
-  return /pg_hba\.conf|authentication failed/.test(sessionRefusal ?? '');
-}
-
-/**
- * Whether a server is a primary. If it does not respond, its files may tell (`startsAsPrimary`). Otherwise its last
- * report decides: a standby is always in recovery.
- */
-function isPrimary({ startsAsPrimary, report }: PostgresServerFacts): boolean {
-  return startsAsPrimary ?? report?.recovery === false;
 }

@@ -3,17 +3,37 @@ import pg from 'pg';
 import { LabError } from '../../../../shared/errors.ts';
 import { unverifiedTlsOptions } from '../../../lib/unverified-tls.ts';
 import { withTimeout } from '../../../lib/with-timeout.ts';
+import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 
 export interface PostgresLogin {
   readonly user: string;
   readonly database: string;
   /**
-   * The password, or a function that reads it. Empty on the node's own socket, where the server trusts the operating
-   * system's user.
+   * The password, or a function that reads it. The function is only called if the server asks for a
+   * password.
    */
   readonly password: string | (() => Promise<string>);
   /** Whether to encrypt. The certificate is not verified, which is libpq's default too. */
   readonly usesTls?: boolean;
+  readonly certificate?: ClientCertificate;
+}
+
+/** The certificate with which a client identifies itself, and its key. Empty if it has none. */
+export interface ClientCertificate {
+  readonly cert?: Buffer;
+  readonly key?: Buffer;
+}
+
+/**
+ * Reads the certificate that libpq presents for root on a node (PostgreSQL 17 documentation, 32.19.2).
+ * @throws LabError 'source/silent' if the node does not respond
+ */
+export async function readClientCertificate(sockets: NodeSockets, timeoutMs: number): Promise<ClientCertificate> {
+  const read = (suffix: string) => readNodeFile(sockets, `file:/root/.postgresql/postgresql.${suffix}`, timeoutMs);
+  const cert = await read('crt');
+  const key = cert === null ? null : await read('key');
+  return cert === null || key === null ? {} : { cert, key };
 }
 
 /** A statement that the server plans only once in a session. */
@@ -45,7 +65,11 @@ export class PostgresClient {
    * @param stream the connection to the server, e.g. from `NodeSockets.stream`
    * @param onEnd called once when the session ends, with the reason
    */
-  constructor(stream: Duplex, { user, database, password, usesTls }: PostgresLogin, onEnd: (reason: string) => void) {
+  constructor(
+    stream: Duplex,
+    { user, database, password, usesTls, certificate }: PostgresLogin,
+    onEnd: (reason: string) => void,
+  ) {
     this.#stream = stream;
     // Give every option explicitly, or pg would use the environment variables and the password file of this process.
     this.#client = new pg.Client({
@@ -53,7 +77,7 @@ export class PostgresClient {
       database,
       host: 'node',
       port: 5432,
-      ssl: usesTls === true && { ...unverifiedTlsOptions },
+      ssl: usesTls === true && { ...unverifiedTlsOptions, ...certificate },
       application_name: 'quorate',
       password: typeof password === 'string' ? () => password : password,
       stream: () => asSocket(stream),

@@ -4,7 +4,22 @@ import { parseLogLines } from '../../../core/recipes/log-file.ts';
 import { postgresServerLog } from '../logs.ts';
 import { hotStandbySettings, analyseStandbyLog, type StandbyLogFindings } from './server-log.ts';
 
-const logFile = postgresServerLog.path;
+/** The log, which the logging collector may have moved. */
+const logFile = `coalesce(pg_current_logfile('stderr'), '${postgresServerLog.path}')`;
+
+/** The settings that end a recovery at a point in time (PostgreSQL 17 documentation, 19.5.6). At most one is set. */
+const recoveryTargets = ['', '_name', '_time', '_xid', '_lsn']
+  .map(
+    (suffix) =>
+      `'recovery_target${suffix} = ' || quote_literal(nullif(current_setting('recovery_target${suffix}'), ''))`,
+  )
+  .join(', ');
+
+const hasFile = (name: string) => `(pg_stat_file('${name}', true)).size IS NOT NULL`;
+
+/** Returns the expression for a keyword of `primary_conninfo`. */
+const conninfoValue = (keyword: string) =>
+  `substring(current_setting('primary_conninfo') from '(?:^|\\s)${keyword} *= *''?([^ '',]+)')`;
 
 /**
  * The query with which the observer polls a PostgreSQL server. It returns one JSON object about the server and its
@@ -25,10 +40,16 @@ export const reportQuery = `SELECT json_build_object(
   'limits', json_build_object(${hotStandbySettings.map((name) => `'${name}', current_setting('${name}')::int`).join(', ')}),
   'log', CASE WHEN NOT pg_is_in_recovery() THEN NULL
     WHEN pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')
-    THEN encode(pg_read_binary_file('${logFile}', greatest((pg_stat_file('${logFile}', true)).size - 16384, 0), 16384, true), 'base64') END,
+    THEN encode(pg_read_binary_file(${logFile}, greatest((pg_stat_file(${logFile}, true)).size - 16384, 0), 16384, true), 'base64') END,
   'paused', CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END,
   'receiver', (SELECT status FROM pg_stat_wal_receiver),
-  'primary', substring(current_setting('primary_conninfo') from 'host=''?([^ '']+)'),
+  'primary', CASE WHEN pg_is_in_recovery() THEN coalesce(${conninfoValue('hostaddr')},
+    (SELECT sender_host FROM pg_stat_wal_receiver WHERE current_setting('primary_conninfo') ~ ','), ${conninfoValue('host')},
+    substring(current_setting('primary_conninfo') from '^postgres(?:ql)?://(?:[^@/]*@)?([^:/?,]+)')) END,
+  'primaryPort', CASE WHEN pg_is_in_recovery() THEN substring(${conninfoValue('port')} from '^\\d{1,5}$')::int END,
+  'isRestoring', CASE WHEN pg_is_in_recovery() THEN ${hasFile('recovery.signal')} AND NOT ${hasFile('standby.signal')} ELSE false END,
+  'recoveryTarget', CASE WHEN pg_is_in_recovery() THEN coalesce(${recoveryTargets}) END,
+  'dataFolder', current_setting('data_directory'),
   'synchronous', current_setting('synchronous_standby_names'),
   'commit', current_setting('synchronous_commit'),
   'applyDelay', extract(epoch FROM current_setting('recovery_min_apply_delay')::interval) * 1000,
@@ -97,10 +118,17 @@ const reportSchema = v.object({
   /** The status of the WAL receiver, e.g. `streaming`. Null if it is not running. */
   receiver: v.nullable(v.string()),
   /**
-   * The host in the standby's `primary_conninfo`. The rest of that setting is not read, since it can contain a
-   * password.
+   * The host in the standby's `primary_conninfo`, or the one in use if that lists several. The whole setting is not
+   * read, since it can contain a password.
    */
   primary: v.nullable(v.string()),
+  /** The port in `primary_conninfo`, or null if it names none. */
+  primaryPort: v.nullable(v.number()),
+  /** Whether the server recovers from an archive, and becomes a primary when that ends (`recovery.signal`). */
+  isRestoring: v.boolean(),
+  /** The setting at which the recovery ends, e.g. `recovery_target_name = 'good'`. */
+  recoveryTarget: v.nullable(v.string()),
+  dataFolder: v.string(),
   /** `synchronous_standby_names`, empty if no commit waits for a standby. */
   synchronous: v.string(),
   /** `synchronous_commit` of the server, e.g. `on`, `local`, `remote_apply`. See {@link getCommitMode}. */

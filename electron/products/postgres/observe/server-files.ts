@@ -2,13 +2,13 @@ import { LabError } from '../../../../shared/errors.ts';
 import { readFreeBytes } from '../../../engines/nodes/free-space.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
-import { postgresDataFolder, walFolder } from '../commands.ts';
+import { getWalFolder } from '../commands.ts';
 
 /** The timeout for reading a file. */
 const readTimeoutMs = 3000;
 
 /** Reads a file as the user postgres. Returns null if it does not exist, and undefined if it cannot be read. */
-async function readText(sockets: NodeSockets, path: string): Promise<string | null | undefined> {
+export async function readServerFile(sockets: NodeSockets, path: string): Promise<string | null | undefined> {
   try {
     return (
       (await readNodeFile(sockets, `file-as:postgres:${path}`, readTimeoutMs * sockets.timeoutFactor))?.toString() ??
@@ -21,39 +21,53 @@ async function readText(sockets: NodeSockets, path: string): Promise<string | nu
 }
 
 /** Whether PostgreSQL's data directory has this file, or null if it cannot be read. */
-export async function hasDataFile(sockets: NodeSockets, file: string): Promise<boolean | null> {
-  const text = await readText(sockets, `${postgresDataFolder}/${file}`);
+export async function hasDataFile(sockets: NodeSockets, dataFolder: string, file: string): Promise<boolean | null> {
+  const text = await readServerFile(sockets, `${dataFolder}/${file}`);
   const isUnreadable = text === undefined;
   return isUnreadable ? null : text !== null;
 }
 
-/** Whether a server would start as a primary, according to its files. Null if they cannot be read. */
-export async function isPrimaryByFiles(sockets: NodeSockets): Promise<boolean | null> {
-  // A standby has one of these files from the start of its cloning: `pg_basebackup` writes `backup_label` first, and
-  // `standby.signal` last.
-  const hasStandbyFiles = await Promise.all([
-    hasDataFile(sockets, 'standby.signal'),
-    hasDataFile(sockets, 'backup_label'),
-  ]);
-  if (hasStandbyFiles.includes(true)) return false;
-  const isAnyUnreadable = hasStandbyFiles.includes(null);
-  return isAnyUnreadable ? null : true;
+/** How a server starts: as a primary, as a standby, or with a recovery from an archive that ends with a primary. */
+export type StartMode = 'primary' | 'standby' | 'recovery';
+
+/** Returns how a server would start, according to its files. Null if they cannot be read. */
+export async function readStartMode(sockets: NodeSockets, dataFolder: string): Promise<StartMode | null> {
+  const signs = await Promise.all(
+    ['standby.signal', 'recovery.signal', 'backup_label'].map((file) => hasDataFile(sockets, dataFolder, file)),
+  );
+  const [hasStandbySignal, hasRecoverySignal, hasBackupLabel] = signs;
+  if (hasStandbySignal === true) return 'standby';
+  if (hasRecoverySignal === true) return 'recovery';
+  // While a standby is cloned, `pg_basebackup` writes `backup_label` first, and `standby.signal` last.
+  if (hasBackupLabel === true) return 'standby';
+  return signs.includes(null) ? null : 'primary';
+}
+
+/** What a running server advertises in `postmaster.pid`. */
+export interface RunningServer {
+  readonly dataFolder: string;
+  readonly port: number;
+  /** The path of its first unix socket, or null if it has none. */
+  readonly socket: string | null;
+  /** `starting`, `ready`, `stopping`, or `standby` if it replays WAL with `hot_standby` off. */
+  readonly status: string;
 }
 
 /**
- * Finds the running server through `postmaster.pid`, or returns null if none is running. The file's lines are the
- * process ID, the data directory, the start time, the port and the socket directory (`pidfile.h` of PostgreSQL 17).
- * `socket` is null if the file names no socket directory.
+ * Finds the server that runs in a folder, or returns null if none does. The lines of `postmaster.pid` are the process
+ * ID, the data directory, the start time, the port, the socket directory, the first listen address, the key of the
+ * shared memory and the status (`pidfile.h` of PostgreSQL 17).
  */
-export async function findRunningServer(sockets: NodeSockets): Promise<{ readonly socket: string | null } | null> {
-  const pidFile = await readText(sockets, `${postgresDataFolder}/postmaster.pid`);
-  const [pid = '', , , port = '', socketFolder = ''] = pidFile?.split('\n') ?? [];
+export async function findRunningServer(sockets: NodeSockets, folder: string): Promise<RunningServer | null> {
+  const pidFile = await readServerFile(sockets, `${folder}/postmaster.pid`);
+  const [pid = '', dataFolder = '', , port = '', socketFolder = '', , , status = ''] = pidFile?.split('\n') ?? [];
   if (!/^\d+$/.test(pid)) return null;
   // The file can be left over from a crash, so check the process. Its status reads `42 (postgres) S …`, with `Z` in
   // place of `S` for a zombie.
-  const processStatus = (await readText(sockets, `/proc/${pid}/stat`)) ?? '';
+  const processStatus = (await readServerFile(sockets, `/proc/${pid}/stat`)) ?? '';
   if (!/^\d+ \(postgres\) [^Z]/.test(processStatus)) return null;
-  return { socket: socketFolder.startsWith('/') ? `${socketFolder}/.s.PGSQL.${port}` : null };
+  const socket = socketFolder.startsWith('/') ? `${socketFolder}/.s.PGSQL.${port}` : null;
+  return { dataFolder, port: Number(port), socket, status: status.trim() };
 }
 
 /** A disk that has too little free space for a PostgreSQL server. */
@@ -72,13 +86,14 @@ const minFreeBytes = { data: 64 * 1024, wal: 16 * 1024 * 1024 };
  * Checks the disks with the data and with the write-ahead log. Returns null if both have enough free space, or if that
  * is unknown.
  */
-export async function findLowDisk(sockets: NodeSockets): Promise<LowDisk | null> {
+export async function findLowDisk(sockets: NodeSockets, dataFolder: string): Promise<LowDisk | null> {
+  const walFolder = getWalFolder(dataFolder);
   const [dataFreeBytes, walFreeBytes] = await Promise.all([
-    readFreeBytes(sockets, `${postgresDataFolder}/base`, 'postgres'),
+    readFreeBytes(sockets, `${dataFolder}/base`, 'postgres'),
     readFreeBytes(sockets, walFolder, 'postgres'),
   ]);
   if (dataFreeBytes !== null && dataFreeBytes < minFreeBytes.data)
-    return { content: 'data', folder: `${postgresDataFolder}/base` };
+    return { content: 'data', folder: `${dataFolder}/base` };
   return walFreeBytes !== null && walFreeBytes < minFreeBytes.wal
     ? { content: 'write-ahead log', folder: walFolder }
     : null;

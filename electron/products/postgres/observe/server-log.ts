@@ -133,6 +133,11 @@ export function findStopReasonInLog(lines: readonly LogLine[]): Quote | null {
         break;
     }
   }
+  // Before it has set up its logging, the server prints an error without a timestamp.
+  const earlyError = lines
+    .slice(lines.findLastIndex(({ untimed }) => untimed !== true) + 1)
+    .findLast(({ text }) => text.startsWith('postgres: '));
+  if (earlyError !== undefined) return quoteLogLine(earlyError);
   // If the log ends with an error, that error wins. After a kill no line marks the end of the run, so the server still
   // counts as running above, although the error is from a new start that failed before it logged anything else.
   const lastTimedLine = lines.findLast(({ untimed }) => untimed !== true);

@@ -2,10 +2,22 @@ import { LabError } from '../../../../shared/errors.ts';
 import { PolledSource } from '../../../core/observers/polled-source.ts';
 import { PostgresClient } from './postgres-client.ts';
 import { parseServerReport, reportQuery, type ServerReport } from './report.ts';
-import { findLowDisk, hasDataFile, isPrimaryByFiles, findRunningServer, type LowDisk } from './server-files.ts';
+import {
+  findLowDisk,
+  hasDataFile,
+  type LowDisk,
+  readStartMode,
+  readServerFile,
+  type StartMode,
+} from './server-files.ts';
 import { StopReasonFinder, type ServerSourceOptions, type ServerStop } from './stop-reason.ts';
 import { readLastLogLines } from '../../../core/recipes/causes.ts';
 import { postgresServerLog } from '../logs.ts';
+import { readNodeFile } from '../../../engines/nodes/read-file.ts';
+import { tryRead } from '../../../core/recipes/losses.ts';
+import { clientPasswordFile, replicatorPasswordFile } from '../commands.ts';
+import { findPgpassPassword } from '../password-file.ts';
+import { ServerLocator } from './server-locator.ts';
 
 /** The intervals between polls, by the state of the server. */
 const pollIntervalsMs = {
@@ -19,8 +31,11 @@ const pollIntervalsMs = {
 const diskCheckIntervalMs = 5000;
 const queryTimeoutMs = 3000;
 
-/** Debian's default path of the server's unix socket. */
-const defaultSocket = '/var/run/postgresql/.s.PGSQL.5432';
+/** How often a node without a running server is searched for one, and for tools that work on its data. */
+const searchIntervalsMs = { hadServer: 500, neverHadServer: 10_000 };
+
+/** The class of the SQLSTATEs for a refused login (PostgreSQL 17 documentation, appendix A). */
+const invalidAuthorizationClass = '28';
 
 /**
  * Why there is no server on a node, according to the node's files.
@@ -41,10 +56,12 @@ export class PostgresServerSource extends PolledSource {
   #client: PostgresClient | null = null;
   #report: ServerReport | null = null;
   #absence: ServerAbsence = 'unknown';
-  #startsAsPrimary: boolean | null = null;
+  #startMode: StartMode | null = null;
+  #isStarting = false;
+  #isLockedOut = false;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
-  #socketPath = defaultSocket;
+  readonly #locator: ServerLocator;
   #stopReasonFinder: StopReasonFinder | null = null;
   /** Checked once when the data is found missing, and null again as soon as it is not missing. */
   #hasLostData: boolean | null = null;
@@ -57,6 +74,7 @@ export class PostgresServerSource extends PolledSource {
     private readonly testClientRole: string,
   ) {
     super(options.now);
+    this.#locator = new ServerLocator(options);
     void this.poll();
   }
 
@@ -72,12 +90,25 @@ export class PostgresServerSource extends PolledSource {
     return this.#absence;
   }
 
-  /**
-   * Whether a server that is stopped or has never responded is a primary, according to its files. Null for any other
-   * server.
-   */
-  get startsAsPrimary(): boolean | null {
-    return this.#startsAsPrimary;
+  /** How a server would start according to its files, if it is stopped, starting or has never responded. */
+  get startMode(): StartMode | null {
+    return this.#startMode;
+  }
+
+  /** Whether the server runs, but accepts no sessions until it has replayed its WAL. */
+  get isStarting(): boolean {
+    return this.#isStarting;
+  }
+
+  /** Whether the server runs, but does not let the observer in. It may still serve clients, or replicate. */
+  get isLockedOut(): boolean {
+    return this.#isLockedOut;
+  }
+
+  /** Where the server listens and has its data, and the tool that works on that data. */
+  get location(): Pick<ServerLocator, 'dataFolder' | 'port' | 'tool'> {
+    const { dataFolder, port, tool } = this.#locator;
+    return { dataFolder, port, tool };
   }
 
   /** Why the server is stopped. Null if it is not, or while the reason is not known yet. */
@@ -131,7 +162,9 @@ export class PostgresServerSource extends PolledSource {
       this.hasResultChanged(
         this.answers,
         this.#absence,
-        this.#startsAsPrimary,
+        this.#startMode,
+        this.#isStarting,
+        this.location,
         this.#refusal,
         this.#report,
         this.#lowDisk,
@@ -147,14 +180,13 @@ export class PostgresServerSource extends PolledSource {
   }
 
   /**
-   * Queries the server for its report. If that fails, it records why. It also reads from the files whether the server
-   * is a primary, if the server is stopped, or has data but has never responded.
+   * Queries the server for its report. If that fails, it records why, or tries again where the server now listens.
    */
   async #queryServer(): Promise<void> {
     const { sockets, node } = this.options;
     try {
-      const login = { user: 'postgres', database: 'postgres', password: '' };
-      this.#client ??= new PostgresClient(sockets.stream(this.#socketPath), login, () => undefined);
+      const login = { user: 'postgres', database: 'postgres', password: () => this.#readSuperuserPassword() };
+      this.#client ??= new PostgresClient(sockets.stream(this.#locator.socket), login, () => undefined);
       const statement = { name: 'report', text: reportQuery };
       const { rows } = await this.#client.query(
         statement,
@@ -164,7 +196,10 @@ export class PostgresServerSource extends PolledSource {
       this.#report = parseServerReport(rows[0]?.['report'], node);
       this.#absence = 'unknown';
       this.#refusal = null;
-      this.#startsAsPrimary = null;
+      this.#startMode = null;
+      this.#isStarting = false;
+      this.#isLockedOut = false;
+      this.#locator.confirm(this.#report);
       this.recordResponse();
       // Close the session of a server that is shutting down, because PostgreSQL's smart shutdown waits for all sessions
       // to end.
@@ -172,21 +207,51 @@ export class PostgresServerSource extends PolledSource {
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#closeSession();
-      // After a timeout or a refusal, a server may well be there. It can only be absent if nothing listens on its
-      // socket.
-      const isNothingListening = error.reason === 'no-listener';
-      const absence = isNothingListening ? await this.#findAbsence() : 'unknown';
-      if (absence === 'moved') return this.#queryServer();
-      const hasNeverResponded = this.#report === null;
-      const needsRoleFromFiles =
-        absence === 'stopped' ||
-        (hasNeverResponded && absence === 'unknown' && (await hasDataFile(sockets, 'PG_VERSION')) === true);
-      this.#startsAsPrimary = needsRoleFromFiles ? await isPrimaryByFiles(sockets) : null;
-      const wasSessionRefused = error.code === 'source/unreadable';
-      this.#refusal = wasSessionRefused ? error.message : null;
-      this.#absence = absence;
+      const triedSocket = this.#locator.socket;
+      await this.#inspectSilentServer(error);
+      if (this.#locator.socket !== triedSocket) return this.#queryServer();
       this.recordNoResponse();
     }
+  }
+
+  /** Finds out from the node's files and processes why a query has failed. */
+  async #inspectSilentServer(error: LabError): Promise<void> {
+    const { sockets } = this.options;
+    const neverHadServer = this.#absence === 'none' && !this.hasLostData;
+    const server = await this.#locator.findServer(searchIntervalsMs[neverHadServer ? 'neverHadServer' : 'hadServer']);
+    const { dataFolder } = this.#locator;
+    const hasData = server !== null || (await hasDataFile(sockets, dataFolder, 'PG_VERSION'));
+    // After a timeout or a refusal, a server may well be there. It can only be absent if nothing listens on its socket.
+    const isAbsent = error.reason === 'no-listener' && server === null && hasData !== null;
+    const wasSessionRefused = error.code === 'source/unreadable';
+    const isStarting = wasSessionRefused && server?.status === 'starting';
+    const needsStartMode =
+      hasData === true && (isAbsent || isStarting || this.#report === null || server?.status === 'standby');
+    this.#startMode = needsStartMode ? await readStartMode(sockets, dataFolder) : null;
+    this.#isStarting = isStarting;
+    this.#isLockedOut =
+      wasSessionRefused &&
+      (error.reason === 'no-password' ||
+        error.detail?.startsWith(invalidAuthorizationClass) === true ||
+        server?.status === 'standby');
+    this.#refusal = wasSessionRefused ? error.message : null;
+    const absence = hasData === true ? 'stopped' : 'none';
+    this.#absence = isAbsent ? absence : 'unknown';
+  }
+
+  /** Reads the password of postgres as `psql` would for root or for postgres, if the server asks for one. */
+  async #readSuperuserPassword(): Promise<string> {
+    const { sockets } = this.options;
+    const files = await Promise.all([
+      tryRead(readNodeFile(sockets, `file:${clientPasswordFile}`, queryTimeoutMs * sockets.timeoutFactor)),
+      readServerFile(sockets, replicatorPasswordFile),
+    ]);
+    const lookup = { hosts: ['localhost'], port: this.#locator.port, user: 'postgres', database: 'postgres' };
+    const password = findPgpassPassword(files.map((file) => file?.toString() ?? '').join('\n'), lookup);
+    if (password !== null && password !== '') return password;
+    throw new LabError('source/unreadable', `${clientPasswordFile} has no password for postgres`, {
+      reason: 'no-password',
+    });
   }
 
   async #hasServerLog(): Promise<boolean> {
@@ -197,26 +262,11 @@ export class PostgresServerSource extends PolledSource {
     const { now, sockets } = this.options;
     if (now() - this.#disksCheckedAt < diskCheckIntervalMs) return;
     this.#disksCheckedAt = now();
-    this.#lowDisk = await findLowDisk(sockets);
+    this.#lowDisk = await findLowDisk(sockets, this.#locator.dataFolder);
   }
 
   #closeSession(): void {
     this.#client?.close();
     this.#client = null;
-  }
-
-  /**
-   * Finds out why nothing listens on the server's socket. If the server listens on another socket, e.g. after a change
-   * of `port`, switches to that one and returns `moved`.
-   */
-  async #findAbsence(): Promise<ServerAbsence | 'moved'> {
-    const { sockets } = this.options;
-    const hasData = await hasDataFile(sockets, 'PG_VERSION');
-    if (hasData !== true) return hasData === false ? 'none' : 'unknown';
-    const runningServer = await findRunningServer(sockets);
-    if (runningServer === null) return 'stopped';
-    if (runningServer.socket === null || runningServer.socket === this.#socketPath) return 'unknown';
-    this.#socketPath = runningServer.socket;
-    return 'moved';
   }
 }

@@ -28,7 +28,7 @@ const stoppedPrimary = (name: string, text = 'LOG:  received fast shutdown reque
     {
       answers: false,
       absenceReason: 'stopped',
-      startsAsPrimary: true,
+      startMode: 'primary',
       stopReason: { quote: { node: name, text }, neverRan: false },
     },
   );

@@ -5,13 +5,16 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import type { HasPersisted } from '../../../core/observers/problem-debouncer.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
-import { anyStandby } from '../commands.ts';
+import { anyStandby, clientPasswordFile } from '../commands.ts';
 import type { PostgresServerFacts } from './database-view.ts';
 import { noSpaceError, adviseFreeingSpace, adviseOnNoSpaceError, describeLowDisk } from './low-disk.ts';
 import { countRequiredStandbys, waitsForStandbys } from './report.ts';
-import { canServerStart, adviseOnStoppedServer } from './stop-causes.ts';
+import { canServerStart, adviseOnStoppedServer, hasDamagedData } from './stop-causes.ts';
 import { formatSetAndReload, adviseShellCommand } from './shell-advice.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
+import { warnOfForeignData } from './foreign-data.ts';
+import { findServerWork } from './server-work.ts';
+import { warnOfServerWork } from './work-warnings.ts';
 
 /**
  * How long each problem must persist before it causes a warning. A restart, a recovery and the first confirmation of a
@@ -27,8 +30,8 @@ export interface PostgresWarningFacts {
 }
 
 /**
- * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
- * space, read-only, or with commits that no standby confirms.
+ * Returns the warnings about individual PostgreSQL servers: being restored, stopped, without data or with foreign
+ * data, refusing sessions, low on disk space, read-only, or with commits that no standby confirms.
  * - A server's `report` is its last status. In it, `recovery` is true on a standby, and false on a primary.
  * - `hasPersisted(key, ms)` is true once the problem with that key has lasted so long.
  * - A warning that is marked `unfinished` is hidden while the cluster is being formed.
@@ -37,6 +40,8 @@ export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: H
   const serversOnRunningNodes = facts.servers.filter(({ node }) => node.state === 'running');
   return serversOnRunningNodes.flatMap((server) =>
     [
+      warnOfServerWork(server, facts, hasPersisted),
+      warnOfForeignData(server, facts),
       warnOfStoppedServer(server, facts, hasPersisted),
       warnOfLostData(server, facts, hasPersisted),
       warnOfRefusedSessions(server, hasPersisted),
@@ -54,10 +59,11 @@ export function buildServerWarnings(facts: PostgresWarningFacts, hasPersisted: H
  * server's log is being searched. Its `quote` is the log line that gives the reason, if there is one.
  */
 function warnOfStoppedServer(
-  { node: { name }, stopReason }: PostgresServerFacts,
+  { node: { name }, stopReason, tool, startMode }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
+  if (tool != null) return null;
   const replica = findReplica(database, name);
   if (replica?.kind !== 'stopped' || !hasPersisted(`${name} stopped`, debounceMs.stopped) || stopReason == null)
     return null;
@@ -73,9 +79,16 @@ function warnOfStoppedServer(
   // A server that has never run, or was asked to shut down, may be stopped on purpose by a deploy or an action.
   const mayBeIntended = stopReason.neverRan || stopReason.quote?.text.includes('shutdown request') === true;
   return {
-    code: 'replica/stopped',
+    code: startMode !== 'recovery' && hasDamagedData(stopReason) ? 'replica/damaged' : 'replica/stopped',
     message: `The server on ${name} ${stateText}.${noReasonNote}`,
-    ...adviseOnStoppedServer({ lab, replica, stop: stopReason, runningPrimary: leaders[0] ?? null, otherPrimaries }),
+    ...adviseOnStoppedServer({
+      lab,
+      replica,
+      stop: stopReason,
+      runningPrimary: leaders[0] ?? null,
+      otherPrimaries,
+      isRecovery: startMode === 'recovery',
+    }),
     ...(mayBeIntended ? { unfinished: true } : {}),
   };
 }
@@ -85,11 +98,11 @@ function warnOfStoppedServer(
  * is exactly one primary.
  */
 function warnOfLostData(
-  { node: { name }, hasLostData }: PostgresServerFacts,
+  { node: { name }, hasLostData, tool }: PostgresServerFacts,
   { lab, database }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): Warning | null {
-  if (hasLostData !== true || getQuorum(database).leaders.length !== 1) return null;
+  if (hasLostData !== true || tool != null || getQuorum(database).leaders.length !== 1) return null;
   if (!hasPersisted(`${name} emptied`, debounceMs.stopped)) return null;
   return {
     code: 'replica/damaged',
@@ -100,11 +113,18 @@ function warnOfLostData(
   };
 }
 
-function warnOfRefusedSessions(
-  { node: { name }, sessionRefusal }: PostgresServerFacts,
-  hasPersisted: HasPersisted,
-): Warning | null {
-  if (sessionRefusal === null || !hasPersisted(`${name} refuses`, debounceMs.refusal)) return null;
+function warnOfRefusedSessions(server: PostgresServerFacts, hasPersisted: HasPersisted): Warning | null {
+  const { sessionRefusal, isLockedOut } = server;
+  const { name } = server.node;
+  if (sessionRefusal === null || findServerWork(server) !== null) return null;
+  if (isLockedOut === true)
+    return {
+      code: 'status/locked-out',
+      message: `The server on ${name} runs, but does not let Quorate in, so its state is not known.`,
+      quote: { node: name, text: sessionRefusal },
+      fix: `Quorate logs in as postgres on the unix socket. That takes a rule in pg_hba.conf with the method peer, or the password in ${clientPasswordFile}, and on a standby hot_standby = on.`,
+    };
+  if (!hasPersisted(`${name} refuses`, debounceMs.refusal)) return null;
   const shutdownExplanation = {
     pattern: /the database system is shutting down/,
     advice: () =>

@@ -8,11 +8,15 @@ import type { PostgresServerFacts } from './database-view.ts';
 import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
 import type { ServerReport } from './report.ts';
 import { formatAllowRole, formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
+import { listForeignServers } from './foreign-data.ts';
+import { findServerWork } from './server-work.ts';
+import type { Warning } from '../../../../shared/model/warning.ts';
 
 /**
  * Returns the advice for a PostgreSQL standby that does not replicate: its last error, and the repair if the cause is
  * recognised. The first case that applies decides:
- * 1. There is no primary to follow, so no repair is suggested.
+ * 1. There is no primary to follow, it has another database, or the standby's source is being restored. No repair is
+ *    suggested then.
  * 2. The standby's node is disconnected.
  * 3. Its replay is paused.
  * 4. It replicates from another node than the primary, or from none. The action `rejoin` repairs that.
@@ -23,13 +27,19 @@ export function adviseOnStandby(
   replica: Replica,
   database: DatabaseView,
   servers: readonly PostgresServerFacts[],
-): Advice {
+): Advice & Pick<Warning, 'followsFrom'> {
   const { node, cut: isCut, sync } = replica;
   const findReport = (name: string) => servers.find((one) => one.node.name === name)?.report ?? null;
   const error = findReport(node)?.error ?? null;
   const quotedError = error === null ? {} : { quote: error };
   const { leader: primary } = getQuorum(database);
   if (primary === null) return quotedError;
+  // A rejoin would replace the lab's data with that of a foreign primary, or take a cascading standby from its source.
+  if (listForeignServers(servers).includes(primary))
+    return { ...quotedError, followsFrom: { code: 'replica/foreign', node: primary } };
+  const source = servers.find((one) => one.node.name === sync?.node);
+  if (source !== undefined && findServerWork(source) !== null)
+    return { ...quotedError, followsFrom: { code: 'replica/restoring', node: source.node.name } };
   if (isCut === true)
     return { ...advise(labName, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quotedError };
   // A standby whose replay is paused never reconnects, so suggest resuming the replay. An impaired standby is the
@@ -134,12 +144,20 @@ function listReplicationCauses(standby: StandbyFacts): readonly KnownCause[] {
 }
 
 /**
- * Advises on a refused connection to the primary, which should listen on port 5432. If it does, and the standby has
- * tried another port, `rejoin` corrects the standby. Otherwise the primary may listen on the wrong port or address.
+ * Advises on a refused connection to the primary. If the standby has tried another port than the primary's, `rejoin`
+ * corrects the standby. Otherwise the primary may listen on the wrong address.
  */
 function adviseOnRefusedConnection(standby: StandbyFacts, triedAddress: string, triedPort: string | undefined): Advice {
   const { primary, primaryReport } = standby;
   if (primaryReport === null) return adviseUnknownCause();
-  if (primaryReport.port === 5432 && triedPort !== '5432') return adviseRejoin(standby);
-  return adviseOnListenAddress(primary, triedAddress, primaryReport) ?? adviseUnknownCause();
+  if (primaryReport.port !== Number(triedPort))
+    return advise(
+      standby.labName,
+      `Let it follow ${primary} on port ${primaryReport.port}`,
+      actionRemedy('rejoin', standby.node),
+    );
+  return (
+    adviseOnListenAddress(primary, { host: triedAddress, port: primaryReport.port }, primaryReport) ??
+    adviseUnknownCause()
+  );
 }

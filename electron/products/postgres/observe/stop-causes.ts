@@ -7,6 +7,7 @@ import { noSpaceError, adviseOnNoSpaceError } from './low-disk.ts';
 import { settingTooLowPattern } from './server-log.ts';
 import type { ServerStop } from './stop-reason.ts';
 import { adviseShellCommand } from './shell-advice.ts';
+import { adviseOnUnusableData } from './foreign-data.ts';
 
 const deliberateStopPattern = /received \w+ shutdown request|unexpected postmaster exit/;
 
@@ -17,6 +18,28 @@ const deliberateStopPattern = /received \w+ shutdown request|unexpected postmast
 export const canServerStart = (stop: ServerStop | null): boolean =>
   stop?.quote == null || deliberateStopPattern.test(stop.quote.text);
 
+/**
+ * Matches the errors of a server about the content of its data folder: its control file, its write-ahead log, its
+ * pages, or files that are missing from it.
+ */
+const damagedDataPattern = new RegExp(
+  [
+    /control file|checkpoint record|\bWAL (?:file|segment|ends|contains)|timeline/,
+    /invalid (?:page|magic|record|data)|checksum|corrupt|could not access status of transaction/,
+    /database files are incompatible|not a valid data directory|could not find the database system/,
+    /"(?:base|global|pg_[a-z]+)(?:\/[^"]*)?"(?:: No such file|: read only| does not exist)/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+);
+
+/** Whether a server has stopped because its data is damaged. A full disk causes similar errors, but damages nothing. */
+export const hasDamagedData = ({ quote }: ServerStop): boolean =>
+  quote !== null &&
+  damagedDataPattern.test(quote.text) &&
+  !noSpaceError.test(quote.text) &&
+  !/parameter "|Permission denied/.test(quote.text);
+
 /** A PostgreSQL server that is stopped while its node is running. */
 export interface StoppedServer {
   readonly lab: string;
@@ -26,14 +49,23 @@ export interface StoppedServer {
   readonly runningPrimary: string | null;
   /** The other nodes whose server is configured as a primary, even if it is down or unreachable. */
   readonly otherPrimaries: readonly string[];
+  /** Whether it is set up for a point-in-time recovery, which new data would undo. */
+  readonly isRecovery?: boolean;
 }
 
 /**
  * Returns the advice for a stopped PostgreSQL server: how to repair the cause in its log, and whether to start it or
  * make it a standby. The patterns are messages of PostgreSQL 17.
  */
-export function adviseOnStoppedServer({ lab, replica, stop, runningPrimary, otherPrimaries }: StoppedServer): Advice {
-  const { node } = replica;
+export function adviseOnStoppedServer({
+  lab,
+  replica,
+  stop,
+  runningPrimary,
+  otherPrimaries,
+  isRecovery,
+}: StoppedServer): Advice {
+  const { node, dataFolder = postgresDataFolder } = replica;
   const wasPrimary = replica.leads === true;
   const isReplacedPrimary = wasPrimary && runningPrimary !== null;
   const startRemedy = actionRemedy(isReplacedPrimary ? 'rejoin' : 'start-server', node);
@@ -61,7 +93,7 @@ export function adviseOnStoppedServer({ lab, replica, stop, runningPrimary, othe
       advice: ([, name = '', value = '']) =>
         runThenStart(
           `Raise ${name}`,
-          `echo '${name} = ${value}' | runuser -u postgres -- tee -a ${postgresDataFolder}/postgresql.auto.conf`,
+          `echo '${name} = ${value}' | runuser -u postgres -- tee -a ${dataFolder}/postgresql.auto.conf`,
         ),
     },
     {
@@ -87,22 +119,11 @@ export function adviseOnStoppedServer({ lab, replica, stop, runningPrimary, othe
     {
       pattern: /data directory ".*" has invalid permissions/,
       advice: () =>
-        runThenStart(
-          'Only its owner may write to the folder',
-          `runuser -u postgres -- chmod 0750 ${postgresDataFolder}`,
-        ),
+        runThenStart('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),
     },
   ];
   // Damaged data can only be repaired by copying a running primary.
-  const damagedDataCause: KnownCause = {
-    pattern: /could not locate a valid checkpoint record/,
-    advice: () =>
-      advise(lab, `Copy everything from ${runningPrimary}. This asks for force if ${node} may have writes of its own`, {
-        do: 'action',
-        action: 'rejoin',
-        node,
-        settings: { how: 'copy' },
-      }),
-  };
-  return explainError(stop.quote, runningPrimary === null ? knownCauses : [...knownCauses, damagedDataCause]);
+  if (runningPrimary !== null && isRecovery !== true && hasDamagedData(stop))
+    return { ...adviseOnUnusableData(lab, node, runningPrimary), ...quoteField };
+  return explainError(stop.quote, knownCauses);
 }

@@ -14,6 +14,9 @@ import { adviseOnPostgresFailover } from './advice.ts';
 import { buildServerWarnings, type PostgresWarningFacts } from './server-warnings.ts';
 import { adviseOnStandby } from './standby-causes.ts';
 import { formatPsqlCommand, adviseShellCommand } from './shell-advice.ts';
+import { listForeignServers } from './foreign-data.ts';
+import { findServerWork } from './server-work.ts';
+import { adviseAgainstFailover } from './work-warnings.ts';
 
 /**
  * How long each problem must persist before it causes a warning. Servers report a promotion one by one, and a standby
@@ -70,7 +73,7 @@ function hasTooLowLimits({ impaired }: Replica): boolean {
 
 /** Warns of several primaries, and advises keeping the one on the newest timeline. */
 function buildSplitBrainWarnings(
-  { lab, database }: PostgresWarningFacts,
+  { lab, database, servers }: PostgresWarningFacts,
   quorum: Quorum,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
@@ -90,6 +93,12 @@ function buildSplitBrainWarnings(
     blockedCommitsNote === null
       ? `${splitClause}, and ${leaders.length === 2 ? 'both' : 'all'} accept writes (${timelines}).`
       : `${splitClause} (${timelines}). ${blockedCommitsNote}.`;
+  // Timelines of different databases cannot be compared.
+  const foreignPrimary = listForeignServers(servers).find((node) => leaders.includes(node));
+  if (foreignPrimary !== undefined)
+    return [
+      { code: 'database/split', message, database: id, followsFrom: { code: 'replica/foreign', node: foreignPrimary } },
+    ];
   return [
     {
       code: 'database/split',
@@ -144,7 +153,7 @@ function buildNoPrimaryWarnings(
     firstStandby === undefined
       ? `Its ${plural(stoppedNodes.length, 'server', 'servers')} on ${formatList(stoppedNodes)} ${plural(stoppedNodes.length, 'is', 'are')} stopped.`
       : `The ${plural(standbys.length, 'standby', 'standbys')} on ${formatList(standbys)} can only be read.`;
-  const advice = adviseOnPostgresFailover(lab, database, servers);
+  const advice = adviseAgainstFailover(servers) ?? adviseOnPostgresFailover(lab, database, servers);
   // While the lab is being set up, `initdb` briefly leaves data without a server. The warning is then marked as
   // `unfinished`, which hides it until the setup has ended.
   const hasStoppedServerEverRun = servers.some(
@@ -171,6 +180,10 @@ function buildStandbyWarnings(
   { lab, database, servers }: PostgresWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
+  const server = servers.find((one) => one.node.name === replica.node);
+  const hasOwnWarning =
+    (server !== undefined && findServerWork(server) !== null) || listForeignServers(servers).includes(replica.node);
+  if (hasOwnWarning) return [];
   const replication = getReplicationStatus(replica, database);
   const { node, impaired } = replica;
   const isOutOfSync = replication?.state === 'outOfSync';

@@ -4,7 +4,7 @@ import { findFork } from './find-fork.ts';
 import type { LiveWalState } from './read-wal-state.ts';
 
 const history = [0n, 0x3000060n, 0x9000100n].map((begin, at) => ({ number: at + 1, startPosition: begin }));
-const common = { systemId: '7', isPrimary: true, segmentBytes: 0x1000000n };
+const common = { systemId: '7', isPrimary: true, segmentBytes: 0x1000000n, walFolder: '/wal' };
 const crashed = { ...common, node: 'node-1', history: history.slice(0, 2), endPosition: null };
 const primary = { ...common, node: 'node-2', history, endPosition: 0xa000000n } as unknown as LiveWalState;
 

@@ -1,6 +1,6 @@
 import type { Operator } from '../../../core/steps/step.ts';
 import { formatWalPosition } from '../observe/wal-position.ts';
-import { asPostgres, postgresBinFolder, walFolder } from '../commands.ts';
+import { asPostgres, postgresBinFolder } from '../commands.ts';
 import { computeFork, type WalState, type WalFork, type WalTimeline } from './history.ts';
 import type { LiveWalState } from './read-wal-state.ts';
 
@@ -27,7 +27,7 @@ export async function findFork(
   if (isFirstTimeline || forksBeforeCurrentTimeline) return fork;
 
   const compareRecordsAt = (position: bigint) =>
-    compareRecords(operator, replica.node, otherReplica.node, {
+    compareRecords(operator, replica, otherReplica, {
       number: currentTimeline.number,
       startPosition: position,
     });
@@ -50,12 +50,12 @@ export async function findFork(
 /** Compares the first WAL record that each of two nodes has at or after a position on a timeline. */
 async function compareRecords(
   operator: Operator,
-  node: string,
-  otherNode: string,
+  replica: WalState,
+  otherReplica: WalState,
   location: WalTimeline,
 ): Promise<'same' | 'different' | 'unreadable'> {
-  const record = await readFirstRecord(operator, node, location);
-  const otherRecord = await readFirstRecord(operator, otherNode, location);
+  const record = await readFirstRecord(operator, replica, location);
+  const otherRecord = await readFirstRecord(operator, otherReplica, location);
   if (record === '' || otherRecord === '') return 'unreadable';
   return record === otherRecord ? 'same' : 'different';
 }
@@ -66,7 +66,7 @@ async function compareRecords(
  */
 async function readFirstRecord(
   operator: Operator,
-  node: string,
+  { node, walFolder }: WalState,
   { number, startPosition }: WalTimeline,
 ): Promise<string> {
   const range = [`--timeline=${number}`, `--start=${formatWalPosition(startPosition)}`, '--limit=1'];

@@ -8,6 +8,7 @@ const copy = (end: bigint, timeline = 1, history = '', more: Partial<WalState> =
   isPrimary: false,
   history: parseTimelineHistory(history, timeline),
   segmentBytes: 16n << 20n,
+  walFolder: '/wal',
   ...more,
   endPosition: end,
 });

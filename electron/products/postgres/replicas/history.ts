@@ -22,6 +22,8 @@ export interface WalState {
   /** The position after which the replica has no commit. Null if only reading its WAL can tell, e.g. after a crash. */
   readonly endPosition: bigint | null;
   readonly segmentBytes: bigint;
+  /** The folder with the WAL's files. */
+  readonly walFolder: string;
 }
 
 /**

@@ -3,12 +3,12 @@ import type { ReplicaComparer } from '../../../core/recipes/guard/replica-compar
 import { tryReadNodeFile } from '../../../core/recipes/losses.ts';
 import { findReplica } from '../../../core/recipes/manual-promotion.ts';
 import type { Operator } from '../../../core/steps/step.ts';
-import { postgresDataFolder } from '../commands.ts';
 import { formatWalPosition } from '../observe/wal-position.ts';
 import { findUnloggedLoss } from '../unlogged.ts';
 import { describeCommitLoss, readWalState } from './compare.ts';
 import type { WalState } from './history.ts';
 import { queryWalState, type LiveWalState } from './read-wal-state.ts';
+import { readDataFolder } from '../server-location.ts';
 
 /**
  * Tells the data-loss guard what one PostgreSQL replica has that another lacks, by comparing the positions and
@@ -26,7 +26,8 @@ export const postgresReplicaComparer = {
   comparableReplicas: 'running nodes',
   // Whether a node that cannot be compared certainly has no writes of its own.
   hasNoUniqueWrites: async (operator, _database, { node, kind }, primary) => {
-    const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${postgresDataFolder}/${name}`);
+    const dataFolder = await readDataFolder(operator, node);
+    const readDataFile = (name: string) => tryReadNodeFile(operator, node, `${dataFolder}/${name}`);
     const hasNoData = (await readDataFile('PG_VERSION')) === null;
     if (hasNoData) return true;
     const isStandby = async () => typeof (await readDataFile('standby.signal')) === 'string';

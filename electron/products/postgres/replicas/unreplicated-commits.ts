@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import { plural } from '../../../../shared/text/sentences.ts';
 import type { Operator } from '../../../core/steps/step.ts';
 import { formatWalPosition } from '../observe/wal-position.ts';
-import { asPostgres, postgresBinFolder, walFolder } from '../commands.ts';
+import { asPostgres, postgresBinFolder } from '../commands.ts';
 import { findFork } from './find-fork.ts';
 import { endsBeforeFork, type WalFork, type WalSegment, type WalState } from './history.ts';
 import { listWalSegments, type LiveWalState } from './read-wal-state.ts';
@@ -68,7 +68,7 @@ function listTimelinePartsAfterFork({ history }: WalState, fork: WalFork): reado
  */
 async function countCommitsInPart(
   operator: Operator,
-  { node, segmentBytes }: WalState,
+  { node, segmentBytes, walFolder }: WalState,
   part: TimelinePart,
   segments: readonly WalSegment[],
 ): Promise<number> {
@@ -81,7 +81,7 @@ async function countCommitsInPart(
   const segmentStart =
     segments.findLast((segment) => segment.startPosition < part.start)?.startPosition ?? oldestSegment.startPosition;
   const countUpTo = (end: bigint) =>
-    countCommits(operator, { node, timeline: part.timeline, start: segmentStart, end });
+    countCommits(operator, { node, walFolder, timeline: part.timeline, start: segmentStart, end });
   const commitsBeforeEnd = segmentStart < partEnd ? await countUpTo(partEnd) : 0;
   const commitsBeforeStart = commitsBeforeEnd > 0 && segmentStart < part.start ? await countUpTo(part.start) : 0;
   return commitsBeforeEnd - commitsBeforeStart;
@@ -89,6 +89,7 @@ async function countCommitsInPart(
 
 interface WalRange {
   readonly node: string;
+  readonly walFolder: string;
   readonly timeline: number;
   readonly start: bigint;
   readonly end: bigint;
@@ -100,7 +101,7 @@ interface WalRange {
  */
 export const endOfWalError = /error in WAL record at|could not find a valid record after/;
 
-async function countCommits(operator: Operator, { node, timeline, start, end }: WalRange): Promise<number> {
+async function countCommits(operator: Operator, { node, walFolder, timeline, start, end }: WalRange): Promise<number> {
   const rangeOptions = [
     `--timeline=${timeline}`,
     `--start=${formatWalPosition(start)}`,

@@ -1,0 +1,77 @@
+import {
+  listOptionValues,
+  type RunningProgram,
+  type RunningPrograms,
+} from '../../../core/observers/running-programs.ts';
+import type { PostgresServerFacts } from './database-view.ts';
+
+/** A program that is working on the data of a stopped server. */
+export interface DataTool {
+  readonly name: string;
+  readonly pid: number;
+}
+
+/**
+ * Work in progress on a server, which a start, a promotion or a rejoin would undo.
+ * - `recovery`: a recovery from an archive or to a target. Its server may also be stopped, before or after it has run.
+ * - `startup`: the server replays its WAL, e.g. after a crash, and accepts no sessions until then.
+ * - `tool`: a program is changing the data.
+ */
+export type ServerWork =
+  | { readonly kind: 'recovery'; readonly target: string | null; readonly isPaused: boolean }
+  | { readonly kind: 'startup' }
+  | ({ readonly kind: 'tool' } & DataTool);
+
+/** The tools whose result is a standby. */
+const standbyTools = ['pg_basebackup', 'pg_rewind'];
+
+/** The tools that work on the configured data folder unless an option names another one. */
+const postgresTools = [...standbyTools, 'initdb', 'pg_checksums', 'pg_resetwal', 'pg_upgrade', 'pg_createsubscr'];
+const folderOptions = ['-D', '--pgdata', '--target-pgdata'];
+
+/** The programs that only count if their command line names the data folder. */
+const copyingTools = ['cp', 'mv', 'rsync', 'tar', 'pg_combinebacku', 'barman-cloud-re', 'wal-g'];
+
+/** Finds a program that works on this data folder. Names are as the kernel has them, with at most 15 characters. */
+export function findDataTool({ programs }: RunningPrograms, dataFolder: string): DataTool | null {
+  const worksOnData = ({ name, argv }: RunningProgram) => {
+    const namesDataFolder = argv.some((word) => word.includes(dataFolder));
+    if (copyingTools.includes(name)) return namesDataFolder;
+    if (name === 'pgbackrest') return argv.includes('restore');
+    if (name === 'postgres') return argv.includes('--single');
+    const folders = folderOptions.flatMap((option) => listOptionValues(argv, option));
+    return postgresTools.includes(name) && (namesDataFolder || !folders.some((folder) => folder.startsWith('/')));
+  };
+  const tool = programs.find(worksOnData);
+  return tool === undefined ? null : { name: tool.name, pid: tool.pid };
+}
+
+/** Returns the work in progress on a server, or null if there is none. */
+export function findServerWork(server: PostgresServerFacts): ServerWork | null {
+  const { node, answers, report, tool, startMode, absenceReason, isStarting } = server;
+  if (node.state !== 'running') return null;
+  if (answers && report !== null) {
+    // A standby with a target that is left over from an earlier recovery replicates until it reaches that target.
+    const isRecovering = report.isRestoring || (report.recoveryTarget !== null && report.paused);
+    return isRecovering ? { kind: 'recovery', target: report.recoveryTarget, isPaused: report.paused } : null;
+  }
+  if (tool != null && absenceReason !== 'unknown') return { kind: 'tool', ...tool };
+  if (startMode === 'recovery') return { kind: 'recovery', target: null, isPaused: false };
+  return isStarting === true ? { kind: 'startup' } : null;
+}
+
+/** Whether the work ends with a standby, so that promoting another server does not undo it. */
+export const isMakingStandby = (server: PostgresServerFacts): boolean => {
+  const work = findServerWork(server);
+  if (work === null || work.kind === 'recovery') return false;
+  return (work.kind === 'tool' && standbyTools.includes(work.name)) || server.startMode === 'standby';
+};
+
+/** Describes the work on a node, in a sentence without a full stop. */
+export function describeServerWork({ node: { name }, absenceReason }: PostgresServerFacts, work: ServerWork): string {
+  if (work.kind === 'tool') return `${work.name} (process ${work.pid}) is working on the data of ${name}`;
+  if (work.kind === 'startup') return `The server on ${name} is still starting, and replays its write-ahead log`;
+  if (absenceReason === 'stopped') return `The server on ${name} is set up for a point-in-time recovery`;
+  const recovery = work.target === null ? 'a recovery from an archive' : `a point-in-time recovery (${work.target})`;
+  return `The server on ${name} ${work.isPaused ? 'has paused' : 'is running'} ${recovery}`;
+}
