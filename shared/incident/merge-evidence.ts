@@ -17,9 +17,15 @@ export function mergeEvidence(evidence: readonly NodeEvidence[]): MergedEvidence
   const lines = evidence
     .flatMap(({ node, newLogLines }) => newLogLines.map((finding, rank) => ({ node, finding, rank })))
     .toSorted((a, b) => a.rank - b.rank);
+  // A node lists the files that programs rewrite last. So no change may count as newer than those above it.
   const changes = evidence
-    .flatMap(({ node, changes: nodeChanges }) => nodeChanges.map((finding) => ({ node, finding })))
-    .toSorted((a, b) => (b.finding.at ?? 0) - (a.finding.at ?? 0));
+    .flatMap(({ node, changes: nodeChanges }) =>
+      nodeChanges.map((finding, index) => {
+        const sortTime = Math.min(...nodeChanges.slice(0, index + 1).map(({ at }) => at ?? 0));
+        return { node, finding, sortTime };
+      }),
+    )
+    .toSorted((a, b) => b.sortTime - a.sortTime);
   return {
     newLogLines: mergeEqual(lines, ({ file, text }) => [file, text]),
     changes: mergeEqual(changes, ({ path, what, before, after }) => [path, what, before, after]),

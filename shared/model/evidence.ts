@@ -38,7 +38,7 @@ export interface NodeEvidence {
   readonly node: string;
   /** The most telling first. */
   readonly newLogLines: readonly NewLogLine[];
-  /** The newest first. */
+  /** What has changed since its deploy: the newest first, but last the files that a program rewrites by itself. */
   readonly changes: readonly FileChange[];
   /** Why logs or files could not be compared, in whole sentences. Missing if both could. */
   readonly gaps?: readonly string[];

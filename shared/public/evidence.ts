@@ -36,7 +36,7 @@ export interface NodeEvidence {
   readonly node: string;
   /** What is new in its logs, the most telling first. */
   readonly newLogLines: readonly NewLogLine[];
-  /** What has changed since its deploy, the newest first. */
+  /** What has changed since its deploy: the newest first, but last the files that a program rewrites by itself. */
   readonly changes: readonly FileChange[];
   /** Why logs or files could not be compared. Missing if both could. */
   readonly gaps?: readonly string[];

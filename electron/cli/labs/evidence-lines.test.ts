@@ -22,6 +22,12 @@ it("prints each node's best line first, and a change that two nodes have once", 
   ]);
 });
 
+it("keeps a node's own order of changes, in which a rewritten file comes last", () => {
+  const change = (path: string, at: number) => ({ path, what: 'mode', before: '0600', after: '0644', at }) as const;
+  const changes = [change('/etc/edited', 1000), change('/etc/rewritten', 9000)];
+  expect(formatEvidence([{ node: 'node-1', newLogLines: [], changes }]).join('')).toMatch(/edited.*rewritten/);
+});
+
 it('prints nothing for nodes without findings', () => {
   expect(formatEvidence([{ node: 'node-1', newLogLines: [], changes: [] }])).toEqual([]);
 });
