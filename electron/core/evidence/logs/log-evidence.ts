@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
@@ -29,6 +30,8 @@ export class LogEvidence implements EvidenceSource {
   #healthyAt: Millis = 0;
 
   constructor(private readonly context: EvidenceContext) {
+    // Each running command listens to the signal, and all nodes are read at once.
+    setMaxListeners(Infinity, this.#abortController.signal);
     this.#logs = new LabLogs(context.engine, context.recipe.logs ?? [], this.#abortController.signal);
     this.#repeatedErrors = new RepeatedErrorWatch(context, this.#logs);
   }
