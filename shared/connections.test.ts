@@ -38,3 +38,20 @@ it('leaves out what needs another setting, and everything while no node runs', (
   expect(listLabConnections([{ ...client, where: { setting: 'tls', is: true } }], labWith())).toEqual([]);
   expect(listLabConnections([client], labWith({ 1: 'killed', 2: 'killed', 3: 'paused' }))).toEqual([]);
 });
+
+it('takes the port and the protocol from the database, whatever was deployed', () => {
+  const lab = labWith();
+  const databases = lab.databases.map((one) => ({
+    ...one,
+    replicas: one.replicas.map((replica) => ({ ...replica, clientAddress: 'ssl:10.0.0.1:7001' })),
+  }));
+  const templates = [false, true].map((tls) => ({
+    ...client,
+    title: tls ? 'ssl' : 'tcp',
+    port: 6641,
+    database: 'nb',
+    protocol: tls ? 'ssl' : 'tcp',
+    where: { setting: 'tls', is: tls },
+  }));
+  expect(listLabConnections(templates, { ...lab, databases })).toMatchObject([{ title: 'ssl', port: 7001 }]);
+});

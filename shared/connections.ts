@@ -1,4 +1,4 @@
-import type { DatabaseInfo } from './model/database.ts';
+import type { DatabaseInfo, DatabaseView } from './model/database.ts';
 import type { LabConnection, LabView } from './model/lab.ts';
 import { appliesToSettings, type ConnectionTemplate } from './model/recipe.ts';
 import type { LabRequest } from './model/request.ts';
@@ -18,17 +18,31 @@ export function findLeaderDatabase(databases: readonly DatabaseInfo[], port: num
  */
 export const chooseLocalPort = (port: number): number => (port + 10_000 > 65_535 ? port : port + 10_000);
 
-/** Returns the connection templates that apply to a lab's settings, each with the number of its port. */
+/**
+ * Returns the connection templates that apply to a lab, each with the number of its port. The observed port and
+ * protocol of a template's database take precedence over the lab's settings.
+ */
 export const listConnectionPorts = (
   templates: readonly ConnectionTemplate[],
   { settings }: Pick<LabRequest, 'settings'>,
+  databases: readonly DatabaseView[] = [],
 ): readonly (ConnectionTemplate & { readonly port: number })[] =>
-  templates
-    .filter((template) => appliesToSettings(template, settings))
-    .map((template) => ({
-      ...template,
-      port: typeof template.port === 'number' ? template.port : Number(settings[template.port]),
-    }));
+  templates.flatMap((template) => {
+    const database = databases.find(({ id }) => id === template.database);
+    const address = database && findClientAddress(database);
+    const applies =
+      address === undefined || template.protocol === undefined
+        ? appliesToSettings(template, settings)
+        : address.startsWith(`${template.protocol}:`);
+    const deployedPort = typeof template.port === 'number' ? template.port : Number(settings[template.port]);
+    return applies ? { ...template, port: database?.ports?.clients ?? deployedPort } : [];
+  });
+
+/** Returns the `clientAddress` of a database's leader, or of any server while there is no leader. */
+export function findClientAddress({ replicas }: Pick<DatabaseView, 'replicas'>): string | undefined {
+  const addressed = replicas.filter(({ clientAddress }) => clientAddress !== undefined);
+  return (addressed.find(({ answers, leads }) => answers && leads === true) ?? addressed[0])?.clientAddress;
+}
 
 /**
  * Fills in a recipe's connection templates: the commands with which a user connects to the lab from their computer.
@@ -45,7 +59,7 @@ export function listLabConnections(
   );
   const node = (runningMembers.find(({ cut }) => !cut) ?? runningMembers[0])?.name;
   if (node === undefined) return [];
-  return listConnectionPorts(templates, request).map(({ title, port, commands }) => {
+  return listConnectionPorts(templates, request, databases).map(({ title, port, commands }) => {
     // Replaces `$lab`, `$node` and `$port`, with or without braces. None of these values needs shell quotes.
     const placeholderValues: Readonly<Record<string, string>> = { lab, node, port: String(getLocalPort(port)) };
     const fillTemplate = (line: string) =>

@@ -81,6 +81,8 @@ export interface ClientProbe {
   explainFailure(failure: ClientFailure): Advice;
   /** Whether a node has what a client needs, e.g. certificates. By default, all nodes with a replica do. */
   canRunOn?(node: string): boolean;
+  /** Whether the client on a node has the credentials that this server asks for. By default, it has. */
+  hasCredentials?(clientNode: string, server: Replica): boolean;
 }
 
 export interface ProbedDatabase {
@@ -313,10 +315,12 @@ class ClientPaths implements ObserverPart {
    */
   #listPossibleClients(server: string): readonly string[] {
     const reachingNodes = this.#getReachingNodes(server);
+    const replica = this.#replicas.find(({ node }) => node === server);
     return this.#nodes
       .filter(({ state, disconnectedAddresses }) => state === 'running' && disconnectedAddresses.length === 0)
       .map(({ name }) => name)
       .filter((name) => this.probe.canRunOn?.(name) ?? this.#replicaNodes.includes(name))
+      .filter((name) => replica === undefined || this.probe.hasCredentials?.(name, replica) !== false)
       .filter((name) => name === server || reachingNodes === undefined || reachingNodes.includes(name));
   }
 

@@ -23,20 +23,21 @@ export function ovnConnection(
           `quorate cp $lab $node:${tls.caCertificate} $lab-ca.pem`,
           `${clientCommand} ssl:127.0.0.1:$port -p $lab-key.pem -c $lab-cert.pem -C $lab-ca.pem show`,
         ];
-  return { title: titles[database], port, commands };
+  return { title: titles[database], port, commands, database };
 }
 
 /**
- * Returns a plain TCP and a TLS connection to a database.
- * @param protocolSetting the key of the lab setting, with the value `tcp` or `ssl`, that decides which of the two
- *   applies
+ * Returns a plain TCP and a TLS connection to a database. The protocol of its servers decides which of them applies.
+ * @param protocolSetting the key of the lab setting, with the value `tcp` or `ssl`, that decides while that is unknown
  */
 export const listConnectionsByProtocol = (
   database: 'nb' | 'sb',
   port: ConnectionTemplate['port'],
   protocolSetting: string,
   tls: TlsFiles,
-): readonly ConnectionTemplate[] => [
-  { ...ovnConnection(database, port, null), where: { setting: protocolSetting, is: 'tcp' } },
-  { ...ovnConnection(database, port, tls), where: { setting: protocolSetting, is: 'ssl' } },
-];
+): readonly ConnectionTemplate[] =>
+  (['tcp', 'ssl'] as const).map((protocol) => ({
+    ...ovnConnection(database, port, protocol === 'ssl' ? tls : null),
+    protocol,
+    where: { setting: protocolSetting, is: protocol },
+  }));

@@ -7,7 +7,8 @@ export const chassisWarnings: WarningCodes = {
   'tunnel/down': 'Packets do not cross a tunnel, although both nodes run.',
 };
 
-const northdWarnings: WarningCodes = {
+const centralWarnings: WarningCodes = {
+  'client/untested': 'A database needs TLS, and Quorate knows no certificate with which to test it as a client.',
   'database/old-schema': 'A database has an older schema than the programs expect.',
   'northd/absent': 'ovn-northd runs on no node.',
   'northd/none-active': 'Every ovn-northd that works is a standby, so changes do not reach the Southbound.',
@@ -17,7 +18,7 @@ const northdWarnings: WarningCodes = {
 
 /** The warning codes of labs with clustered (Raft) OVN databases. */
 export const raftWarnings: WarningCodes = {
-  ...northdWarnings,
+  ...centralWarnings,
   'client/few-addresses': 'The clients on a node know too few servers to survive a loss that the database survives.',
   'replica/leftover': 'The cluster still counts the vote of a server that no longer exists.',
   'replica/lost-entries': 'A database file is incomplete because the disk was full. Its server cannot start again.',
@@ -26,6 +27,6 @@ export const raftWarnings: WarningCodes = {
 /** The warning codes of labs with active-backup OVN databases. */
 export const syncWarnings: WarningCodes = {
   'database/active-silent': 'The active server does not respond, although its node runs.',
-  ...northdWarnings,
+  ...centralWarnings,
   'replica/backup-of-backup': 'A backup replicates from another backup.',
 };

@@ -15,7 +15,7 @@ const serverOf = (listens: NonNullable<OvsdbClients['listenerSource']>): FailedS
   },
 });
 const table = 'db:OVN_Southbound,SB_Global,connections';
-const row = (target: string, readOnly = false) => ({ uuid: 'u', target, readOnly });
+const row = (target: string, readOnly = false) => ({ uuid: 'u', target, readOnly, role: '' });
 const sbctl = 'ovn-sbctl --db=unix:/sb.sock --no-leader-only';
 const add = 'ovn-appctl -t /sb.ctl ovsdb-server/add-remote';
 const refused = 'Connection refused';

@@ -12,7 +12,7 @@ import type { TlsFiles } from './test-client.ts';
  * and to suggest repairs.
  */
 export interface OvsdbClients {
-  /** Returns the paths of the TLS files of a client on this node, or null for plain TCP. */
+  /** Returns the paths of the TLS files of a client on this node, or null if it has none. */
   getTlsFiles(node: string): TlsFiles | null;
   /**
    * Returns the path of a server's certificate. Omitted if servers use the same certificate as the clients on their

@@ -14,7 +14,13 @@ export interface OvsdbListeners {
    */
   readonly remotes: readonly string[];
   /** The rows of the table `Connection`. */
-  readonly connections: readonly { readonly uuid: string; readonly target: string; readonly readOnly: boolean }[];
+  readonly connections: readonly {
+    readonly uuid: string;
+    readonly target: string;
+    readonly readOnly: boolean;
+    /** The role that restricts its clients. Empty if there is none. */
+    readonly role: string;
+  }[];
 }
 
 const requestTimeoutMs = 1000;
@@ -28,7 +34,9 @@ export async function readListeners(
   database: ObservedOvnDatabase,
 ): Promise<OvsdbListeners | null> {
   const request = async (socket: string, method: string, params: Json) => {
-    const session = new JsonRpcSession(socket, sockets.open(socket), nodeTimers);
+    const stream = sockets.open(socket);
+    const session = new JsonRpcSession(socket, stream, nodeTimers);
+    stream.onAbsent(() => session.close());
     return session.call(method, params, requestTimeoutMs * sockets.timeoutFactor).finally(() => session.close());
   };
   try {
@@ -43,6 +51,7 @@ export async function readListeners(
         uuid: readUuidColumn(row['_uuid'])[0] ?? '',
         target: readStringColumn(row['target']),
         readOnly: row['read_only'] === true,
+        role: readStringColumn(row['role']),
       })),
     };
   } catch (error) {

@@ -7,20 +7,19 @@ import { getQuorum } from '../../../../shared/verdict/quorum.ts';
 import { advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import type { Json } from '../../../../shared/ovsdb/session.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
-import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
 import type { ClientProbe, ClientTarget, ClientAttempt, ClientFailure } from '../../../core/observers/client-probe.ts';
 import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import { explainError } from '../../../core/recipes/causes.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
+import { parseEndpoint, splitRemotes } from '../observe/routes/endpoints.ts';
 import { listCertificateCauses, suggestListenerRepair, type OvsdbClients } from './causes.ts';
 import { readListeners } from './listeners.ts';
 import { requestFromPeer } from './peer-session.ts';
 import { parseTransactResults } from './canary-rows.ts';
 import type { TlsFiles } from './test-client.ts';
 
-const defaultPorts = { nb: 6641, sb: 6642 } as const;
 /** How long a successful TLS probe stays valid before it is repeated, by what it tests. */
 const successValidityMs = { leader: { nb: 9000, sb: 19_000 }, follower: 59_000, clientCertificate: 600_000 } as const;
 
@@ -76,50 +75,39 @@ export class TlsProbeThrottle {
 }
 
 /**
- * Returns the default address at which clients reach a node's server, e.g. `tcp:172.28.31.11:6641`, or null if there is
- * no such node.
+ * Formats the client addresses of all servers of a database as a list like that in `ovn-remote`. Returns null while one
+ * of them is unknown.
  */
-export function getOvsdbClientAddress(
-  { nodes }: ObservedLab,
-  clients: OvsdbClients,
-  id: 'nb' | 'sb',
-  node: string,
-): string | null {
-  const host = findNodeAddress(nodes.findByName(node), 'mgmt');
-  return host === null ? null : `${clients.getTlsFiles(node) === null ? 'tcp' : 'ssl'}:${host}:${defaultPorts[id]}`;
+export function formatAllRemotes(database: DatabaseView): string | null {
+  const remotes = getQuorum(database).members.map(
+    (member) => database.replicas.find(({ node }) => node === member)?.clientAddress,
+  );
+  return remotes.length === 0 || remotes.includes(undefined) ? null : [...new Set(remotes)].join(',');
 }
 
-/**
- * Formats the addresses of all servers of a database as a list like that in `ovn-remote`.
- * @param clients undefined if clients do not use the servers' own addresses; the result is then null
- */
-export function formatAllRemotes(
-  lab: ObservedLab,
-  clients: OvsdbClients | undefined,
-  database: DatabaseView,
-): string | null {
-  if (clients === undefined) return null;
-  const getRemote = (node: string) =>
-    getOvsdbClientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
-  return getQuorum(database).members.flatMap(getRemote).join(',');
+/** What a probe learns from the observer, and tells it. */
+export interface ProbeHooks {
+  /** Returns a node's *remotes*, its list of server addresses (see {@link remoteKeys}), if its clients use one. */
+  readonly getRemotes?: (node: string) => string | undefined;
+  /** Returns the `clientAddress` of a node's server. */
+  readonly getServerAddress?: (node: string) => string | undefined;
+  /** Called with a server's node if an attempt has failed, because the server may have moved to another address. */
+  readonly onFailure?: (node: string) => void;
 }
 
 /**
  * Creates the probe with which `probeClients` checks that clients can use the servers of the Northbound or the
- * Southbound. It tries a write that is aborted, and turns a failure into advice. It uses OVN's default port on the
- * management network; override `getAddress` if clients use another address. `probeClients` makes three kinds of
+ * Southbound. It tries a write that is aborted, and turns a failure into advice. `probeClients` makes three kinds of
  * attempt:
- * - The usual one tests a server at its default address.
+ * - The usual one tests a server at its `clientAddress`.
  * - With `loginOwnerNode`, it tests the client certificate of that node.
  * - With `clientsWithThisAddress`, it tests a differing address that these nodes have in their remotes.
- * @param getRemotes returns a node's *remotes*, its list of server addresses (see {@link remoteKeys}), if the node's
- *   clients use it
  */
 export function createOvsdbProbe(
   lab: ObservedLab,
   database: ObservedOvnDatabase,
   clients: OvsdbClients,
-  getRemotes: (node: string) => string | undefined = () => undefined,
+  { getRemotes, getServerAddress, onFailure }: ProbeHooks = {},
 ): ClientProbe {
   const id = database.id === 'sb' ? 'sb' : 'nb';
   /** The advice derived from a server's listener settings when an attempt failed, by the attempt's error. */
@@ -139,7 +127,8 @@ export function createOvsdbProbe(
       : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificatePath)]);
     return JSON.stringify([address, nodeId, startedAt, settings]);
   };
-  const getAddress = (node: string) => getOvsdbClientAddress(lab, clients, id, node);
+  const canUse = (clientNode: string, address: string) =>
+    !address.startsWith('ssl:') || clients.getTlsFiles(clientNode) !== null;
 
   /** Makes an attempt, unless it uses TLS and the same test has succeeded recently. */
   const attemptThrottled = async (attempt: ClientAttempt): Promise<void> => {
@@ -171,17 +160,17 @@ export function createOvsdbProbe(
   };
 
   /**
-   * Advises clients whose remotes have a wrong protocol or port to use the default address of each server. The command
-   * is shown for one of them, if possible for the one whose error the warning quotes.
+   * Advises clients whose remotes have a wrong protocol or port to use the address of each server. The command is
+   * shown for one of them, if possible for the one whose error the warning quotes.
    */
-  const adviseDefaultRemotes = ({ node, address, quote }: ClientFailure, clientNodes: readonly string[]): Advice => {
+  const adviseServerAddresses = ({ node, address, quote }: ClientFailure, clientNodes: readonly string[]): Advice => {
     const clientNode = clientNodes.includes(quote.node) ? quote.node : (clientNodes[0] ?? quote.node);
-    const correctedRemotes = (getRemotes(clientNode) ?? '').replaceAll(
+    const correctedRemotes = (getRemotes?.(clientNode) ?? '').replaceAll(
       /(?:tcp|ssl):([\d.]+):\d+/g,
-      (remote, host: string) => getAddress(lab.nodes.findNameByAddress(host) ?? '') ?? remote,
+      (remote, host: string) => getServerAddress?.(lab.nodes.findNameByAddress(host) ?? '') ?? remote,
     );
     const command = formatSetRemotesCommand(id, correctedRemotes);
-    const cause = `${remoteKeys[id]} on ${formatList(clientNodes)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
+    const cause = `${remoteKeys[id]} on ${formatList(clientNodes)} has ${address}, but the server listens for clients on ${getServerAddress?.(node)}.`;
     return advise(labName, `${cause} Set it${clientNodes.length > 1 ? ' on each' : ''}`, {
       do: 'type',
       node: clientNode,
@@ -190,8 +179,12 @@ export function createOvsdbProbe(
   };
 
   return {
-    getAddress: ({ node }) => getAddress(node),
-    getConfiguredAddress: (from, { address }) => findMismatchedRemote(getRemotes(from), address),
+    getAddress: ({ clientAddress }) => clientAddress ?? null,
+    getConfiguredAddress: (from, { address }) => {
+      const remote = findMismatchedRemote(getRemotes?.(from), address);
+      return remote !== undefined && canUse(from, remote) ? remote : undefined;
+    },
+    hasCredentials: (from, { clientAddress = '' }) => canUse(from, clientAddress),
     // Each node's client has its own certificate. It needs a separate test only if the servers use other certificates.
     hasLoginPerClient: clients.getServerCertificatePath !== undefined,
     // The probe of the Northbound already tests these client certificates.
@@ -200,6 +193,7 @@ export function createOvsdbProbe(
       try {
         await attemptThrottled(attempt);
       } catch (error) {
+        onFailure?.(attempt.node);
         // The listener settings of the server can explain these two errors. They are read now, because `explainFailure`
         // is synchronous.
         // oxlint-disable-next-line quorate/own-words -- the words of the C library and of ovsdb-server
@@ -211,7 +205,7 @@ export function createOvsdbProbe(
     explainFailure: (failure) => {
       // `quote` is the error message that a client got, and `quote.node` is that client's node.
       const { node, address, error, quote, clientsWithThisAddress } = failure;
-      if (clientsWithThisAddress !== undefined) return adviseDefaultRemotes(failure, clientsWithThisAddress);
+      if (clientsWithThisAddress !== undefined) return adviseServerAddresses(failure, clientsWithThisAddress);
       return (
         adviceByError.get(error) ??
         explainError(quote, listCertificateCauses({ lab: labName, node, address, database, clients }, quote.node))
@@ -221,15 +215,13 @@ export function createOvsdbProbe(
 }
 
 /**
- * Finds the entry in a list of remotes that has the same host as `defaultRemote`, but another protocol or port. Finds
- * nothing if the list also contains `defaultRemote` itself.
+ * Finds the entry in a list of remotes that has the same host as `serverAddress`, but another protocol or port. Finds
+ * nothing if the list also contains `serverAddress` itself.
  */
-export function findMismatchedRemote(list: string | undefined, defaultRemote: string): string | undefined {
-  const remotes = list?.split(/[, ]+/) ?? [];
-  const host = defaultRemote.split(':')[1];
-  return remotes.includes(defaultRemote)
-    ? undefined
-    : remotes.find((remote) => /^(?:tcp|ssl):([\d.]+):\d+$/.exec(remote)?.[1] === host);
+export function findMismatchedRemote(list: string | undefined, serverAddress: string): string | undefined {
+  const remotes = splitRemotes(list);
+  const host = serverAddress.split(':')[1];
+  return remotes.includes(serverAddress) ? undefined : remotes.find((remote) => parseEndpoint(remote)?.host === host);
 }
 
 /**

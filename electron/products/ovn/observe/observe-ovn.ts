@@ -17,19 +17,21 @@ import { NetworkReader } from './network/reader.ts';
 import { hasLoadedMarker } from '../data/loaded-marker.ts';
 import type { TablesWatch } from './network/tables-watch.ts';
 import { northboundTables, southboundTables } from './network/tables.ts';
-import { NorthdWatch, resolveRemotes } from './northd/watch.ts';
+import { NorthdWatch } from './northd/watch.ts';
 import type { ProductMember, ProductMembership, OvnSources } from './sources.ts';
 import { buildUnformedWarning, addUnfinishedMembers } from './unfinished.ts';
 import { SchemaCheck } from './schemas.ts';
 import { adviseUpgradeBeforeConversion } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
 import { checkClientRemotes } from './remotes.ts';
+import { ClientRoutes } from './routes/client-routes.ts';
+import { splitRemotes } from './routes/endpoints.ts';
 
 /**
  * Creates the observer of a lab with OVN. It combines the status of the databases, northd, the chassis and the logical
  * network into the lab's observations and warnings.
  */
-export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
+export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch & { readonly routes: ClientRoutes } {
   return new OvnWatch(lab, sources);
 }
 
@@ -38,6 +40,7 @@ export function watchOvn(lab: ObservedLab, sources: OvnSources): ProductWatch {
  * change and drops the cached observations, and `getObservations` rebuilds them.
  */
 class OvnWatch implements ProductWatch {
+  readonly routes: ClientRoutes;
   readonly #databases: OvnDatabases;
   /** The client probe of each database, by database id. */
   readonly #clientProbes = new Map<string, (database: DatabaseView) => ProbedDatabase>();
@@ -75,16 +78,26 @@ class OvnWatch implements ProductWatch {
       isUnjoined: (node) => this.#membership?.getUnjoinedObservation(node) != null,
     });
     this.#databases = lab.addPart(databases);
-    const { clients } = sources;
+    const routes = new ClientRoutes(lab, sources, (id) =>
+      nodes.runningNames.flatMap((node) => [
+        ...splitRemotes(this.#getRemotesSetting(node, id)),
+        ...this.#northd.listRemotes(node, id),
+      ]),
+    );
+    this.routes = routes;
     // The database `cluster` is MicroOVN's own, and gets neither a client probe nor a schema check.
     for (const database of sources.databases) {
-      if (database.id === 'cluster') continue;
       const { id } = database;
-      const getRemotes = (node: string) => this.#getRemotesSetting(node, id);
-      if (clients !== undefined)
-        this.#clientProbes.set(database.id, probeClients(lab, createOvsdbProbe(lab, database, clients, getRemotes)));
+      if (id === 'cluster' || sources.clients === undefined) continue;
+      const clients = { ...sources.clients, getTlsFiles: routes.getTlsFiles };
+      const probe = createOvsdbProbe(lab, database, clients, {
+        getRemotes: (node) => this.#getRemotesSetting(node, id),
+        getServerAddress: (node) => routes.getServerAddress(id, node),
+        onFailure: routes.refresh,
+      });
+      this.#clientProbes.set(id, probeClients(lab, probe));
     }
-    this.#northd = lab.addPart(new NorthdWatch(lab, sources));
+    this.#northd = lab.addPart(new NorthdWatch(lab, sources, routes, (node, id) => this.#getRemotesSetting(node, id)));
     this.#logQuotes = lab.addPart(new LogQuotes(lab));
     this.#chassis = sources.chassis === null ? null : lab.addPart(new ChassisWatch(lab, sources.chassis));
     const contents = {
@@ -136,8 +149,8 @@ class OvnWatch implements ProductWatch {
   #buildObservations(hasPersisted: HasPersisted, findQuote: FindQuote): Observations {
     const { nodes } = this.lab;
     const { names: nodeNames } = nodes;
-    const probedDatabases = this.#databases
-      .listViews()
+    const probedDatabases = this.routes
+      .addClientAddresses(this.#databases.listViews())
       .map((database) => this.#clientProbes.get(database.id)?.(database) ?? { database, warnings: [] });
     const members = this.#membership?.members ?? null;
     // `backlog` is a change that northd has not processed yet. `network` serves as the revision, since it changes with
@@ -193,6 +206,7 @@ class OvnWatch implements ProductWatch {
         ...unformedNodes.map((node) => buildUnformedWarning(this.lab.request.name, node)),
         ...this.#databases.warnings(hasPersisted, findQuote),
         ...probedDatabases.flatMap((one) => one.warnings),
+        ...this.routes.listUntestedWarnings(),
         ...databases
           .flatMap((one) => this.#listSchemaWarnings(one))
           .map((warning) => adviseUpgradeBeforeConversion(this.lab.request.name, warning, northdVersions)),
@@ -230,8 +244,7 @@ class OvnWatch implements ProductWatch {
         listChassisNames: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
         chassisLags,
         northdVersion,
-        expectedSouthboundAddresses:
-          southbound === undefined ? null : formatAllRemotes(this.lab, this.sources.clients, southbound),
+        expectedSouthboundAddresses: southbound === undefined ? null : formatAllRemotes(southbound),
         southboundWorks,
         isChassisEnabled: (node) =>
           members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
@@ -263,7 +276,8 @@ class OvnWatch implements ProductWatch {
    * node's clients use. Undefined if there is no such setting.
    */
   #getRemotesSetting(node: string, id: 'nb' | 'sb'): string | undefined {
-    if (id === 'nb' && this.sources.clients?.readsRemotesFromOvs !== true) return undefined;
+    const { clients } = this.sources;
+    if (id === 'nb' && clients !== undefined && clients.readsRemotesFromOvs !== true) return undefined;
     return this.#chassis?.switches.get(node)?.settings?.get(remoteKeys[id]);
   }
 
@@ -271,19 +285,14 @@ class OvnWatch implements ProductWatch {
   #checkRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
     const { nodes, request } = this.lab;
     const database = this.sources.databases.find(({ id }) => id === view.id);
-    const completeRemotes = formatAllRemotes(this.lab, this.sources.clients, view);
+    const completeRemotes = formatAllRemotes(view);
     if (database === undefined || database.id === 'cluster' || completeRemotes === null || !hasElections(view))
       return [];
     if (getQuorum(view).state !== 'quorum') return [];
     const { id } = database;
     return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
-      const remotes = state === 'running' ? (this.#getRemotesSetting(node, id)?.split(/[, ]+/) ?? []) : [];
-      const reachedNodes = resolveRemotes(remotes, {
-        clientNode: node,
-        database,
-        findNodeByAddress: (host) => nodes.findNameByAddress(host),
-        hasSharedAddress: false,
-      });
+      const remotes = state === 'running' ? splitRemotes(this.#getRemotesSetting(node, id)) : [];
+      const reachedNodes = this.routes.resolveRemotes(node, id, remotes);
       const warning = checkClientRemotes(request.name, view, {
         node,
         databaseId: id,

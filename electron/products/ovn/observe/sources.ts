@@ -26,6 +26,11 @@ export interface OvnSources {
    * Set if clients connect to the servers' own addresses. The observer then probes these addresses from another node.
    */
   readonly clients?: OvsdbClients;
+  /**
+   * Set if clients use one address for all servers, such as a virtual IP address. Returns that address as it was
+   * deployed, which applies while no client and no server has one.
+   */
+  readonly getDeployedSharedAddress?: (id: 'nb' | 'sb') => string | null;
   /** Whether a node is set up as a chassis without database servers. */
   readonly isChassisOnly?: (node: string) => boolean;
   /** Whether the recipe connects a workload on each member. A member without one then counts as not fully deployed. */

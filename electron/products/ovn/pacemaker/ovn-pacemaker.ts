@@ -3,7 +3,8 @@ import { watchPacemakerClients } from './observe/clients.ts';
 import { corosyncMembership } from './observe/membership.ts';
 import { watchPacemaker } from './observe/observe-pacemaker.ts';
 import { observeWith } from '../../../core/observers/life-cycle.ts';
-import type { OpenWatch } from '../../../core/observers/observed-lab.ts';
+import type { ObservedLab, OpenWatch } from '../../../core/observers/observed-lab.ts';
+import { findNodeAddress } from '../../../engines/nodes/addresses.ts';
 import { watchOvn } from '../observe/observe-ovn.ts';
 import type { RecipeInfo } from '../../../../shared/model/recipe.ts';
 import { waitForExitCommand } from '../../../core/recipes/commands.ts';
@@ -118,6 +119,15 @@ const canary: CanarySpec = {
   buildKillServerCommand: (node) => nodeCommand(node, 'pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'),
 };
 
+/** Returns the address that the deploy has given to the clients of a database, e.g. `tcp:172.28.31.100:6641`. */
+function formatDeployedSharedAddress({ nodes, request }: ObservedLab, id: 'nb' | 'sb'): string | null {
+  const mgmt = findNodeAddress(nodes.all[0], 'mgmt')?.replace(/\.\d+$/, '');
+  const settings = getPacemakerSettings(request);
+  return mgmt === undefined
+    ? null
+    : formatMasterRemotes(getVirtualIp({ ...emptySubnets, mgmt }, settings), settings)[id];
+}
+
 /**
  * Observes Pacemaker, together with the OVN databases and the northd that it manages. `ovnSources` says where OVN's
  * daemons usually are. This recipe differs in two ways: the databases' ports are settings, and northd may be started by
@@ -139,6 +149,7 @@ const watchCluster: OpenWatch = (lab) =>
           startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
         },
         activeBackup: { failoverManager: 'Pacemaker' },
+        getDeployedSharedAddress: (id) => formatDeployedSharedAddress(innerLab, id),
       }),
   });
 

@@ -1,3 +1,5 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
+import type { Replica } from '../../../../shared/model/replica.ts';
 import type { DatapathType } from '../datapath.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { buildDemoInterfaceArgs } from '../workloads/demo-ports.ts';
@@ -11,11 +13,12 @@ export interface RaftOvnDatabase {
   /** The database's name in its OVSDB schema. */
   readonly name: 'OVN_Northbound' | 'OVN_Southbound';
   readonly raftPort: number;
+  readonly clientPort: number;
 }
 
 export const raftDatabases: readonly RaftOvnDatabase[] = [
-  { id: 'nb', name: 'OVN_Northbound', raftPort: 6643 },
-  { id: 'sb', name: 'OVN_Southbound', raftPort: 6644 },
+  { id: 'nb', name: 'OVN_Northbound', raftPort: 6643, clientPort: 6641 },
+  { id: 'sb', name: 'OVN_Southbound', raftPort: 6644, clientPort: 6642 },
 ];
 
 /** The services of a member besides Open vSwitch: its database servers and their clients. The deploy enables them. */
@@ -46,9 +49,22 @@ export const getRaftDatabaseFile = (database: RaftOvnDatabase) => `/var/lib/ovn/
 export const getRaftControlSocket = (database: RaftOvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
 export const getRaftClientSocket = (database: RaftOvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
 
+/** A node with servers. Those that exist may have other addresses than a deploy gives them. */
+export interface RaftServerNode extends OvnNodeAddresses {
+  readonly replicas?: ReadonlyMap<string, Pick<Replica, 'address' | 'clientAddress'> | undefined>;
+}
+
+/** Adds to a node the addresses at which its servers were observed. */
+export const withObservedAddresses = (view: LabView | null, labNode: OvnNodeAddresses): RaftServerNode => ({
+  ...labNode,
+  replicas: new Map(
+    view?.databases.map(({ id, replicas }) => [id, replicas.find(({ node }) => node === labNode.node)]),
+  ),
+});
+
 /** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
-export const formatRaftAddress = (database: RaftOvnDatabase, labNode: OvnNodeAddresses, transport: OvsdbTransport) =>
-  `${transport}:${labNode.addressByRole.mgmt}:${database.raftPort}`;
+export const formatRaftAddress = (database: RaftOvnDatabase, labNode: RaftServerNode, transport: OvsdbTransport) =>
+  labNode.replicas?.get(database.id)?.address ?? `${transport}:${labNode.addressByRole.mgmt}:${database.raftPort}`;
 
 /** Builds the command that creates the database file of a cluster's first server. */
 export function buildCreateClusterCommand(
@@ -75,7 +91,7 @@ export function buildCreateClusterCommand(
 export function buildJoinClusterCommand(
   database: RaftOvnDatabase,
   labNode: OvnNodeAddresses,
-  existingMember: OvnNodeAddresses,
+  existingMember: RaftServerNode,
   transport: OvsdbTransport,
 ) {
   return nodeCommand(
@@ -93,17 +109,13 @@ export function buildJoinClusterCommand(
  * Returns the Open vSwitch settings with the addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb`
  * for ovn-northd and ovn-nbctl.
  */
-export function buildRemoteSettings(
-  labNodes: readonly OvnNodeAddresses[],
-  transport: OvsdbTransport,
-): readonly string[] {
-  const formatRemotes = (port: number) =>
-    labNodes.map((labNode) => `${transport}:${labNode.addressByRole.mgmt}:${port}`).join(',');
-  const [northboundPort, southboundPort] = [6641, 6642];
-  return [
-    `external-ids:ovn-remote="${formatRemotes(southboundPort)}"`,
-    `external-ids:ovn-nb="${formatRemotes(northboundPort)}"`,
-  ];
+export function buildRemoteSettings(servers: readonly RaftServerNode[], transport: OvsdbTransport): readonly string[] {
+  const [northboundRemotes, southboundRemotes] = raftDatabases.map(({ id, clientPort }) =>
+    servers
+      .map((one) => one.replicas?.get(id)?.clientAddress ?? `${transport}:${one.addressByRole.mgmt}:${clientPort}`)
+      .join(','),
+  );
+  return [`external-ids:ovn-remote="${southboundRemotes}"`, `external-ids:ovn-nb="${northboundRemotes}"`];
 }
 
 /**
@@ -112,7 +124,7 @@ export function buildRemoteSettings(
  */
 export function buildRaftChassisCommand(
   labNode: OvnNodeAddresses,
-  labNodes: readonly OvnNodeAddresses[],
+  labNodes: readonly RaftServerNode[],
   { transport, datapath, demo }: OvnRaftSettings,
 ) {
   return nodeCommand(

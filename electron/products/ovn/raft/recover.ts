@@ -5,7 +5,7 @@ import { hasNoLeader } from '../health.ts';
 import type { OvnSubnets } from '../info.ts';
 import { createOvsdbFileComparer } from '../recovery/file-comparer.ts';
 import { buildNewClusterCommands, buildStopServicesCommands } from '../recovery/new-cluster.ts';
-import { getRaftDatabaseFile, raftDatabases, raftServices } from './commands.ts';
+import { getRaftDatabaseFile, raftDatabases, raftServices, withObservedAddresses } from './commands.ts';
 import { readOvnRaftSettings } from './deploy.ts';
 import { buildChassisCleanupCommands, buildSetRemotesCommand } from './resize.ts';
 import { ovnServices } from '../services.ts';
@@ -49,7 +49,11 @@ export const ovnRaftRecoverAction = recoverQuorumAction({
         'clients',
         'Connect the daemons to the new clusters',
         remainingNodes.map(({ node: nodeName }) => [
-          buildSetRemotesCommand(getAddresses(nodeName), [getAddresses(survivor)], transport),
+          buildSetRemotesCommand(
+            getAddresses(nodeName),
+            [withObservedAddresses(view, getAddresses(survivor))],
+            transport,
+          ),
           // The killed daemons are restarted automatically.
           serviceCommand(
             resources.nodes,

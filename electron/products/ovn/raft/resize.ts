@@ -16,6 +16,8 @@ import {
   getRaftControlSocket,
   raftDatabases,
   formatRaftAddress,
+  withObservedAddresses,
+  type RaftServerNode,
   buildRemoteSettings,
   raftServices,
   type RaftOvnDatabase,
@@ -276,7 +278,7 @@ function buildKickCommands(
 function buildAddressUpdateCommands(
   nodes: KnownNodes,
   labNode: OvnNodeAddresses,
-  servers: readonly OvnNodeAddresses[],
+  servers: readonly RaftServerNode[],
   transport: OvsdbTransport,
 ): readonly NodeCommand[] {
   return [
@@ -287,7 +289,7 @@ function buildAddressUpdateCommands(
 
 export function buildSetRemotesCommand(
   labNode: OvnNodeAddresses,
-  servers: readonly OvnNodeAddresses[],
+  servers: readonly RaftServerNode[],
   transport: OvsdbTransport,
 ): NodeCommand {
   return nodeCommand(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...buildRemoteSettings(servers, transport));
@@ -342,10 +344,10 @@ function listRunningNodes(lab: CurrentLabState, subnets: OvnSubnets): readonly O
 }
 
 /** Lists the nodes that may have a server, including stopped ones, which return with the same address. */
-function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly OvnNodeAddresses[] {
+function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly RaftServerNode[] {
   return lab.resources.nodes
     .filter((container) => hasEverStarted(container) && hasRaftServers(lab.request, container.node))
-    .map(({ node }) => getNodeAddresses(node, subnets));
+    .map(({ node }) => withObservedAddresses(lab.view, getNodeAddresses(node, subnets)));
 }
 
 function findLeader(view: LabView, id: string): string | null {

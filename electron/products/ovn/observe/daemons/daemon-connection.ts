@@ -2,6 +2,7 @@ import { LabError } from '../../../../../shared/errors.ts';
 import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { parseProcessStat } from '../../../../lib/process-stat.ts';
+import { findPrograms, listOptionValues, readRunningPrograms } from '../../../../core/observers/running-programs.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../../engines/nodes/read-file.ts';
 
@@ -31,6 +32,9 @@ export type UnresponsiveReason = 'stopped' | 'failing' | 'frozen' | 'silent';
 /** How long a daemon may take to respond. */
 const responseTimeoutMs = 3000;
 
+/** The minimum interval between two searches for a daemon that has no pid file. */
+const searchIntervalMs = 15_000;
+
 /** The states of a process in `/proc/PID/stat`. */
 const processStates = { stoppedBySignal: 'T', dead: 'X', zombie: 'Z' } as const;
 
@@ -50,7 +54,8 @@ export async function readRunitWantedState(sockets: NodeSockets, service: string
 
 /**
  * A connection to the unixctl (control) socket of an OVN or Open vSwitch daemon. Like `ovn-appctl`, it finds the socket
- * by the daemon's pid. It stays open while the process lives. If the daemon does not respond, it finds out why.
+ * by the daemon's pid, unless the daemon's arguments name another. It stays open while the process lives. If the daemon
+ * does not respond, it finds out why.
  */
 export class DaemonConnection {
   /** The arguments of the daemon's command line. Empty until its process has been found. */
@@ -63,6 +68,8 @@ export class DaemonConnection {
   #lastRespondingPid: number | null = null;
   #hasCheckedService = false;
   #isClosed = false;
+  /** The last search of the node's processes, and the pid that it has found. */
+  #lastSearch: { readonly at: number; readonly pid: string | undefined } | null = null;
 
   /** @param onExit called when a connected process exits */
   constructor(
@@ -105,6 +112,21 @@ export class DaemonConnection {
     }
   }
 
+  /** Reads the run script of the daemon's service. Null if runit has not started its process, or that is unknown. */
+  async readRunScript(): Promise<string | null> {
+    const { service } = this.daemon;
+    if (service === undefined) return null;
+    try {
+      const [supervisedPid, script = null] = await Promise.all(
+        ['supervise/pid', 'run'].map((name) => this.#readFile(`/etc/service/${service}/${name}`)),
+      );
+      return Number(supervisedPid) === this.#lastRespondingPid ? script : null;
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      return null;
+    }
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#disconnect();
@@ -129,7 +151,8 @@ export class DaemonConnection {
     if (isUnresponsiveReason(pid)) return pid;
     this.argv = (await this.#readFile(`/proc/${pid}/cmdline`)).split('\0');
     if (this.#isClosed) return 'silent';
-    const socket = this.sockets.open(`${runFolder}/${program}.${pid}.ctl`);
+    const socketName = listOptionValues(this.argv, '--unixctl').at(-1) ?? `${program}.${pid}.ctl`;
+    const socket = this.sockets.open(socketName.startsWith('/') ? socketName : `${runFolder}/${socketName}`);
     const session = new JsonRpcSession(program, socket, nodeTimers);
     this.#session = session;
     // This process has responded before, so a missing socket means that it is exiting. Close the session at once then,
@@ -147,17 +170,43 @@ export class DaemonConnection {
   }
 
   /**
-   * Returns the pid of the daemon's running process, or the reason why there is none. The process name is compared too,
-   * because the pid may have been reused.
+   * Returns the pid if its process runs, and null if it does not exist. The process name is compared too, because the
+   * pid may have been reused.
    */
+  async #inspectProcess(pid: string | undefined): Promise<number | 'frozen' | null> {
+    const stat = pid === undefined ? null : parseProcessStat(await this.#readFile(`/proc/${pid}/stat`));
+    // The kernel truncates process names to 15 characters.
+    const state = stat?.name === this.daemon.program.slice(0, 15) ? stat.state : processStates.dead;
+    if (state === processStates.stoppedBySignal) return 'frozen';
+    return state === processStates.dead || state === processStates.zombie ? null : Number(pid);
+  }
+
+  /** Searches the node's processes for a daemon that was started by hand, with another pid file or with none. */
+  async #searchPid(): Promise<string | undefined> {
+    const { program, runFolder } = this.daemon;
+    // A node has several processes of ovsdb-server, which their name does not tell apart.
+    if (program === 'ovsdb-server') return undefined;
+    if (this.#lastSearch !== null && Date.now() - this.#lastSearch.at < searchIntervalMs) return this.#lastSearch.pid;
+    const running = await readRunningPrograms(this.sockets, this.#timeoutMs).catch((error: unknown) => {
+      if (!(error instanceof LabError)) throw error;
+      // The pid file then has the last word.
+      return { programs: [], listeners: [] };
+    });
+    // A daemon that is about to write the usual pid file is still starting. With `--monitor`, the daemon is the child.
+    const usualOptions = new Set(['--pidfile', `--pidfile=${runFolder}/${program}.pid`]);
+    const daemon = findPrograms(running, program).findLast(
+      ({ argv }) => argv.length > 1 && !argv.some((word) => usualOptions.has(word) || word === '--version'),
+    );
+    this.#lastSearch = { at: Date.now(), pid: daemon?.pid.toString() };
+    return this.#lastSearch.pid;
+  }
+
+  /** Returns the pid of the daemon's running process, or the reason why there is none. */
   async #findProcess(): Promise<number | UnresponsiveReason> {
     const { program, runFolder, service } = this.daemon;
     const pid = /^\d+$/m.exec(await this.#readFile(`${runFolder}/${program}.pid`))?.[0];
-    const stat = pid === undefined ? null : parseProcessStat(await this.#readFile(`/proc/${pid}/stat`));
-    // The kernel truncates process names to 15 characters.
-    const state = stat?.name === program.slice(0, 15) ? stat.state : processStates.dead;
-    if (state === processStates.stoppedBySignal) return 'frozen';
-    if (state !== processStates.dead && state !== processStates.zombie) return Number(pid);
+    const process = (await this.#inspectProcess(pid)) ?? (await this.#inspectProcess(await this.#searchPid()));
+    if (process !== null) return process;
     if (service === undefined) {
       // A node removes old pid files when it starts, so this one is from a process that has run since.
       this.hasRun ||= pid !== undefined;

@@ -32,7 +32,9 @@ function after(seconds: number, each: readonly Partial<NorthdFacts>[], more: Par
   for (let second = 60; second < 60 + seconds; second++) at(second);
   const judged = at(60 + seconds);
   const setup = { runFolder: '/run', logPath: '', startedBy: 'runit' } as const;
-  return { ...judged, warnings: listNorthdWarnings(judged, { lab: 'a', nodes: [], setup, findQuote: () => quote }) };
+  const getOption = (_: string, id: 'nb' | 'sb') => ({ id, running: [], correct: null, setting: undefined });
+  const context = { lab: 'a', nodes: [], setup, findQuote: () => quote, getOption, getRunScript: () => null };
+  return { ...judged, warnings: listNorthdWarnings(judged, context) };
 }
 
 test('standbys count, because they take over', () => {

@@ -1,5 +1,7 @@
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
+import { listOptionValues } from '../../../../core/observers/running-programs.ts';
+import { splitRemotes } from '../routes/endpoints.ts';
 import { DaemonConnection, type OvnDaemon, type UnresponsiveReason } from '../daemons/daemon-connection.ts';
 
 /** The status that a running ovn-northd reports. */
@@ -20,6 +22,8 @@ const startingPollCount = 40;
 export class NorthdSource extends PolledSource {
   /** northd's status, or the reason why it does not respond. Null before the initial poll. */
   state: NorthdStatus | UnresponsiveReason | null = null;
+  /** The script that has started northd. It is only read while northd lacks a connection, and is null otherwise. */
+  runScript: string | null = null;
   readonly #daemonConnection: DaemonConnection;
   #pollCount = 0;
 
@@ -60,12 +64,15 @@ export class NorthdSource extends PolledSource {
   protected async pollOnce(): Promise<void> {
     const responses = await this.#daemonConnection.query('status', 'nb-connection-status', 'sb-connection-status');
     const isUnresponsive = typeof responses === 'string';
-    this.state = isUnresponsive ? responses : parseNorthdStatus(responses, this.#daemonConnection.argv);
+    const state = isUnresponsive ? responses : parseNorthdStatus(responses, this.#daemonConnection.argv);
+    const lacksConnection = typeof state !== 'string' && !(state.isConnectedTo.nb && state.isConnectedTo.sb);
+    this.runScript = lacksConnection ? await this.#daemonConnection.readRunScript() : null;
+    this.state = state;
     this.#pollCount += 1;
   }
 
   protected afterPoll(): void {
-    if (this.hasResultChanged(this.state, this.hasRun, this.version)) this.options.onChange();
+    if (this.hasResultChanged(this.state, this.runScript, this.hasRun, this.version)) this.options.onChange();
   }
 
   protected getPollIntervalMs(): number {
@@ -83,15 +90,8 @@ export class NorthdSource extends PolledSource {
  * @param argv its command line
  */
 export function parseNorthdStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
-  const parseRemotes = (option: string) => {
-    // An option is given as `--option VALUE` or `--option=VALUE`, and the last one wins. An entry with `cid:` is a
-    // cluster id, not a remote.
-    const values = argv.flatMap((arg, index) => {
-      if (arg === option) return argv[index + 1] ?? [];
-      return arg.startsWith(`${option}=`) ? arg.slice(option.length + 1) : [];
-    });
-    return (values.at(-1) ?? '').split(/[, ]+/).filter((remote) => remote !== '' && !remote.startsWith('cid:'));
-  };
+  // If an option is repeated, the last one wins.
+  const parseRemotes = (option: string) => splitRemotes(listOptionValues(argv, option).at(-1));
   const inactiveRole = status.endsWith('paused') ? 'paused' : 'standby';
   return {
     role: status.endsWith('active') ? 'active' : inactiveRole,

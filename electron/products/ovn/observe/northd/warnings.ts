@@ -3,11 +3,11 @@ import type { Quote } from '../../../../../shared/model/quote.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import { actionRemedy, advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explainError, adviseUnknownCause } from '../../../../core/recipes/causes.ts';
-import { remoteKeys, formatSetRemotesCommand } from '../../client/probe.ts';
 import { commitLogPatterns, connectionLogPatterns, adviseUnresponsiveDaemon } from '../daemons/daemon-advice.ts';
 import type { OvnDaemon } from '../daemons/daemon-connection.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { FaultyNorthd, NorthdJudgement } from './judge.ts';
+import { adviseNorthdOptions, type NorthdOption } from './options.ts';
 import { formatServiceCommand, type KnownNodes } from '../../../../core/recipes/service-commands.ts';
 import { ovnServices } from '../../services.ts';
 
@@ -39,12 +39,12 @@ export interface NorthdContext {
   readonly nodes: KnownNodes;
   readonly setup: NorthdSetup;
   readonly findQuote: FindQuote;
-  /**
-   * Returns the addresses of all servers of a database. Only defined if northd reads its remotes from the settings of
-   * Open vSwitch when it starts.
-   */
-  readonly getCorrectRemotes?: (id: 'nb' | 'sb') => string | null;
+  readonly getOption: (node: string, id: 'nb' | 'sb') => NorthdOption;
+  /** Returns the script that has started a node's northd, or null if runit has not started it. */
+  readonly getRunScript: (node: string) => string | null;
 }
+
+const otherDatabaseIds = { nb: 'sb', sb: 'nb' } as const;
 
 const outageEffectText = 'Changes in OVN NB do not reach OVN SB.';
 
@@ -85,7 +85,7 @@ export function listNorthdWarnings(
 /** Returns the advice for one faulty northd: a repair if one is known, otherwise a quote from its log. */
 function suggestRepair(
   { node, fault }: FaultyNorthd,
-  { lab, nodes, setup, findQuote, getCorrectRemotes }: NorthdContext,
+  { lab, nodes, setup, findQuote, getOption, getRunScript }: NorthdContext,
 ): Advice {
   const quoteLog = (patterns: readonly RegExp[]) => findQuote(node, setup.logPath, patterns);
   const isStartedByUser = setup.startedBy === 'user';
@@ -95,18 +95,17 @@ function suggestRepair(
     case 'misdirected': {
       if (isStartedByUser)
         return advise(lab, 'Start it again with the addresses of the active servers', actionRemedy('start-northd'));
-      const correctRemotes = getCorrectRemotes?.(fault.databaseId) ?? null;
-      if (correctRemotes === null)
-        return { fix: `Correct its option --ovn${fault.databaseId}-db, and start it again.` };
-      const restart = formatServiceCommand(nodes, node, 'restart', ovnServices.northd);
-      const command = `${formatSetRemotesCommand(fault.databaseId, correctRemotes)} && ${restart}`;
-      const instruction = `It reads ${remoteKeys[fault.databaseId]} only when it starts. Set that, and restart it`;
-      return advise(lab, instruction, { do: 'type', node, command });
+      return adviseNorthdOptions({
+        lab,
+        node,
+        option: getOption(node, fault.databaseId),
+        otherOption: getOption(node, otherDatabaseIds[fault.databaseId]),
+        runScript: getRunScript(node),
+        restartCommand: formatServiceCommand(nodes, node, 'restart', ovnServices.northd),
+      });
     }
-    case 'disconnected': {
-      const otherDatabasePort = fault.databaseId === 'nb' ? 6642 : 6641;
-      return explainError(quoteLog(connectionPatternsWithoutPort(otherDatabasePort)), []);
-    }
+    case 'disconnected':
+      return explainError(quoteLog(connectionPatternsWithout(getOption(node, otherDatabaseIds[fault.databaseId]))), []);
     case 'stuck':
       return adviseSearchingLog(quoteLog([...commitLogPatterns, /commit failed/]), setup.logPath);
     case 'stopped':
@@ -131,8 +130,10 @@ function adviseSearchingLog(quote: Quote | null, logPath: string): Advice {
 }
 
 /**
- * Returns patterns for the connection errors that do not mention this port. northd's log has errors about both
- * databases.
+ * Returns patterns for the connection errors that mention none of an option's remotes. northd's log has errors about
+ * both databases.
  */
-const connectionPatternsWithoutPort = (port: number): readonly RegExp[] =>
-  connectionLogPatterns.map(({ source }) => new RegExp(`^(?!.*:${port}\\b).*(?:${source})`));
+function connectionPatternsWithout({ running }: NorthdOption): readonly RegExp[] {
+  const exclusions = running.map((remote) => `(?!.*${remote.replaceAll(/\W/g, '\\$&')}\\b)`).join('');
+  return connectionLogPatterns.map(({ source }) => new RegExp(`^${exclusions}.*(?:${source})`));
+}

@@ -1,4 +1,3 @@
-import { isIPv4 } from 'node:net';
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
@@ -10,7 +9,7 @@ import { formatAllRemotes } from '../../client/probe.ts';
 import { FaultDelays } from '../daemons/delays.ts';
 import type { FindQuote } from '../daemons/log-quotes.ts';
 import type { OvnSources } from '../sources.ts';
-import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
+import type { ClientRoutes } from '../routes/client-routes.ts';
 import type { NorthdBacklog } from './backlog.ts';
 import { judgeNorthd, type NorthdFacts, type NorthdJudgement } from './judge.ts';
 import { NorthdSource } from './source.ts';
@@ -26,34 +25,11 @@ export interface NorthdResult {
   readonly warnings: readonly Warning[];
 }
 
-/**
- * What is needed to resolve a *remote* to a node of the lab. A remote is an address to which an OVSDB client such as
- * northd connects, e.g. `tcp:172.28.31.11:6641` or `unix:/run/ovn/ovnnb_db.sock`.
- */
-interface RemoteFacts {
-  /** The node of the client. */
-  readonly clientNode: string;
-  readonly database: ObservedOvnDatabase;
-  readonly findNodeByAddress: (address: string) => string | null;
-  /** Whether an address that belongs to no node, e.g. a virtual IP address, can lead to the servers. */
-  readonly hasSharedAddress: boolean;
-}
-
-/**
- * The ports that certainly do not serve a database's clients: those of the other database and of Raft. Any other port
- * may be a listener that the user has added.
- */
-const wrongPorts: Readonly<Record<string, readonly string[]>> = {
-  nb: ['6642', '6643', '6644'],
-  sb: ['6641', '6643', '6644'],
-};
 /** Returns the status that a northd has reported. Null before the initial poll, and while it is unresponsive. */
 const getReportedStatus = (state: NorthdFacts['state']) => (typeof state === 'string' ? null : state);
 
 /** By this time after the start of all nodes, any fault of northd has lasted long enough to be reported. */
 const labStartupMs = 60_000;
-
-const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
 /**
  * Observes ovn-northd on all nodes. Only northd applies changes of the Northbound to the Southbound, so without it
@@ -73,9 +49,12 @@ export class NorthdWatch implements ObserverPart {
   #isWaitingForStart = false;
   #lastLeadersKey = '';
 
+  /** @param getRemotesSetting returns the addresses of a database in the settings of a node's Open vSwitch */
   constructor(
     private readonly lab: ObservedLab,
     private readonly ovn: OvnSources,
+    private readonly routes: ClientRoutes,
+    private readonly getRemotesSetting: (node: string, id: 'nb' | 'sb') => string | undefined,
   ) {
     this.#sources = lab.openSources(
       (options) => new NorthdSource(options, northdDaemon(ovn.northd)),
@@ -91,6 +70,11 @@ export class NorthdWatch implements ObserverPart {
   /** Whether northd has a process on this node. */
   isRunning(node: string): boolean {
     return this.#sources.get(node)?.hasProcess === true;
+  }
+
+  /** Lists the remotes of a database in the arguments of a node's northd. */
+  listRemotes(node: string, id: 'nb' | 'sb'): readonly string[] {
+    return getReportedStatus(this.#sources.get(node)?.state ?? null)?.remotes[id] ?? [];
   }
 
   getVersion(node: string): string | null {
@@ -133,10 +117,12 @@ export class NorthdWatch implements ObserverPart {
     if (!instances.some(({ isExpected }) => isExpected)) return { databases, warnings: [] };
     this.#hasRunAnywhere ||= instances.some(({ hasRun }) => hasRun);
     const northboundWithNorthd = this.#addNorthdToNorthbound(nb, judgement);
-    const { clients } = this.ovn;
-    // The right remotes can only be advised if northd takes them from the settings of Open vSwitch.
-    const getCorrectRemotes = (id: 'nb' | 'sb') =>
-      clients?.readsRemotesFromOvs === true ? formatAllRemotes(this.lab, clients, inputs.databases[id]) : null;
+    const getOption = (node: string, id: 'nb' | 'sb') => ({
+      id,
+      running: this.listRemotes(node, id),
+      correct: formatAllRemotes(inputs.databases[id]),
+      setting: this.getRemotesSetting(node, id),
+    });
     // A northd that has never run is a missing step of the setup. Its warning is marked as `unfinished`, which hides it
     // while the cluster is being formed.
     const hasNeverRun = ({ node }: Warning) => this.#sources.get(node ?? '')?.hasRun === false;
@@ -147,7 +133,8 @@ export class NorthdWatch implements ObserverPart {
         nodes: this.lab.nodes.all,
         setup: this.ovn.northd,
         findQuote: findLogLine,
-        getCorrectRemotes,
+        getOption,
+        getRunScript: (node) => this.#sources.get(node)?.runScript ?? null,
       }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
     };
   }
@@ -192,19 +179,7 @@ export class NorthdWatch implements ObserverPart {
       const source = this.#sources.get(node);
       if (source === undefined || foundNode.state !== 'running' || this.#isCut(foundNode)) return [];
       const { state, hasRun } = source;
-      const resolveServers = (id: 'nb' | 'sb') => {
-        const database = this.ovn.databases.find((candidate) => candidate.id === id);
-        const status = getReportedStatus(state);
-        if (database === undefined || status === null) return null;
-        // `clients` is only set if clients connect to the servers' own addresses.
-        const hasSharedAddress = this.ovn.clients === undefined;
-        return resolveRemotes(status.remotes[id], {
-          clientNode: node,
-          database,
-          findNodeByAddress: (host) => nodes.findNameByAddress(host),
-          hasSharedAddress,
-        });
-      };
+      const resolveServers = (id: 'nb' | 'sb') => this.routes.resolveRemotes(node, id, this.listRemotes(node, id));
       const isExpected = runsOnEveryMember ? members.includes(node) : node === leader;
       return [
         {
@@ -224,35 +199,4 @@ export class NorthdWatch implements ObserverPart {
   #isCut(node: FoundNode): boolean {
     return listDetachedAddresses(node).includes(findNodeAddress(node, 'mgmt') ?? '');
   }
-}
-
-/**
- * Resolves the OVSDB remotes of a client to the nodes whose servers they reach. Returns null if that cannot be
- * determined, e.g. for a host name.
- */
-export function resolveRemotes(remotes: readonly string[], facts: RemoteFacts): readonly string[] | null {
-  const nodesByRemote = remotes.map((remote) => resolveRemote(remote, facts));
-  const isUnknown = nodesByRemote.length === 0 || nodesByRemote.includes(null);
-  return isUnknown ? null : nodesByRemote.flatMap((nodes) => nodes ?? []);
-}
-
-/**
- * Returns the node that one remote leads to, an empty list if it certainly leads to no server, or null if that is
- * unknown.
- */
-function resolveRemote(
-  remote: string,
-  { clientNode, database, findNodeByAddress, hasSharedAddress }: RemoteFacts,
-): readonly string[] | null {
-  const [protocol, host = '', port = ''] = remote.split(':');
-  if (protocol === 'unix') {
-    const socketPath = host;
-    if (!socketPath.startsWith('/')) return null;
-    return normalisePath(socketPath) === normalisePath(database.socket) ? [clientNode] : [];
-  }
-  if (!isIPv4(host)) return null;
-  if (wrongPorts[database.id]?.includes(port) === true) return [];
-  const serverNode = host.startsWith('127.') ? clientNode : findNodeByAddress(host);
-  if (serverNode !== null) return [serverNode];
-  return hasSharedAddress ? null : [];
 }
