@@ -6,7 +6,7 @@
 #                        it is damaged. It writes no file, so it works on a full disk.
 #
 # A line has these fields, separated by tabs and percent-encoded: the path; `config` or `data`; the old type, mode, owner
-# and detail; the same four as they are now; the mtime and ctime in seconds; and the file's lines, each after `-`, `+` or
+# and detail; the same four as they are now; the two times of `get_times`; and the file's lines, each after `-`, `+` or
 # a space. The type is empty on the side where the path does not exist. The detail is the target of a link, or the size
 # of a file whose lines cannot be compared. Nothing is masked here. A folder that cannot be listed gets a line with
 # its path and `unreadable`.
@@ -164,7 +164,8 @@ sub read_baseline {
   exit DAMAGED_BASELINE if !defined $end || $name ne $format || $end ne $format || @strings % @fields;
   my %entries;
   while (my @values = splice @strings, 0, scalar @fields) { @{ $entries{ $values[0] } }{@fields} = @values }
-  return [split /\0/, $roots], $time, \%entries;
+  my %has_entries = map { get_parent($_) => 1 } keys %entries;
+  return { roots => [split /\0/, $roots], time => $time, entries => \%entries, has_entries => \%has_entries };
 }
 
 # Returns all lines of two texts, each after `-`, `+` or a space. diff(1) reads both from pipes.
@@ -211,69 +212,101 @@ sub print_line {
   print join("\t", map { ($_ // '') =~ s/([^ -\$&-~])/sprintf '%%%02X', ord $1/ger } @_), "\n";
 }
 
-sub compare {
-  my ($roots, $baseline_time, $before) = read_baseline();
-  my $after = walk(@$roots);
-  my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @$roots;
-  my %has_entries = map { get_parent($_) => 1 } keys %$before;
-  # Whether a path is known not to exist on one side, rather than being beyond a limit or in an unreadable folder.
-  my $is_absent = sub {
-    my ($entries, $path) = @_;
-    until ($entries->{$path}) {
-      return 1 if $is_root{$path};
-      $path = get_parent($path);
-    }
-    return $entries->{$path}{state} eq 'listed' || $entries->{$path}{type} !~ /^(?:folder)?$/;
-  };
-  my $find_root = sub { my ($path) = @_; $path = get_parent($path) until $is_root{$path}; $path };
+# Returns the root that a path belongs to.
+sub find_root {
+  my ($is_root, $path) = @_;
+  $path = get_parent($path) until $path eq '' || $is_root->{$path};
+  return $path;
+}
 
-  my @differences;
-  for my $path (keys %{ { %$before, %$after } }) {
-    my ($old, $new) = ($before->{$path}, $after->{$path});
-    my $zone = ($new // $old)->{zone};
-    my $is_unreadable = $new && $new->{state} eq 'unreadable';
-    if ($is_unreadable) { print_line($path, 'unreadable') }
-    next if grep { $_ && $_->{type} eq '' } $old, $new;
-    next if (!$old && !$is_absent->($before, $path)) || (!$new && !$is_absent->($after, $path));
-    my $root = $find_root->($path);
-    my ($is_different, $has_other_content);
-    if ($old && $new) {
-      my $is_same_type = $old->{type} eq $new->{type};
-      $has_other_content = $zone eq 'config' && $is_same_type && $new->{type} eq 'file' && has_other_content($old, $new, $baseline_time);
-      $new->{type} = 'empty folder' if $zone eq 'data' && $path eq $root && $new->{is_empty} && $has_entries{$path};
-      $is_different = $has_other_content || grep { $old->{$_} ne $new->{$_} } qw(type mode uid gid);
-      $is_different ||= $zone eq 'config' && $new->{type} eq 'link' && $old->{content} ne $new->{content};
-    } elsif ($zone eq 'config') {
-      $is_different = $new || $old->{type} ne 'folder' || $has_entries{$path};
-      $has_other_content = $new && $new->{type} eq 'file';
-      load_content($new) if $new;
-    } elsif ($old) {
-      # A server creates and removes its files all the time, but keeps the folders at the top.
-      $is_different = $old->{type} eq 'folder' && ($path eq $root || get_parent($path) eq $root);
-    } else {
-      # A new file only matters if the server, which owns the data folder, may be unable to use it.
-      my $server_uid = $before->{$root} && $before->{$root}{uid};
-      $is_different = $server_uid && $new->{uid} != $server_uid;
-    }
-    next if !$is_different;
-    my $nearest = $path;
-    $nearest = get_parent($nearest) until $after->{$nearest} || $is_root{$nearest};
-    my $timed = $after->{$nearest} // { mtime => (stat get_parent($nearest))[9], ctime => (stat _)[10] };
-    push @differences, [$path, $zone, $old, $new, $has_other_content, map { $_ // 0 } @$timed{qw(mtime ctime)}];
+# Whether a path without an entry is known not to exist, rather than being beyond a limit or in an unreadable folder.
+sub is_absent {
+  my ($entries, $path, $root) = @_;
+  until ($entries->{$path}) {
+    return 1 if $path eq $root;
+    $path = get_parent($path);
   }
+  return $entries->{$path}{state} eq 'listed' || $entries->{$path}{type} !~ /^(?:folder)?$/;
+}
 
+# Whether a file in a data folder has a narrower mode because its server has written it anew, with its own umask. That
+# happens to the files that a replica was copied with.
+sub has_servers_umask {
+  my ($root_entry, $old, $new) = @_;
+  return 0 if !$root_entry || $root_entry->{zone} ne 'data' || $root_entry->{type} eq '' || $new->{type} ne 'file';
+  return $new->{uid} == $root_entry->{uid} && $new->{mtime} != $old->{mtime} && oct($new->{mode}) == (oct($old->{mode}) & ~077);
+}
+
+# Whether the old and the new entry of a path differ in a way that matters. One of them can be undef. Sets `is_edited`
+# in a new entry whose content differs.
+sub differs {
+  my ($baseline, $root, $old, $new) = @_;
+  my ($path, $zone) = @{ $new // $old }{qw(path zone)};
+  my $had_entries = $baseline->{has_entries}{$path};
+  $new->{mode} = $old->{mode} if $old && $new && has_servers_umask($baseline->{entries}{$root}, $old, $new);
+  if ($zone eq 'config') {
+    return $old->{type} ne 'folder' || $had_entries if !$new;
+    load_content($new) if !$old || $old->{type} ne 'file';
+    $new->{is_edited} =
+      $new->{type} eq 'file' && (!$old || ($old->{type} eq 'file' && has_other_content($old, $new, $baseline->{time})));
+    return 1 if !$old || $new->{is_edited} || ($new->{type} eq 'link' && $old->{content} ne $new->{content});
+  } elsif (!$new) {
+    # A server creates and removes its files all the time, but keeps the folders at the top.
+    return $old->{type} eq 'folder' && ($path eq $root || get_parent($path) eq $root);
+  } elsif (!$old) {
+    # A new file only matters if the server may be unable to use it. A server that has files of root runs as root.
+    my $owners = $baseline->{owners}{$root} //=
+      { map { $_->{uid} => 1 } grep { index("$_->{path}/", "$root/") == 0 } values %{ $baseline->{entries} } };
+    return %$owners && !$owners->{0} && !$owners->{ $new->{uid} };
+  } elsif ($path eq $root && $new->{is_empty} && $had_entries) {
+    $new->{type} = 'empty folder';
+  }
+  return scalar grep { $old->{$_} ne $new->{$_} } qw(type mode uid gid);
+}
+
+# Returns when the content of a path changed, and its ctime. A removed path has the times of its nearest folder.
+sub get_times {
+  my ($baseline, $entries, $path) = @_;
+  $path = get_parent($path) until $path eq '' || $entries->{$path} || -e $path;
+  my ($mtime, $ctime) = $entries->{$path} ? @{ $entries->{$path} }{qw(mtime ctime)} : (stat "$path/")[9, 10];
+  my $is_edited = $entries->{$path} && $entries->{$path}{is_edited};
+  # `mv` and `cp -p` leave an old mtime. Otherwise it is better than the ctime, which the restore of a snapshot sets.
+  return $is_edited && ($mtime < $baseline->{time} || $mtime > $ctime) ? $ctime : $mtime // 0, $ctime // 0;
+}
+
+sub print_differences {
   my ($diffs_left, $bytes_left) = (MAX_DIFFS, MAX_DIFF_BYTES);
-  for (sort { $b->[6] <=> $a->[6] || $a->[0] cmp $b->[0] } @differences) {
-    my ($path, $zone, $old, $new, $has_other_content, @times) = @$_;
-    my $shows_lines = $has_other_content && is_text($old) && is_text($new) && $diffs_left-- > 0 && $bytes_left > 0;
-    my $lines = $shows_lines ? diff_texts($old ? $old->{content} : '', $new->{content}) : '';
+  for (sort { $b->{times}[0] <=> $a->{times}[0] || $a->{path} cmp $b->{path} } @_) {
+    my ($path, $old, $new, $times) = @$_{qw(path old new times)};
+    my $is_edited   = $new && $new->{is_edited};
+    my $shows_lines = $is_edited && is_text($old) && is_text($new) && $diffs_left-- > 0 && $bytes_left > 0;
+    my $lines       = $shows_lines ? diff_texts($old ? $old->{content} : '', $new->{content}) : '';
     $bytes_left -= length $lines;
-    my @sides = map {
-      $_ ? (@$_{qw(type mode owner)}, $_->{type} eq 'link' ? $_->{content} : $has_other_content && !$shows_lines ? $_->{size} : '') : ('') x 4
-    } $old, $new;
-    print_line($path, $zone, @sides, @times, $lines);
+    my $describe = sub {
+      my ($entry) = @_;
+      return ('') x 4 if !$entry;
+      my $detail = $entry->{type} eq 'link' ? $entry->{content} : $is_edited && !$shows_lines ? $entry->{size} : '';
+      return @$entry{qw(type mode owner)}, $detail;
+    };
+    print_line($path, ($new // $old)->{zone}, $describe->($old), $describe->($new), @$times, $lines);
   }
 }
 
-if    ($verb eq 'compare')                      { compare() }
+sub compare {
+  my $baseline = read_baseline();
+  my ($before, $after) = ($baseline->{entries}, walk(@{ $baseline->{roots} }));
+  my %is_root = map { /:(.*)/s ? ($1 => 1) : () } @{ $baseline->{roots} };
+  my @differences;
+  for my $path (keys %{ { %$before, %$after } }) {
+    my ($old, $new, $root) = ($before->{$path}, $after->{$path}, find_root(\%is_root, $path));
+    print_line($path, 'unreadable') if $new && $new->{state} eq 'unreadable';
+    next if grep { $_ && $_->{type} eq '' } $old, $new;
+    next if (!$old && !is_absent($before, $path, $root)) || (!$new && !is_absent($after, $path, $root));
+    next if !differs($baseline, $root, $old, $new);
+    push @differences, { path => $path, old => $old, new => $new, times => [get_times($baseline, $after, $path)] };
+  }
+  print_differences(@differences);
+}
+
+if    ($verb eq 'compare')                     { compare() }
 elsif ($verb eq 'record' || !-e "$store/time") { record() }

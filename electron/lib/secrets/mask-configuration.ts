@@ -3,8 +3,8 @@ import { maskSecrets } from './mask-secrets.ts';
 /** Matches the paths of files in which every line is a secret. */
 const secretFilePattern =
   /(?:\/(?:g?shadow|userlist\.txt|known-hosts)|netrc|htpasswd|keyring|keytab|[/._-](?:auth|priv|api)?key|(?:secret|token|credential|password)s?(?:\.txt)?|(?<!^\/etc\/|pam\.d\/\w*)passwd|\.pw)$|\/(?:secrets?|private)\//i;
-/** The end of the name of a setting whose value is a secret, e.g. `requirepass`, `masterauth` or `DB_PASSWORD`. */
-const secretName = String.raw`[\w.-]*(?:pass(?:word|wd|phrase)?s?|pwd|secrets?|token|credentials?|auth|psk|key)`;
+/** Matches the name of a setting whose value is a secret, e.g. `requirepass`, `masterauth` or `DB_PASSWORD_2`. */
+const secretName = String.raw`[\w.-]*(?:pass|passphrase|pwd|token|credentials?|auth|psk|key|(?:passw|secret)[\w.-]*(?<!file|path|dir|encryption))`;
 /**
  * Matches a line that sets such a setting, even if it is commented out. Group 1 is the text before the value, and group
  * 2 the value, which reaches to the end of the line because it can contain spaces and quotes.
@@ -17,19 +17,23 @@ const secretSettingPattern = new RegExp(
 const harmlessValuePattern = /^(["']?)(?:yes|no|on|off|true|false|none|\/[\w./-]+\.(?:key|pem|crt)|)\1\s*$/i;
 /** Matches a numeric `token`, which is a timeout of Corosync, and the rules of PAM. */
 const harmlessLinePattern = /^\s*(?:token:\s*\d+|(?:auth|password)\s.*\bpam_\w+\.so.*)\s*$/;
-/** Matches a YAML key whose secret value is on the following lines. Group 1 is its indentation. */
-const secretBlockPattern = new RegExp(String.raw`^(\s*)(?:- )?${secretName}:\s*(?:[|>][+-]?\s*)?$`, 'i');
+/** Matches a YAML key whose secret value is on the following lines. */
+const secretBlockPattern = new RegExp(String.raw`^\s*(?:- )?${secretName}:\s*(?:[|>][+-]?\s*)?$`, 'i');
 
 /** Secrets within a line, each with the text before it as group 1. */
 const inlinePatterns = [
   // A line of libpq's password file: host, port, database, user and password.
   /^((?:[^:\\\s]|\\.)+:(?:\d+|\*):(?:(?:[^:\\]|\\.)*[^\d:](?:[^:\\]|\\.)*:)(?:[^:\\]|\\.)+:)(?!\/[^:]*:\/|\s*$).+/g,
-  // `name=value` or `name: value`, also in a quoted connection string, whose own quotes are doubled.
-  /((?:pass(?:word|wd|phrase)?|pwd|secret|(?:master|cli_)auth)["']?\s*[=:]\s*)(?:''.+?''|"(?:[^"\\]|\\.)+"|'[^']+'|[^\s"',}]+)/gi,
+  // `name=value`, also in a quoted connection string, whose own quotes are doubled. A quote can lack its end.
+  /((?:pass(?:word|wd|phrase)?|pwd|secret|(?:master|_)auth|(?:api|access|secret)[_-]?key)\s*=\s*)(?:''.+?(?:''|$)|"(?:[^"\\]|\\.)+"?|'[^']+'?|[^\s"']+)/gi,
+  // `name: value` in a mapping on one line.
+  /((?:pass(?:word|wd|phrase)?|secret|(?:api|access|secret)[_-]?key)["']?\s*:\s*)(?:"(?:[^"\\]|\\.)+"?|'(?:[^']|'')+'?|[^\s,}](?:[^,}]*[^\s,}])?)/gi,
   // An option, or a word of a rule, e.g. `--requirepass x` or `user admin insecure-password x`.
   /((?:\s--?[\w-]*(?:pass|masterauth)|^\s*user\s.*[\s-]password)\s+)(?:"[^"]*"|'[^']*'|[^\s-]\S*)/gi,
-  // `user:password` after an option, as for curl.
-  /(\s(?:-u|--user)[\s=]+["']?[^\s:]+:)[^\s"']+/g,
+  // The short option for a password in some clients.
+  /((?:-cli\b.*\s-a|\bsshpass\s+-p)\s*)\S+/g,
+  // `user:password` in an option or a variable, as for curl.
+  /((?:\s-u|\s--user|_USER)[\s=]+["']?[^\s:]+:)[^\s"']+/g,
   // A password or its hash in a rule of an access control list, e.g. `user default on >secret`.
   /((?<=^\s*user\s.*\s)[>#])\S+/g,
   // An attribute in XML, e.g. `<nvpair name="passwd" value="x"/>`.
@@ -44,23 +48,31 @@ function maskLine(line: string): string {
 }
 
 /** The patterns take quadratic time, so longer lines are cut at a space first, which leaves no part of a word. */
-const maxLineLength = 1000;
+const maxLineLength = 600;
+const maxKeyLineLength = 100;
 
 const shorten = (line: string): string =>
   line.length <= maxLineLength ? line : `${line.slice(0, Math.max(0, line.lastIndexOf(' ', maxLineLength)))} …`;
 
 /**
- * Masks the secrets in a configuration file, and returns one line for each of its lines. It needs the whole file,
- * because a line of a key or of a YAML block cannot be recognised alone. It masks too much rather than too little.
+ * Returns a function that gives a line of a configuration file, by its index, with secrets masked. It needs the whole
+ * file, because a line of a key or of a YAML block cannot be recognised alone. It masks too much rather than too
+ * little.
  * @param isPrivate true if not all users may read the file. A single word in such a file counts as a secret
  */
-export function maskConfiguration(path: string, lines: readonly string[], isPrivate: boolean): readonly string[] {
-  const isSingleWord = /^\S+$/.test(lines.join('\n').trim()) && !/^[^=:]+[=:][^=]/.test(lines.join('').trim());
+export function createConfigurationMasker(
+  path: string,
+  lines: readonly string[],
+  isPrivate: boolean,
+): (index: number) => string {
+  const content = lines.join('\n').trim();
+  const isSingleWord = !/\s/.test(content) && !/^[\w.-]+=[^=]/.test(content);
   const isSecretFile = secretFilePattern.test(path) || (isPrivate && isSingleWord);
   let pemMask: string | null = null;
   let blockIndent: number | null = null;
-  return lines.map((line) => {
-    const pemLabel = /-----BEGIN ([A-Z\d ]+)-----/.exec(line)?.[1];
+  // For each line, the mask that replaces it as a whole, or null.
+  const wholeMasks = lines.map((line) => {
+    const pemLabel = /-----BEGIN ([A-Z\d ]{1,40})-----/.exec(line)?.[1];
     if (pemLabel !== undefined)
       pemMask = pemLabel.includes('PRIVATE') ? '$PRIVATE_KEY' : `$${pemLabel.replaceAll(' ', '_')}`;
     if (pemMask !== null) {
@@ -68,12 +80,15 @@ export function maskConfiguration(path: string, lines: readonly string[], isPriv
       if (line.includes('-----END ')) pemMask = null;
       return mask;
     }
-    if (line.trim() === '') return line;
+    if (line.trim() === '') return null;
     if (isSecretFile) return '$SECRET';
     const indent = line.length - line.trimStart().length;
     if (blockIndent !== null && indent > blockIndent) return `${line.slice(0, indent)}$SECRET`;
-    const shortLine = shorten(line.replace(/\r$/, ''));
-    blockIndent = secretBlockPattern.exec(shortLine)?.[1]?.length ?? null;
-    return maskLine(shortLine) + (line.endsWith('\r') ? '\r' : '');
+    blockIndent = line.length <= maxKeyLineLength && secretBlockPattern.test(line) ? indent : null;
+    return null;
   });
+  return (index) => {
+    const line = lines[index] ?? '';
+    return wholeMasks[index] ?? maskLine(shorten(line.replace(/\r$/, ''))) + (line.endsWith('\r') ? '\r' : '');
+  };
 }

@@ -24,7 +24,10 @@ export interface FileDifference {
   /** Null on the side where the path does not exist. */
   readonly before: FileState | null;
   readonly after: FileState | null;
-  /** The mtime and ctime of the path, in milliseconds. For a removed path, they are those of its nearest folder. */
+  /**
+   * When the content last changed, and when anything about the path did (its ctime), in milliseconds. For a removed
+   * path, these are the times of its nearest folder.
+   */
   readonly modifiedAt: number;
   readonly changedAt: number;
   /** All lines of a text file whose content has changed. Otherwise empty. */

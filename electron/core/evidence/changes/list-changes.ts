@@ -19,6 +19,9 @@ const engineFiles: NonNullable<NodeFiles['rewritten']> = [
  */
 const rewriteNoticePattern = /^\s*#(?!.*\bcommand\b).*\b(?:(?:auto-?)?generated|overwritten) by\b/i;
 
+/** Matches the files in which programs keep their state among their configuration. */
+const stateFilePattern = /^\/etc\/.*[/.]state$/;
+
 /** How many files of one folder are listed for what is probably one change, such as the installation of a package. */
 const maxAlike = 3;
 
@@ -55,27 +58,30 @@ function followsFolder(what: 'owner' | 'mode', difference: FileDifference, folde
 }
 
 /** Lists the changes of a path's owner and mode, without those that it shares with a folder above it. */
-function listPermissionChanges(difference: FileDifference, folders: readonly FileDifference[]): readonly FileChange[] {
+function listPermissionChanges(
+  difference: FileDifference,
+  folders: readonly FileDifference[],
+): readonly RankedChange[] {
   const { path, before, after, isData, modifiedAt, changedAt } = difference;
   if (after === null || (before === null && !isData)) return [];
   // A write also sets the ctime, so it only dates a chmod or chown that came after the last write.
   const at = changedAt > modifiedAt ? changedAt : null;
+  const common = { at, latestAt: changedAt, isRewrite: false };
   const hasSameType = before?.type === (after.type === 'empty folder' ? 'folder' : after.type);
   const kinds: readonly ('owner' | 'mode')[] = hasSameType ? ['owner', 'mode'] : ['owner'];
   return kinds
     .filter((what) => before?.[what] !== after[what])
     .filter((what) => !folders.some((folder) => followsFolder(what, difference, folder)))
-    .map((what) => ({ path, what, before: before?.[what] ?? null, after: after[what], at }));
+    .map((what) => ({ path, what, before: before?.[what] ?? null, after: after[what], ...common }));
 }
 
 /** Lists the changes of a path's existence, type and content. */
-function listContentChanges(difference: FileDifference, files: NodeFiles): readonly Omit<RankedChange, 'latestAt'>[] {
-  const { path, before, after, lines, isData, modifiedAt, changedAt } = difference;
-  if (isData && before === null) return [];
+function listContentChanges(difference: FileDifference, files: NodeFiles): readonly RankedChange[] {
+  const { path, before, after, lines, isData, modifiedAt } = difference;
+  if ((isData && before === null) || stateFilePattern.test(path)) return [];
   const rewrittenFile = [...engineFiles, ...(files.rewritten ?? [])].find((file) => isWithin(path, file.path));
   const isRewrite = rewrittenFile !== undefined || lines.some(({ text }) => rewriteNoticePattern.test(text));
-  // `mv` and `cp -p` give a file an mtime from before the change, so only the ctime is sure to follow it.
-  const common = { path, isRewrite, at: after === null ? null : after.type === 'folder' ? modifiedAt : changedAt };
+  const common = { path, isRewrite, at: after === null ? null : modifiedAt, latestAt: modifiedAt };
   const places = isRewrite ? listRewrittenLines(difference, rewrittenFile?.stateLines) : listChangedLines(difference);
   if (places.length > 0) return places.map((place) => ({ ...common, what: 'lines', ...place }));
   if (describeType(before) !== describeType(after))
@@ -116,10 +122,7 @@ export function listChanges(allDifferences: readonly FileDifference[], files: No
   const changes = differences
     .flatMap((difference): readonly RankedChange[] => {
       const ancestors = listAncestors(difference.path).flatMap((path) => differenceByPath.get(path) ?? []);
-      return [
-        ...listPermissionChanges(difference, ancestors).map((change) => ({ ...change, isRewrite: false })),
-        ...listContentChanges(difference, files),
-      ].map((change) => ({ ...change, latestAt: difference.changedAt }));
+      return [...listPermissionChanges(difference, ancestors), ...listContentChanges(difference, files)];
     })
     .toSorted((a, b) => b.latestAt - a.latestAt);
   const alikeCounts = new Map<string, number>();
