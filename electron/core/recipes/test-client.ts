@@ -23,6 +23,8 @@ export interface ClientNode {
   readonly replicaNodes: readonly string[];
   /** The observed `Replica.address` of these nodes. A node is missing if its address is not known. */
   readonly replicaAddresses?: ReadonlyMap<string, string>;
+  /** The observed `Replica.clientAddress` of these nodes, where it is known. */
+  readonly clientAddresses?: ReadonlyMap<string, string>;
   readonly node: string;
   /** Opens connections from this node. */
   readonly sockets: NodeSockets;

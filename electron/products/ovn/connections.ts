@@ -1,5 +1,5 @@
 import type { ConnectionTemplate } from '../../../shared/model/recipe.ts';
-import type { TlsFiles } from './client/test-client.ts';
+import type { TlsFiles } from './client/tls-files.ts';
 
 const titles = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
 

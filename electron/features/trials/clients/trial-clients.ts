@@ -178,6 +178,9 @@ export function createTrialClients(
   const replicaAddresses = new Map(
     replicas.flatMap(({ node, address }) => (address === null ? [] : [[node, address]])),
   );
+  const clientAddresses = new Map(
+    replicas.flatMap(({ node, clientAddress }) => (clientAddress === undefined ? [] : [[node, clientAddress]])),
+  );
   const exec: ClientNode['exec'] = async (node, argv, options) => {
     const container = requireNodeContainer(lab, node);
     return engine.exec(sockets.getContainerId(node), argv, {
@@ -195,6 +198,7 @@ export function createTrialClients(
         subnets,
         replicaNodes,
         replicaAddresses,
+        clientAddresses,
         node,
         sockets: sockets.forNode(node),
         exec,

@@ -150,10 +150,10 @@ function predictStateAfterPromotion(drill: DrillRequest, { successor, promotedDa
     buildStartNorthd: () =>
       northdTargets === null ? [] : [startNorthdCommand(successor, northdTargets.nb, northdTargets.sb)],
     buildSaveSuccessorRoles: () =>
-      buildSaveRolesCommands(drill.view.nodes, successor, getSourcesAfterPromotion(successor, null), northdTargets),
+      buildSaveRolesCommands(drill.view, successor, getSourcesAfterPromotion(successor, null), northdTargets),
     buildSaveBackupRoles: (node: string) =>
       buildSaveRolesCommands(
-        drill.view.nodes,
+        drill.view,
         node,
         getSourcesAfterPromotion(node, successorServer),
         /* northdTargets */ null,

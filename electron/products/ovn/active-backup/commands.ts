@@ -1,14 +1,19 @@
+import type { LabView } from '../../../../shared/model/lab.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 import type { NodeAddresses } from '../../../core/recipes/lab-objects.ts';
 import { nodeCommand } from '../../../core/recipes/commands.ts';
 import { buildDemoSwitchArgs } from '../workloads/demo-ports.ts';
+import { parseEndpoint } from '../observe/routes/endpoints.ts';
 import { ovnServices } from '../services.ts';
 import { hasOlderImage, type KnownNodes } from '../../../core/recipes/service-commands.ts';
 
 /** The only network of an active-backup lab, which clients, servers and replication share. */
 export const activeBackupNetworks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+/** The ports at which a node's servers were observed. A server without one has OVN's default port. */
+export type ServerPorts = Readonly<Record<string, number | undefined>>;
+
 /** A node of an active-backup lab, with its address. */
-export type ActiveBackupNode = NodeAddresses<'mgmt'>;
+export type ActiveBackupNode = NodeAddresses<'mgmt'> & { readonly ports?: ServerPorts };
 
 /** One of OVN's two databases, with the names and ports of ovn-ctl(8). `short` is its name for users. */
 export interface OvnDatabase {
@@ -34,8 +39,27 @@ export const northdPidFile = '/var/run/ovn/ovn-northd.pid';
 export const getControlSocket = ({ id }: OvnDatabase) => `/var/run/ovn/ovn${id}_db.ctl`;
 
 /** Formats the OVSDB remote of a database on a server, e.g. `tcp:172.28.31.12:6641`. */
-export const formatOvsdbRemote = ({ port }: OvnDatabase, { addressByRole }: ActiveBackupNode) =>
-  `tcp:${addressByRole.mgmt}:${port}`;
+export const formatOvsdbRemote = ({ id, port }: OvnDatabase, { addressByRole, ports }: ActiveBackupNode) =>
+  `tcp:${addressByRole.mgmt}:${ports?.[id] ?? port}`;
+
+/** Returns the ports of a node's servers. A new node gets those of the active servers. */
+export const getServerPorts = (view: LabView | null, node: string): ServerPorts =>
+  Object.fromEntries(
+    (view?.databases ?? []).map(({ id, ports, replicas }) => {
+      const address = replicas.find((replica) => replica.node === node)?.clientAddress;
+      return [id, parseEndpoint(address ?? '')?.port ?? ports?.clients];
+    }),
+  );
+
+/** Returns an option of `ovn-ctl` for a port, e.g. `--db-nb-port=9641`, or none for the default port. */
+export const portOptions = ({ id, port }: OvnDatabase, name: 'port' | 'sync-from-port', ports: ServerPorts = {}) =>
+  (ports[id] ?? port) === port ? [] : [`--db-${id}-${name}=${ports[id]}`];
+
+/** Returns the options of `ovn-ctl` that make a server replicate from `source`. */
+export const syncFromOptions = (database: OvnDatabase, source: ActiveBackupNode): readonly string[] => [
+  `--db-${database.id}-sync-from-addr=${source.addressByRole.mgmt}`,
+  ...portOptions(database, 'sync-from-port', source.ports),
+];
 
 /** Builds an `ovn-appctl` command for one database server, e.g. `ovsdb-server/sync-status`. */
 export const ovsdbServerCommand = (node: string, database: OvnDatabase, subcommand: string, ...args: string[]) =>
@@ -51,10 +75,10 @@ export const insecureRemoteOptions = activeBackupDatabases.map(({ id }) => `--db
 export type ReplicationSources = Readonly<Record<'nb' | 'sb', ActiveBackupNode | null>>;
 
 /** Returns the options of `ovn-ctl` that start each of a node's servers as active, or as a backup of its source. */
-export function serverOptions(sources: ReplicationSources): readonly string[] {
-  const replicationOptions = activeBackupDatabases.flatMap(({ id }) => {
-    const source = sources[id];
-    return source === null ? [] : [`--db-${id}-sync-from-addr=${source.addressByRole.mgmt}`];
+export function serverOptions(sources: ReplicationSources, ports?: ServerPorts): readonly string[] {
+  const replicationOptions = activeBackupDatabases.flatMap((database) => {
+    const source = sources[database.id];
+    return [...(source === null ? [] : syncFromOptions(database, source)), ...portOptions(database, 'port', ports)];
   });
   return [...replicationOptions, ...insecureRemoteOptions];
 }
@@ -103,8 +127,8 @@ export const setNorthdAutostartCommands = (nodes: KnownNodes, node: string, isEn
     : [nodeCommand(node, 'systemctl', isEnabled ? 'enable' : 'disable', ovnServices.northd.unit)];
 
 /** Builds a command that starts both database servers of a node in the roles that `sources` gives them. */
-export const startServersCommand = (node: string, sources: ReplicationSources) =>
-  nodeCommand(node, ovnCtl, ...serverOptions(sources), 'start_ovsdb');
+export const startServersCommand = (node: string, sources: ReplicationSources, ports?: ServerPorts) =>
+  nodeCommand(node, ovnCtl, ...serverOptions(sources, ports), 'start_ovsdb');
 
 /**
  * Builds a command that starts a node's stopped servers with the options saved in its options file. As in Debian's

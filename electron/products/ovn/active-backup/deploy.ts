@@ -50,7 +50,7 @@ export type ActiveNodeByDatabase = Readonly<Record<'nb' | 'sb', ActiveBackupNode
  */
 export function planActiveBackupDeploy(lab: LabContext): readonly Step[] {
   const { request, subnets, image } = lab;
-  const labNodes = getActiveBackupNodes(listNodesToDeploy(request, lab.resources), subnets);
+  const labNodes = getActiveBackupNodes(listNodesToDeploy(request, lab.resources), subnets, lab.view);
   const activeNodes = chooseActiveNodes(labNodes, lab);
   const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, activeNodes.nb);
@@ -95,7 +95,9 @@ export function buildServerStartChain(
   const hostsNorthd = node === activeNodes.nb.node;
   const awaitSourceCommands = activeBackupDatabases.flatMap(({ id, port }) => {
     const source = sources[id];
-    return source === null ? [] : [nodeCommand(node, 'await-server', source.addressByRole.mgmt, String(port))];
+    return source === null
+      ? []
+      : [nodeCommand(node, 'await-server', source.addressByRole.mgmt, String(source.ports?.[id] ?? port))];
   });
   const units = [...serverUnits, ...(hostsNorthd ? [ovnServices.northd.unit] : [])];
   return [
@@ -105,7 +107,7 @@ export function buildServerStartChain(
     // servers are backups, only the last one's source is awaited.
     ...awaitSourceCommands.slice(-1),
     // `enable --now` would run ovn-ctl once for each unit, which takes half as long again.
-    startServersCommand(node, sources),
+    startServersCommand(node, sources, labNode.ports),
     ...(hostsNorthd ? [startNorthdCommand(node, activeNodes.nb, activeNodes.sb)] : []),
   ];
 }
@@ -141,7 +143,10 @@ function getSources(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase
  */
 function saveNodeOptions(labNode: ActiveBackupNode, activeNodes: ActiveNodeByDatabase): NodeCommand {
   const optionsForNorthd = labNode.node === activeNodes.nb.node ? northdOptions(activeNodes.nb, activeNodes.sb) : [];
-  return saveOptionsCommand(labNode.node, [...serverOptions(getSources(labNode, activeNodes)), ...optionsForNorthd]);
+  return saveOptionsCommand(labNode.node, [
+    ...serverOptions(getSources(labNode, activeNodes), labNode.ports),
+    ...optionsForNorthd,
+  ]);
 }
 
 /**

@@ -19,7 +19,7 @@ import type { RemovalRequest } from '../../../core/recipes/lab.ts';
 export function planActiveBackupAddNode(lab: LabContext & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const activeNodes = getActiveNodeAddresses(requireActiveBackupView(lab), subnets);
-  const addedNodes = getActiveBackupNodes([node], subnets);
+  const addedNodes = getActiveBackupNodes([node], subnets, lab.view);
   return [
     nodesStep(request, addedNodes, activeBackupNodeKind(image)),
     commandsStep(
@@ -87,6 +87,7 @@ export function getActiveNodeAddresses(view: LabView, subnets: LabSubnets): Acti
   const [nb, sb] = getActiveBackupNodes(
     activeBackupDatabases.map((database) => getActiveNode(view, database)),
     subnets,
+    view,
   );
   if (nb === undefined || sb === undefined) throw new LabError('internal', 'The database has no address.');
   return { nb, sb };

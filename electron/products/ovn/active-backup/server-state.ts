@@ -12,7 +12,13 @@ import {
   respondsWithRole,
   type ManualRoleNames,
 } from '../../../core/recipes/manual-promotion.ts';
-import { activeBackupDatabases, ovnCentralOptionsFile, type OvnDatabase, type ActiveBackupNode } from './commands.ts';
+import {
+  getServerPorts,
+  activeBackupDatabases,
+  ovnCentralOptionsFile,
+  type OvnDatabase,
+  type ActiveBackupNode,
+} from './commands.ts';
 import { readUnitEnabled } from '../../../core/recipes/service-autostart.ts';
 import { ovnServices } from '../services.ts';
 
@@ -85,5 +91,12 @@ export function isNodeReachable(view: LabView, node: string): boolean {
 }
 
 /** Returns the addresses of the named nodes. */
-export const getActiveBackupNodes = (nodes: readonly string[], subnets: LabSubnets): readonly ActiveBackupNode[] =>
-  nodes.map((node) => getNodeAddresses<'mgmt'>(node, subnets as LabSubnets<'mgmt'>));
+export const getActiveBackupNodes = (
+  nodes: readonly string[],
+  subnets: LabSubnets,
+  view: LabView | null = null,
+): readonly ActiveBackupNode[] =>
+  nodes.map((node) => ({
+    ...getNodeAddresses<'mgmt'>(node, subnets as LabSubnets<'mgmt'>),
+    ...(view === null ? {} : { ports: getServerPorts(view, node) }),
+  }));

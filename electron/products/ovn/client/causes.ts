@@ -5,7 +5,7 @@ import type { KnownCause } from '../../../core/recipes/causes.ts';
 import { formatAppctlPrefix, formatLocalCtlCommand } from '../observe/ovsdb/appctl.ts';
 import type { ObservedOvnDatabase } from '../observe/ovsdb/database-server.ts';
 import type { OvsdbListeners } from './listeners.ts';
-import type { TlsFiles } from './test-client.ts';
+import type { TlsFiles } from './tls-files.ts';
 
 /**
  * Describes how clients connect to the OVSDB servers in the labs of a recipe. The observer uses it to probe the servers

@@ -6,7 +6,7 @@ import { JsonRpcSession, type Json } from '../../../../shared/ovsdb/session.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { readNodeFile } from '../../../engines/nodes/read-file.ts';
-import type { TlsFiles } from './test-client.ts';
+import type { TlsFiles } from './tls-files.ts';
 import { stripSocketPath } from '../../../engines/nodes/byte-stream.ts';
 
 /** One JSON-RPC request from a client on one node to an OVSDB server on another. */

@@ -18,7 +18,7 @@ import { listCertificateCauses, suggestListenerRepair, type OvsdbClients } from 
 import { readListeners } from './listeners.ts';
 import { requestFromPeer } from './peer-session.ts';
 import { parseTransactResults } from './canary-rows.ts';
-import type { TlsFiles } from './test-client.ts';
+import type { TlsFiles } from './tls-files.ts';
 
 /** How long a successful TLS probe stays valid before it is repeated, by what it tests. */
 const successValidityMs = { leader: { nb: 9000, sb: 19_000 }, follower: 59_000, clientCertificate: 600_000 } as const;

@@ -5,19 +5,14 @@ import {
   type ServerEndpoint,
   type TestClient,
 } from '../../../core/recipes/test-client.ts';
+import { getNodeTlsFiles, type TlsFiles } from './tls-files.ts';
 import { connectOvsdb, northboundSchemaName } from './connection.ts';
 import { deleteSeriesRows } from './canary-rows.ts';
 
-/** The absolute paths, in a node, of a client's certificate, private key and CA certificate. */
-export interface TlsFiles {
-  readonly certificate: string;
-  readonly key: string;
-  readonly caCertificate: string;
-}
-
 /**
  * Creates the test client with which drills and experiments write to the Northbound database from a node.
- * @param tls the paths of the client's TLS files in its node; null for plain TCP
+ * It connects to the servers' observed addresses, and to the deployed ones only where these are unknown.
+ * @param tls the paths of the client's TLS files in its node; null if the lab was deployed with plain TCP
  * @param endpoints with `sharedAddress`, the client connects only to that address instead of to each server.
  *   `socketPath` is the server's Unix socket in the client's node
  */
@@ -28,20 +23,21 @@ export function createNorthboundClient(
 ): TestClient {
   const { sharedAddress, socketPath = '/var/run/ovn/ovnnb_db.sock' } = endpoints;
   const localEndpoint = { address: `unix:${socketPath}`, node: clientNode.node };
-  const { sockets, subnets, replicaNodes } = clientNode;
-  const transport = tls === null ? 'tcp' : 'ssl';
+  const { sockets, subnets, replicaNodes, clientAddresses } = clientNode;
+  const getDeployedAddress = (node: string) =>
+    `${tls === null ? 'tcp' : 'ssl'}:${getNodeAddresses(node, subnets).addressByRole['mgmt']}:6641`;
   const remotes =
     sharedAddress === undefined
-      ? replicaNodes.map((node) => ({
-          address: `${transport}:${getNodeAddresses(node, subnets).addressByRole['mgmt']}:6641`,
-          node,
-        }))
-      : [{ address: sharedAddress, node: null }];
+      ? replicaNodes.map((node) => ({ address: clientAddresses?.get(node) ?? getDeployedAddress(node), node }))
+      : [{ address: [...(clientAddresses?.values() ?? [])][0] ?? sharedAddress, node: null }];
   // A path of the form `peer:ADDRESS [CERTIFICATE KEY CA]` makes the relay in the client's node connect to that
   // address.
-  const tlsPathsSuffix = tls === null ? '' : ` ${tls.certificate} ${tls.key} ${tls.caCertificate}`;
-  const getSocketPath = (remote: ServerEndpoint) =>
-    remote === localEndpoint ? socketPath : `peer:${remote.address}${tlsPathsSuffix}`;
+  // The programs of a node find its certificate at the usual paths, even if it was added after the deploy.
+  const { certificate, key, caCertificate } = tls ?? getNodeTlsFiles(clientNode.node);
+  const getSocketPath = (remote: ServerEndpoint) => {
+    if (remote === localEndpoint) return socketPath;
+    return `peer:${remote.address}${remote.address.startsWith('ssl:') ? ` ${certificate} ${key} ${caCertificate}` : ''}`;
+  };
   return {
     addresses: remotes,
     localEndpoint,

@@ -1,5 +1,5 @@
 import { watchBalancer } from './haproxy/observe-balancer.ts';
-import { watchPacemakerClients } from './observe/clients.ts';
+import { watchPacemakerClients, type ShareRoutes } from './observe/clients.ts';
 import { corosyncMembership } from './observe/membership.ts';
 import { watchPacemaker } from './observe/observe-pacemaker.ts';
 import { observeWith } from '../../../core/observers/life-cycle.ts';
@@ -133,34 +133,41 @@ function formatDeployedSharedAddress({ nodes, request }: ObservedLab, id: 'nb' |
  * daemons usually are. This recipe differs in two ways: the databases' ports are settings, and northd may be started by
  * Pacemaker.
  */
-const watchCluster: OpenWatch = (lab) =>
-  watchPacemaker(lab, {
-    resource: ovndbResource,
-    openDatabaseWatch: (innerLab) =>
-      watchOvn(innerLab, {
-        ...ovnSources,
-        databases: ovnSources.databases.map((database) => ({
-          ...database,
-          ports: getActiveBackupPorts(getPacemakerSettings(lab.request)[database.id === 'sb' ? 'sbPort' : 'nbPort']),
-        })),
-        northd: {
-          ...ovnSources.northd,
-          // Either Pacemaker (`manager`) runs it beside the active Northbound, or runit runs it on every member.
-          startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
-        },
-        activeBackup: { failoverManager: 'Pacemaker' },
-        getDeployedSharedAddress: (id) => formatDeployedSharedAddress(innerLab, id),
-      }),
-  });
+const watchCluster =
+  (shareRoutes: ShareRoutes): OpenWatch =>
+  (lab) =>
+    watchPacemaker(lab, {
+      resource: ovndbResource,
+      openDatabaseWatch: (innerLab) => {
+        const ovn = watchOvn(innerLab, {
+          ...ovnSources,
+          databases: ovnSources.databases.map((database) => ({
+            ...database,
+            ports: getActiveBackupPorts(getPacemakerSettings(lab.request)[database.id === 'sb' ? 'sbPort' : 'nbPort']),
+          })),
+          northd: {
+            ...ovnSources.northd,
+            // Either Pacemaker (`manager`) runs it beside the active Northbound, or runit runs it on every member.
+            startedBy: getPacemakerSettings(lab.request).manageNorthd ? 'manager' : 'runit',
+          },
+          activeBackup: { failoverManager: 'Pacemaker' },
+          getDeployedSharedAddress: (id) => formatDeployedSharedAddress(innerLab, id),
+        });
+        shareRoutes(ovn.routes);
+        return ovn;
+      },
+    });
 
 /** Observes the load balancer and the cluster behind it. */
-const watchBalancerAndCluster: OpenWatch = (lab) =>
-  watchBalancer(lab, {
-    node: balancerNode,
-    backends: haproxyBackends,
-    resource: ovndbResource,
-    openClusterWatch: watchCluster,
-  });
+const watchBalancerAndCluster =
+  (shareRoutes: ShareRoutes): OpenWatch =>
+  (lab) =>
+    watchBalancer(lab, {
+      node: balancerNode,
+      backends: haproxyBackends,
+      resource: ovndbResource,
+      openClusterWatch: watchCluster(shareRoutes),
+    });
 
 /**
  * The recipe `ovn-pacemaker`: OVN's databases in active-backup mode, with Pacemaker as the failover manager and OVN's

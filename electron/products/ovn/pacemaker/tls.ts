@@ -3,7 +3,7 @@ import type { Step } from '../../../core/steps/step.ts';
 import type { OvnNodeAddresses } from '../info.ts';
 import { certificateAuthorityNode, certificateSteps } from '../raft/tls.ts';
 import { commandsStep } from '../../../core/recipes/commands.ts';
-import type { TlsFiles } from '../client/test-client.ts';
+import type { TlsFiles } from '../client/tls-files.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**

@@ -22,7 +22,8 @@ import type { CanarySpec } from '../../../core/recipes/recipe.ts';
 import { planOvnRaftDeploy, readOvnRaftSettings } from './deploy.ts';
 import { planOvnRaftAddNode, planOvnRaftRemoveNode } from './resize.ts';
 import { hasRaftServers } from './servers.ts';
-import { getRaftTlsFiles, renewOvnCertificateAction } from './tls.ts';
+import { getNodeTlsFiles } from '../client/tls-files.ts';
+import { renewOvnCertificateAction } from './tls.ts';
 import type { OvsdbClients } from '../client/causes.ts';
 import { ovnLogs } from '../logs.ts';
 import { chassisWarnings, raftWarnings } from '../warning-codes.ts';
@@ -84,7 +85,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'ping -c 3 -I vm1 10.0.0.2',
   ],
   connections: [northbound, southbound].flatMap(({ id, ports }) =>
-    listConnectionsByProtocol(id, ports.clients, 'transport', getRaftTlsFiles('$node')),
+    listConnectionsByProtocol(id, ports.clients, 'transport', getNodeTlsFiles('$node')),
   ),
   privileges: openVswitchPrivileges,
   canResize: true,
@@ -92,7 +93,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
 };
 
 const describeClients = (request: LabRequest): OvsdbClients => ({
-  getTlsFiles: (node) => (readOvnRaftSettings(request).transport === 'tcp' ? null : getRaftTlsFiles(node)),
+  getTlsFiles: (node) => (readOvnRaftSettings(request).transport === 'tcp' ? null : getNodeTlsFiles(node)),
   listenerSource: 'by option',
   readsRemotesFromOvs: true,
   getRenewalRemedy: (node) => actionRemedy(renewOvnCertificateAction.info.id, node),

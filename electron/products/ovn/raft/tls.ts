@@ -1,21 +1,13 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { nodeAction } from '../../../core/recipes/recipe.ts';
-import type { TlsFiles } from '../client/test-client.ts';
+import { getNodeTlsFiles, tlsFolder } from '../client/tls-files.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { commandsStep, nodeCommand } from '../../../core/recipes/commands.ts';
 
 /** The node that holds the lab's certificate authority. */
 export const certificateAuthorityNode = 'node-1';
 
-const tlsFolder = '/etc/ovn';
 const logOption = '--log=/var/log/ovn/ovs-pki.log';
-
-/** Returns the paths of the TLS files that a node's programs use. */
-export const getRaftTlsFiles = (node: string): TlsFiles => ({
-  certificate: `${tlsFolder}/${node}-cert.pem`,
-  key: `${tlsFolder}/${node}-privkey.pem`,
-  caCertificate: `${tlsFolder}/cacert.pem`,
-});
 
 /**
  * The action `renew-certificate`: replaces a node's certificate, e.g. one that has expired or was signed by another
@@ -38,7 +30,7 @@ export const renewOvnCertificateAction = nodeAction({
     for (const requiredNode of [node, certificateAuthorityNode])
       if (!resources.nodes.some((one) => one.node === requiredNode && one.state === 'running'))
         throw new LabError('node/not-running', `${requiredNode} is not running.`, { field: 'node' });
-    const { certificate, key } = getRaftTlsFiles(node);
+    const { certificate, key } = getNodeTlsFiles(node);
     const createsAuthority = false;
     return [
       ...certificateSteps([{ node }], createsAuthority),

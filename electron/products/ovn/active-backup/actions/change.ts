@@ -12,7 +12,9 @@ import {
   ovnCentralOptionsFile,
   ovnCtl,
   formatOvsdbRemote,
+  getServerPorts,
   serverOptions,
+  syncFromOptions,
   startNorthdCommand,
   stopNorthdCommand,
   activeBackupDatabases,
@@ -24,7 +26,6 @@ import { listActiveNodes, findOvnDatabaseView } from '../server-state.ts';
 import { findReplica } from '../../../../core/recipes/manual-promotion.ts';
 import { getNodeWithAddresses } from './guards.ts';
 import { listNodesBeyondCut } from '../../../../core/recipes/across-cuts.ts';
-import type { KnownNodes } from '../../../../core/recipes/service-commands.ts';
 
 /**
  * Builds the command that makes a server stop replicating and accept writes. The server also forgets its source for the
@@ -37,8 +38,8 @@ export const buildPromoteCommand = (node: string, { id }: OvnDatabase): NodeComm
  * Builds the command that makes an active server replicate from `source`. Rows that only this server has are lost as
  * soon as the source responds.
  */
-export const buildDemoteCommand = (node: string, { id }: OvnDatabase, source: ActiveBackupNode): NodeCommand =>
-  nodeCommand(node, ovnCtl, `--db-${id}-sync-from-addr=${source.addressByRole.mgmt}`, `demote_ovn${id}`);
+export const buildDemoteCommand = (node: string, database: OvnDatabase, source: ActiveBackupNode): NodeCommand =>
+  nodeCommand(node, ovnCtl, ...syncFromOptions(database, source), `demote_ovn${database.id}`);
 
 /** Builds a command that succeeds if the server is a backup. */
 export const buildBackupCheckCommand = (node: string, database: OvnDatabase): NodeCommand =>
@@ -94,7 +95,7 @@ export function buildFollowCommands(
  * source is not a node of the lab.
  */
 export function getCurrentSources(
-  request: Pick<ActionRequest, 'subnets'>,
+  request: Pick<ActionRequest, 'subnets' | 'view'>,
   view: LabView,
   node: string,
 ): ReplicationSources {
@@ -112,15 +113,15 @@ export function getCurrentSources(
  *   node
  */
 export function buildSaveRolesCommands(
-  nodes: KnownNodes,
+  view: LabView,
   node: string,
   sources: ReplicationSources,
   northdTargets: { nb: ActiveBackupNode; sb: ActiveBackupNode } | null,
 ): readonly NodeCommand[] {
   const optionsForNorthd = northdTargets === null ? [] : northdOptions(northdTargets.nb, northdTargets.sb);
   return [
-    saveOptionsCommand(node, [...serverOptions(sources), ...optionsForNorthd]),
-    ...setNorthdAutostartCommands(nodes, node, northdTargets !== null),
+    saveOptionsCommand(node, [...serverOptions(sources, getServerPorts(view, node)), ...optionsForNorthd]),
+    ...setNorthdAutostartCommands(view.nodes, node, northdTargets !== null),
   ];
 }
 
@@ -193,7 +194,7 @@ export function planNorthdMove(
  * null if a database would have no active node, or more than one.
  */
 export function predictActiveNodes(
-  request: Pick<ActionRequest, 'subnets'>,
+  request: Pick<ActionRequest, 'subnets' | 'view'>,
   view: LabView,
   promotedDatabases: readonly OvnDatabase[],
   promotedNode: ActiveBackupNode,

@@ -28,8 +28,8 @@ export function getSelectedDatabases({ settings }: Pick<ActionRequest, 'settings
 }
 
 /** Returns the addresses of one node. */
-export function getNodeWithAddresses(request: Pick<ActionRequest, 'subnets'>, node: string): ActiveBackupNode {
-  const [labNode] = getActiveBackupNodes([node], request.subnets);
+export function getNodeWithAddresses(request: Pick<ActionRequest, 'subnets' | 'view'>, node: string): ActiveBackupNode {
+  const [labNode] = getActiveBackupNodes([node], request.subnets, request.view);
   if (labNode === undefined) throw new LabError('internal', 'The node has no address.');
   return labNode;
 }

@@ -261,7 +261,7 @@ function buildSaveNewRolesCommands(
   const currentSources = getCurrentSources(request, view, node);
   const sources = { ...currentSources, ...Object.fromEntries(databases.map(({ id }) => [id, newSource])) };
   const hostsNorthd = activeAfterPromotion !== null && activeAfterPromotion.nb.node === node;
-  return buildSaveRolesCommands(view.nodes, node, sources, hostsNorthd ? activeAfterPromotion : null);
+  return buildSaveRolesCommands(view, node, sources, hostsNorthd ? activeAfterPromotion : null);
 }
 
 const findServerReplica = (view: LabView, { node, database }: DatabaseOnNode) =>

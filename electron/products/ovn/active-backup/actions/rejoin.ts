@@ -178,7 +178,12 @@ function replicateStep(request: NodeActionRequest, sources: readonly DatabaseSou
     [
       [
         ...repointCommands,
-        ...buildSaveRolesCommands(request.resources.nodes, node, { nb: nbSource, sb: sbSource }, /* northd */ null),
+        ...buildSaveRolesCommands(
+          requireActiveBackupView(request),
+          node,
+          { nb: nbSource, sb: sbSource },
+          /* northd */ null,
+        ),
       ],
     ],
     { irreversible: { defersCancellation: true } },

@@ -129,7 +129,7 @@ function planSourceChange(request: NodeActionRequest, isDemotion: boolean): read
       [
         [
           ...changedDatabases.flatMap((database) => buildFollowCommands(view, node, database, source)),
-          ...buildSaveRolesCommands(view.nodes, node, sourcesByDatabase, savedNorthdTargets),
+          ...buildSaveRolesCommands(view, node, sourcesByDatabase, savedNorthdTargets),
         ],
       ],
       // Once this step has had its effect, earlier steps are not undone. A cancellation only takes effect in the final

@@ -7,7 +7,10 @@ import { nodeAction } from '../../../../core/recipes/recipe.ts';
 import { commandsStep, nodeCommand } from '../../../../core/recipes/commands.ts';
 import {
   activeBackupDatabases,
+  getServerPorts,
   insecureRemoteOptions,
+  portOptions,
+  syncFromOptions,
   ovnCtl,
   type ActiveBackupNode,
   type OvnDatabase,
@@ -75,15 +78,17 @@ function planRestartAsActive(request: NodeActionRequest, keepsSource: boolean): 
   const sources = getCurrentSources(request, view, node);
   return [
     commandsStep('restart', `Restart the servers of ${node}`, [
-      affectedDatabases.map(({ id }) => {
+      affectedDatabases.map((database) => {
+        const { id } = database;
         const source = keepsSource ? sources[id] : null;
-        const syncFromFlag = source === null ? [] : [`--db-${id}-sync-from-addr=${source.addressByRole.mgmt}`];
+        const syncFromFlag = source === null ? [] : syncFromOptions(database, source);
         // A server with a source needs `--active` to start as active. ovn-ctl only passes it on after `--`.
         const activeFlag = source === null ? [] : ['--', '--active'];
         return nodeCommand(
           node,
           ovnCtl,
           ...syncFromFlag,
+          ...portOptions(database, 'port', getServerPorts(view, node)),
           ...insecureRemoteOptions,
           `restart_${id}_ovsdb`,
           ...activeFlag,
@@ -174,7 +179,7 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       'demote',
       `Let ${formatList(nodesToDemote)} replicate from ${node}`,
       [
-        buildSaveRolesCommands(view.nodes, node, survivorSources, survivorNorthdTargets),
+        buildSaveRolesCommands(view, node, survivorSources, survivorNorthdTargets),
         ...nodesToDemote.map((other) => buildDemoteChain(request, view, other, splitDatabases, survivor)),
       ],
       // A point of no return: earlier steps are not undone after it, and a cancellation waits for it to finish.
@@ -224,7 +229,7 @@ function buildDemoteChain(
   const sources = withSource(getCurrentSources(request, view, node), databases, survivor);
   return [
     ...databases.flatMap((database) => buildFollowCommands(view, node, database, survivor)),
-    ...buildSaveRolesCommands(view.nodes, node, sources, /* northdTargets */ null),
+    ...buildSaveRolesCommands(view, node, sources, /* northdTargets */ null),
   ];
 }
 

@@ -1,26 +1,37 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { Warning } from '../../../../../shared/model/warning.ts';
-import { findNodeAddress } from '../../../../engines/nodes/addresses.ts';
 import { probeClients, type ProbedDatabase } from '../../../../core/observers/client-probe.ts';
 import type { ObservedLab, OpenWatch, ProductWatch } from '../../../../core/observers/observed-lab.ts';
+import type { OvsdbClients } from '../../client/causes.ts';
 import { createOvsdbProbe } from '../../client/probe.ts';
 import { ovnSources } from '../../info.ts';
-import { getVirtualIp, formatMasterRemotes } from '../commands.ts';
-import { getPacemakerSettings, type PacemakerSettings } from '../settings.ts';
+import { getPacemakerSettings } from '../settings.ts';
+import type { ClientRoutes } from '../../observe/routes/client-routes.ts';
 import { getPacemakerTlsFiles } from '../tls.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
+
+/** Passes the routes of clients from the observer of OVN to the probes, which wrap it. */
+export type ShareRoutes = (routes: ClientRoutes) => void;
 
 /**
  * Extends the observer of a Pacemaker lab with probes, which test whether clients can connect to the Northbound and the
  * Southbound. Clients only know the *shared address*: the virtual IP address, or that of the load balancer.
  * The probes get the databases from the inner observer, so that none runs during an outage that it already explains.
- * @param openInnerWatch opens the observer of the cluster, and of the load balancer if there is one
+ * @param openInnerWatch opens the observer of the cluster, and of the load balancer if there is one. It must call
+ *   `shareRoutes` with the routes that its observer of OVN has found
  */
-export function watchPacemakerClients(lab: ObservedLab, openInnerWatch: OpenWatch): ProductWatch {
-  const observeInner = lab.nestWatch(openInnerWatch);
+export function watchPacemakerClients(
+  lab: ObservedLab,
+  openInnerWatch: (shareRoutes: ShareRoutes) => OpenWatch,
+): ProductWatch {
+  let routes: ClientRoutes | undefined;
+  const observeInner = lab.nestWatch(openInnerWatch((found) => (routes = found)));
   const settings = getPacemakerSettings(lab.request);
+  const wasDeployedWithTls = settings.nbProtocol === 'ssl' || settings.sbProtocol === 'ssl';
+  const getTlsFiles = (node: string) =>
+    routes?.getTlsFiles(node) ?? (wasDeployedWithTls ? getPacemakerTlsFiles(node) : null);
   const resultAddersById = new Map<string, AddProbeResults>(
-    ovnSources.databases.map((database) => [database.id, startProbe(lab, database, settings)] as const),
+    ovnSources.databases.map((database) => [database.id, startProbe(lab, database, { getTlsFiles })] as const),
   );
   const addProbeResults: AddProbeResults = (database) =>
     resultAddersById.get(database.id)?.(database) ?? { database, warnings: [] };
@@ -44,21 +55,12 @@ type AddProbeResults = (database: DatabaseView) => ProbedDatabase;
 function startProbe(
   lab: ObservedLab,
   database: (typeof ovnSources.databases)[number],
-  settings: PacemakerSettings,
+  clients: OvsdbClients,
 ): AddProbeResults {
-  const id = database.id === 'sb' ? 'sb' : 'nb';
-  const usesTls = settings[`${id}Protocol`] === 'ssl';
   return probeClients(lab, {
-    ...createOvsdbProbe(lab, database, { getTlsFiles: (node) => (usesTls ? getPacemakerTlsFiles(node) : null) }),
-    // Returns e.g. `tcp:172.28.31.100:6641`, or null for a server that is not to be probed.
-    getAddress: ({ node }, acceptsWrites) => {
-      const mgmtSubnetPrefix = findNodeAddress(lab.nodes.findByName(node), 'mgmt')?.replace(/\.\d+$/, '');
-      // Only the server that accepts writes is behind the shared address.
-      if (!acceptsWrites || mgmtSubnetPrefix === undefined) return null;
-      // The shared address is in the management subnet, so the underlay's is not needed.
-      const sharedIp = getVirtualIp({ mgmt: mgmtSubnetPrefix, underlay: '' }, settings);
-      return formatMasterRemotes(sharedIp, settings)[id];
-    },
+    ...createOvsdbProbe(lab, database, clients),
+    // Only the server that accepts writes is behind the shared address.
+    getAddress: ({ clientAddress = null }, acceptsWrites) => (acceptsWrites ? clientAddress : null),
   });
 }
 
