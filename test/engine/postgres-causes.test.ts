@@ -75,8 +75,11 @@ describe('a stopped standby', () => {
       'node-2',
       `${stop}; ${asPostgres(`rm ${walFolder}/0* ${postgresDataFolder}/standby.signal`)}; ${failToStart}`,
     );
-    const { remedies, fix } = await lab.warning('replica/stopped', /could not locate a valid checkpoint record/);
-    expect(remedies, fix).toEqual([{ do: 'action', action: 'rejoin', node: 'node-2', settings: { how: 'copy' } }]);
+    const { remedies, fix } = await lab.warning('replica/damaged', /could not locate a valid checkpoint record/);
+    expect(remedies, fix).toEqual([
+      { do: 'action', action: 'rejoin', node: 'node-2', settings: { how: 'copy' } },
+      { do: 'replace-member', node: 'node-2' },
+    ]);
     expect((await lab.refused('rejoin', 'node-2', { how: 'copy' })).fix).toContain('--set how=copy --set force=true');
     await lab.action('rejoin', 'node-2', { how: 'copy', force: true });
     await replicates();

@@ -31,14 +31,17 @@ export class ServerLocator {
     this.#searchedAt = Number.NEGATIVE_INFINITY;
   }
 
+  isSearchDue(searchIntervalMs: number): boolean {
+    return this.options.now() - this.#searchedAt >= searchIntervalMs;
+  }
+
   /**
    * Finds the running server, and switches to its socket. Returns null if none runs.
    * @param searchIntervalMs how often to search the whole node, if no server runs in the known data folder
    */
   async findServer(searchIntervalMs: number): Promise<RunningServer | null> {
-    const { sockets, now } = this.options;
-    let server = await findRunningServer(sockets, this.dataFolder);
-    if (server === null && now() - this.#searchedAt >= searchIntervalMs) server = await this.#searchNode();
+    let server = await findRunningServer(this.options.sockets, this.dataFolder);
+    if (server === null && this.isSearchDue(searchIntervalMs)) server = await this.#searchNode();
     // The first lines of the file are written before the server listens.
     if (server === null || server.status === '') return server;
     this.confirm(server);

@@ -218,7 +218,12 @@ export class PostgresServerSource extends PolledSource {
   async #inspectSilentServer(error: LabError): Promise<void> {
     const { sockets } = this.options;
     const neverHadServer = this.#absence === 'none' && !this.hasLostData;
-    const server = await this.#locator.findServer(searchIntervalsMs[neverHadServer ? 'neverHadServer' : 'hadServer']);
+    const searchIntervalMs = searchIntervalsMs[neverHadServer ? 'neverHadServer' : 'hadServer'];
+    // A host that only runs clients stays in this state for good, so its polls read a single file.
+    const maySkipSearch =
+      neverHadServer && error.reason === 'no-listener' && !this.#locator.isSearchDue(searchIntervalMs);
+    if (maySkipSearch && (await hasDataFile(sockets, this.#locator.dataFolder, 'PG_VERSION')) === false) return;
+    const server = await this.#locator.findServer(searchIntervalMs);
     const { dataFolder } = this.#locator;
     const hasData = server !== null || (await hasDataFile(sockets, dataFolder, 'PG_VERSION'));
     // After a timeout or a refusal, a server may well be there. It can only be absent if nothing listens on its socket.

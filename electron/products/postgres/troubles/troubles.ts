@@ -16,6 +16,7 @@ import { postgresDataFolder, pidFile, postgresConfigFolder, walFolder } from '..
 import { postgresLinkTroubles } from './links.ts';
 import { postgresMarginTroubles } from './margins.ts';
 import { asPostgresScript, restartServerScript, alterSystemScript, sqlScript, whileStopped } from './scripts.ts';
+import { postgresVariants } from './variants.ts';
 
 /**
  * Returns the shell scripts of a test client that uses `psql`. The scripts get the name of a series as `$drill`, and
@@ -275,15 +276,16 @@ const standbyTroubles: readonly Trouble[] = [
   },
 ];
 
+const buildLoginScript = (clientRole: string) =>
+  `export PGHOST=\${addresses// /,} PGUSER=${clientRole} PGDATABASE=${clientRole} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`;
+
 /**
  * Returns all troubles of the PostgreSQL recipe. Its client gets all addresses, and libpq finds the primary among them.
  * @param clientRole the name of the clients' role, and of their database
  */
 export const buildPostgresTroubles = (clientRole: string): RecipeTroubles => ({
-  client: buildPsqlClientScripts(
-    clientRole,
-    `export PGHOST=\${addresses// /,} PGUSER=${clientRole} PGDATABASE=${clientRole} PGTARGETSESSIONATTRS=primary PGLOADBALANCEHOSTS=random`,
-  ),
+  client: buildPsqlClientScripts(clientRole, buildLoginScript(clientRole)),
+  variants: postgresVariants,
   troubles: [
     ...nodeTroubles({ leader: 'primary' }),
     ...postgresPrimaryTroubles(clientRole),
