@@ -285,7 +285,7 @@ export class RaftDatabaseWatch {
       ...(this.#leaderlessTimer.since === null ? {} : { leaderlessSince: this.#leaderlessTimer.since }),
     };
     const leaderWithFullDisk = this.#findLeaderWithFullDisk();
-    const viewWithLinkPredictions = predictBrokenRaftLinks(markForeignReplicas(view));
+    const viewWithLinkPredictions = predictBrokenRaftLinks(markForeignReplicas(view, listForeignNodes(view)));
     return leaderWithFullDisk === null
       ? viewWithLinkPredictions
       : predictFullLeaderDisk(viewWithLinkPredictions, leaderWithFullDisk);
@@ -344,4 +344,15 @@ export class RaftDatabaseWatch {
     const node = this.#leader?.node;
     return node !== undefined && this.options.context.isDiskFull(node, this.database) ? node : null;
   }
+}
+
+/**
+ * Lists the nodes whose server is in another cluster, or runs from a standalone file, such as a restored backup, while
+ * the others form a cluster.
+ */
+function listForeignNodes(database: DatabaseView): readonly string[] {
+  const hasCluster = database.replicas.some(({ votes }) => votes === true);
+  const standalone = database.replicas.filter(({ answers, role }) => hasCluster && answers && role === 'standalone');
+  const clustered = { ...database, replicas: database.replicas.filter((replica) => !standalone.includes(replica)) };
+  return [...listForeignReplicas(clustered), ...standalone].map(({ node }) => node);
 }

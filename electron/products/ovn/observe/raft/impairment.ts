@@ -5,10 +5,8 @@ import { formatAppctlCommand, formatServerRestartCommand } from '../ovsdb/appctl
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
 import { noSpaceReason, type LoggedError } from '../ovsdb/server-log.ts';
+import { diagnoseStartFailure } from '../ovsdb/start-failure.ts';
 import type { KnownNodes } from '../../../../core/recipes/service-commands.ts';
-
-/** Matches the reasons that a server logs when its database file is corrupt. */
-const corruptionPattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
 /** The evidence about what may be wrong with one server of a Raft database. */
 export interface RaftServerEvidence {
@@ -38,7 +36,7 @@ export interface RaftServerEvidence {
 export function diagnoseRaftImpairment(evidence: RaftServerEvidence): Impairment | null {
   const { node, database, leader, answers, status, problemSeenByLeader, loggedError, isDiskFull } = evidence;
   const { short } = database;
-  if (!answers) return loggedError?.operation === 'open' ? buildStartImpairment(evidence, loggedError) : null;
+  if (!answers) return loggedError?.operation === 'open' ? diagnoseStartFailure(node, short, loggedError) : null;
   const writeError = loggedError?.operation === 'write' ? loggedError : null;
   const isOutOfSpace = isDiskFull || writeError?.reason === noSpaceReason;
   const buildWriteImpairment = (adviceIfFull: Advice): Impairment => ({
@@ -82,24 +80,6 @@ function buildSyncImpairment({ nodes, node, database }: RaftServerEvidence, { qu
     message: `${node} could not sync its file of ${database.short}, and has stopped answering the leader`,
     fix: `When the disk of ${node} works again, restart the server there: \`${command}\``,
     remedies: [{ do: 'type', node, command }],
-    quote,
-  };
-}
-
-/**
- * The impairment of a server that cannot open its database. Its `cause` is always `damaged`, but replacing the node is
- * only advised if the file is missing or corrupt. A wrong permission or a lock leaves the file intact.
- */
-function buildStartImpairment({ node, database }: RaftServerEvidence, { reason, quote }: LoggedError): Impairment {
-  const message = `${database.short} does not start on ${node}`;
-  const isMissing = /open failed \(No such file/.test(reason);
-  if (!isMissing && !corruptionPattern.test(reason))
-    return { cause: 'damaged', message, ...adviseUnknownCause(), quote };
-  return {
-    cause: 'damaged',
-    message: `${message}, because its file is ${isMissing ? 'missing' : 'damaged'}`,
-    fix: `Replace ${node}.`,
-    remedies: [{ do: 'replace-member', node }],
     quote,
   };
 }

@@ -6,7 +6,7 @@ import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import type { NodeSources } from '../../../../core/observers/node-sources.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 import { findNodeAddress } from '../../../../engines/nodes/addresses.ts';
-import type { TlsFiles } from '../../client/test-client.ts';
+import type { TlsFiles } from '../../client/tls-files.ts';
 import type { OvnSources } from '../sources.ts';
 import {
   chooseServerEndpoint,

@@ -7,7 +7,7 @@ import {
   type Listener,
 } from '../../../../core/observers/running-programs.ts';
 import { readListeners, type OvsdbListeners } from '../../client/listeners.ts';
-import type { TlsFiles } from '../../client/test-client.ts';
+import type { TlsFiles } from '../../client/tls-files.ts';
 import type { ObservedOvnDatabase } from '../ovsdb/database-server.ts';
 
 /** The daemons that are clients of the databases. northd is first, since no role restricts what it may write. */

@@ -3,6 +3,8 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import { DatabaseServer, firstResponseTimeoutMs, type DatabaseServerOptions } from '../ovsdb/database-server.ts';
 import type { OvsdbMonitors } from '../ovsdb/monitors.ts';
+import { ServerFiles } from '../ovsdb/server-files.ts';
+import type { LoggedError } from '../ovsdb/server-log.ts';
 import { readProcessConnections } from '../raft/peer-connections.ts';
 import { parseOvsdbSyncStatus, type SyncStatus } from './status.ts';
 
@@ -40,6 +42,8 @@ const connectionCacheMs = 5000;
  */
 export class SyncSource {
   readonly #server: DatabaseServer;
+  /** Reads the log of a server that is absent. */
+  readonly #files: ServerFiles;
   #status: SyncStatus | null = null;
   #isConnectedToUpstream: boolean | null = null;
   #statusReadAt: Millis | null = null;
@@ -53,6 +57,9 @@ export class SyncSource {
   #cancelFileCheck: () => void = () => {};
 
   constructor(private readonly options: SyncSourceOptions) {
+    this.#files = new ServerFiles(options.sockets, options.node, options.database, options.now, () =>
+      options.onChange('role'),
+    );
     this.#server = new DatabaseServer({
       ...options,
       pollCommand: 'sync-status',
@@ -114,6 +121,11 @@ export class SyncSource {
     return isStale ? null : this.#status;
   }
 
+  /** The error with which the last start of a stopped server has failed, or null if it has logged none. */
+  get startError(): LoggedError | null {
+    return this.isStopped && this.#files.error?.operation === 'open' ? this.#files.error : null;
+  }
+
   /** Whether the server's process has an established connection to its upstream; null while unknown. */
   get isConnectedToUpstream(): boolean | null {
     return this.#isConnectedToUpstream;
@@ -162,6 +174,7 @@ export class SyncSource {
 
   #handleServerChange(): void {
     if (this.isAbsent) this.#firstAbsentAt ??= this.options.now();
+    if (this.isAbsent && this.options.database.log !== undefined) this.#files.refresh();
     if (this.isAbsent && this.#status === null) this.#checkForDatabaseFile();
     this.options.onChange('role');
   }

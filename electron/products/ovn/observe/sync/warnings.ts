@@ -190,14 +190,15 @@ function suggestActivation(
  */
 function backupDownWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
-  { node, kind, answers, asking }: Replica,
+  { node, kind, answers, asking, impaired }: Replica,
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
   const { id, short: shortName, promotedBy: failoverManager } = database;
   const isStopped = kind === 'stopped';
   // The kind `unknown` means that the node runs, but its server has not responded in time.
   const isDown = !answers && asking !== true && (isStopped || kind === 'unknown');
-  if (failoverManager !== undefined || !isDown) return [];
+  // A server that cannot open its file has a warning of its own, and starting it again would not help.
+  if (failoverManager !== undefined || !isDown || impaired !== undefined) return [];
   if (!hasPersisted(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.unresponsive)) return [];
   const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped

@@ -12,6 +12,7 @@ import { NodeSources, type WatchedNode } from '../../../../core/observers/node-s
 import { FailedWriteDetector } from '../raft/failed-writes.ts';
 import { RowLagMeter, diffOvsdbRows, type RowDifference } from './row-lag.ts';
 import { diagnoseSyncImpairment, diagnoseSyncOutage } from './impairment.ts';
+import { diagnoseStartFailure } from '../ovsdb/start-failure.ts';
 import { buildSyncReplica } from './replica.ts';
 import { SyncRows, type OvsdbRowDigests } from './rows.ts';
 import { syncPollIntervalMs, SyncSource } from './source.ts';
@@ -300,7 +301,7 @@ export class SyncWatch {
   #buildView(): DatabaseView {
     const { id, title, short, ports } = this.database;
     const { findNodeByAddress, failoverManager } = this.options;
-    const replicas = this.#sources.nodes.map((node) => {
+    const observedReplicas = this.#sources.nodes.map((node) => {
       const lagState = this.#lagByNode.get(node.name);
       const replica = buildSyncReplica({
         node,
@@ -317,6 +318,12 @@ export class SyncWatch {
         isDiskFull: this.options.isDiskFull(node.name, this.database),
       });
       return impaired === null || !replica.answers ? replica : { ...replica, impaired };
+    });
+    // Only a backup can be replaced: it gets its rows from the active server.
+    const hasActiveServer = observedReplicas.some(({ answers, leads }) => answers && leads === true);
+    const replicas = observedReplicas.map((replica) => {
+      const error = hasActiveServer && replica.kind === 'stopped' ? this.#sources.get(replica.node)?.startError : null;
+      return error == null ? replica : { ...replica, impaired: diagnoseStartFailure(replica.node, short, error) };
     });
     const outage = diagnoseSyncOutage(replicas, this.options.now());
     return {
