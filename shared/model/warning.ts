@@ -29,6 +29,11 @@ export interface Warning extends Advice {
    */
   readonly informational?: true;
   /**
+   * Marks a warning about an operator's unfinished work on `node`, e.g. a recovery that waits at its target. Only its
+   * own remedies are offered for that node and its database, since any other would undo the work.
+   */
+  readonly isWorkInProgress?: true;
+  /**
    * The warning of which this one is a mere consequence. A product sets it for a link that only it knows. In a lab's
    * view, it is set on every consequence, and names a root cause: a warning of that view that follows from no other.
    */
@@ -37,6 +42,14 @@ export interface Warning extends Advice {
 
 /** Refers to another warning of the same lab. A field that is left out matches any value. */
 export type WarningReference = Pick<Warning, 'code' | 'node' | 'database'> & Partial<Pick<Warning, 'message'>>;
+
+/** Returns the reference that matches only this warning. */
+export const toReference = ({ code, node, database, message }: Warning): WarningReference => ({
+  code,
+  ...(node === undefined ? {} : { node }),
+  ...(database === undefined ? {} : { database }),
+  message,
+});
 
 /** Whether a reference matches a warning. */
 export const refersTo = (reference: WarningReference, warning: Warning): boolean =>

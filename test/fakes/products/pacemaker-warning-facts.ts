@@ -21,6 +21,7 @@ export const buildPacemakerWarningFacts = (
   databases: [],
   reports,
   placementInputs: readRecordedReasons(),
+  cib: change.placementInputs?.cib ?? readRecordedReasons().cib,
   failoverOutlook: { forecast: null, forecastError: null },
   findLogLine: () => null,
   addressResources: buildPacemakerEntities(reports, readRecordedReasons()).filter(({ kind }) => kind === 'address'),

@@ -15,6 +15,8 @@ export interface ConfigurationRepair {
   /** Set if the cause is about one node: its name, and the rest of the sentence, e.g. `is in standby`. */
   readonly subject?: { readonly node: string; readonly phrase: string };
   readonly command: string;
+  /** Set if the difference is an option of one resource, group or clone: its id. */
+  readonly resource?: string;
   /** An action that does the same as the command. */
   readonly remedy?: Remedy;
   /** Set if the difference can block individual nodes. Otherwise it affects the whole cluster. */
@@ -148,7 +150,7 @@ function findResourceOptionRepairs(configuration: Element | null): readonly CibR
         if (name === 'target-role') args = ['enable', primitiveId];
         else if (name === 'is-managed') args = ['manage', primitiveId];
         const command = formatShellLine(['pcs', 'resource', ...args]);
-        return { name, cause: `${id} has ${name}=${value}`, command, apply: createRemover(element) };
+        return { name, cause: `${id} has ${name}=${value}`, resource: id, command, apply: createRemover(element) };
       }),
   );
   const resourceDefaultRepairs = listSettings(xmlChild(configuration, 'rsc_defaults'), 'meta_attributes').map(

@@ -20,6 +20,8 @@ const unknownCauseDebounceMs = 5000;
 export interface WarningWithCommands {
   readonly warning: Warning;
   readonly commands: readonly string[];
+  /** Set if the warning says why a resource does not run on some or all nodes: its id. */
+  readonly stoppedResource?: string;
 }
 
 /**
@@ -100,7 +102,8 @@ function adviseOrSuppress(
   hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
   const commands = obstacle.repairs?.map(({ command }) => command) ?? [];
-  const isAdvised = (command: string) => shownWarnings.some((other) => other.commands.includes(command));
+  const isAdvised = (command: string) =>
+    shownWarnings.some((other) => other.warning.informational !== true && other.commands.includes(command));
   const isCauseKnown = obstacle.repairs !== null;
   const isSuppressed = isCauseKnown
     ? commands.every(isAdvised)

@@ -1,4 +1,5 @@
 import type { Element } from '@xmldom/xmldom';
+import { parseResourceDependencies, type ResourceDependencies } from './dependencies.ts';
 import { xmlAttribute, xmlChild, xmlChildren, xmlDescendants, isTrueValue, parsePacemakerXml } from './xml.ts';
 
 /** A Pacemaker constraint, described in the terms of `pcs constraint`. */
@@ -43,6 +44,7 @@ export interface Cib {
   readonly properties: Readonly<Record<string, string>>;
   readonly resources: readonly ConfiguredResource[];
   readonly constraints: readonly PacemakerConstraint[];
+  readonly dependencies: ResourceDependencies;
 }
 
 /**
@@ -78,6 +80,7 @@ export function parseCib(text: string): Cib {
     constraints: Array.from(xmlChild(configuration, 'constraints')?.childNodes ?? [])
       .filter((node): node is Element => node.nodeName.startsWith('rsc_'))
       .map(parseCibConstraint),
+    dependencies: parseResourceDependencies(configuration),
   };
 }
 

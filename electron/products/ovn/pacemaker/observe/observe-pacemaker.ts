@@ -18,6 +18,7 @@ import { FailoverForecaster } from '../failover/forecaster.ts';
 import { addFailoverPredictions } from '../failover/predictions.ts';
 import { markOfflineReplicas } from './offline-replicas.ts';
 import { listAddressResources, type Cib } from './cib.ts';
+import { withAddressConsequences } from './consequences.ts';
 import { buildPacemakerEntities } from './entities.ts';
 import { FailureLines } from './failure-lines.ts';
 import { addFencingPrediction, describeFencing } from './fencing.ts';
@@ -145,13 +146,14 @@ class PacemakerWatch implements ProductWatch {
         ]),
       ),
       unfinishedMembers: findUnfinishedMembers(reports, managedObservations),
-      warnings: [
+      warnings: withAddressConsequences([
         ...listPacemakerWarnings(
           {
             corosync,
             databases,
             reports,
             placementInputs,
+            cib: this.#lastCib,
             failoverOutlook,
             findLogLine: this.#failureLogLines.findLine,
             addressResources,
@@ -164,7 +166,7 @@ class PacemakerWatch implements ProductWatch {
           hasPersisted,
         ),
         ...managedObservations.warnings,
-      ],
+      ]),
     };
   }
 

@@ -133,3 +133,35 @@ describe('a resource that Pacemaker does not manage', () => {
     ]);
   });
 });
+
+describe('a resource that fails to start on two nodes for the same reason', () => {
+  function listWarnings(resource: string) {
+    const mon = parseCrmMon(readPacemakerFixture('crm-mon.xml').replaceAll('node-', 'p'));
+    const failedActions = ['p1', 'p2'].map((node) => ({
+      node,
+      operationKey: `${resource}_start_0`,
+      actionName: 'start',
+      callId: '9',
+      result: 'error',
+      reason: '[findif] failed',
+      at: '',
+    }));
+    return listImmediatePacemakerWarnings(buildPacemakerWarningFacts(reportsWith({ ...mon, failedActions })))
+      .filter(({ code }) => code === 'resource/failed')
+      .map(({ informational, followsFrom, remedies }) => [informational, followsFrom?.node, remedies?.length]);
+  }
+
+  it('is one fault', () => {
+    expect(listWarnings('VirtualIP')).toEqual([
+      [undefined, undefined, 1],
+      [undefined, 'p1', 1],
+    ]);
+  });
+
+  it('is no fault if OVN does not depend on it', () => {
+    expect(listWarnings('AdminIP')).toEqual([
+      [true, undefined, undefined],
+      [true, 'p1', undefined],
+    ]);
+  });
+});

@@ -1,4 +1,5 @@
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { toReference, type Warning, type WarningReference } from '../../../../../shared/model/warning.ts';
+import { omitKeys } from '../../../../../shared/omit-keys.ts';
 import { adviseCommand, actionRemedy, type Remedy } from '../../../../../shared/verdict/remedy.ts';
 import { formatList } from '../../../../../shared/text/sentences.ts';
 import type { HasPersisted } from '../../../../core/observers/problem-debouncer.ts';
@@ -7,6 +8,7 @@ import { adviseCibRepairs, formatRepairCauses } from '../failover/obstacle-messa
 import { buildClearRepair } from '../failover/repairs.ts';
 import type { WarningWithCommands } from '../failover/warnings.ts';
 import { isFenceAgent, getFailedResourceId } from './crm-mon.ts';
+import { findResourceNeeds, type ResourceNeeds } from './needed-resources.ts';
 import { chooseBestReport } from './node-reports.ts';
 import type { PacemakerWarningFacts } from './warning-facts.ts';
 
@@ -18,18 +20,32 @@ const causeTimeoutMs = 5000;
  * - `reports`: Pacemaker's status as each node reports it, of which the best one is used.
  * - `placementInputs.cib`: the configuration, with its resources and constraints.
  * - `failoverOutlook.forecast`: a simulated failover. It also lists a *repair* for each setting that could be reverted.
+ *
+ * A warning about a resource that OVN does not depend on is informational.
  */
 export function listResourceWarnings(
   facts: PacemakerWarningFacts,
   hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
+  const needs = findResourceNeeds(facts);
   return [
     ...notifyWarnings(facts),
-    ...disabledWarnings(facts),
-    ...unmanagedWarnings(facts, hasPersisted),
-    ...failureWarnings(facts),
-    ...leftoverConstraintWarnings(facts),
+    ...disabledWarnings(facts, needs),
+    ...unmanagedWarnings(facts, needs, hasPersisted),
+    ...failureWarnings(facts, needs),
+    ...leftoverConstraintWarnings(facts, needs),
   ];
+}
+
+/**
+ * Makes a warning informational if OVN does not depend on its resource. It then has no remedy, since the state may be
+ * intended, and Quorate's actions only know OVN's resources.
+ */
+function weigh(entry: WarningWithCommands, resource: string, needs: ResourceNeeds): WarningWithCommands {
+  if (needs.isNeeded(resource)) return entry;
+  const warning = omitKeys(entry.warning, 'remedies');
+  const message = `${warning.message} OVN does not depend on ${resource}.`;
+  return { warning: { ...warning, message, informational: true }, commands: entry.commands };
 }
 
 /**
@@ -57,15 +73,17 @@ function notifyWarnings({ placementInputs, databaseResource }: PacemakerWarningF
 }
 
 /** Warns about resources that Pacemaker was told to stop. */
-function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+function disabledWarnings({ reports }: PacemakerWarningFacts, needs: ResourceNeeds): readonly WarningWithCommands[] {
   const instances = chooseBestReport(reports)?.clusterView?.pacemaker?.instances ?? [];
   const names = new Set(instances.filter(({ targetRole }) => targetRole === 'Stopped').map(({ id }) => id));
   return [...names].map((name) => {
     const message = `${name} is disabled, so it runs on no node.`;
     const isFenceDevice = instances.some(({ id, agent }) => id === name && isFenceAgent(agent));
-    return withCommand(
-      { code: 'resource/disabled', message },
-      `pcs ${isFenceDevice ? 'stonith' : 'resource'} enable ${name}`,
+    const command = `pcs ${isFenceDevice ? 'stonith' : 'resource'} enable ${name}`;
+    return weigh(
+      { ...withCommand({ code: 'resource/disabled', message }, command), stoppedResource: name },
+      name,
+      needs,
     );
   });
 }
@@ -79,12 +97,14 @@ function disabledWarnings({ reports }: PacemakerWarningFacts): readonly WarningW
  */
 function unmanagedWarnings(
   { reports, databaseResource, failoverOutlook }: PacemakerWarningFacts,
+  needs: ResourceNeeds,
   hasPersisted: HasPersisted,
 ): readonly WarningWithCommands[] {
   const instances = chooseBestReport(reports)?.clusterView?.pacemaker?.instances ?? [];
   const unmanagedInstances = instances.filter(({ id, managed }) => id === databaseResource && !managed);
-  const repairs = (failoverOutlook.forecast?.repairs ?? []).filter(({ name }) =>
-    /^(?:is-managed|maintenance)/.test(name),
+  const repairs = (failoverOutlook.forecast?.repairs ?? []).filter(
+    ({ name, resource = databaseResource }) =>
+      /^(?:is-managed|maintenance)/.test(name) && needs.isNeededByServers(resource),
   );
   if (unmanagedInstances.length === 0) return [];
   // The forecast can be older than the status, so wait a while for one that names the cause.
@@ -100,10 +120,15 @@ function unmanagedWarnings(
 /**
  * Warns about each failed action, such as a start. The advice is a cleanup, which makes Pacemaker forget the failure
  * and try again. If a failed start or stop has blocked the resource, it would just fail again, so the user is told to
- * repair the cause first.
+ * repair the cause first. If an action fails for the same stated reason on each node that Pacemaker tries, that is one
+ * fault, and the further warnings follow from the first.
  */
-function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+function failureWarnings(
+  { reports, findLogLine }: PacemakerWarningFacts,
+  needs: ResourceNeeds,
+): readonly WarningWithCommands[] {
   const pacemakerStatus = chooseBestReport(reports)?.clusterView?.pacemaker;
+  const firstWarnings = new Map<string, WarningReference>();
   return (pacemakerStatus?.failedActions ?? []).map((failure) => {
     const { actionName, node, result, reason } = failure;
     const resource = getFailedResourceId(failure);
@@ -129,17 +154,29 @@ function failureWarnings({ reports, findLogLine }: PacemakerWarningFacts): reado
       ...(quote === null ? {} : { quote }),
       node,
     };
-    return { warning, commands: [command] };
+    const kind = `${resource} ${actionName} ${result} ${reason}`;
+    const followsFrom = reason === '' ? undefined : firstWarnings.get(kind);
+    const linkedWarning = followsFrom === undefined ? warning : { ...warning, followsFrom };
+    const entry = weigh(
+      { warning: linkedWarning, commands: [command], ...(isBlocked ? { stoppedResource: resource } : {}) },
+      resource,
+      needs,
+    );
+    if (followsFrom === undefined) firstWarnings.set(kind, toReference(entry.warning));
+    return entry;
   });
 }
 
 /** Warns about constraints left by a move or ban, which keep a resource from moving to another node by itself. */
-function leftoverConstraintWarnings({ placementInputs }: PacemakerWarningFacts): readonly WarningWithCommands[] {
+function leftoverConstraintWarnings(
+  { placementInputs }: PacemakerWarningFacts,
+  needs: ResourceNeeds,
+): readonly WarningWithCommands[] {
   return (placementInputs?.cib?.constraints ?? [])
     .filter((constraint) => constraint.isLeftByMove)
-    .map(({ text, resources }) => {
-      const { command, remedy } = buildClearRepair(resources[0] ?? '');
+    .map(({ text, resources: [resource = ''] }) => {
+      const { command, remedy } = buildClearRepair(resource);
       const message = `A constraint from an earlier move or ban is still in effect: ${text}.`;
-      return withCommand({ code: 'resource/moved', message }, command, remedy);
+      return weigh(withCommand({ code: 'resource/moved', message }, command, remedy), resource, needs);
     });
 }

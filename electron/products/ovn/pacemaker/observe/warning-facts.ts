@@ -2,6 +2,7 @@ import type { DatabaseView } from '../../../../../shared/model/database.ts';
 import type { EntityView } from '../../../../../shared/model/entity.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import type { FailoverOutlook } from '../failover/predictions.ts';
+import type { Cib } from './cib.ts';
 import type { FailedResourceAction } from './crm-mon.ts';
 import type { NodePower } from './fencing.ts';
 import type { NodeReport } from './node-reports.ts';
@@ -18,6 +19,8 @@ export interface PacemakerWarningFacts {
   readonly reports: readonly NodeReport[];
   /** The configuration and scores that explain where resources run, or null while they are unknown. */
   readonly placementInputs: PlacementInputs | null;
+  /** The configuration as it was last read, even while it is read again. Null until then. */
+  readonly cib: Cib | null;
   /** The forecast of what Pacemaker would do after node failures. */
   readonly failoverOutlook: FailoverOutlook;
   /** Returns the line of Pacemaker's log about a failure, or null if it is not known. */

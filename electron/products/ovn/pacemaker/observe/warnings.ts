@@ -1,5 +1,5 @@
 import { listEntityHolders } from '../../../../../shared/model/holders.ts';
-import type { Warning } from '../../../../../shared/model/warning.ts';
+import { toReference, type Warning } from '../../../../../shared/model/warning.ts';
 import { getQuorum } from '../../../../../shared/verdict/quorum.ts';
 import { adviseCommand } from '../../../../../shared/verdict/remedy.ts';
 import { formatList, plural } from '../../../../../shared/text/sentences.ts';
@@ -12,6 +12,7 @@ import {
 import { listPacemakerFailoverWarnings, type WarningWithCommands } from '../failover/warnings.ts';
 import { listAwaitedFencingWarnings, listFencedNodeWarnings } from './fencing-warnings.ts';
 import { chooseBestReport, listReportedRoles, listUnresponsivePacemakers } from './node-reports.ts';
+import { findResourceNeeds } from './needed-resources.ts';
 import { listResourceWarnings } from './resource-warnings.ts';
 import type { PacemakerWarningFacts } from './warning-facts.ts';
 
@@ -40,7 +41,7 @@ export function listPacemakerWarnings(facts: PacemakerWarningFacts, hasPersisted
     ...listDuplicateAddressWarnings(facts),
     // Causes come before their effects.
     ...resourceWarnings.map(({ warning }) => warning),
-    ...listMissingAddressWarnings(facts, hasPersisted),
+    ...listMissingAddressWarnings(facts, resourceWarnings, hasPersisted),
     ...listRoleMismatchWarnings(facts, hasPersisted),
     ...listNonMemberWarnings(facts, hasPersisted),
     ...listOfflineWarnings(facts),
@@ -112,13 +113,21 @@ function listRoleMismatchWarnings(
 /**
  * Warns if a server is active, but no node has the virtual IP address, the only address that clients know. An address's
  * `on` lists where Pacemaker believes it to be, and `listEntityHolders` where it really is. If Pacemaker wrongly
- * believes that it is on some node, a refresh helps. Otherwise `listForecastWarnings` gives the cause.
+ * believes that it is on some node, a refresh helps. Otherwise the cause is that a resource which
+ * the address needs does not run, or else `listForecastWarnings` gives it.
  */
 function listMissingAddressWarnings(
-  { addressResources, reports, databases }: PacemakerWarningFacts,
+  facts: PacemakerWarningFacts,
+  resourceWarnings: readonly WarningWithCommands[],
   hasPersisted: HasPersisted,
 ): readonly Warning[] {
+  const { addressResources, reports, databases } = facts;
   if (chooseBestReport(reports) === null) return [];
+  // A server that is blocked on one node does not keep the address from the active one.
+  const stopsAddress = ({ stoppedResource: id }: WarningWithCommands) =>
+    id !== undefined && id !== facts.databaseResource && findResourceNeeds(facts).isNeededByAddress(id);
+  const cause = resourceWarnings.find(stopsAddress)?.warning;
+  const followsFrom = cause === undefined ? ({ code: 'failover/stuck' } as const) : toReference(cause);
   const hasActiveServer = databases.some((database) => getQuorum(database).leaders.length > 0);
   return addressResources
     .filter((entity) => hasActiveServer && listEntityHolders(entity).length === 0)
@@ -126,7 +135,7 @@ function listMissingAddressWarnings(
     .map(({ name, on: believedLocations }) => ({
       code: 'address/nowhere',
       message: `No node has the address of ${name}, so clients cannot reach the databases.${believedLocations.length === 0 ? '' : ` Pacemaker believes that it is on ${formatList(believedLocations.map(({ node }) => node))}.`}`,
-      ...(believedLocations.length === 0 ? {} : adviseCommand(`pcs resource refresh ${name}`)),
+      ...(believedLocations.length === 0 ? { followsFrom } : adviseCommand(`pcs resource refresh ${name}`)),
     }));
 }
 
@@ -215,7 +224,8 @@ function listSplitBrainWarnings({ reports, corosync }: PacemakerWarningFacts): r
 }
 
 /** Warns about each virtual IP address that several responding nodes have at once, as they do in a split brain. */
-function listDuplicateAddressWarnings({ reports, entities, corosync }: PacemakerWarningFacts): readonly Warning[] {
+function listDuplicateAddressWarnings(facts: PacemakerWarningFacts): readonly Warning[] {
+  const { reports, entities, corosync } = facts;
   const isResponding = (node: string) => reports.some((one) => one.node === node && one.answers);
   return entities
     .filter(({ kind }) => kind === 'address')
@@ -225,6 +235,7 @@ function listDuplicateAddressWarnings({ reports, entities, corosync }: Pacemaker
       code: 'address/twice',
       message: `${formatList(nodes)} both have the address of ${name}. Clients reach the one on their side of the network.`,
       fix: 'Reconnect them.',
+      ...(findResourceNeeds(facts).isNeeded(name) ? {} : { informational: true }),
       database: corosync.id,
     }));
 }
