@@ -15,6 +15,10 @@ import { getTally } from '../verdict/quorum.ts';
 import { findOnsetTime, getEventTime, dropRepeatedLinkEvents } from './onset.ts';
 import { getFirstSentence, summariseWarning } from './warning-text.ts';
 import { isAboutInterruption } from '../verdict/interruption.ts';
+import { findNodeWork, isWorkNotice } from '../model/node-work.ts';
+import { isChangedByOtherProcess } from '../verdict/other-process.ts';
+import { traceRootCauses } from '../verdict/root-causes.ts';
+import { explainsAbsence, isClientWarning, isLayoutWarning, isOutageWarning } from '../verdict/warning-kinds.ts';
 
 /**
  * A root cause of an incident: something that is wrong with a lab, and does not follow from anything else that is
@@ -44,25 +48,17 @@ export interface FaultAnalysis {
   /** Oldest first. A fault's number is its position, counted from 1. */
   readonly faults: readonly IncidentFault[];
   readonly explainedWarnings: readonly Warning[];
+  /** The informational warnings, and, beside a fault, those that only say how the lab was built. */
+  readonly notes: readonly Warning[];
   /** The warning about an interruption, such as sleep or a restart of the engine, which is no fault. Null if none. */
   readonly notice: Warning | null;
 }
 
 type FaultInput = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
 
-/** The codes of effects: warnings that any fault can cause. */
-const effectCodes: readonly WarningCode[] = [
-  'client/refused',
-  'client/unreachable',
-  'database/commits-wait',
-  'database/even-voters',
-  'database/no-active',
-  'database/no-quorum',
-  'lab/at-risk',
-];
-
 /** Whether any fault can cause this warning, e.g. a lost quorum. */
-export const isEffectWarning = ({ code }: Warning): boolean => effectCodes.includes(code);
+export const isEffectWarning = (warning: Warning): boolean =>
+  isOutageWarning(warning) || isClientWarning(warning) || isLayoutWarning(warning);
 
 /** The codes of the warnings that explain the fault of a node: why it is down, or why no failover follows. */
 const nodeFaultCodes: readonly WarningCode[] = ['node/out-of-memory', 'fencing/failed', 'fencing/pending'];
@@ -74,23 +70,19 @@ const maxStateLength = 44;
 const maxUngroupedNodes = 3;
 
 /**
- * Derives a lab's faults, and separates them from the warnings that only follow from them. A warning is one of three
- * kinds:
- * - An *effect* (`effectCodes`) can follow from any fault, e.g. a lost quorum.
- * - A *symptom* (`isLinkSymptom`) is what one server reports about another, e.g. that it is unreachable.
- * - Any other warning is a *cause*.
- *
- * First, the nodes that are down and the faulty links become faults. Then the warnings that these faults explain are
- * set aside. The root causes among the other warnings become faults too.
+ * Derives a lab's faults: the nodes that are down, the faulty links, and the other root causes among its warnings
+ * (`traceRootCauses`). Quorate's own work and an interruption are no faults.
  * @param events the lab's events, oldest first. They supply the times of faults, and show which primary of a split
  *   brain is the new one
  */
 export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): FaultAnalysis {
   const notice = view.warnings.find(isAboutInterruption) ?? null;
+  const excusedNodes = new Set([...(notice?.stoppedNodes ?? []), ...(findNodeWork(view)?.nodes ?? [])]);
+  const isOwnWork = (warning: Warning) => isWorkNotice(warning) || isChangedByOtherProcess({ warnings: [warning] });
   const lab = {
     ...view,
-    nodes: view.nodes.filter(({ name }) => notice?.stoppedNodes?.includes(name) !== true),
-    warnings: view.warnings.filter((warning) => warning !== notice),
+    nodes: view.nodes.filter(({ name }) => !excusedNodes.has(name)),
+    warnings: view.warnings.filter((warning) => warning !== notice && !isOwnWork(warning)),
   };
   // A snapshot pauses the nodes, which is no fault. So while one is being saved, use the nodes' earlier states.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
@@ -103,85 +95,29 @@ export function analyseFaults(view: FaultInput, events: readonly LabEvent[]): Fa
   const unassignedWarnings = lab.warnings.filter(
     (warning) => warning.code !== 'node/away' && !nodeAndLinkFaults.some(({ warnings }) => warnings.includes(warning)),
   );
-  const hasKnownFault = nodeAndLinkFaults.length > 0;
-  const unexplainedWarnings = unassignedWarnings.filter(
-    (warning) => !followsFromKnownFault(warning, { downNodes, hasKnownFault, databases: lab.databases }),
-  );
-  const rootWarnings = findRootWarnings(unexplainedWarnings, hasKnownFault);
+  const consequences = traceRootCauses({ ...lab, nodes });
+  const isExplained = (warning: Warning) =>
+    consequences.has(warning) || (explainsAbsence(warning) && downNodes.includes(warning.node ?? ''));
+  const hasRealFault =
+    nodeAndLinkFaults.length > 0 ||
+    unassignedWarnings.some((one) => one.informational !== true && !isLayoutWarning(one));
+  const isNote = (warning: Warning) => warning.informational === true || (hasRealFault && isLayoutWarning(warning));
+  const otherWarnings = unassignedWarnings.filter((warning) => !isNote(warning));
+  const rootWarnings = otherWarnings.filter((warning) => !isExplained(warning));
   return {
     faults: [...nodeAndLinkFaults, ...buildWarningFaults(rootWarnings, lab, pastEvents)].toSorted(
       // Faults without a time come last. Two of those give NaN, which `|| 0` turns into a tie.
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
-    explainedWarnings: unassignedWarnings.filter((warning) => !rootWarnings.includes(warning)),
+    explainedWarnings: otherWarnings.filter(isExplained),
+    notes: unassignedWarnings.filter(isNote),
     notice,
   };
 }
 
-/**
- * Whether a node that is down, or a faulty link, explains a warning.
- * - Split brain and disk faults are never explained. They are faults of their own.
- * - A node that is down explains every warning that names it.
- * - Any such fault explains the symptoms, and the servers that a failover manager has stopped for lack of a quorum.
- */
-function followsFromKnownFault(
-  warning: Warning,
-  {
-    downNodes,
-    hasKnownFault,
-    databases,
-  }: Pick<FaultInput, 'databases'> & { readonly downNodes: readonly string[]; readonly hasKnownFault: boolean },
-): boolean {
-  const { code, node, peers = [] } = warning;
-  if (['database/split', 'disk/fault'].includes(code)) return false;
-  if ([node ?? '', ...peers].some((one) => downNodes.includes(one))) return true;
-  if (!hasKnownFault) return false;
-  return isLinkSymptom(warning) || (code === 'replica/stopped' && databases.some(stopsAllServers));
-}
-
-/**
- * Whether a failover manager stops its servers because it has lost its quorum. The view lists the manager's own cluster
- * (Corosync, for Pacemaker) as a database, and this tests that entry.
- */
-function stopsAllServers(database: DatabaseView): boolean {
-  // Corosync is recognised by its need for links between all of its members.
-  const isManagerCluster = database.traits.needsAllLinks === true;
-  // `withoutQuorum` is only set if the manager keeps the servers running without a quorum.
-  const stopsServersWithoutQuorum = database.withoutQuorum === undefined;
-  return isManagerCluster && stopsServersWithoutQuorum && getTally(database).state === 'lost';
-}
-
-/**
- * Returns the warnings that no other warning explains: the causes if there are any, or else the symptoms, or else the
- * effects.
- * @param hasKnownFault whether a node is down or a link has a fault. That can explain every symptom and effect
- */
-function findRootWarnings(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
-  const causesAndSymptoms = warnings.filter(({ code }) => !effectCodes.includes(code));
-  const causes = causesAndSymptoms.filter((warning) => !isLinkSymptom(warning));
-  const symptoms = causesAndSymptoms.filter((warning) => isLinkSymptom(warning));
-  if (hasKnownFault) return causes;
-  if (causes.length > 0) {
-    // `status/outage` is only about the reporting server itself. So if all causes are such outages, they do not explain
-    // why another server refuses clients.
-    const areOwnOutages = causes.every(({ code }) => code === 'status/outage');
-    const isUnexplained = ({ code, node }: Warning) =>
-      areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);
-    return [...warnings.filter(isUnexplained), ...causes];
-  }
-  // With neither causes nor symptoms, the effects themselves are the fault.
-  if (symptoms.length === 0) return warnings;
-  // One effect outranks the symptoms: if an unreachable server has a remedy, its problem is known (e.g. it does not
-  // listen), and explains the symptoms that its standbys report.
-  const unreachableWithRemedy = warnings.filter(
-    ({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0,
-  );
-  return unreachableWithRemedy.length > 0 ? unreachableWithRemedy : symptoms;
-}
-
 /** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
 export const isAftermath = ({ kind, warnings }: IncidentFault): boolean =>
-  kind === 'warning' && warnings.every((warning) => isLinkSymptom(warning) || effectCodes.includes(warning.code));
+  kind === 'warning' && warnings.every((warning) => isLinkSymptom(warning) || isEffectWarning(warning));
 
 /**
  * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`). Returns null if

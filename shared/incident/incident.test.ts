@@ -45,13 +45,14 @@ describe('faults', () => {
   test('a kill and a full disk are two faults, and the rest follows from them', () => {
     const broken = lab(
       [killed(5000), {}, {}],
-      warning('database/no-quorum'),
+      warning('database/no-quorum', undefined, { database: 'nb' }),
       warning('node/away', 'node-1'),
       warning('replica/offline', 'node-1'),
       warning('replica/cannot-write', 'node-3', { database: 'nb' }),
       warning('replica/cannot-write', 'node-3', { database: 'sb' }),
-      warning('replica/unreachable', 'node-2'),
+      warning('replica/unreachable', 'node-2', { database: 'nb' }),
     );
+    broken.databases = [cluster(['silent', 'up', 'up'])];
     expect(told(broken)).toEqual([
       ['node-1 was killed 5000', 'node-3 cannot write ?'],
       ['database/no-quorum', 'replica/offline', 'replica/unreachable'],
@@ -60,7 +61,8 @@ describe('faults', () => {
   });
 
   test('a server that hangs is not hidden behind bad links', () => {
-    const warnings = [warning('link/slow'), warning('replica/behind', 'node-1'), warning('replica/stopped', 'node-3')];
+    const behind = warning('replica/behind', 'node-1', { followsFrom: { code: 'link/slow' } });
+    const warnings = [warning('link/slow'), behind, warning('replica/stopped', 'node-3')];
     expect(told(lab([{}, {}, {}], ...warnings), [event('link', 'change', 'links', 7000)])).toEqual([
       ['link/slow 7000', 'node-3 has a server that does not respond ?'],
       ['replica/behind'],
@@ -79,7 +81,7 @@ describe('faults', () => {
   test('a symptom or an effect that nothing explains is the fault', () => {
     expect(told(lab([{}, {}], warning('lab/at-risk'), warning('replica/not-in-sync', 'node-2')))).toEqual([
       ['node-2 does not replicate ?'],
-      ['lab/at-risk'],
+      [],
     ]);
     expect(told(lab([{}], warning('database/no-active', undefined, { database: 'nb' })))[0]).toEqual([
       'OVN NB accepts no writes ?',

@@ -29,11 +29,6 @@ export interface Warning extends Advice {
    */
   readonly informational?: true;
   /**
-   * Marks a warning about an operator's unfinished work on `node`, e.g. a recovery that waits at its target. Only its
-   * own remedies are offered for that node and its database, since any other would undo the work.
-   */
-  readonly isWorkInProgress?: true;
-  /**
    * The warning of which this one is a mere consequence. A product sets it for a link that only it knows. In a lab's
    * view, it is set on every consequence, and names a root cause: a warning of that view that follows from no other.
    */

@@ -1,6 +1,6 @@
 import { listWriteRequirements } from './can-write.ts';
 import type { VerdictInput } from './verdict-types.ts';
-import type { Warning } from '../model/warning.ts';
+import { findRootCause, type Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 import { listObstacles, type WriteObstacle } from './write-requirements.ts';
 import { buildStripCell, isCellHealthy, type StripCell } from './strip-cell.ts';
@@ -28,17 +28,23 @@ export const isInformationalWarning = ({ code, informational }: Pick<Warning, 'c
   informational === true || informationalCodes.includes(code);
 
 /**
- * Returns the first sentence of the first warning that reports a fault, without its full stop. Null if there is none.
+ * Returns the first sentence about the root cause of the first warning that reports a fault, without its full stop.
+ * Null if there is none.
+ * @param isRelevant selects the warnings to consider. Their root cause can be any warning
  */
-export function describeFirstFault({ warnings = [] }: VerdictInput): string | null {
-  const faultWarning = warnings.find((warning) => !isInformationalWarning(warning));
-  const firstSentence = faultWarning?.message.split(/\.(?: |$)/)[0];
-  return firstSentence?.replaceAll('`', '') ?? null;
+export function describeFirstFault(
+  { warnings = [] }: VerdictInput,
+  isRelevant: (warning: Warning) => boolean = () => true,
+): string | null {
+  const faultWarning = warnings.find((warning) => !isInformationalWarning(warning) && isRelevant(warning));
+  if (faultWarning === undefined) return null;
+  const { message } = findRootCause(faultWarning, warnings) ?? faultWarning;
+  return message.split(/\.(?: |$)/)[0]?.replaceAll('`', '') ?? null;
 }
 
 /** Like {@link describeFirstFault}, but only for the link warnings with this code. Empty if there is none. */
 export const describeLinkFault = (lab: VerdictInput, linkCode: WarningCode): string =>
-  describeFirstFault({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === linkCode) }) ?? '';
+  describeFirstFault(lab, ({ code }) => code === linkCode) ?? '';
 
 /** The reason for each state of a lab other than `complete`. */
 const unfinishedReasons = {

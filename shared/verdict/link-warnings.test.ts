@@ -134,6 +134,7 @@ it.for([
   expect(warnings[1]).toEqual({
     ...warning,
     fix: expect.stringContaining('may be the cause'),
+    followsFrom: { code: 'link/cut' },
     remedies: heal.remedies,
   });
 });

@@ -65,7 +65,7 @@ export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Wa
     if (explainedWarnings.includes(warning)) return [];
     const mayBeCausedByLinks =
       (isLinkSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links);
-    return mayBeCausedByLinks ? [blameLinks(lab, warning)] : [warning];
+    return mayBeCausedByLinks ? [blameLinks(lab, warning, links)] : [warning];
   });
   return [
     ...faultTexts.map(({ endsByItself, ...fault }, index) => ({
@@ -201,11 +201,15 @@ function isExplainedByCut(
 const isCutFromReplicaOrClient = ({ cutFrom, reachedBy }: Replica): boolean => (cutFrom ?? reachedBy) !== undefined;
 
 /** Whether a link of the warning's node has a fault. True for a warning without a node. */
-const hasFaultyLink = ({ node }: Warning, { faults }: KnownLinks): boolean =>
+const hasFaultyLink = ({ node }: Warning, { faults }: Pick<KnownLinks, 'faults'>): boolean =>
   node === undefined || faults.some(({ from, to }) => from === node || to === node);
 
 /** Replaces a warning's advice with healing the links, which should come before any other repair. */
-const blameLinks = ({ name }: WarnedLab, warning: Warning): Warning => ({
-  ...warning,
-  ...advise(name, 'The faults of the links may be the cause. End them first', healRemedy),
-});
+function blameLinks({ name }: WarnedLab, warning: Warning, links: KnownLinks): Warning {
+  const isCut = hasFaultyLink(warning, { faults: links.faults.filter(({ loss }) => loss === 100) });
+  return {
+    ...warning,
+    ...advise(name, 'The faults of the links may be the cause. End them first', healRemedy),
+    followsFrom: { code: isCut ? 'link/cut' : 'link/slow' },
+  };
+}

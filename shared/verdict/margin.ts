@@ -79,7 +79,7 @@ export function buildMarginVerdict(
     listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
   const colour = isLimitedByDesign(lab, cells, obstacles) ? baseColour : amber;
   const unavailableNodeNotes = describeUnavailableNodes(lab.nodes).map(({ sentence }) => sentence);
-  const fullDetail = [...unavailableNodeNotes, detail].filter((part) => part !== '').join(' · ');
+  const fullDetail = [...new Set([...unavailableNodeNotes, detail])].filter((part) => part !== '').join(' · ');
   return {
     ...buildHeadlineFields(`can lose only ${formatList(shownNames, 'or')}`),
     detail: fullDetail,
@@ -205,8 +205,7 @@ function buildDetail(lab: VerdictInput, cells: readonly StripCell[], obstacles: 
 /** Describes the first fault of a database that could not keep its quorum after the loss of a node. Null if none. */
 function describeLimitingFault(lab: VerdictInput, obstacles: readonly WriteObstacle[]): string | null {
   const limitingIds = obstacles.filter(({ cause }) => cause === 'no-quorum').flatMap(({ database }) => database ?? []);
-  const warnings = (lab.warnings ?? []).filter(({ database }) => limitingIds.some((id) => id === database));
-  return describeFirstFault({ ...lab, warnings });
+  return describeFirstFault(lab, ({ database }) => limitingIds.some((id) => id === database));
 }
 
 /**

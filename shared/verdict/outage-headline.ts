@@ -1,9 +1,12 @@
 import { findActivityProblem } from './activity-text.ts';
-import { describeLinkFault } from './health.ts';
+import { describeFirstFault, describeLinkFault } from './health.ts';
 import type { VerdictInput, Verdict } from './verdict-types.ts';
 import type { DatabaseView } from '../model/database.ts';
 import type { ObstacleCause, WriteObstacle } from './write-requirements.ts';
 import { formatList, plural } from '../text/sentences.ts';
+import { findRootCause, type Warning } from '../model/warning.ts';
+import { isLinkSymptom } from './link-warnings.ts';
+import { isAboutManager, isOutageWarning, isWorkInProgress } from './warning-kinds.ts';
 import { hasNoReplicas, describeImpairedServers, findQuorumWaitReason, type StripCell } from './strip-cell.ts';
 
 /** The part of a verdict that users see: two lines of text, a status icon (`mark`) and a background colour. */
@@ -50,7 +53,8 @@ export function buildOutageHeadline(
       describeNoWrites(lab, cellsWithCause(...failingWriteCauses)),
       obstaclesWithCause(...failingWriteCauses),
     );
-  if (outage !== null) return { ...outage, mark: 'danger', background: 'danger' };
+  if (outage !== null)
+    return { ...outage, detail: addRootCause(lab, outage.detail), mark: 'danger', background: 'danger' };
   if (formingDatabases.length > 0) {
     const detail = `${formatNames(formingDatabases)} ${plural(formingDatabases.length, 'has', 'have')} not formed yet`;
     return { text: 'Starting…', detail, mark: 'run', background: 'none' };
@@ -60,6 +64,21 @@ export function buildOutageHeadline(
   const electingCells = cellsWithCause('electing');
   if (electingCells.length > 0) return describeElection(electingCells);
   return describeMissingComponents(lab, relevantObstacles);
+}
+
+/**
+ * Puts the root cause of an outage before its description. That is only needed for a cause in a failover manager, or in
+ * the cluster as a whole: the description already covers nodes, servers and links.
+ */
+function addRootCause(lab: VerdictInput, detail: string): string {
+  const hasHiddenCause = (warning: Warning) => {
+    const cause = findRootCause(warning, lab.warnings ?? []);
+    if (cause === null || warning.node !== undefined || isLinkSymptom(warning)) return false;
+    const isAboutCluster = cause.node === undefined && cause.database !== undefined;
+    return isAboutManager(cause) || isWorkInProgress(cause) || (isAboutCluster && !isOutageWarning(cause));
+  };
+  const causeText = describeFirstFault(lab, hasHiddenCause);
+  return causeText === null || detail.includes(causeText) ? detail : `${causeText} · ${detail}`;
 }
 
 function describeElection(electingCells: readonly StripCell[]): HeadlineWording {

@@ -11,12 +11,16 @@ import { computeVerdict } from './verdict.ts';
 import type { VerdictInput } from './verdict-types.ts';
 import { isChangedByOtherProcess } from './other-process.ts';
 import { findInterruption } from './interruption.ts';
+import { keepsAdvice, traceRootCauses } from './root-causes.ts';
+import { isAboutServers, isWorkInProgress } from './warning-kinds.ts';
+import type { Warning } from '../model/warning.ts';
 
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
- * Lists the remedies that can repair a lab now, the least destructive first. It collects candidates, drops those that
- * are duplicates, futile or have just failed, and moves those with a caution to the end.
+ * Lists the remedies that can repair a lab now: those of root causes, the least destructive first, and then those that
+ * work around an outage. It drops the candidates that are duplicates, cannot change anything, would undo work in
+ * progress or have just failed, and moves those with a caution to the end.
  * No remedy erases writes without confirmation (docs/headline.md): one that would create a second primary has a
  * caution, and actions compare the replicas before they change anything.
  * @param actions the recipe's actions
@@ -32,16 +36,20 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
   // An incomplete lab, whose run was interrupted or has failed, only needs finishing if its headline shows a problem.
   const isIncompleteAndUnhealthy = () => lab.state === 'incomplete' && computeVerdict(lab, /* now */ 0).mark !== 'ok';
   const hasFencedNode = (findFencing(lab)?.fencedNodes.length ?? 0) > 0;
+  const { rootCauses, outages } = selectAdvisingWarnings(lab);
+  const workInProgress = rootCauses.filter(isWorkInProgress);
   const candidates: readonly Remedy[] = [
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
     // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
     ...(isInterrupted ? [] : oldPrimaryRepairs(lab, actions)),
     // A fenced node that started behind a cut link could not rejoin.
-    ...(hasFencedNode ? warningRepairs(lab).filter((remedy) => remedy.do === 'heal') : []),
+    ...(hasFencedNode ? warningRepairs(rootCauses).filter((remedy) => remedy.do === 'heal') : []),
     ...nodeRepairs(lab),
-    ...warningRepairs(lab),
-    ...(isInterrupted ? [] : [...serverRepairs(lab, actions), ...quorumRecoveryRepairs(lab, actions)]),
+    ...warningRepairs(rootCauses),
+    ...(isInterrupted ? [] : serverRepairs(lab, rootCauses, actions)),
+    ...warningRepairs(outages),
+    ...(isInterrupted ? [] : quorumRecoveryRepairs(lab, actions)),
     ...(isIncompleteAndUnhealthy() ? [{ do: 'finish' } as const] : []),
   ];
   // Two remedies are duplicates if they have the same command line.
@@ -55,10 +63,42 @@ export function listRepairs(lab: VerdictInput, actions: Actions): readonly Remed
     nodesToRemove.includes(remedy.node ?? '') &&
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinctRemedies
-    .filter((remedy) => !isFutile(remedy))
+    .filter((remedy) => !isFutile(remedy) && canTakeEffect(lab, remedy))
+    .filter((remedy) => !workInProgress.some((work) => undoesWork(remedy, work)))
     .filter((remedy) => lab.failedRepairs?.includes(getRemedyKey(remedy)) !== true)
     .map((remedy) => annotateRemedy(lab, remedy, actions))
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
+}
+
+/**
+ * Selects the warnings whose remedies count: the root causes that clients or redundancy depend on, and the outages that
+ * follow from them.
+ */
+function selectAdvisingWarnings(lab: VerdictInput): Record<'rootCauses' | 'outages', readonly Warning[]> {
+  const causes = traceRootCauses(lab);
+  const warnings = (lab.warnings ?? []).filter(({ informational }) => informational !== true);
+  return {
+    rootCauses: warnings.filter((warning) => !causes.has(warning)),
+    outages: warnings.filter((warning) => {
+      const rootCause = causes.get(warning);
+      return rootCause !== undefined && keepsAdvice(warning, rootCause);
+    }),
+  };
+}
+
+/** Whether a remedy can change anything: it starts no node that runs, and types nothing into one that does not. */
+function canTakeEffect({ nodes }: VerdictInput, remedy: Remedy): boolean {
+  const isIn = (state: string) => (name: string | undefined) =>
+    nodes.some((node) => node.name === name && node.state === state);
+  if (remedy.do === 'start' || remedy.do === 'resume') return !remedy.nodes.every(isIn('running'));
+  return remedy.do !== 'type' || !(isIn('stopped')(remedy.node) || isIn('paused')(remedy.node));
+}
+
+/** Whether a remedy would restart, change or erase the node on which an operator is working, against its advice. */
+function undoesWork(remedy: Remedy, { node = '', remedies = [] }: Warning): boolean {
+  if (remedies.some((own) => getRemedyKey(own) === getRemedyKey(remedy))) return false;
+  if (remedy.do === 'restart' || remedy.do === 'kill') return remedy.nodes.includes(node);
+  return (remedy.do === 'action' || isNodeRemoval(remedy)) && remedy.node === node;
 }
 
 const isMember = ({ outside }: VerdictInput['nodes'][number]): boolean => outside !== true;
@@ -75,10 +115,9 @@ function oldPrimaryRepairs(lab: VerdictInput, actions: Actions): readonly Remedy
  * Returns the remedies that the warnings advise. Warnings that begin with `finish` come last, because that may complete
  * a join, and a node can only join a cluster that works.
  */
-function warningRepairs({ warnings }: VerdictInput): readonly Remedy[] {
+function warningRepairs(warnings: readonly Warning[]): readonly Remedy[] {
   const beginsWithFinish = (remedies: readonly Remedy[] | undefined) => remedies?.[0]?.do === 'finish';
-  return (warnings ?? [])
-    .filter(({ informational }) => informational !== true)
+  return warnings
     .toSorted((a, b) => Number(beginsWithFinish(a.remedies)) - Number(beginsWithFinish(b.remedies)))
     .flatMap(({ remedies = [] }) => remedies);
 }
@@ -184,7 +223,11 @@ function quorumRecoveryRepairs({ databases }: VerdictInput, actions: Actions): r
  * manager, which starts the servers itself. It is also skipped if it has no elections and no primary, because its
  * warning then names the server to start.
  */
-function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Actions): readonly Remedy[] {
+function serverRepairs(
+  { nodes, databases, warnings }: VerdictInput,
+  rootCauses: readonly Warning[],
+  actions: Actions,
+): readonly Remedy[] {
   const usableNodes = nodes.filter((node) => node.state === 'running' && node.cut !== true && isMember(node));
   return databases
     .filter((database) => {
@@ -194,7 +237,7 @@ function serverRepairs({ nodes, databases, warnings }: VerdictInput, actions: Ac
     .flatMap((database) =>
       database.replicas
         .filter((replica) => isServerDown(replica) && usableNodes.some(({ name }) => name === replica.node))
-        .filter(({ node }) => doWarningsAllowStart(warnings, database, node))
+        .filter(({ node }) => warnings === undefined || needsOnlyStart(rootCauses, database, node))
         .map((replica) => chooseStartRemedy(database, replica, actions)),
     );
 }
@@ -212,19 +255,14 @@ function isServerDown(replica: Replica): boolean {
 }
 
 /**
- * Whether the warnings speak for starting a server. It must have one, which only appears once its state persists. But
- * starting does not help if its status cannot be read, if it keeps crashing, or if it is part of a stopped daemon,
- * whose warning has the repair. A lab without a list of warnings passes.
+ * Whether the root causes speak for starting a server. One must be about it, which only appears once its state
+ * persists, and none may know better: by a remedy of its own, or because the server crashes or its state is not known.
  */
-function doWarningsAllowStart(warnings: VerdictInput['warnings'], database: DatabaseView, node: string): boolean {
-  if (warnings === undefined) return true;
-  const serverWarnings = warnings.filter(
-    (warning) => warning.node === node && (warning.database ?? database.id) === database.id,
-  );
-  const isStartFutile = serverWarnings.some(
-    ({ code }) => code.startsWith('status/') || code === 'replica/crashing' || code === 'daemon/stopped',
-  );
-  return serverWarnings.length > 0 && !isStartFutile;
+function needsOnlyStart(rootCauses: readonly Warning[], { id }: DatabaseView, node: string): boolean {
+  const causes = rootCauses.filter((one) => one.node === node && (one.database ?? id) === id && isAboutServers(one));
+  const knowsBetter = ({ code, remedies = [] }: Warning) =>
+    remedies.length > 0 || code === 'replica/crashing' || code.startsWith('status/');
+  return causes.length > 0 && !causes.some(knowsBetter);
 }
 
 /**

@@ -11,6 +11,7 @@ import { getTally } from './quorum.ts';
 import { buildStripCell, hasNoReplicas, type SeverityColour } from './strip-cell.ts';
 import { buildOutageHeadline } from './outage-headline.ts';
 import { findInterruptionHeadline } from './interruption.ts';
+import { adjustForNodeWork } from './node-work-headline.ts';
 
 const concealedVerdict: Verdict = {
   ...buildFormingVerdict('A challenge hides the status', 'Look with the terminals and the logs', []),
@@ -52,7 +53,7 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
   };
   // Do not promise a margin while checks that could lower it are still running.
   if (hasPendingChecks === true && verdict.mark === 'ok')
-    return {
+    return adjustForNodeWork(lab, {
       databaseCells,
       healthy: verdict.healthy,
       background: verdict.background,
@@ -61,11 +62,11 @@ export function computeVerdict(lab: VerdictInput, now: Millis): Verdict {
       mark: 'run',
       expendable: [],
       margin: 0,
-    };
+    });
   // During a run, what is not known yet is shown as in progress.
-  if (isChanging) return { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark };
+  if (isChanging) return adjustForNodeWork(lab, { ...verdict, mark: verdict.mark === 'todo' ? 'run' : verdict.mark });
   // Votes do not reveal an interrupted deploy, or a cluster that the user is still forming by hand.
-  return adjustForLabState(lab, verdict);
+  return adjustForNodeWork(lab, adjustForLabState(lab, verdict));
 }
 
 /** A snapshot pauses the nodes, which is no fault of the lab, so the verdict from before the snapshot is shown. */

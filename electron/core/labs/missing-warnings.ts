@@ -4,10 +4,11 @@ import type { NodeView } from '../../../shared/model/node.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import { formatList, plural } from '../../../shared/text/sentences.ts';
-import { describeUnavailableNodes } from '../../../shared/verdict/unavailable-nodes.ts';
 import { getQuorum } from '../../../shared/verdict/quorum.ts';
 import { listRepairs } from '../../../shared/verdict/repairs.ts';
+import { buildAbsenceWarnings, traceRootCauses } from '../../../shared/verdict/root-causes.ts';
 import { computeVerdict } from '../../../shared/verdict/verdict.ts';
+import { isAboutManager, isAboutServers } from '../../../shared/verdict/warning-kinds.ts';
 import type { HasPersisted } from '../observers/problem-debouncer.ts';
 
 /**
@@ -22,7 +23,7 @@ const clusterSizeCodes: readonly Warning['code'][] = ['lab/at-risk', 'database/e
  * Adds generic warnings where the recipe gave none, so that every amber (`warn`) or red (`danger`) headline has a
  * warning. The steps are:
  * 1. Add warnings for unavailable nodes and unresponsive servers.
- * 2. If the headline is amber or red, and no warning offers a repair, add fallback advice to the first warning.
+ * 2. If the headline is amber or red, and no warning offers a repair, add fallback advice to the first root cause.
  * 3. If the amber or red headline still has no warning, add one that repeats the headline.
  * @param actions the recipe's actions
  * @param hasPersisted returns whether the problem with the given key has been present for the given time
@@ -36,16 +37,24 @@ export function withMissingWarnings(
   if (!view.observed || view.state === 'forming' || isLabStopped) return view;
   const viewWithWarnings = {
     ...view,
-    warnings: [...view.warnings, ...unavailableNodeWarnings(view), ...unresponsiveServerWarnings(view, hasPersisted)],
+    warnings: [
+      ...view.warnings,
+      ...buildAbsenceWarnings(view).map(({ warning }) => warning),
+      ...unresponsiveServerWarnings(view, hasPersisted),
+    ],
   };
   const headline = computeVerdict(viewWithWarnings, view.at);
   const { mark, text, detail, healthy: isHealthy } = headline;
   if (mark !== 'warn' && mark !== 'danger') return viewWithWarnings;
   // A lab is healthy if everything in it works. It is still amber if it cannot lose a node, which a warning about its
   // size explains. In an unhealthy lab something is broken, and such a warning neither explains nor repairs that.
-  const relevantWarnings = isHealthy
-    ? viewWithWarnings.warnings
-    : viewWithWarnings.warnings.filter(({ code }) => !clusterSizeCodes.includes(code));
+  const consequences = traceRootCauses(viewWithWarnings);
+  const relevantWarnings = viewWithWarnings.warnings.filter(
+    (warning) =>
+      warning.informational !== true &&
+      !consequences.has(warning) &&
+      (isHealthy || !clusterSizeCodes.includes(warning.code)),
+  );
   const hasAdvice =
     relevantWarnings.some(({ fix }) => fix !== undefined) || listRepairs(viewWithWarnings, actions).length > 0;
   const advice = hasAdvice ? {} : { fix: chooseFallbackFix(headline) };
@@ -72,18 +81,6 @@ function chooseFallbackFix({ healthy, databaseCells, detail }: ReturnType<typeof
 }
 
 /**
- * Returns warnings for stopped, paused or disconnected nodes that have no warning yet. They offer no remedy, because a
- * node must only come back after a check for a second primary, which the repairs of `listRepairs` include.
- */
-function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning[] {
-  const nodesWithoutWarning = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
-  return describeUnavailableNodes(nodesWithoutWarning).map(({ nodes: [firstNode = '', secondNode], sentence }) => {
-    const isAboutOneNode = secondNode === undefined;
-    return { code: 'node/away', message: `${sentence}.`, ...(isAboutOneNode ? { node: firstNode } : {}) };
-  });
-}
-
-/**
  * Returns a warning for each running member whose servers are stopped or unresponsive, unless a warning about that node
  * covers them already.
  */
@@ -100,10 +97,14 @@ function unresponsiveServerWarnings(
     const unresponsive = databases.flatMap(({ id, short, replicas }) =>
       replicas.filter((one) => one.node === name && isUnresponsive(one)).map(({ kind }) => ({ id, short, kind })),
     );
-    const hasWarning = warnings.some(({ node, database, peers }) => {
+    const hasWarning = warnings.some((warning) => {
+      const { node, database, peers, informational } = warning;
       const isAboutLink = peers !== undefined;
-      const coversUnresponsiveServer = database === undefined || unresponsive.some(({ id }) => id === database);
-      return node === name && !isAboutLink && coversUnresponsiveServer;
+      const coversUnresponsiveServer =
+        database === undefined
+          ? isAboutServers(warning) || isAboutManager(warning)
+          : unresponsive.some(({ id }) => id === database);
+      return node === name && !isAboutLink && informational !== true && coversUnresponsiveServer;
     });
     if (unresponsive.length === 0 || !hasPersisted(`silent ${name}`, debounceMs) || hasWarning) return [];
     const state = unresponsive.every(({ kind }) => kind === 'stopped')

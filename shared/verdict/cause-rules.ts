@@ -1,0 +1,220 @@
+import type { DatabaseView } from '../model/database.ts';
+import type { Replica } from '../model/replica.ts';
+import { hasElections } from '../model/replication.ts';
+import { refersTo, type Warning } from '../model/warning.ts';
+import { isLinkSymptom } from './link-warnings.ts';
+import { getQuorum } from './quorum.ts';
+import type { VerdictInput } from './verdict-types.ts';
+import {
+  isAboutManager,
+  isAboutServers,
+  isClientWarning,
+  isDiskWarning,
+  isOutageWarning,
+  isServerDownWarning,
+  isUnusableReplica,
+} from './warning-kinds.ts';
+
+/** What the rules know about a lab. */
+export interface CauseContext extends Pick<VerdictInput, 'nodes' | 'databases'> {
+  /** For each node that is down, disconnected or about to be fenced, the warning that says so. */
+  readonly absences: ReadonlyMap<string, Warning>;
+}
+
+/**
+ * Tells which warnings could have caused a warning. Returns null if the rule is not about that kind of warning. A rule
+ * must name a path by which the cause acts: that two warnings appear together is never enough.
+ */
+type CauseRule = (warning: Warning, lab: CauseContext) => ((cause: Warning) => boolean) | null;
+
+const findDatabase = ({ database }: Warning, { databases }: CauseContext) =>
+  databases.find(({ id }) => id === database);
+
+/** Lists the replicas of a warning's database, or of all if it names none. */
+const listReplicas = ({ database }: Warning, { databases }: CauseContext) =>
+  databases.filter(({ id }) => id === (database ?? id)).flatMap(({ replicas }) => replicas);
+
+const findReplica = ({ replicas }: DatabaseView, node: string | undefined) => replicas.find((one) => one.node === node);
+
+/** Whether two warnings can be about one database. A warning without a database is about all of them. */
+const sharesDatabase = (a: Warning, b: Warning) =>
+  a.database === undefined || b.database === undefined || a.database === b.database;
+
+const isOutOfOrder = ({ answers, cut, impaired }: Replica) => !answers || cut === true || impaired !== undefined;
+
+/** Whether a warning says what is wrong with this node as a whole, or with its server of the other's database. */
+const isServerFault = (cause: Warning, node: string, warning: Warning, { absences }: CauseContext) =>
+  cause === absences.get(node) || (cause.node === node && isAboutServers(cause) && sharesDatabase(cause, warning));
+
+/** A node that is down explains what is reported about it, except for faults that would outlast its return. */
+const absentNode: CauseRule = (warning, { absences }) => {
+  if (isDiskWarning(warning) || isUnusableReplica(warning) || warning.code === 'replica/crashing') return null;
+  const nodes = [warning.node ?? '', ...(warning.peers ?? [])];
+  return (cause) => nodes.some((node) => absences.get(node) === cause);
+};
+
+const statedByProduct: CauseRule = ({ followsFrom }) =>
+  followsFrom === undefined ? null : (cause) => refersTo(followsFrom, cause);
+
+/**
+ * A failover manager stops the servers on a node that is outside its quorum. The view lists the manager's own cluster
+ * as a database with elections, which has `withoutQuorum` if the manager leaves the servers running.
+ */
+const stoppedByManager: CauseRule = (warning, lab) => {
+  const isManaged = lab.databases.some(
+    ({ id, promotedBy }) => promotedBy !== undefined && (warning.database ?? id) === id,
+  );
+  if (!isManaged || (warning.code !== 'replica/stopped' && warning.code !== 'database/no-active')) return null;
+  const clusters = lab.databases.filter((one) => hasElections(one) && one.withoutQuorum === undefined);
+  return (cause) =>
+    clusters.some((cluster) => {
+      const { state, voting } = getQuorum(cluster);
+      if (cause.code === 'database/no-quorum') return cause.database === cluster.id;
+      if (warning.node === undefined) return false;
+      if (cause.code === 'replica/offline') return cause.node === warning.node;
+      const isExcluded = state === 'lost' || !voting.includes(warning.node);
+      return cause.code === 'link/cut' && isExcluded && findReplica(cluster, warning.node)?.cutFrom !== undefined;
+    });
+};
+
+/** A failover manager that runs no server at all, and says why, has stopped each of them. */
+const disabledByManager: CauseRule = (warning, { databases }) => {
+  const runsNoServer = databases.some(
+    ({ id, promotedBy, replicas }) =>
+      promotedBy !== undefined && (warning.database ?? id) === id && replicas.every(({ answers }) => !answers),
+  );
+  return warning.code === 'replica/stopped' && runsNoServer
+    ? ({ code }) => code === 'resource/disabled' || code === 'failover/stuck'
+    : null;
+};
+
+/** A server fails if its node lacks disk or memory, or if the daemon that runs it is stopped. */
+const nodeResources: CauseRule = (warning) => {
+  if (warning.node === undefined || !(isServerDownWarning(warning) || isDiskWarning(warning))) return null;
+  return (cause) => {
+    if (cause.node !== warning.node || !sharesDatabase(cause, warning)) return false;
+    if (isDiskWarning(warning)) return cause.code === 'disk/fault';
+    const isExhausted = isDiskWarning(cause) || cause.code === 'node/out-of-memory';
+    return isExhausted || isUnusableReplica(cause) || cause.code.startsWith('daemon/');
+  };
+};
+
+/** All traffic of clients and replicas passes through the node at which clients enter, such as a load balancer. */
+const entryNode: CauseRule = (warning, { nodes, absences }) => {
+  const entries = nodes.filter(({ entry }) => entry === true).map(({ name }) => name);
+  const needsEntry = warning.code === 'client/unreachable' || isLinkSymptom(warning);
+  if (!needsEntry || entries.includes(warning.node ?? '')) return null;
+  return (cause) => entries.some((node) => cause.node === node || absences.get(node) === cause);
+};
+
+/** Builds a rule by which an outage follows from the faults of certain servers of its database. */
+const lostServers =
+  (isNeeded: (replica: Replica, warning: Warning) => boolean): CauseRule =>
+  (warning, lab) => {
+    const isAboutWholeDatabase = isOutageWarning(warning) || warning.code === 'database/disagreement';
+    if (!isAboutWholeDatabase) return null;
+    const replicas = listReplicas(warning, lab).filter(
+      (one) => (isOutOfOrder(one) || lab.absences.has(one.node)) && isNeeded(one, warning),
+    );
+    return (cause) => replicas.some(({ node }) => isServerFault(cause, node, warning, lab));
+  };
+
+const lostPrimary = lostServers(({ leads }, { code }) => code === 'database/no-active' && leads === true);
+
+/** A standby that is down does not explain why there is no primary. */
+const otherLostServers = lostServers(({ leads }, { code }) => code !== 'database/no-active' || leads !== false);
+
+const cutLinks: CauseRule = (warning, lab) => {
+  const replicas = listReplicas(warning, lab);
+  const isCut = replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
+  return isOutageWarning(warning) && isCut ? ({ code }) => code === 'link/cut' : null;
+};
+
+/** A failover manager promotes nothing while it waits for a fencing, or if its own forecast says that it is stuck. */
+const stuckManager: CauseRule = (warning) =>
+  warning.code === 'database/no-active' ? ({ code }) => code === 'failover/stuck' || code.startsWith('fencing/') : null;
+
+/** If no server is to blame for an outage, a fault of its whole cluster is, such as a voter that is no node. */
+const clusterFault: CauseRule = (warning) =>
+  isOutageWarning(warning)
+    ? (cause) =>
+        cause.node === undefined &&
+        cause.code !== 'node/away' &&
+        !cause.code.startsWith('database/') &&
+        (cause.database === undefined ? isAboutManager(cause) : cause.database === warning.database)
+    : null;
+
+/** A voter that should not be there, or one that was put out, makes the number of voters even. */
+const wrongMembers: CauseRule = (warning) =>
+  warning.code === 'database/even-voters'
+    ? ({ code, database }) => database === warning.database && (code.startsWith('member/') || code === 'replica/kicked')
+    : null;
+
+/** What clients and peers report about a server follows from that server's own fault, unless they know better. */
+const ownServer: CauseRule = (warning, lab) => {
+  const { node, remedies = [] } = warning;
+  if (node === undefined || remedies.length > 0 || !(isClientWarning(warning) || isLinkSymptom(warning))) return null;
+  // A program with an area of its own uses the leader, and not the server on its own node.
+  if (!isClientWarning(warning) && !isAboutServers(warning)) return null;
+  // A server that may not take over still serves and replicates. Lag is the least specific symptom.
+  return (cause) =>
+    isServerFault(cause, node, warning, lab) &&
+    cause.code !== 'replica/blocked' &&
+    (!isLinkSymptom(cause) || warning.code === 'replica/behind');
+};
+
+/** Nobody can replicate from, or write to, a database that has an outage. */
+const databaseOutage: CauseRule = (warning, lab) => {
+  if (!isClientWarning(warning) && !isLinkSymptom(warning)) return null;
+  const isServing = (cause: Warning) => findDatabase(cause, lab)?.withoutQuorum !== undefined;
+  // Commits wait because standbys are missing, and not the other way round.
+  return (cause) =>
+    isOutageWarning(cause) &&
+    (cause.code !== 'database/commits-wait' || isClientWarning(warning)) &&
+    (cause.database === warning.database || (usesAllDatabases(warning) && !isServing(cause)));
+};
+
+/** Whether a symptom is that of a client, such as a daemon of the product, rather than that of a replica. */
+const usesAllDatabases = (warning: Warning) =>
+  warning.database === undefined || (warning.peers?.length === 0 && !warning.code.startsWith('replica/'));
+
+/** A replica or a client fails if the server that it uses does: a peer that it names, its source, or the leader. */
+const upstreamServer: CauseRule = (warning, lab) => {
+  if (!isLinkSymptom(warning) || warning.node === undefined) return null;
+  const isClient = usesAllDatabases(warning);
+  const upstreams = lab.databases
+    .filter(({ id }) => isClient || id === warning.database)
+    .flatMap((database) => {
+      const source = findReplica(database, warning.node)?.sync?.node;
+      // `leads` is the last known role. A client may still wait for a node whose role is not known.
+      const isUpstream = ({ node, leads }: Replica) =>
+        node === source || leads === true || warning.peers?.includes(node) === true || (isClient && leads === null);
+      return database.replicas.filter(isUpstream).map((replica) => ({ replica, id: database.id }));
+    });
+  return (cause) =>
+    upstreams.some(({ replica, id }) => {
+      if (cause === lab.absences.get(replica.node)) return true;
+      if (cause.node !== replica.node || (cause.database ?? id) !== id) return false;
+      if (isClientWarning(cause)) return isClient || cause.code === 'client/unreachable';
+      return isOutOfOrder(replica) && isAboutServers(cause) && !isLinkSymptom(cause);
+    });
+};
+
+/** The rules by which one warning follows from another. For each warning, the first rule that finds a cause decides. */
+export const causeRules: readonly CauseRule[] = [
+  absentNode,
+  statedByProduct,
+  stoppedByManager,
+  disabledByManager,
+  nodeResources,
+  entryNode,
+  lostPrimary,
+  otherLostServers,
+  cutLinks,
+  stuckManager,
+  clusterFault,
+  wrongMembers,
+  ownServer,
+  upstreamServer,
+  databaseOutage,
+];
