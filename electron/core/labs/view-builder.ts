@@ -1,5 +1,6 @@
 import { channel } from 'node:diagnostics_channel';
 import type { LabView } from '../../../shared/model/lab.ts';
+import { withRootCauses } from '../../../shared/verdict/root-causes.ts';
 import type { FoundResources } from '../../engines/found-resources.ts';
 import type { Suspension } from '../../lib/suspensions.ts';
 import { deriveLabSubnets } from '../../engines/subnets.ts';
@@ -17,6 +18,7 @@ import { addLostContainerWarnings } from './lost-containers.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
 import type { NodeExitTracker } from './node-exit-tracker.ts';
 import { QuoteStabiliser } from './quote-stabiliser.ts';
+import { withReplacementAdvice } from './replacement-advice.ts';
 import { StartAfterRestart } from './start-after-restart.ts';
 
 /** A view, and what it was made from. */
@@ -115,8 +117,9 @@ export class LabViewBuilder {
     const subnets = canRecreateContainers ? deriveLabSubnets(listing, networkRoles) : null;
     const withContainerWarnings = subnets === null ? view : addLostContainerWarnings(view, listing, subnets);
     const processedView = this.#postProcess(withContainerWarnings, observers);
-    const finalView =
+    const withEvidence =
       observers?.evidence?.annotateView(processedView, listing.nodes, observers.settled) ?? processedView;
+    const finalView = withRootCauses(withEvidence);
     viewChannel.publish({ view: finalView, found: listing, observations } satisfies ViewSources);
     return finalView;
   }
@@ -177,7 +180,8 @@ export class LabViewBuilder {
    * Applies the post-processing that all recipes share. It adds the general warnings that the product has not given,
    * stops offering repairs that have failed, and hides the effects of a snapshot or an interruption.
    */
-  #postProcess(view: LabView, observers: LabObservers | null): LabView {
+  #postProcess(productView: LabView, observers: LabObservers | null): LabView {
+    const view = this.resources.recipe?.info.canResize === true ? withReplacementAdvice(productView) : productView;
     const isProductSettled = observers?.productObserver.isSettled() === true;
     const actions = this.resources.recipe?.info.actions ?? [];
     // In the first round with all data, a problem counts at once, so that a single inspection of the lab shows it.
