@@ -33,6 +33,15 @@ export interface ChallengeGoal {
   readonly isMet: boolean | null;
   /** Why the condition is not met. Can be empty. */
   readonly seen: string;
+  /** The request that has failed, if `seen` is about a client. Secrets are masked. */
+  readonly failure?: {
+    /** The node on which the client ran. */
+    readonly node: string;
+    /** Its script, for Bash on that node. */
+    readonly command: string;
+    /** The last lines that it printed, or else how it ended. */
+    readonly error: string;
+  };
 }
 
 /** A hint of a challenge. */
@@ -41,6 +50,16 @@ export interface ChallengeHint {
   readonly kind: 'where' | 'line' | 'repair';
   /** The text of the hint. For `repair`, each line is a command for a POSIX shell. */
   readonly lines: readonly string[];
+  /** For `repair`: the commands of `lines`, with their reasons. */
+  readonly steps?: readonly ChallengeRepairStep[];
+}
+
+/** A step of the repair of a challenge. */
+export interface ChallengeRepairStep {
+  /** The reason for the step. Can be empty. */
+  readonly why: string;
+  /** Commands for a POSIX shell. */
+  readonly commands: readonly string[];
 }
 
 /** What the learner sees afterwards. */
@@ -53,8 +72,10 @@ export interface ChallengeEnding {
     readonly title: string;
     /** The warning that was hidden. */
     readonly warning: string;
-    /** The shortest repair, as commands for a POSIX shell. */
+    /** The model repair, as commands for a POSIX shell. */
     readonly repair: readonly string[];
+    /** The commands of `repair`, with their reasons. Missing if an earlier release started the challenge. */
+    readonly steps?: readonly ChallengeRepairStep[];
   }[];
   /** The learner's commands, oldest first. */
   readonly typed: readonly {
@@ -65,4 +86,13 @@ export interface ChallengeEnding {
     /** The command, with masked secrets. */
     readonly text: string;
   }[];
+  /** An unsolved challenge to go on with. Null if there is none. */
+  readonly next: {
+    /** The name of its recipe. */
+    readonly recipe: string;
+    /** As in `--level`. */
+    readonly level: 'easy' | 'medium' | 'hard';
+    /** As in `--seed`. */
+    readonly seed: number;
+  } | null;
 }
