@@ -64,7 +64,7 @@ function withRejoiningReplicas(database: DatabaseView, nodes: readonly string[])
   return { ...database, replicas };
 }
 
-/** Lists the warnings that the work does not explain. An effect, e.g. a lost quorum, stays if another cause does. */
+/** Lists the warnings that the work does not explain. An effect on the whole lab stays if another cause does. */
 function listUnexplainedWarnings({ nodes, databases, warnings }: LabView, work: NodeWork): readonly Warning[] {
   const isWorkedOn = (node: string | undefined) => node !== undefined && work.nodes.includes(node);
   const isOtherNodeDown = nodes.some(({ name, state, cut }) => !isWorkedOn(name) && (state !== 'running' || cut));
@@ -78,7 +78,7 @@ function listUnexplainedWarnings({ nodes, databases, warnings }: LabView, work: 
     // The cluster lists a member before its node exists, and after its node is gone.
     if (changesMembers && (unfinished === true || code.endsWith('/leftover') || code.startsWith('member/')))
       return true;
-    const mayBeAboutOtherNode = node === undefined || isLinkSymptom(warning);
+    const mayBeAboutOtherNode = node === undefined || isLinkSymptom(warning) || isEffectWarning(warning);
     return mayBeAboutOtherNode && work.nodes.some((name) => mentionsWord(message, name));
   };
   const aboutOthers = warnings.filter((warning) => !isAboutWork(warning));
@@ -94,7 +94,7 @@ function listUnexplainedWarnings({ nodes, databases, warnings }: LabView, work: 
   return aboutOthers.flatMap((warning) => {
     const { followsFrom, ...withoutCause } = warning;
     const hasLostCause = followsFrom !== undefined && findRootCause(warning, aboutOthers) === null;
-    if (isEffectWarning(warning) && !hasOtherCause) return [];
+    if (isEffectWarning(warning) && warning.node === undefined && !hasOtherCause) return [];
     if (!hasLostCause) return [warning];
     return hasOtherCause ? [withoutCause] : [];
   });

@@ -37,6 +37,14 @@ test('stores no view if only ages and figures changed, and no figures at all', (
   });
 });
 
+test('stores a view when a node gets evidence, but not when that evidence changes', () => {
+  const past = new PastViews();
+  const withEvidence = (at: number) =>
+    ({ ...view(at, 'node-1'), evidence: [{ node: 'node-1', gaps: [`seen at ${at}`] }] }) as unknown as LabView;
+  for (const one of [view(100, 'node-1'), withEvidence(200), withEvidence(300)]) past.store(one);
+  expect(past.getViewAt(350, 1000)).toMatchObject({ from: 200, view: { evidence: [{ gaps: ['seen at 200'] }] } });
+});
+
 test('returns no view for a time without observation', () => {
   const past = new PastViews();
   past.markUnobserved(50);

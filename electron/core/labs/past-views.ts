@@ -32,7 +32,9 @@ export class PastViews {
 
   /** Stores a view. Stored views that are later than `validFrom` are dropped. */
   store(view: LabView, validFrom = view.at): void {
-    const fingerprint = JSON.stringify(view, (key, value: unknown) =>
+    // The counts and times of the evidence change with each poll, so only its arrival for a node is a change.
+    const evidence = view.evidence?.map(({ node }) => node);
+    const fingerprint = JSON.stringify({ ...view, evidence }, (key, value: unknown) =>
       timestampKeys.has(key) || metricKeys.has(key) ? undefined : value,
     );
     if (fingerprint === this.#lastFingerprint) return;
