@@ -39,7 +39,9 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
       ? []
       : [{ folders: [dataFolder.path], user: dataFolder.user, ...(writtenBy !== null && { writtenBy }) }],
   );
-  const programAlternatives = [...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.');
+  const programAlternatives = [...file.programs, 'node-status', 'node-listeners', 'ask-http']
+    .join('|')
+    .replaceAll('.', '\\.');
   return defineRecipe({
     info: {
       kind: file.name,

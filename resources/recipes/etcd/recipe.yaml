@@ -224,12 +224,13 @@ canary:
   remove: etcdctl del --prefix "quorate/$drill/"
   # A read that needs the quorum, as a write does.
   probe: |
-    range='{"key":"AA==","count_only":true}'
+    range='{"key":"AA==","count_only":true}' target=$server:${QUORATE_SERVER_PORT:-2379}
+    [ "${QUORATE_SERVER_TLS:-}" != true ] || ETCDCTL_ENDPOINTS=https://$target exec etcdctl get quorate/
     # ask-http starts faster, and curl waits longer.
-    said=$(ask-http "$server:2379" /v3/kv/range "$range" 2>/dev/null) || said=$(curl -sS "$server:2379/v3/kv/range" -d "$range")
+    said=$(ask-http "$target" /v3/kv/range "$range" 2>/dev/null) || said=$(curl -sS "$target/v3/kv/range" -d "$range")
     [[ $said != '{"header"'* ]] || exit 0
     # After `etcdctl auth enable`, only etcdctl can log in.
-    [[ $said != *'user name is empty'* ]] || exec etcdctl --endpoints "$server:2379" get quorate/
+    [[ $said != *'user name is empty'* ]] || ETCDCTL_ENDPOINTS=$target exec etcdctl get quorate/
     jq -r .message <<<"$said" >&2
     exit 1
 
@@ -274,7 +275,7 @@ causes:
     repair: remove-member
   - pattern: [error converting YAML, error unmarshaling]
     sentence: /etc/etcd.yaml has a mistake. Correct it, and etcd starts again.
-  - pattern: Failed to connect to * port 2379
+  - pattern: Failed to connect to * port
     sentence: Nothing listens on that address. Check listen-client-urls in /etc/etcd.yaml, and restart etcd.
 
 troubles:
@@ -384,6 +385,17 @@ troubles:
     about: follower
     says: [keeps crashing, member replace]
     expect: 0
+  pages-zeroed:
+    title: Pages of a member's database file are zeros
+    stage:
+      - on: follower
+        run: |
+          systemctl stop etcd
+          dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=6 conv=notrunc
+          systemctl start etcd
+    about: follower
+    says: [keeps crashing, member replace]
+    expect: 0
   founder-wiped:
     title: The first member has lost its data, and was set up again with a new token
     stage:
@@ -446,3 +458,47 @@ troubles:
     mend:
       [{ on: follower, run: "sed -i '/listen-client/s/127.0.0.1/0.0.0.0/' /etc/etcd.yaml && systemctl restart etcd" }]
     leavesNoTrace: true
+
+variants:
+  client-tls:
+    title: Clients use TLS
+    stage:
+      - on: all
+        run: |
+          sed -i /client-urls/s/http:/https:/ /etc/etcd.yaml
+          echo 'client-transport-security: { auto-tls: true }' >>/etc/etcd.yaml
+          echo export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 ETCDCTL_INSECURE_TRANSPORT=false \
+            ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true >/etc/default/etcdctl
+          systemctl restart etcd
+      - &commits { on: all, run: 'until etcdctl endpoint health; do sleep 1; done' }
+  other-ports:
+    title: Clients use port 12379, and only the address of the node
+    stage:
+      - on: all
+        run: |
+          sed -i -E "/client-urls/s|//.*|//$address:12379|" /etc/etcd.yaml
+          echo "export ETCDCTL_ENDPOINTS=$address:12379" >/etc/default/etcdctl
+          systemctl restart etcd
+      - *commits
+  started-by-hand:
+    title: One member was started from a shell, with arguments and another data folder
+    stage:
+      - on: follower
+        run: |
+          systemctl stop etcd
+          mv /var/lib/etcd /root/data
+          setsid etcd --name "$node" --data-dir /root/data --listen-peer-urls "http://$address:2380" \
+            --listen-client-urls "http://$address:2379,http://127.0.0.1:2379" --advertise-client-urls "http://$address:2379" \
+            </dev/null >/root/etcd.log 2>&1 &
+      - *commits
+  peer-tls:
+    title: The members use TLS with each other
+    stage:
+      - run: |
+          etcdctl member list | while IFS=, read -r id _ _ url _; do etcdctl member update "$id" --peer-urls="https:${url#*:}" && sleep 1; done
+      - on: all
+        run: |
+          sed -i -E '/peer-urls|^initial-cluster:/s/http:/https:/g' /etc/etcd.yaml
+          echo 'peer-transport-security: { auto-tls: true }' >>/etc/etcd.yaml
+          systemctl restart etcd
+      - *commits

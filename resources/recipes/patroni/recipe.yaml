@@ -500,8 +500,8 @@ canary:
   remove: |
     psql -Xq "host=${addresses// /,} target_session_attrs=read-write load_balance_hosts=random connect_timeout=1" -v ON_ERROR_STOP=1 \
       -v drill="$drill" <<<"SELECT format('DELETE FROM quorate_canary WHERE drill = %L', :'drill') WHERE to_regclass('quorate_canary') IS NOT NULL \gexec"
-  probe: psql -X "host=$server target_session_attrs=read-write" -c ''
-  probeFollower: psql -X "host=$server" -c ''
+  probe: psql -X "host=$server port=${QUORATE_SERVER_PORT:-5432} target_session_attrs=read-write" -c ''
+  probeFollower: psql -X "host=$server port=${QUORATE_SERVER_PORT:-5432}" -c ''
 
 console:
   - patronictl list
@@ -561,7 +561,8 @@ causes:
   - pattern: requires a watchdog
     sentence: Give the node the device, or change watchdog.mode in /etc/patroni/config.yml and restart Patroni.
   - pattern: system ID mismatch
-    sentence: Its data directory is that of another cluster. Save what you need from it, and empty it. Patroni then copies the data again.
+    sentence: Its data directory is that of another cluster. Save what you need from it, and empty it. Patroni then copies the data again. So does a new node.
+    repair: remove-member
   - pattern: [No space left on device, no space left on device]
     sentence: The disk is full. Free some space.
   - pattern: [yaml.scanner.ScannerError, yaml.parser.ParserError]
@@ -749,3 +750,52 @@ troubles:
     about: follower
     says: The disk is full
     mend: [{ on: follower, run: rm /dev/shm/fill }]
+
+variants:
+  api-port:
+    title: The REST API uses port 8009, and only the address of the node
+    stage:
+      - on: all
+        run: |
+          sed -i "/^restapi/s/0.0.0.0/$address/; /^restapi/s/8008/8009/g" /etc/patroni/config.yml
+          systemctl reload patroni
+          until curl -sfo /dev/null "$address:8009/health"; do sleep 1; done
+  api-tls:
+    title: The REST API uses TLS
+    stage:
+      - &certificate
+        on: all
+        run: |
+          cd /etc/patroni
+          openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$node" -keyout server.key -out server.crt
+          chown postgres: server.key server.crt
+      - on: all
+        run: |
+          sed -i '/^restapi/s| }$|, certfile: /etc/patroni/server.crt, keyfile: /etc/patroni/server.key }|' /etc/patroni/config.yml
+          echo 'ctl: { insecure: true }' >>/etc/patroni/config.yml
+          systemctl reload patroni
+          until curl -skfo /dev/null https://127.0.0.1:8008/health; do sleep 1; done
+  postgres-tls:
+    title: PostgreSQL only lets in clients with TLS
+    stage:
+      - *certificate
+      - run: patronictl edit-config --force -p ssl=on -p ssl_cert_file=/etc/patroni/server.crt -p ssl_key_file=/etc/patroni/server.key
+      - on: all
+        run: |
+          until [ "$(psql -XAtc 'SHOW ssl')" = on ]; do sleep 1; done
+          sed -i 's/- host /- hostssl /' /etc/patroni/config.yml
+          systemctl reload patroni
+          until grep -q ^hostssl /var/lib/postgresql/data/pg_hba.conf; do sleep 1; done
+  host-names:
+    title: The members know each other by name
+    stage:
+      - on: all
+        run: |
+          for member in $members; do echo "${member#*=} ${member%=*}"; done >>/etc/hosts
+      - on: all
+        run: |
+          sed -i -E "s/(connect_address: \"?)$address/\1$node/" /etc/patroni/config.yml
+          systemctl reload patroni
+      - on: followers
+        run: |
+          until [ "$(psql -XAtc "SELECT sender_host FROM pg_stat_wal_receiver WHERE status = 'streaming'")" = "$leader" ]; do sleep 1; done

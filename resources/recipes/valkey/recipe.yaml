@@ -265,7 +265,7 @@ forget:
       until [ "$(valkey-cli -p 26379 --json SENTINEL SENTINELS lab | jq length)" -ge $((running - 1)) ]; do sleep 0.2; done
   - title: Wait until the Sentinels know the replicas again
     on: others
-    run: |
+    run: &replicasKnown |
       replicas=$(valkey-cli -e -h "$(primary-address)" --json ROLE | jq '.[2] | length')
       until [ "$(valkey-cli -p 26379 --json SENTINEL REPLICAS lab | jq length)" -ge "$replicas" ]; do sleep 0.2; done
 
@@ -300,6 +300,22 @@ actions:
           primary=$(primary-address $addresses)
           valkey-cli -e -p 26379 SENTINEL MONITOR lab "$primary" 6379 "$quorum"
           valkey-cli -e -p 26379 SENTINEL SET lab down-after-milliseconds "$downAfter" failover-timeout 4000 auth-pass "${REDISCLI_AUTH:-}"
+  reset-sentinels:
+    title: Let each Sentinel forget those that are gone
+    help: Runs SENTINEL RESET on one Sentinel after the other. Each then finds the running Sentinels and replicas again.
+    on: lab
+    needs: valkey
+    effect: none
+    steps:
+      # The others would forget it, and could then form a majority that is too small.
+      - title: Check that the Sentinel of each node runs
+        run: for other in $addresses; do valkey-cli -e -t 2 -h "$other" -p 26379 PING; done
+      - title: Reset Sentinel
+        on: all
+        run: |
+          valkey-cli -e -p 26379 SENTINEL RESET lab
+          until [ "$(valkey-cli -p 26379 --json SENTINEL SENTINELS lab | jq length)" -ge $(($(wc -w <<<"$addresses") - 1)) ]; do sleep 0.2; done
+      - { title: Wait until the Sentinels know the replicas again, on: all, run: *replicasKnown }
   min-replicas:
     title: Set the replicas needed to write
     help: A primary that is cut off then stops taking writes that it would lose, after min-replicas-max-lag (10 s).
@@ -377,19 +393,19 @@ canary:
   # If two Sentinels ask for votes at once, neither may win. The next attempt begins after twice failover-timeout.
   failover: 30
   write: |
-    primary=$(primary-address $addresses)
-    valkey-cli -e -t 1 -h "$primary" SET "quorate:$drill:$n" ''
+    primary=$(primary-address --options $addresses)
+    valkey-cli -e -t 1 $primary SET "quorate:$drill:$n" ''
   refused: [READONLY, NOREPLICAS, OOM, LOADING, MISCONF, NOAUTH, Could not connect, No Sentinel names a primary]
-  has: valkey-cli EXISTS "quorate:$drill:$n" | grep -x 1
+  has: ask-valkey 6379 "EXISTS quorate:$drill:$n" | grep ^:1
   list: |
-    primary=$(primary-address $addresses)
-    valkey-cli -e -t 1 -h "$primary" KEYS 'quorate:*' | cut -d: -f2-
+    primary=$(primary-address --options $addresses)
+    valkey-cli -e -t 1 $primary KEYS 'quorate:*' | cut -d: -f2-
   remove: |
-    primary=$(primary-address $addresses)
-    valkey-cli -e -t 1 -h "$primary" KEYS "quorate:$drill:*" | xargs -r valkey-cli -e -h "$primary" DEL
+    primary=$(primary-address --options $addresses)
+    valkey-cli -e -t 1 $primary KEYS "quorate:$drill:*" | xargs -r valkey-cli -e $primary DEL
   # Writing no bytes is refused like any write, also for lack of memory, and changes nothing.
-  probe: valkey-cli -e -h "$server" SETRANGE quorate-probe 0 ''
-  probeFollower: valkey-cli -e -h "$server" ROLE
+  probe: valkey-cli -e -h "$server" -p "${QUORATE_SERVER_PORT:-6379}" SETRANGE quorate-probe 0 ''
+  probeFollower: valkey-cli -e -h "$server" -p "${QUORATE_SERVER_PORT:-6379}" ROLE
 
 console:
   - valkey-cli INFO replication
@@ -443,6 +459,9 @@ causes:
     repair: monitor
   - pattern: max number of clients reached
     sentence: The server has as many connections as maxclients allows, and replicas and Sentinels count, too. Close some, or raise it in /etc/valkey/valkey.conf and restart the server.
+  - pattern: Sentinel still counts
+    sentence: A Sentinel only forgets another one after SENTINEL RESET.
+    repair: reset-sentinels
   - pattern: more than all Sentinels together
     sentence: Lower it with SENTINEL SET lab quorum on port 26379, or add nodes.
   - pattern: before it calls a primary down
@@ -456,7 +475,8 @@ causes:
   - pattern: MISCONF
     sentence: The last save has failed, so Valkey refuses writes until one works. Its log says why.
   - pattern: Bad file format reading the append only file
-    sentence: Its append-only file is damaged. valkey-check-aof --fix cuts it at that place, and a replica then gets the rest from its primary.
+    sentence: Its append-only file is damaged. valkey-check-aof --fix cuts it at that place, and a replica then gets the rest from its primary. So does a new node.
+    repair: remove-member
   - pattern: [Bad directive or wrong number of arguments, FATAL CONFIG FILE ERROR]
     sentence: Its configuration in /etc/valkey has a mistake. Correct it, and the server starts again.
 
@@ -654,7 +674,7 @@ troubles:
     stage:
       [{ run: rm -f /var/lib/valkey/dump.rdb && mkdir /var/lib/valkey/dump.rdb && valkey-cli -e CONFIG SET save '1 1' }]
     about: leader
-    quotes: MISCONF
+    says: MISCONF
     loses: true
     mend: [{ run: rmdir /var/lib/valkey/dump.rdb }]
   log-damaged:
@@ -676,3 +696,66 @@ troubles:
     expect: followers
     mend: [{ on: followers, do: priority }]
     leavesNoTrace: true
+  stale-sentinels:
+    title: The Sentinels still count two that are gone
+    stage:
+      - on: follower
+        run: |
+          for i in 2 3; do
+            printf '%s\n' "port 2638$i" 'daemonize yes' "pidfile /tmp/old$i.pid" "sentinel announce-ip 127.0.0.$i" \
+              "sentinel monitor lab $leaderAddress 6379 2" >"/tmp/old$i.conf"
+            valkey-sentinel "/tmp/old$i.conf"
+          done
+      - { on: all, run: 'until valkey-cli -p 26379 INFO sentinel | grep sentinels=5; do sleep 1; done' }
+      - { on: follower, run: 'for i in 2 3; do valkey-cli -p "2638$i" SHUTDOWN; done' }
+    says: [127.0.0.2, reset-sentinels]
+    expect: followers
+
+variants:
+  other-ports:
+    title: The servers use port 6380, and the Sentinels port 26380
+    stage:
+      - { on: all, run: systemctl stop sentinel }
+      - on: all
+        run: |
+          sed -i -E '/^(sentinel (monitor|known-replica)|replicaof) /s/ 6379\b/ 6380/; /^sentinel known-sentinel/s/ 26379 / 26380 /; /^port /d' /etc/valkey/*.conf
+          echo 'port 6380' >>/etc/valkey/valkey.conf
+          echo 'port 26380' >>/etc/valkey/sentinel.conf
+          systemctl restart valkey
+      - on: all
+        run: |
+          until valkey-cli -p 6380 INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
+          systemctl start sentinel
+          until valkey-cli -e -p 26380 SENTINEL CKQUORUM lab | grep 'OK 3'; do sleep 1; done
+  acl-users:
+    title: Replicas and Sentinels log in as users of their own
+    stage:
+      - on: all
+        run: |
+          valkey-cli -e ACL SETUSER replica on '>example' +psync +replconf +ping
+          valkey-cli -e ACL SETUSER sentinel on '>example' allchannels +multi +slaveof +replicaof +ping +exec +subscribe \
+            '+config|rewrite' +role +publish +info '+client|setname' '+client|kill' '+script|kill'
+      - on: all
+        run: |
+          valkey-cli -e CONFIG SET primaryuser replica primaryauth example
+          valkey-cli -e CONFIG REWRITE
+          valkey-cli -e -p 26379 SENTINEL SET lab auth-user sentinel auth-pass example
+          valkey-cli -e CLIENT KILL TYPE primary
+          until valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
+  host-names:
+    title: Servers and Sentinels announce their names
+    stage:
+      - on: all
+        run: |
+          systemctl stop sentinel
+          for member in $members; do
+            echo "${member#*=} ${member%=*}" >>/etc/hosts
+            sed -i "s/\b${member#*=}\b/${member%=*}/" /etc/valkey/*.conf
+          done
+          sed -i -e '1i sentinel resolve-hostnames yes' -e '1i sentinel announce-hostnames yes' -e '/-hostnames no/d' /etc/valkey/sentinel.conf
+      - { on: all, run: systemctl restart valkey }
+      - on: all
+        run: |
+          until valkey-cli INFO replication | grep -E 'role:master|master_link_status:up'; do sleep 1; done
+          systemctl start sentinel
+          until valkey-cli -e -p 26379 SENTINEL CKQUORUM lab | grep 'OK 3'; do sleep 1; done

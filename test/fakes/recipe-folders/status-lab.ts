@@ -52,6 +52,8 @@ export class StatusLab {
   log = '';
   /** What `sv status` prints. */
   services = '';
+  /** What `node-listeners` prints. */
+  listeners = '';
   /** How often the services and logs of a node were read. */
   looks = 0;
   /** Each status script that was started, as `DATABASE NODE`. */
@@ -75,6 +77,7 @@ export class StatusLab {
     });
     this.engine.imageTags.add('i');
     this.engine.onExec = ({ command, node }) => {
+      if (command.includes('perl')) return { stdout: this.listeners };
       if (command[2]?.startsWith('sv status')) {
         this.looks++;
         return { stdout: `${this.services}\n\x1e${this.log}` };

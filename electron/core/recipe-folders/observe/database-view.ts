@@ -194,10 +194,12 @@ function buildReplica(
   nodeResults: readonly NodeStatusResult[],
 ): Replica {
   const { name: node, report: status } = nodeResult;
+  const { ports } = database;
+  const peerPort = (ports?.peers === ports?.clients ? status?.port : undefined) ?? ports?.peers;
   const base = {
     ...toObserved('status script', nodeResult),
     node,
-    address: database.ports === null ? nodeResult.address : `${nodeResult.address}:${database.ports.peers}`,
+    address: peerPort === undefined ? nodeResult.address : `${nodeResult.address}:${peerPort}`,
     ...(nodeResult.disconnectedAddresses.length > 0 ? { cut: true as const } : {}),
   };
   if (!nodeResult.answers || status === null || status.role === 'stopped' || nodeResult.isCrashing)
@@ -246,9 +248,9 @@ function describeAbsentReplica(
   return {
     kind,
     status: describeAbsence(nodeResult, isStopped),
-    // Two failures of the script get a flag: the server refused to tell its state, or the script printed invalid
-    // fields.
-    ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
+    // Two failures of the script get a flag: the server runs but does not tell its state, or the script printed
+    // invalid fields.
+    ...((failure?.isRefusal === true || failure?.obstacle !== undefined) && !isStopped ? { refusesStatus: true } : {}),
     ...(failure?.violatesSchema === true && !isStopped ? { hasInvalidStatus: true } : {}),
     // A stopped server that awaits manual recovery can still report its log position from its files.
     ...(isReportedStopped && lastStatus?.role === 'stopped' && database.kind === 'majority'
@@ -266,6 +268,7 @@ function describeAbsence({ failure, logQuote, isCrashing }: NodeStatusResult, is
   const logSuffix = logQuote === null ? '' : `. Its log: ${sanitiseScriptText(logQuote.text)}`;
   if (isStopped) return `${isCrashing ? 'keeps crashing' : 'stopped'}${logSuffix}`;
   if (failure === null) return null;
+  if (failure.obstacle !== undefined) return `runs, but cannot be queried: ${failure.obstacle}`;
   const errorSuffix = failure.stderrLine === '' ? '' : `: ${failure.stderrLine}`;
   return `the status script ${failure.problem}${errorSuffix}${logSuffix}`;
 }

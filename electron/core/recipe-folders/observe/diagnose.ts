@@ -5,6 +5,7 @@ import { findCauseLineIndex } from '../../../../shared/text/cause-line.ts';
 import { containsPattern } from '../../../../shared/text/matches.ts';
 import { actionRemedy, advise, type Advice } from '../../../../shared/verdict/remedy.ts';
 import { quoteLogLine, adviseUnknownCause } from '../../recipes/causes.ts';
+import { simplifyJsonLine } from '../../recipes/log-file.ts';
 import { sanitiseScriptText } from '../sanitise-script-text.ts';
 import { startServicesId, type FileCause, type RecipeFile } from '../format/recipe-file.ts';
 import type { ServiceReport } from '../../recipes/service-poller.ts';
@@ -167,11 +168,4 @@ function findExitReason(serviceLines: readonly LogLine[]): LogLine | undefined {
   return findLastError(finalLines) ?? (isInformational ? undefined : likelyReason);
 }
 
-/** Reduces a JSON log line to its message and error, since the rest can be a whole stack trace. */
-function simplifyJsonQuote(quote: Quote): Quote {
-  // Captures the string values of the keys `msg`, `message` and `error`.
-  const messageTexts = [...quote.text.matchAll(/"(?:msg|message|error)": ?"((?:[^"\\]|\\.)*)"/g)].map(
-    ([, text]) => text,
-  );
-  return quote.text.startsWith('{') && messageTexts.length > 0 ? { ...quote, text: messageTexts.join(': ') } : quote;
-}
+const simplifyJsonQuote = (quote: Quote): Quote => ({ ...quote, text: simplifyJsonLine(quote.text) });

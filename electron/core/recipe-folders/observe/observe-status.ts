@@ -26,6 +26,7 @@ import { markUnreachableVoters } from './unreachable-voters.ts';
 import { listFolderDatabaseWarnings, listUnfinishedNodeWarnings } from './warnings.ts';
 import { createCanaryProber } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
+import { UnobservableServerFinder } from './unobservable.ts';
 
 /**
  * After a change of roles, all nodes are polled again in a *round* before a view is published. Otherwise one node's new
@@ -182,6 +183,7 @@ class StatusWatch implements ProductWatch {
     const { since: leaderlessSince } = leaderlessTimer;
     const { database: view, warnings: probeWarnings } = this.#applyProbes(
       leaderlessSince === null ? managedView : { ...managedView, leaderlessSince },
+      reports,
     );
     const collectSymptom = (node: string) => this.#collectSymptom(database, node);
     const facts = {
@@ -261,9 +263,10 @@ class StatusWatch implements ProductWatch {
     const { lab } = this;
     const timeoutFactor = lab.nodes.findByName(name)?.timeoutFactor ?? 1;
     const shell = new StatusShell(lab.engine, id, database);
+    const serverFinder = new UnobservableServerFinder(this.file, database, { id, timeoutFactor }, lab);
     const source: StatusSource = new StatusSource({
       now: lab.now,
-      query: () => queryStatus(shell, timeoutFactor),
+      query: async () => serverFinder.review(await queryStatus(shell, timeoutFactor)),
       onClose: () => shell.close(),
       // The node's position in the lab as a fraction, so that the polls of the nodes are spread over time.
       getPollOffset: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),

@@ -22,6 +22,8 @@ export interface StatusFailure {
    * Set if the line from stderr matches one of the recipe's known `causes`, which shows that the server did respond.
    */
   readonly isRefusal?: true;
+  /** Set if the server runs: why the script cannot query it, without a full stop, e.g. `it uses TLS on …`. */
+  readonly obstacle?: string;
 }
 
 /** The result of running a status script once: the parsed status, or why there is none. */

@@ -27,6 +27,9 @@ export const warningDelaysMs = {
 
 const noDelayMs = 0;
 
+/** How long a service may take to start its server, before an error in its log counts as a failed start. */
+const startGraceSeconds = 15;
+
 /** The observations from which the warnings about one database are derived. */
 export interface DatabaseWarningFacts {
   readonly lab: string;
@@ -134,30 +137,49 @@ function diagnoseUnresponsive(
     return {
       code: 'replica/crashing',
       message: `${database.short} keeps crashing on ${node}.`,
-      ...causeMatcher.getAdvice(symptom),
+      ...adviseOnFailedStart(facts, symptom),
     };
   if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
   const isServerStoppedOnRunningNode = replica.kind === 'stopped';
   if (!isServerStoppedOnRunningNode) return null;
-  const message = `${database.short} is stopped on ${node}.`;
-  // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
-  const servicePid = symptom.serviceReport?.services.get(symptom.service ?? '')?.pid ?? null;
-  const isServiceRunning = servicePid !== null;
-  const knownAdvice = isServiceRunning ? causeMatcher.findKnownAdvice(symptom) : null;
   const quote = findRelevantLogLine(symptom);
+  const { pid = null, secondsInState = 0 } = symptom.serviceReport?.services.get(symptom.service ?? '') ?? {};
+  // A service that runs is already trying to start the server, so starting it would change nothing.
+  if (pid !== null) {
+    const hasFailedToStart = quote !== null && secondsInState >= startGraceSeconds;
+    return {
+      code: 'status/stopped',
+      message: `${database.short} is stopped on ${node}, although the service ${symptom.service ?? ''} runs.`,
+      ...(hasFailedToStart ? adviseOnFailedStart(facts, symptom) : causeMatcher.getAdvice(symptom)),
+    };
+  }
   const startAdvice = recipeFile.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(recipeFile, node));
   return {
     code: 'replica/stopped',
-    message,
-    ...(knownAdvice ?? { ...startAdvice, ...(quote === null ? {} : { quote }) }),
+    message: `${database.short} is stopped on ${node}.`,
+    ...startAdvice,
+    ...(quote === null ? {} : { quote }),
   };
+}
+
+/**
+ * Advises on a server that fails to start. No table of causes lists every way in which data can be damaged, so if none
+ * matches, it offers to replace the node. That needs a working cluster, from which the new node gets its data.
+ */
+function adviseOnFailedStart({ database, causeMatcher }: DatabaseWarningFacts, symptom: NodeSymptom): Advice {
+  const advice = causeMatcher.getAdvice(symptom);
+  const replaceAdvice = causeMatcher.findRepairAdvice(memberActions.remove.id, symptom.node);
+  if (advice.isCauseUnknown !== true || replaceAdvice === null || getQuorum(database).state !== 'quorum') return advice;
+  const fix = `${advice.fix} If its data is damaged or foreign, a new member can copy it from the others. ${replaceAdvice.fix}`;
+  return { ...advice, ...replaceAdvice, fix };
 }
 
 /**
  * Diagnoses a failing status script. The first of these cases applies:
  * 1. The script's error shows that the server responded, but refused the query.
- * 2. The error or the logs match a cause that the recipe knows, which supplies the advice.
- * 3. The advice is to run the script by hand, and to restart the server if it may hang.
+ * 2. The server runs, but not as the script expects. Nothing is known to be broken, so there is no repair.
+ * 3. The error or the logs match a cause that the recipe knows, which supplies the advice.
+ * 4. The advice is to run the script by hand, and to restart the server if it may hang.
  */
 function diagnoseScriptFailure(
   { lab, recipeFile, database, causeMatcher }: DatabaseWarningFacts,
@@ -172,6 +194,13 @@ function diagnoseScriptFailure(
       code: 'status/refused',
       message: `${database.short} on ${node} refuses to report its state.`,
       ...knownAdvice,
+    };
+  if (failure.obstacle !== undefined)
+    return {
+      code: 'status/unobservable',
+      message: `${database.short} runs on ${node}, but Quorate cannot read its state: ${failure.obstacle}.`,
+      fix: "Clients may well work. To see its state here, adapt the recipe's status script, or undo the change.",
+      ...(error === null ? {} : { quote: error }),
     };
   // If the script works on other nodes, and exits with an error here, that error is probably the server's. If it fails
   // on all nodes, the script itself is the likelier cause.

@@ -47,6 +47,9 @@ const statusLineSchema = v.strictObject({
   index: v.optional(integerSchemaFrom(-1)),
   leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), textSchema(200))),
   members: v.optional(v.pipe(v.array(memberSchema, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
+  // How clients connect to this server.
+  port: v.optional(v.pipe(integerSchemaFrom(1), v.maxValue(65_535, 'must be a port'))),
+  tls: v.optional(booleanSchema),
   // The number of votes that make a quorum.
   needed: v.optional(integerSchemaFrom(1)),
   connected: v.optional(booleanSchema),

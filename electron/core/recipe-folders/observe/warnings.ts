@@ -20,6 +20,9 @@ export const folderWarnings: WarningCodes = {
   'status/ignored': 'The status line has a field that its kind of database has no use for.',
   'status/outage': 'The status script reports that clients cannot write.',
   'status/refused': "A server responds to the status script with an error from the recipe's `causes`.",
+  'status/stopped': 'A service runs, but the status script reports that its server does not.',
+  'status/unobservable':
+    'A server runs, but the status script cannot query it, e.g. because of TLS, a login or another port. Clients may well work.',
   'status/warning': 'The status script reports another problem.',
 };
 

@@ -4,6 +4,7 @@ import type { NodeKind } from '../../recipes/lab-objects.ts';
 import type { LabContext } from '../../recipes/lab.ts';
 import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import type { RecipeFile, BashScript } from '../format/recipe-file.ts';
+import { readListenersProgram } from '../listeners-program.ts';
 import { folderLabNetwork } from '../run-script.ts';
 
 /** The setting `form`, which Quorate adds to every recipe folder. */
@@ -58,8 +59,8 @@ export function buildFolderNodeKind(recipe: RecipeFile, { request, image }: LabC
 }
 
 /**
- * The step that installs the recipe's services and status scripts in nodes. It is idempotent: a service that is enabled
- * stays enabled.
+ * The step that installs the recipe's services and status scripts in nodes, and `node-listeners` for those scripts. It
+ * is idempotent: a service that is enabled stays enabled.
  */
 export function installScriptsStep({ services, databases }: RecipeFile, nodes: readonly string[]): StepOf<'commands'> {
   const chains = nodes.map((node) => {
@@ -73,6 +74,10 @@ export function installScriptsStep({ services, databases }: RecipeFile, nodes: r
       stdin: [script],
     });
     return [
+      {
+        ...nodeCommand(node, 'sh', '-c', 'cat >"$0" && chmod 0755 "$0"', '/usr/local/bin/node-listeners'),
+        stdin: [readListenersProgram()],
+      },
       ...services.map(({ name, user, run: serviceScript }) =>
         buildInstallCommand('add-service', name, user, serviceScript),
       ),
