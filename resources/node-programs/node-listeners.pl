@@ -14,7 +14,8 @@ exit if !%users;
 
 # The kernel hides the sockets of other users' processes, so those count by their user. 127.0.0.11 is Docker's resolver.
 my %sockets;
-for (qx(ss -Hltnpe)) {
+# ss complains on stderr about each socket if the node has no cgroup2 mount.
+for (qx(ss -Hltnpe 2>/dev/null)) {
   my ($address, $port) = (split)[3] =~ /^\[?(?:::ffff:)?([\d.]+|\*)\]?(?:%\S+)?:(\d+)$/ or next;
   my @pids = /pid=(\d+)/g;
   my $user = /uid:(\d+)/ ? $1 : 0;

@@ -763,8 +763,7 @@ variants:
   api-tls:
     title: The REST API uses TLS
     stage:
-      - &certificate
-        on: all
+      - on: all
         run: |
           cd /etc/patroni
           openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$node" -keyout server.key -out server.crt
@@ -775,17 +774,6 @@ variants:
           echo 'ctl: { insecure: true }' >>/etc/patroni/config.yml
           systemctl reload patroni
           until curl -skfo /dev/null https://127.0.0.1:8008/health; do sleep 1; done
-  postgres-tls:
-    title: PostgreSQL only lets in clients with TLS
-    stage:
-      - *certificate
-      - run: patronictl edit-config --force -p ssl=on -p ssl_cert_file=/etc/patroni/server.crt -p ssl_key_file=/etc/patroni/server.key
-      - on: all
-        run: |
-          until [ "$(psql -XAtc 'SHOW ssl')" = on ]; do sleep 1; done
-          sed -i 's/- host /- hostssl /' /etc/patroni/config.yml
-          systemctl reload patroni
-          until grep -q ^hostssl /var/lib/postgresql/data/pg_hba.conf; do sleep 1; done
   host-names:
     title: The members know each other by name
     stage:

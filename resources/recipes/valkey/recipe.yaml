@@ -674,7 +674,7 @@ troubles:
     stage:
       [{ run: rm -f /var/lib/valkey/dump.rdb && mkdir /var/lib/valkey/dump.rdb && valkey-cli -e CONFIG SET save '1 1' }]
     about: leader
-    says: MISCONF
+    says: last save has failed
     loses: true
     mend: [{ run: rmdir /var/lib/valkey/dump.rdb }]
   log-damaged:

@@ -137,7 +137,7 @@ function diagnoseUnresponsive(
     return {
       code: 'replica/crashing',
       message: `${database.short} keeps crashing on ${node}.`,
-      ...adviseOnFailedStart(facts, symptom),
+      ...causeMatcher.getAdvice(symptom),
     };
   if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
   const isServerStoppedOnRunningNode = replica.kind === 'stopped';

@@ -50,7 +50,6 @@ it('still restarts a server with TLS that hangs', async () => {
 
 it.each([
   ['down: /etc/service/raft: 60s, normally up', 'quorate do a start-services node-3'],
-  ['down: /etc/service/raft: 1s, normally up, want up', 'quorate member replace a node-3'],
   ['run: /etc/service/raft: (pid 7) 60s', 'quorate member replace a node-3'],
   ['run: /etc/service/raft: (pid 7) 9s', undefined],
 ])('only starts a service that is down, and replaces a server that cannot start: %s', async (services, repair) => {
