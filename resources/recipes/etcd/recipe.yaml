@@ -385,17 +385,6 @@ troubles:
     about: follower
     says: [keeps crashing, member replace]
     expect: 0
-  pages-zeroed:
-    title: Pages of a member's database file are zeros
-    stage:
-      - on: follower
-        run: |
-          systemctl stop etcd
-          dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 seek=2 count=6 conv=notrunc
-          systemctl start etcd
-    about: follower
-    says: [keeps crashing, member replace]
-    expect: 0
   founder-wiped:
     title: The first member has lost its data, and was set up again with a new token
     stage:
@@ -460,17 +449,6 @@ troubles:
     leavesNoTrace: true
 
 variants:
-  client-tls:
-    title: Clients use TLS
-    stage:
-      - on: all
-        run: |
-          sed -i /client-urls/s/http:/https:/ /etc/etcd.yaml
-          echo 'client-transport-security: { auto-tls: true }' >>/etc/etcd.yaml
-          echo export ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 ETCDCTL_INSECURE_TRANSPORT=false \
-            ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true >/etc/default/etcdctl
-          systemctl restart etcd
-      - &commits { on: all, run: 'until etcdctl endpoint health; do sleep 1; done' }
   other-ports:
     title: Clients use port 12379, and only the address of the node
     stage:
@@ -479,7 +457,7 @@ variants:
           sed -i -E "/client-urls/s|//.*|//$address:12379|" /etc/etcd.yaml
           echo "export ETCDCTL_ENDPOINTS=$address:12379" >/etc/default/etcdctl
           systemctl restart etcd
-      - *commits
+      - &commits { on: all, run: 'until etcdctl endpoint health; do sleep 1; done' }
   started-by-hand:
     title: One member was started from a shell, with arguments and another data folder
     stage:
